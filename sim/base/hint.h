@@ -1,4 +1,4 @@
-/* TERMINAL_HINT marks the part of an error message that names a flag or a command. The playground
+/* TERMINAL_HINT marks the part of a message that names a flag or a command. The playground
  * has no command line, so its build leaves that part out. */
 #ifndef SIM_BASE_HINT_H
 #define SIM_BASE_HINT_H

@@ -37,6 +37,7 @@ static const struct shape_key shape_keys[] = {
 
 static const struct danger dangers[] = {
 #define DANGER(whose, ...) {.systems = whose, .name = __VA_ARGS__},
+#include "sim/base/hint.h"
 #include "sim/scenario/systems/systems.def"
 };
 
@@ -642,7 +643,7 @@ static bool refuse_unknown_setting(const struct deployment *deployment,
     else
         refuse(error,
                "--set %.100s: the scenario's preset has no such setting; set an option of "
-               "cluster.raft (see raftsim list options)",
+               "cluster.raft" TERMINAL_HINT(" (see raftsim list options)"),
                assignment->argument);
     text_close(&names);
     return false;
@@ -750,7 +751,7 @@ static bool write_options_to_scenario(struct deployment *deployment, bool timers
     if (first == setup.count)
         return refuse(error,
                       "--set %.200s: this setting has no equivalent in the simulation; set an "
-                      "option of cluster.raft (see raftsim list options)",
+                      "option of cluster.raft" TERMINAL_HINT(" (see raftsim list options)"),
                       argument);
     if (timers)
         remove_timer_options(deployment->raft, &setup.options.raft);

@@ -1,4 +1,5 @@
 #include "sim/show/measured.h"
+#include "sim/base/hint.h"
 
 #define MS_PER_DAY 86400e3
 
@@ -87,7 +88,7 @@ void rates_text(const struct change_rates *rates, struct text *text)
                  "explain the elections. Check that the timeouts match the real cluster. Then look "
                  "for restarts and leader transfers, CPU starvation or paused VMs, packet loss, "
                  "bursts of slow fsyncs, and a slower disk on another member. The members' logs "
-                 "can tell these apart.",
+                 "can tell these apart" TERMINAL_HINT(" (see `raftsim diagnose`)") ".",
                  causes);
         break;
     case MORE:
@@ -103,8 +104,9 @@ void rates_text(const struct change_rates *rates, struct text *text)
                  more_samples_advice(rates));
         break;
     case TIME_UNKNOWN:
-        text_add(text, "The rates cannot be compared because the measurement period is unknown. "
-                       "Give the member's uptime, such as measured.over=36h.");
+        text_add(text,
+                 "The rates cannot be compared because the measurement period is unknown. "
+                 "Give the member's uptime, such as " TERMINAL_HINT("--set ") "measured.over=36h.");
         break;
     case NO_LEADER:
         text_add(text, "The rates cannot be compared: the simulated cluster had no leader for "

@@ -538,3 +538,56 @@ void results_caption(const struct results *results, enum result_kind kind, struc
     text_add(text, "%s", results->runs ? text_of(&caption) : "no runs");
     text_close(&caption);
 }
+
+/* A median would hide the one outage of a run that never ended, so its box has the longest time. */
+static struct short_text longest_of_run(const struct results *results, enum result_kind kind,
+                                        struct text *caption)
+{
+    const struct leader_results *raft = &results->raft, *partitions = &results->partitions;
+    uint64_t count = 0, unconverged = raft->unconverged + partitions->unconverged;
+    if (kind == RESULT_FAILOVER) {
+        for (uint32_t i = 0; i < raft->cause_count; i++)
+            count += raft->failover[i].times.count;
+        for (uint32_t i = 0; i < partitions->cause_count; i++)
+            count += partitions->failover[i].times.count;
+        text_add(caption, "from losing a leader until one works");
+        if (count > 1)
+            text_add(caption, "; longest of %s", short_count(count).text);
+        return result_time_text(results_longest_failover(results));
+    }
+    if (unconverged) {
+        text_add(caption, "%s did not converge", short_counted(unconverged, "election").text);
+        return (struct short_text){"never"};
+    }
+    struct result_times times =
+        results->only_cold_starts ? (struct result_times){0} : raft->convergence;
+    count = times.count + partitions->convergence.count;
+    if (partitions->convergence.longest.ms > times.longest.ms)
+        times = partitions->convergence;
+    text_add(caption, count ? "until the nodes follow a new leader" : "no election was timed");
+    if (count > 1)
+        text_add(caption, "; longest of %s", short_count(count).text);
+    return result_time_text(times.longest);
+}
+
+void results_add_boxes_json(const struct results *results, cJSON *object)
+{
+    cJSON *list = cJSON_AddArrayToObject(object, "results");
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
+        struct text caption = {0}, text = {0};
+        struct short_text value = results_main_value(results, kind);
+        if (results->runs == 1 && kind != RESULT_CHURN && results_main_failover(results))
+            value = longest_of_run(results, kind, &caption);
+        else
+            results_caption(results, kind, &caption);
+        results_text(results, kind, &text);
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddStringToObject(item, "what", result_name(kind));
+        cJSON_AddStringToObject(item, "value", value.text);
+        cJSON_AddStringToObject(item, "caption", text_of(&caption));
+        cJSON_AddStringToObject(item, "text", text_of(&text));
+        cJSON_AddItemToArray(list, item);
+        text_close(&caption);
+        text_close(&text);
+    }
+}

@@ -132,6 +132,8 @@ void results_text(const struct results *results, enum result_kind kind, struct t
  * longest 3.1 s". */
 struct short_text results_main_value(const struct results *results, enum result_kind kind);
 void results_caption(const struct results *results, enum result_kind kind, struct text *text);
+/* Adds the list "results", with {what, value, caption, text} for the box of each result. */
+void results_add_boxes_json(const struct results *results, cJSON *object);
 /* These give the title and caption of the report's summary box for client waits. results->waits
  * must not be empty. */
 const char *results_wait_name(const struct results *results);

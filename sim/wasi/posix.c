@@ -1,30 +1,13 @@
 #include "sim/wasi/posix.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <stdlib.h>
-#include <sys/ioctl.h>
 #include <sys/stat.h>
 
 static int fail_with_enosys(void)
 {
     errno = ENOSYS;
     return -1;
-}
-
-/* Emulates TIOCGWINSZ by taking the terminal width from $COLUMNS. Fails with ENOSYS for other
- * requests, or if that variable is not set. */
-int ioctl(int descriptor, int request, ...)
-{
-    (void)descriptor;
-    const char *columns = getenv("COLUMNS");
-    if (request != TIOCGWINSZ || !columns)
-        return fail_with_enosys();
-    va_list arguments;
-    va_start(arguments, request);
-    va_arg(arguments, struct winsize *)->ws_col = (unsigned short)strtoul(columns, NULL, 10);
-    va_end(arguments);
-    return 0;
 }
 
 char *mkdtemp(char *template)

@@ -29,8 +29,6 @@ struct winsize {
     unsigned short ws_col;
 };
 
-/* ioctl reports the width of the terminal from the environment variable COLUMNS. */
-#define ioctl wasi_window_size
 /* Creates the directory under the template's literal name. No unique name is needed, because no
  * other process shares the file system. */
 char *mkdtemp(char *template);

@@ -11,7 +11,7 @@ const results = page => picture(page).locator('#results strong').allInnerTexts()
 
 /* Returns each node's log, such as "1 1 (2)". An entry in brackets is not committed. */
 const logs = page => picture(page).locator('#logs div + div').evaluateAll(rows => rows.map(row =>
-  [...row.querySelectorAll('i:not(:empty)')].map(({textContent: term, className}) => className ? term : `(${term})`).join(' ')));
+  [...row.querySelectorAll('i:not(:empty)')].map(({textContent: term, classList}) => classList.contains('committed') ? term : `(${term})`).join(' ')));
 
 /* Clicks "Crash the leader" or "Send a write", and returns the answer beside it. */
 async function press(page, button) {
@@ -76,6 +76,7 @@ playgroundTest('without a quorum the button says why it cannot crash a leader, u
   for (let i = 0; i < 3; i++) assert.match(await press(page, '#crash-leader'), /^Added .*crash n\d/);
   assert.match(await press(page, '#crash-leader'), /^No leader is elected/);
   assert.notEqual(await text(picture(page), '#verdict'), 'PASS');
+  assert.match(String(await results(page)), /^never,.*,at least/);
   await picture(page).locator('#ring .down').first().click();
   await choose(page, 'start');
   assert.equal(await picture(page).locator('#ring .down').count(), 2);
@@ -87,6 +88,7 @@ playgroundTest('quick clicks each send a write, which every log commits', HEALTH
   await picture(page).locator('#write').evaluate(button => [1, 2, 3].forEach(() => button.click()));
   await picture(page).locator('#logs i:nth-of-type(4)').getByText('1', {exact: true}).waitFor();
   assert.deepEqual((await logs(page)).sort(), ['1', '1', '1', '1', '1 (1) (1) (1)']);
+  assert.match(await text(picture(page), '#done'), /commits it as entry 4 after [\d.]+ ms/);
   await goToTime(page, '2s');
   assert.deepEqual(await logs(page), Array(5).fill('1 1 1 1'));
 });
@@ -98,6 +100,7 @@ playgroundTest("an isolated leader's write is replaced when it is reconnected", 
     await leader.click();
     await choose(page, label);
   }
+  assert.match(await text(picture(page), '#done'), /does not commit it/);
   await goToTime(page, '2s');
   const [stale, ...others] = (await logs(page)).sort();
   assert.equal(stale, '1 (1) (1)');
@@ -135,7 +138,8 @@ playgroundTest('a click on a message drops that message and no other', HEALTHY, 
   const count = words => goToTime(page, words).then(() => text(picture(page), '#found'));
   await goToTime(page, '0.169s');
   await picture(page).locator('#ring .messages .ask').last().click();
-  const [, route] = /^The vote (from n\d to n\d)$/.exec(await text(picture(page), '#asked'));
+  const [, from, to] = /^(n\d)\b.*(n\d)/.exec(await text(picture(page), '#asked')), route = `from ${from} to ${to}`;
+  assert.match(await text(picture(page), '#about'), new RegExp(`${to} votes for ${from}`));
   await choose(page, 'drop it');
   assert.deepEqual([await count('lost'), await count(`vote request ${route} lost`)], ['1 of 1', '1 of 1']);
 });
@@ -152,4 +156,43 @@ playgroundTest('Kafka has epochs, and the next example has terms again', {}, asy
     await waitForResult(page);
     assert.match(await text(picture(page), '#log-section .hint'), new RegExp(word));
   }
+});
+
+playgroundTest('"Start" brings back the crashed leader, whichever node that is on another seed', HEALTHY, async page => {
+  await goToTime(page, '1s');
+  for (const button of ['#crash-leader', '#write']) await press(page, button);
+  await goToTime(page, '2s');
+  assert.match(await press(page, '#start'), /start n3, which catches up to entry 3 after/);
+  await typeOver(page, '"seed": 1', '"seed": 2');
+  await waitForResult(page);
+  assert.doesNotMatch(await text(picture(page), '#outages'), /n3 crashed/);
+  assert.equal(await picture(page).locator('#ring .down').count(), 0);
+});
+
+playgroundTest('a click lands at the cursor although the scenario scales its times',
+  {fragment: linkTo(WELCOME.replace('"seed"', '"written_for_timeout": "600ms", "seed"'))}, async page => {
+    await goToTime(page, '2s');
+    await press(page, '#crash-leader');
+    assert.match(await text(picture(page), '#outages'), /2\.0000 s/);
+  });
+
+playgroundTest('a click during a rerun waits for it', {fragment: linkTo(WELCOME.replace('10s', '500s'))}, async page => {
+  await press(page, '#write');
+  await page.locator('#undo').click();
+  assert.match(await press(page, '#crash-leader'), /^Added/);
+  assert.deepEqual((await scenarioOf(page)).timeline.map(entry => entry.do), ['crash']);
+});
+
+playgroundTest("a click removes an example's checks, and says so", {}, async page => {
+  assert.match(await press(page, '#crash-leader'), /checks no longer apply/);
+  assert.equal((await scenarioOf(page)).expect, undefined);
+});
+
+playgroundTest('a node is offered the repair that ends its fault', {fragment: linkTo(WELCOME.replace('paper', 'etcd'))}, async page => {
+  for (const [fault, repair] of [['pause', 'resume'], ['disk-stall', 'heal'], ['destroy', 'heal']])
+    for (const label of [fault, repair]) {
+      await picture(page).locator('#ring .node').first().click();
+      assert.deepEqual(await picture(page).locator('#offers .repair').allInnerTexts(), label === repair ? [repair] : []);
+      await choose(page, label);
+    }
 });

@@ -50,6 +50,7 @@ clusterTest('pasted settings give the native table, and stay out of links, stora
 
   await section.getByText('leader pauses').click();
   await waitForResult(page);
+  assert.match(await page.locator('#message').innerText(), /one of the \d+ runs of "leader pauses"/);
   await page.locator('#more').click();
   const scenario = await downloadScenario(page);
   assert.equal(JSON.parse(scenario).name, 'etcd-3.7-pause');

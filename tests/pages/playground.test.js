@@ -117,6 +117,14 @@ playgroundTest('a copied link names the version and restores the scenario', {}, 
   assert.equal(await downloadScenario(page), scenario);
 });
 
+playgroundTest('settings that are pasted into the editor by mistake stay out of the link', {}, async page => {
+  await replaceText(page, 'initial-cluster-token: secret');
+  await page.locator('#errors li').waitFor();
+  await page.locator('#copy').click();
+  assert.match(await text(page, '#message'), /Fix the errors/);
+  assert.equal(String(gunzipSync(Buffer.from(page.url().split('scenario=')[1], 'base64url'))), SPLIT_VOTE);
+});
+
 const ENDLESS = splitVoteWith({duration: '1000h'});
 
 playgroundTest('an endless scenario shows progress, can be stopped, and leaves the page usable', {fragment: linkTo(ENDLESS), ready: false}, async page => {

@@ -67,7 +67,7 @@ async function playAndPause(page) {
 
 /* Each row has a weight and a step. */
 const MOVES = [
-  [4, page => clickOne(picture(page), '#crash-leader, #write')],
+  [4, page => clickOne(picture(page), '#crash-leader, #write, #start')],
   [6, page => clickOne(picture(page), '#ring .node .body, #logs button')],
   [3, clickAlongLink],
   [1, page => clickOne(picture(page), '#ring .messages circle', {force: true})],

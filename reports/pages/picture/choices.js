@@ -15,16 +15,24 @@ function nodeChoice(offer, node) {
 }
 
 /* Returns the repairs that suit the target's state. */
-function repairChoices(run, {nodes, cuts}, {from, to}) {
-  const {process} = nodes[from - 1], name = nodeName(run, from);
+function repairChoices(run, {nodes, cuts, faults}, {from, to}) {
+  const name = nodeName(run, from), own = faults.filter(fault => fault.nodes.includes(from));
+  const ends = repair => ({action}) => offerNamed(run, repair).ends.includes(action), crash = own.find(ends('restart'));
   const isCut = cuts.some(cut => cut.includes(from) && (!to || cut.includes(to)));
   const repairs = to ? [[isCut, 'repair', 'heal', [name, nodeName(run, to)]]] : [
-    [process === 'down', 'start', 'restart', name],
-    [process === 'blocked', 'resume', 'resume', name],
+    [nodes[from - 1].process === 'down' && (crash || !own.length), 'start', 'restart', crash?.id && crash.nodes.length === 1 ? `same-as:${crash.id}` : name],
+    [own.some(ends('resume')), 'resume', 'resume', name],
     [isCut, 'reconnect', 'reconnect', name],
+    [own.some(fault => ends('heal')(fault) && !['restart', 'resume', 'reconnect'].some(repair => ends(repair)(fault))), 'heal', 'heal', name],
   ];
   return repairs.filter(([suits]) => suits)
     .map(([, label, action, node]) => ({...choiceOf(offerNamed(run, action), {node}), label, repairs: true}));
+}
+
+/* Returns the choice that starts the first node that can be started, with that `node`, or undefined. */
+function firstStartChoice(run, cluster) {
+  return cluster.nodes.flatMap(({process}, i) => process !== 'down' ? []
+    : repairChoices(run, cluster, {from: i + 1}).map(choice => ({...choice, node: i + 1}))).find(({label}) => label === 'start');
 }
 
 function faultChoices(run, {nodes}, {from, to}) {
@@ -54,11 +62,11 @@ function keysToExtendRun({facts: {whatIf, end}}, time) {
   return {duration: `${Math.ceil(Math.max(needed, end, whatIf.duration) / 1e6)}s`, ...whatIf.until && {until: null}};
 }
 
-/* Returns the change that adds the action at `at`: a timeline entry, keys to set, and the time at which the effect
- * shows. A fault without `lasts` has no end. */
+/* Returns the change that adds the action at `at`: a timeline entry, edits that a file needs first, keys to
+ * set, and the time at which the effect shows. A fault without `lasts` has no end. */
 function changeToAdd(run, action, at, lasts = null) {
   const length = action.for && lasts, entry = {at: formatExactTime(at), ...action, for: length ? formatExactTime(length) : undefined};
-  return {at, showsAt: at, entry, keys: keysToExtendRun(run, at + (length ?? 0))};
+  return {at, showsAt: at, entry, edits: run.facts.whatIf.edits, keys: keysToExtendRun(run, at + (length ?? 0))};
 }
 
 /* The network decides a message's fate when it is sent, so the fault covers that moment. The page's times are rounded

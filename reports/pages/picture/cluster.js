@@ -61,6 +61,7 @@ function showCluster(scene, cluster) {
   for (const [id, text] of Object.entries(lines)) setText($(id), text);
   showRing(scene.ring, run, cluster);
   showLogs(scene, cluster);
+  if (inPlayground) showStartButton(scene, cluster);
 }
 
 /* Builds the ring diagram, the logs and the table of nodes. Clicks call `pick` with their target (choices.js). */

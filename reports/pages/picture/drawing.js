@@ -169,7 +169,7 @@ function drawFaults(scene) {
     past[fault.row] = to;
     g.fillStyle = ink.shade;
     g.fillRect(from, y, to - from, ROW - 2);
-    g.fillStyle = ink.no;
+    g.fillStyle = fault.harmless ? ink.good : ink.no;
     g.fillRect(from, y, 3, ROW - 2);
     const words = firstFittingText(g, [fault.words], fault.room - from - 10);
     g.textAlign = 'left';
@@ -557,11 +557,13 @@ function drawMessageHistogram(scene, seen) {
   });
 }
 
-/* Draws the arrows in `drawn`, lost messages and, if enabled, routine messages; too many become a histogram. The
- * arrows' labels are left for later, in the callback `scene.named`. */
+/* Draws the arrows in `drawn`, lost messages and, if enabled, routine messages; too many become a histogram. If
+ * routine messages are few, the ones that deliver entries get arrows too. The arrows' labels are left for later, in
+ * the callback `scene.named`. */
 function drawMessages(scene, drawn) {
   const {g, run} = scene, {arrows} = run, NAMED = 150;
   const rest = scene.routine ? visibleArrows(scene, arrows.rest) : [];
+  if (rest.length <= NAMED) drawn = drawn.concat(rest.filter(i => entryDeliveredBy(run, run.records.cause[i])));
   (rest.length > MANY ? drawMessageHistogram : drawRoutineMessages)(scene, rest);
   drawLostMessages(scene, visibleArrows(scene, arrows.lost));
   if (drawn.length > MANY) return drawMessageHistogram(scene, drawn);

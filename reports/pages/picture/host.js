@@ -22,6 +22,13 @@ function enqueue(scene, task) {
   return done.finally(() => { main.ariaBusy = done !== scene.lastTask; });
 }
 
+/* Like enqueue, but first waits for the run of any edit that is under way. */
+async function enqueueClick(scene, task) {
+  document.querySelector('main').ariaBusy = true;
+  await askPlayground({settle: true});
+  return enqueue(scene, task);
+}
+
 /* ---- showing another run ---- */
 
 async function readPage(html) {
@@ -34,7 +41,7 @@ function loadPage(scene, {name, description, run}) {
   setText($('description'), description);
   setText($('crash-leader'), run.facts.partitions?.controller ? 'Crash the controller' : 'Crash the leader');
   setText($('done'), '');
-  $('write').hidden = !offerNamed(run, 'propose');
+  $('write').hidden = !offerNamed(run, 'propose') || Boolean(run.facts.partitions); // It would not reach a partition.
   loadRun(scene, run);
 }
 
@@ -72,55 +79,70 @@ async function showPage(scene, {html, isNew}) {
 
 /* ---- changing the scenario ---- */
 
-/* Describes the action that was just added at `time`, in raftsim's words. */
-function describeAddedAction({facts, records, kinds}, time) {
-  const action = facts.faults.findLast(({at}) => at === time), {idle} = facts.whatIf;
-  const dropped = records.kind.indexOf(kinds.proposal_dropped, firstIndexWhere(records.at, at => at >= time));
-  const but = idle ? `. It has no effect yet, because ${idle.because}`
-    : records.at[dropped] === time ? `, but ${facts.sentences[records.sentence[dropped]]}` : '';
-  return `Added at ${formatClock(time)}${action ? `: ${action.words.replace(/^propose/, 'write to')}` : ''}${but}.`;
-}
-
 /* Has the playground run the changed scenario. Keeps the change if it does something, and otherwise returns why not. */
 async function changeScenario(scene, change, plays) {
-  const {html, refusal} = await askPlayground({try: change});
+  const {html, refusal, note = ''} = await askPlayground({try: change});
   if (!html) return refusal;
   const page = await readPage(html), {idle} = page.run.facts.whatIf;
   if (idle && !idle.waiting) return `That would change nothing, because ${idle.because}.`;
-  if (!await askPlayground({keep: change})) return 'The scenario was edited in the meantime. Try again.';
+  if (!await askPlayground({keep: true})) return 'The scenario was edited in the meantime. Try again.';
   showEditedScenario(scene, page, change.showsAt);
   /* Leave most of the view for what follows. */
   const span = scene.view.to - scene.view.from, from = scene.scale.place(change.at) - span * .15;
   if (plays) moveView(scene, from, from + span, false);
   else keepCursorInView(scene);
-  setText($('done'), describeAddedAction(page.run, change.at));
+  setText($('done'), `${describeAddedAction(page.run, change.at)} ${note}`.trim());
   if (plays) autoplay(scene);
   return '';
 }
 
-/* Applies an action to the leader, or during an election to its winner. Returns a refusal or ''. The entry names the
- * role and not the node, so that it keeps its meaning with another seed, size or preset. */
-function actOnLeader(scene, name) {
-  const {run} = scene, time = nextTimeWithLeader(run, scene.cursor);
-  if (time === null) return 'No leader is elected from here on. Click a node to start or reconnect it, or undo.';
-  const at = actionStartTime(run, time), action = {...nodeChoice(offerNamed(run, name), 'leader').action, wait_for_leader: true};
+function actAt(scene, time, action) {
+  const {run} = scene, at = actionStartTime(run, time);
   pause(scene);
   return whyUnreachable(run, at) || changeScenario(scene, changeToAdd(run, action, at), true);
 }
 
+/* Applies an action to the leader, or during an election to its winner. Returns a refusal or ''. The entry names the
+ * role and not the node, so that it keeps its meaning with another seed, size or preset. The id of a crash lets a later
+ * start refer to the same node. */
+function actOnLeader(scene, name) {
+  const {run} = scene, time = nextTimeWithLeader(run, scene.cursor);
+  if (time === null) return 'No leader is elected from here on. Start or reconnect a node, or undo.';
+  const id = name === 'crash' ? `crash-${run.facts.whatIf.position + 1}` : undefined;
+  return actAt(scene, time, {...nodeChoice(offerNamed(run, name), 'leader').action, wait_for_leader: true, id});
+}
+
+/* Offers a button that starts the first node that is down. */
+function showStartButton({run}, cluster) {
+  const {node} = firstStartChoice(run, cluster) ?? {};
+  $('start').hidden = !node;
+  if (node) setText($('start'), `Start ${nodeName(run, node)}`);
+}
+
+function startNode(scene) {
+  const choice = firstStartChoice(scene.run, clusterAt(scene.run, scene.cursor));
+  return choice ? actAt(scene, scene.cursor, choice.action) : 'No node is down.';
+}
+
+function showRefusal(refusal) {
+  if (refusal) $('done').replaceChildren(element('strong', refusal));
+}
+
 function connectToPlayground(scene) {
-  for (const [id, action] of [['crash-leader', 'crash'], ['write', 'propose']])
-    $(id).onclick = () => enqueue(scene, async () => {
-      const refusal = await actOnLeader(scene, action);
-      if (refusal) $('done').replaceChildren(element('strong', refusal));
-    });
+  const buttons = {'crash-leader': () => actOnLeader(scene, 'crash'), write: () => actOnLeader(scene, 'propose'), start: () => startNode(scene)};
+  for (const [id, act] of Object.entries(buttons)) $(id).onclick = () => enqueueClick(scene, act).then(showRefusal);
+  addEventListener('pointerdown', ({pageX, pageY, target}) => {
+    scene.pointer = [pageX, pageY];
+    if (scene.picked && !target.closest('#whatif, #ring g, figure, button, input, select')) cancelWhatIf(scene);
+  }, {capture: true});
   addEventListener('message', ({source, data, ports}) => {
     if (source !== parent) return;
-    if (data.html) enqueue(scene, () => showPage(scene, data).then(() => ports[0].postMessage(null)));
+    if (data.html) enqueue(scene, () => showPage(scene, data).then(() => '', String)).then(failure => ports[0].postMessage(failure));
     if ('allControls' in data) document.documentElement.classList.toggle('all-controls', data.allControls);
     if (data.pause) pause(scene);
   });
   addEventListener('keydown', event => {
+    scene.pointer = null;
     if (event.key === 'z' && (event.ctrlKey || event.metaKey) && !event.target.matches('input')) askPlayground({undo: true});
   });
   new ResizeObserver(() => askPlayground({height: Math.ceil(document.documentElement.getBoundingClientRect().height)})).observe(document.body);

@@ -41,8 +41,7 @@ function selectEvent(scene, chosen) {
   else
     $('why').append(makeEventList(scene, scene.story));
   if (run.facts.whatIf && records.kind[chosen] === run.kinds.delivered && run.flights.end[records.cause[chosen]] === chosen)
-    $('why').append(element('button', 'What if this message were lost?',
-      {onclick: () => openWhatIf(scene, messageTarget(run, records.cause[chosen]))}));
+    $('why').append(element('button', 'Drop this message', {id: 'drop', onclick: () => dropMessage(scene, records.cause[chosen])}));
   $('why').scrollTop = $('why').scrollHeight; // Scroll to the selected event, which is listed last.
   if (chosen >= 0) setCursor(scene, records.at[chosen]);
   if (chosen >= 0 && (x < scene.size.left || x > scene.size.width - 10))

@@ -94,7 +94,8 @@ function showMessages(ring, run, messages) {
   const MOST = 200, {records} = run;
   ring.messages.replaceChildren(...messages.slice(-MOST).map(({sent, part}) => {
     const [cx, cy] = messagePosition(ring, records.node[sent], records.peer[sent], part), arrow = records.flags[sent] & ARROW;
-    const dot = svgElement('circle', {cx, cy, r: arrow ? 5.5 : 3.5, class: arrow ? messageColour(run, sent) : 'quiet'});
+    const colour = arrow ? messageColour(run, sent) : entryDeliveredBy(run, sent) ? 'tell' : null;
+    const dot = svgElement('circle', {cx, cy, r: colour ? 5.5 : 3.5, class: colour ?? 'quiet'});
     dot.onpointerdown = () => ring.pick(messageTarget(run, sent)); // A moving dot is replaced before a click ends.
     return dot;
   }));

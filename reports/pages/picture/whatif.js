@@ -25,13 +25,19 @@ function whyUnreachable({facts: {broken, end}}, time) {
 }
 
 async function submitChange(scene, change) {
-  const {run, picked: {resumes}} = scene;
+  const {run, picked} = scene;
+  if (picked.isBusy) return; // A double click counts once.
+  picked.isBusy = true;
   $('command').textContent = $('answer').textContent = '';
-  const apply = () => scene.run === run && changeScenario(scene, change, resumes); // A double click counts once.
-  const refusal = whyUnreachable(run, change.at) || await (inPlayground ? enqueue(scene, apply) : copyCommand(run, change));
-  if (!refusal) return;
-  setText($('answer'), refusal);
-  $('answer').scrollIntoView({block: 'nearest'});
+  const refusal = whyUnreachable(run, change.at) ||
+    await (inPlayground ? enqueueClick(scene, () => changeScenario(scene, change, picked.resumes)) : copyCommand(run, change));
+  picked.isBusy = false;
+  if (scene.picked !== picked) {
+    showRefusal(refusal);
+  } else if (refusal) {
+    setText($('answer'), refusal);
+    $('answer').scrollIntoView({block: 'nearest'});
+  }
 }
 
 function submitChoice(scene, {action}) {
@@ -43,7 +49,8 @@ function submitChoice(scene, {action}) {
 
 function offerToDropMessage(scene, target) {
   const {run} = scene;
-  $('asked').textContent = `The ${messageName(run, target.sent)} from ${nodeName(run, target.from)} to ${nodeName(run, target.to)}`;
+  $('asked').textContent = run.facts.sentences[run.records.sentence[target.sent]];
+  $('about').textContent = describeMessage(run, target.sent);
   $('offers').replaceChildren(element('button', 'drop it', {onclick: () => submitChange(scene, changeToDropMessage(run, target))}),
     element('button', 'faults of its link', {onclick: () => openWhatIf(scene, {from: target.from, to: target.to})}));
 }
@@ -63,10 +70,18 @@ function offerChoices(scene, target) {
   $('target').replaceChildren(...run.facts.nodes.map(({name}, i) => element('option',
     i + 1 === from ? name : `link ${nodeName(run, from)} \u2192 ${name}`, {value: i + 1 === from ? 0 : i + 1})));
   $('target').value = to;
+  $('lasts').parentElement.hidden = !choices.some(({action}) => action.for);
   $('both').parentElement.hidden = !to;
   $('offers').replaceChildren(...choices.map(choice => element('button', choice.label,
     {title: choice.help, className: choice.repairs ? 'repair' : '', onclick: () => submitChoice(scene, choice)})));
   $('answer').textContent = adviceOnChoices(scene, target, choices);
+}
+
+/* Without a `pointer`, the panel goes below the control that has the keyboard's focus. */
+function placeBelowPointer(panel, pointer) {
+  const GAP = 22, {left, top} = document.activeElement.getBoundingClientRect(), [x, y] = pointer ?? [left, top];
+  panel.style.left = `${Math.max(4, Math.min(x - panel.offsetWidth / 2, innerWidth - panel.offsetWidth - 4))}px`;
+  panel.style.top = `${y + GAP}px`;
 }
 
 /* Pauses playback and opens the panel. Playback resumes after a change, unless the user had paused it. */
@@ -77,11 +92,19 @@ function openWhatIf(scene, target) {
   pause(scene);
   scene.picked = {...target, resumes};
   highlightInRing(scene.ring, target.from, target.to);
+  const moves = inPlayground && !$('whatif').contains(document.activeElement);
   $('whatif').hidden = false;
   $('options').hidden = isMessage;
-  $('command').textContent = $('answer').textContent = '';
+  $('command').textContent = $('answer').textContent = $('about').textContent = '';
   (isMessage ? offerToDropMessage : offerChoices)(scene, target);
+  if (moves) placeBelowPointer($('whatif'), scene.pointer);
   $('whatif').scrollIntoView({block: 'nearest'});
+}
+
+function dropMessage(scene, sent) {
+  const target = messageTarget(scene.run, sent);
+  openWhatIf(scene, target);
+  return submitChange(scene, changeToDropMessage(scene.run, target));
 }
 
 function closeWhatIf(scene) {

@@ -13,8 +13,10 @@ import {WELCOME} from './welcome.js';
 
 const PLOT_LIMIT_S = 20, TAB_LIMIT_S = 120, STATUS_REFUSED = 2;
 const PLOT = {words: ['plot', '--out', '.'], keep: '.html'};
+/* These edits remove what holds only for an example as it was written. */
+const WITHOUT_CHECKS = [[['description']], [['expect']], [['sweep', 'expect']]];
 
-const showMessage = message => { $('message').textContent = message; };
+const showMessage = (...parts) => $('message').replaceChildren(...parts);
 
 /* Presses one of the buttons in `group`, and closes the panels of the others. */
 function openPanel(group, id) {
@@ -38,23 +40,25 @@ class Playground {
   #isNew = true; // True until a newly chosen scenario or seed is plotted, which resets the time cursor and zoom.
   #loadedAt = 0; // The editor's undo depth right after the current scenario was loaded.
   #tried = null; // The scenario text of the latest click, which is not in the editor yet.
-  #refreshTimer = 0; // It is 0 once the latest refresh has finished.
+  #refreshing = null; // The promise of the latest refresh, until it has finished.
 
   constructor(module, catalogue) {
     this.version = catalogue.version;
-    this.engine = new Engine(module, WORKER_SOURCE);
-    this.editor = new Editor($('editor'), catalogue.schema, () => queueMicrotask(() => this.#onScenarioEdited()));
+    this.examples = new Set(catalogue.scenarios.map(({text}) => text));
+    this.engines = {plot: new Engine(module, WORKER_SOURCE), tab: new Engine(module, WORKER_SOURCE)};
+    this.editor = new Editor($('editor'), catalogue.schema, () => this.#onScenarioEdited());
     this.sharing = new Sharing(this.version, this.editor, showMessage);
     this.frame = new PlotFrame($('election'), {
-      try: change => this.#tryChange(change), keep: change => this.#keepChange(change), undo: () => this.editor.undo(),
+      settle: () => this.#settle(), try: change => this.#tryChange(change), keep: () => this.#keepChange(), undo: () => this.editor.undo(),
     });
     this.tabs = {election: {command: PLOT, show: result => this.#showPlot(result)}};
     for (const [name, Tab] of Object.entries(TABS)) this.tabs[name] = new Tab($(name), {edit: values => this.#editFromTab(values)});
     this.resetPicker = fillPicker(catalogue, text => this.#load(text));
     this.clusterTest = new ClusterTest($('cluster-test'), {catalogue, engine: new Engine(module, WORKER_SOURCE),
-      openRun: (text, {fromSettings}) => {
+      openRun: (text, {fromSettings, note}) => {
         this.resetPicker();
         this.#load(text, fromSettings);
+        showMessage(note, ' ', element('button', {className: 'link', onclick: $('show-cluster-test').onclick}, 'Back to the table'));
         scrollTo(0, 0);
       }});
     this.#listenToControls();
@@ -73,7 +77,7 @@ class Playground {
       if (this.#tab !== 'election') this.#openTab('election');
     };
     $('again').onclick = () => this.#refresh();
-    $('stop').onclick = () => this.engine.stop('Stopped.');
+    $('stop').onclick = () => Object.values(this.engines).forEach(engine => engine.stop('Stopped.'));
     $('undo').onclick = () => this.editor.undo();
     addEventListener('hashchange', () => this.openLink());
   }
@@ -102,7 +106,7 @@ class Playground {
   #showNewScenario() {
     this.#forgetResults();
     this.#loadedAt = this.editor.steps;
-    showMessage('');
+    showMessage();
     openPanel('views', 'simulation');
     this.#openTab('election');
   }
@@ -110,20 +114,23 @@ class Playground {
   #forgetResults() {
     this.#isNew = true;
     this.#sourceOf = {};
+    this.#tried = null;
     for (const tab of Object.values(this.tabs)) tab.forget?.();
   }
 
   /* Plots the scenario with a change from a click, and leaves the editor alone. Returns {html} or {refusal}. */
   async #tryChange(change) {
     if (this.#sourceOf.election !== this.editor.text) return {refusal: 'This picture is of an earlier edit. Fix or undo that edit first.'};
-    this.#tried = withChange(this.editor.text, change);
+    const {text} = this.editor, isExample = this.examples.has(text);
+    this.#tried = withValues(withChange(text, change), isExample ? WITHOUT_CHECKS : []);
     const {result, errors, failure} = await this.#execute(PLOT, this.#tried);
-    return {html: result?.file, refusal: errors?.replace(/^\S+:\d+:\d+: /gm, '') ?? failure};
+    return {html: result?.file, refusal: errors?.replace(/^\S+:\d+:\d+: /gm, '') ?? failure,
+      note: isExample ? "The example's own checks no longer apply, and were removed." : ''};
   }
 
-  /* Puts the change into the editor, because the picture is about to show it. Returns false if it is outdated. */
-  #keepChange(change) {
-    if (!this.#tried || withChange(this.editor.text, change) !== this.#tried) return false;
+  /* Puts the tried change into the editor, because the picture is about to show it. Returns false if it is outdated. */
+  #keepChange() {
+    if (!this.#tried) return false;
     this.editor.change(this.#sourceOf.election = this.#tried);
     return true;
   }
@@ -143,8 +150,8 @@ class Playground {
       this.resetPicker();
       this.#forgetResults();
     }
-    showMessage('');
-    this.sharing.updateLink();
+    showMessage();
+    this.engines.plot.stop();
     this.#refresh();
   }
 
@@ -153,7 +160,8 @@ class Playground {
   /* Returns {result}, {errors} if the scenario is invalid, {failure}, or {} if a later command took over. */
   async #execute(command, scenario) {
     const show = progress => { $('progress').textContent = `${command.words[0]}: ${progress}`; };
-    const running = this.engine.run({...command, scenario}, command === PLOT ? PLOT_LIMIT_S : TAB_LIMIT_S, show);
+    const [engine, limit] = command === PLOT ? [this.engines.plot, PLOT_LIMIT_S] : [this.engines.tab, TAB_LIMIT_S];
+    const running = engine.run({...command, scenario}, limit, show);
     show('running');
     this.#showStatus();
     const {result, failure} = await running;
@@ -172,26 +180,34 @@ class Playground {
 
   /* Brings the open tab up to date with the editor. Calls within one event lead to a single run. */
   #refresh() {
-    this.engine.stop();
-    clearTimeout(this.#refreshTimer);
-    const timer = this.#refreshTimer = setTimeout(async () => {
-      await this.#runTab(this.#tab, this.editor.text);
-      if (timer === this.#refreshTimer) this.#refreshTimer = 0;
+    this.engines.tab.stop();
+    const refreshing = this.#refreshing = Promise.resolve().then(async () => {
+      if (refreshing !== this.#refreshing) return;
+      await this.#runTab(this.#tab, this.editor.text).catch(error => showMessage(`Cannot show the result: ${error}`));
+      if (refreshing === this.#refreshing) this.#refreshing = null;
       this.#showStatus();
     });
     this.#showStatus();
   }
 
+  async #settle() {
+    while (this.#refreshing) await this.#refreshing;
+  }
+
   async #runTab(name, text) {
-    if (this.#sourceOf[name] === text) return this.#showErrors('');
-    const {result, errors, failure} = await this.#execute(this.tabs[name].command, text);
-    if (failure) showMessage(failure);
-    if (result || errors) this.#showErrors(errors);
-    if (!result) return undefined;
-    delete this.#sourceOf[name];
-    await this.tabs[name].show(result);
-    this.#sourceOf[name] = text;
-    return undefined;
+    if (this.#sourceOf[name] !== text) {
+      const {result, errors, failure} = await this.#execute(this.tabs[name].command, text);
+      if (failure) showMessage(failure);
+      if (errors) this.#showErrors(errors);
+      if (!result) return;
+      delete this.#sourceOf[name];
+      await this.tabs[name].show(result);
+      this.#sourceOf[name] = text;
+    }
+    if (text !== this.editor.text) return;
+    this.#showErrors('');
+    /* Text that raftsim refuses may be a settings file in the wrong place, so it stays out of the address bar. */
+    if (location.hash || this.editor.steps) await this.sharing.updateLink();
   }
 
   /* ---- showing results ---- */
@@ -214,9 +230,9 @@ class Playground {
     const isStale = tab => this.#sourceOf[tab] !== this.editor.text;
     for (const tab of Object.keys(this.tabs)) $(tab).classList.toggle('stale', isStale(tab));
     for (const tab of Object.keys(TABS)) $(tab).inert = isStale(tab);
-    $('output').ariaBusy = this.#refreshTimer > 0;
-    $('running').hidden = !this.engine.busy;
-    $('outdated').hidden = this.#refreshTimer > 0 || !isStale(this.#tab);
+    $('output').ariaBusy = Boolean(this.#refreshing);
+    $('running').hidden = !Object.values(this.engines).some(engine => engine.busy);
+    $('outdated').hidden = Boolean(this.#refreshing) || !isStale(this.#tab);
     $('again').hidden = $('errors').hasChildNodes();
     $('undo').disabled = !this.editor.steps;
   }

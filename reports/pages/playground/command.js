@@ -34,9 +34,9 @@ function makeTerminalStream(onText) {
 
 /* Runs raftsim and returns {status, out, err, file}. `file` is the text of the output file whose name ends in `keep`.
  * The `scenario`, if any, is the first operand; `files` lists further inputs as [name, text].
- * stdout and stderr appear as terminals, so raftsim colours its output and reports progress on stderr.
+ * stdout and stderr appear as terminals, so raftsim reports progress on stderr.
  * `onLine` receives each line of stdout as soon as it is complete. */
-export function runCommand(module, {words, scenario, files = [], keep, columns = 80}, onProgress = () => {}, onLine = null) {
+export function runCommand(module, {words, scenario, files = [], keep}, onProgress = () => {}, onLine = null) {
   const operands = scenario === undefined ? [] : [SCENARIO_FILE];
   const inputs = [...operands.map(name => [name, scenario]), ...files];
   const folder = new WritableFolder('.', new Map(inputs.map(([name, text]) => [name, new File(new TextEncoder().encode(text))])));
@@ -57,7 +57,7 @@ export function runCommand(module, {words, scenario, files = [], keep, columns =
     for (const line of lines) onLine(line);
   };
   const streams = [new OpenFile(new File([])), makeTerminalStream(onOutput), makeTerminalStream(onError)];
-  const wasi = new WASI(['raftsim', words[0], ...operands, ...words.slice(1)], [`COLUMNS=${columns}`],
+  const wasi = new WASI(['raftsim', words[0], ...operands, ...words.slice(1)], [],
     [...streams, folder], {debug: false});
   countArgumentsInBytes(wasi);
   result.status = wasi.start(new WebAssembly.Instance(module, {wasi_snapshot_preview1: wasi.wasiImport, env: missingLibraries}));

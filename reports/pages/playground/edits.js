@@ -50,6 +50,6 @@ export function withValue(text, path, value) {
 /* Sets each [path, value] of the list. */
 export const withValues = (text, values) => values.reduce((edited, [path, value]) => withValue(edited, path, value), text);
 
-/* Applies a change from the picture (../picture/choices.js): sets its keys, and appends its entry to the timeline. */
-export const withChange = (text, {keys, entry}) => withValues(text,
-  [...Object.entries(keys).map(([key, value]) => [[key], value ?? undefined]), [['timeline', Infinity], entry]]);
+/* Applies a change from the picture (../picture/choices.js). */
+export const withChange = (text, {edits = [], keys, entry}) => withValues(text,
+  [...edits, ...Object.entries(keys).map(([key, value]) => [[key], value ?? undefined]), [['timeline', Infinity], entry]]);

@@ -7,8 +7,8 @@ export class PlotFrame {
   #parent;
   #ready;
 
-  /* `on` holds a callback for each request of the picture: try(change), keep(change) and undo(). Each returns the
-   * reply. */
+  /* `on` holds a callback for each request of the picture: settle(), try(change), keep() and undo(). Each returns
+   * the reply. */
   constructor(parent, on) {
     const handlers = {...on, height: height => { this.#frame.height = height; }};
     this.#parent = parent;
@@ -25,7 +25,7 @@ export class PlotFrame {
     if (!this.#frame.isConnected) this.#parent.append(Object.assign(this.#frame, {srcdoc: html}));
     const {port1, port2} = new MessageChannel();
     this.#post({html, isNew}, port2);
-    return new Promise(resolve => { port1.onmessage = resolve; });
+    return new Promise((resolve, reject) => { port1.onmessage = ({data: failure}) => failure ? reject(failure) : resolve(); });
   }
 
   showAllControls(allControls) { this.#post({allControls}); }

@@ -26,6 +26,7 @@ export class Sharing {
 
   async #copyLink() {
     if (this.isPrivate) return 'This scenario was made from your settings, so it is kept out of links. Download it instead.';
+    if ($('errors').hasChildNodes()) return 'Fix the errors first: only a valid scenario goes into a link.';
     await this.updateLink();
     const local = location.protocol === 'file:' ? ' It opens this file, so others need their own copy of the page.' : '';
     try {

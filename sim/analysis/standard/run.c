@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/analysis/standard/parts.h"
+#include "sim/base/hint.h"
 #include "sim/base/stopwatch.h"
 #include "sim/scenario/behaviour.h"
 #include "sim/scenario/settings.h"
@@ -38,13 +39,14 @@ static bool check_setting_allowed(const char *item, struct error *error)
     for (size_t i = 0; i < countof(of_topics); i++)
         if (starts_with(item, of_topics[i]))
             return refuse(error,
-                          "cannot change \"%.*s\" with --preset; use --replicas or --settings",
+                          "cannot change \"%.*s\"" TERMINAL_HINT(
+                              " with --preset") "; use --replicas or --settings",
                           (int)strlen(of_topics[i]) - 1, of_topics[i]);
     for (size_t i = 0; i < countof(fixed); i++)
         if (setting_affects(item, fixed[i]))
             return refuse(error,
-                          "cannot change \"%s\" with --preset; `raftsim new` writes a "
-                          "scenario that you can edit",
+                          "cannot change \"%s\"" TERMINAL_HINT(
+                              " with --preset; `raftsim new` writes a scenario that you can edit"),
                           fixed[i]);
     return true;
 }

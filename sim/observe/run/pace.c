@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/text.h"
 
 bool pace_is_acceptable(struct pace *pace, struct pace_point point)
@@ -20,7 +21,8 @@ bool pace_is_acceptable(struct pace *pace, struct pace_point point)
 
 void pace_describe_stop_reason(const struct pace *pace, uint64_t now_ns, char *text, size_t size)
 {
-    static const char advice[] = "set \"max_events\" to allow more";
+    static const char advice[] =
+        "set \"max_events\"" TERMINAL_HINT(" or --max-events") " to allow more";
     if (pace->kind == PACE_QUEUE_FULL)
         snprintf(text, size, "a message storm at %s overflowed the event queue",
                  short_at(now_ns).text);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/text.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/run/account.h"
@@ -359,7 +360,8 @@ static bool is_undecided(struct run *run)
         pace_describe_stop_reason(&run->pace, cluster->now_ns, run->why, sizeof run->why);
     else if (cluster->popped >= cluster->event_limit)
         snprintf(run->why, sizeof run->why,
-                 "the limit of %s events was reached at %s; raise \"max_events\"",
+                 "the limit of %s events was reached at %s; raise \"max_events\"" TERMINAL_HINT(
+                     " or --max-events"),
                  short_count(cluster->event_limit).text, short_at(cluster->now_ns).text);
     else
         snprintf(

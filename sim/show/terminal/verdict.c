@@ -64,31 +64,16 @@ static void print_headline(const struct page *page)
     judgement_close(&judgement);
 }
 
-/* Adds the item {results: [{name, value, text}]}, with the summary boxes of many runs. */
-static void add_result_boxes(const struct results *results, struct doc *doc)
-{
-    doc_text(doc);
-    cJSON *list = cJSON_AddArrayToObject(doc_json_add_item(doc), "results");
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        struct text text = {0};
-        cJSON *item = cJSON_CreateObject();
-        results_caption(results, kind, &text);
-        cJSON_AddStringToObject(item, "name", result_name(kind));
-        cJSON_AddStringToObject(item, "value", results_main_value(results, kind).text);
-        cJSON_AddStringToObject(item, "text", text_of(&text));
-        cJSON_AddItemToArray(list, item);
-        text_close(&text);
-    }
-}
-
 static void print_results(const struct results *results, struct doc *doc)
 {
     if (doc->format != DOC_JSON || !results->runs) {
         results_print(results, doc);
         return;
     }
-    if (results->runs > 1)
-        add_result_boxes(results, doc);
+    if (results->runs > 1) {
+        doc_text(doc);
+        results_add_boxes_json(results, doc_json_add_item(doc));
+    }
     doc_heading(doc, "RESULTS");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
         results_text(results, kind, doc_paragraph(doc, result_name(kind), 0));

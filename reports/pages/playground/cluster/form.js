@@ -12,6 +12,11 @@ const PASTED_NAME = 'settings';
 
 const linkButton = (label, onclick) => element('button', {type: 'button', className: 'link', onclick}, label);
 
+function decode(bytes) {
+  const byteOrderMarks = {'255,254': 'utf-16le', '254,255': 'utf-16be'};
+  return new TextDecoder(byteOrderMarks[new Uint8Array(bytes.slice(0, 2))]).decode(bytes);
+}
+
 function systemMenu(systems) {
   const names = systems.map(({name}) => name).sort(new Intl.Collator('en', {numeric: true}).compare);
   const common = COMMON_SYSTEMS.map(pattern => names.findLast(name => pattern.test(name)));
@@ -108,8 +113,9 @@ export class ClusterForm {
     if (!file) return;
     if (others.length) return this.#refuseFile('This page reads one file at a time.');
     if (file.size > FILE_MAX) return this.#refuseFile(TOO_LARGE);
-    const text = await file.text().catch(() => null);
+    const text = await file.arrayBuffer().then(decode, () => null);
     if (text === null) return this.#refuseFile(`Cannot read ${file.name}. If it is a folder, choose a file in it.`);
+    if (text.includes('\0')) return this.#refuseFile(`${file.name} is not text. If it is compressed, unpack it first.`);
     if (!text.trim()) return this.#refuseFile(`${file.name} is empty.`);
     this.#load(file.name, text);
   }

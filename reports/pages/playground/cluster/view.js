@@ -10,8 +10,11 @@ const STATUS_INVALID_INPUT = 2, NO_TIME_LIMIT = 0;
 /* A row's scenario is strict, so its run would fail on a weakness that the table only warns of. */
 const scenarioOf = ({scenario, verdict}) => verdict === 'weakness' ? withValue(scenario, ['strict'], undefined) : scenario;
 
+const describeRun = ({title, seed, runs, exceeds_redundancy}) => `This is one of the ${runs} runs of "${title}" (seed ${seed}). ` +
+  (exceeds_redundancy ? 'An outage is expected here, so the table judges only lost data and the recovery.' : 'The table summarizes them all.');
+
 export class ClusterTest {
-  /* Fills the empty `section`. `openRun(scenario, {fromSettings})` shows a row's run. */
+  /* Fills the empty `section`. `openRun(scenario, {fromSettings, note})` shows a row's run. */
   constructor(section, {catalogue, engine, openRun}) {
     Object.assign(this, {engine, openRun});
     this.form = new ClusterForm(catalogue, {
@@ -24,8 +27,8 @@ export class ClusterTest {
       element('div', {}, element('h2', {}, 'Test my cluster'),
         element('p', {className: 'hint'}, 'The test runs in this page. Your file is not sent or stored.'), this.form.element),
       this.results.element));
-    section.ondragover = section.ondrop = event => {
-      if (!event.dataTransfer.types.includes('Files')) return;
+    document.ondragover = document.ondrop = event => {
+      if (section.matches('.closed') || !event.dataTransfer.types.includes('Files')) return;
       event.preventDefault();
       if (event.type === 'drop') this.form.readFiles(event.dataTransfer.files);
     };
@@ -52,7 +55,7 @@ export class ClusterTest {
       const data = JSON.parse(line);
       if (data.event === 'begin') results.begin(data, shellCommand(words), values.settings);
       else if (data.event === 'end') end = data;
-      else if (data.page) results.addRow(data, () => this.openRun(scenarioOf(data), {fromSettings: files.length > 0}));
+      else if (data.page) results.addRow(data, () => this.openRun(scenarioOf(data), {fromSettings: files.length > 0, note: describeRun(data)}));
     };
     form.clearRefusal();
     form.running = true;

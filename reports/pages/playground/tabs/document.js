@@ -21,8 +21,8 @@ const tableOf = ({caption, rows}) => element('div', {className: 'report-table', 
   ...rows.map((cells, index) => element('tr', {}, ...cells.map(cell =>
     painted(index ? 'td' : 'th', cell, cell.below ? element('small', {}, cell.below) : ''))))));
 
-const resultsOf = ({results}) => element('div', {className: 'report-results'}, ...results.map(({name, value, text}) =>
-  element('div', {}, element('span', {}, name), element('strong', {}, value), element('small', {}, text))));
+const resultsOf = ({results}) => element('div', {className: 'report-results'}, ...results.map(({what, value, caption}) =>
+  element('div', {}, element('span', {}, what), element('strong', {}, value), element('small', {}, caption))));
 
 const pathText = path => path.map(step => typeof step === 'number' ? `[${step}]` : `.${step}`).join('').slice(1);
 

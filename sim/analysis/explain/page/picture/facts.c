@@ -125,6 +125,12 @@ static cJSON *fault_to_json(const struct page_source *source, const struct span 
     add_time_in_us(item, "at", span->begin_ns);
     add_time_in_us(item, "end", deed_is_lasting(fault) ? span->end_ns : span->begin_ns);
     add_node_id_array(item, "nodes", &fault->hit);
+    const struct item *entry = &page.scenario->items[fault->item];
+    if (entry->id && !entry->chaos && !entry->turns)
+        cJSON_AddStringToObject(item, "id", entry->id);
+    cJSON_AddStringToObject(item, "action", fault->action->name);
+    cJSON_AddBoolToObject(item, "harmless",
+                          action_does(fault->action, EFFECT(HEALS) | EFFECT(PROPOSES)));
     return item;
 }
 
@@ -301,23 +307,6 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     tree_add_count(tree, "seen", source->recording->seen);
 }
 
-static void add_results_json(const struct run *run, cJSON *tree)
-{
-    const struct results results = results_of_run(run);
-    cJSON *list = cJSON_AddArrayToObject(tree, "results");
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        struct text text = {0}, caption = {0};
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddStringToObject(item, "what", result_name(kind));
-        cJSON_AddStringToObject(item, "value", results_main_value(&results, kind).text);
-        results_caption(&results, kind, &caption);
-        move_text_into_json(item, "caption", &caption);
-        results_text(&results, kind, &text);
-        move_text_into_json(item, "text", &text);
-        cJSON_AddItemToArray(list, item);
-    }
-}
-
 static void add_objectives_json(const struct run *run, cJSON *tree)
 {
     const struct objective_answers answers = run_objectives(run);
@@ -337,7 +326,8 @@ cJSON *page_data_json(const struct page_source *source)
     cJSON *tree = cJSON_CreateObject();
     add_verdict_and_summary(source, tree);
     add_objectives_json(source->report->run, tree);
-    add_results_json(source->report->run, tree);
+    const struct results results = results_of_run(source->report->run);
+    results_add_boxes_json(&results, tree);
     add_broken_rule(source, tree);
     picture_add_names(tree);
     add_nodes_json(source, tree);

@@ -7,6 +7,8 @@
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/base/json.h"
 #include "sim/cluster/faults.h"
+#include "sim/scenario/file_edits.h"
+#include "sim/scenario/time_scale.h"
 
 #define SUFFIX "-what-if"
 
@@ -62,6 +64,10 @@ static void add_what_if_action(const struct action *action, cJSON *offers)
     cJSON_AddBoolToObject(offer, "brokers", (action->traits & ACTION_ON_BROKERS) != 0);
     cJSON_AddBoolToObject(offer, "voters", (action->inputs & VOTERS_INPUTS) != 0);
     cJSON_AddBoolToObject(offer, "heals", action_does(action, EFFECT(HEALS)));
+    cJSON *ends = cJSON_AddArrayToObject(offer, "ends");
+    for (size_t i = 0; i < action_count(); i++)
+        if (action_repairs(action, action_at(i)))
+            cJSON_AddItemToArray(ends, cJSON_CreateString(action_at(i)->name));
     cJSON_AddItemToObject(offer, "example", example);
     cJSON_AddItemToArray(offers, offer);
 }
@@ -131,6 +137,10 @@ void add_what_if_menu(const struct page_source *source, cJSON *tree)
     cJSON_AddNumberToObject(what_if, "position", position);
     if (position)
         add_idle_action(source->report->run->cluster, position, what_if);
+    /* The page's times are already scaled, so a file must stop scaling before it takes one. */
+    if (*time_scale_note(scenario->description))
+        cJSON_AddItemToObject(what_if, "edits",
+                              settings_as_edits(scenario->file, &(struct settings){0}));
     cJSON_AddBoolToObject(what_if, "until", runs_may_end_early(scenario));
     cJSON_AddItemToObject(what_if, "lasts", microseconds_json(fault_length_ns(scenario)));
     cJSON_AddItemToObject(

@@ -8,7 +8,7 @@
 #include "sim/analysis/explain/partition_state.h"
 #include "sim/cluster/world/world.h"
 
-enum { LOG_TAIL = 12 }; /* the page shows this many entries of each log */
+enum { LOG_TAIL = 10 }; /* the page shows this many entries of each log */
 
 struct states {
     const struct recording *recording;
@@ -79,7 +79,8 @@ static void store_node_state_if_changed(struct states *states, const struct clus
         latest->last == state.last && latest->last_term == state.last_term &&
         latest->commit == state.commit)
         return;
-    if (state.last && (state.last < latest->last || state.last_term != latest->last_term))
+    if (state.last &&
+        (!latest->last || state.last < latest->last || state.last_term != latest->last_term))
         store_log_terms(states, cluster, &state);
     states->items =
         make_room(states->items, &states->room, states->count + 1, sizeof *states->items);

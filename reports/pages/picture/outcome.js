@@ -1,0 +1,68 @@
+/* Reads from the run what became of a write, a restarted node or a message, and describes it. */
+
+/* Returns the time of the node's first state from `time` on that `fits`, with that state. Returns {} if there is none,
+ * and null if the page lacks the states to tell. */
+function firstStateWhere(run, node, time, fits) {
+  const times = run.states[node].at;
+  for (const at of times.subarray(firstIndexWhere(times, one => one >= time))) {
+    const state = simulatedNodeState(run, node, at);
+    if (state.leftOut) return null;
+    if (fits(state)) return {at, ...state};
+  }
+  return {};
+}
+
+/* Returns the node's log if it gained an entry at exactly `time`, and otherwise null. */
+function logIfGrown(run, node, time) {
+  if (!run.states) return null;
+  const [before, after] = [time - 1, time].map(at => simulatedNodeState(run, node, at).log);
+  return before && after && (after.last > before.last || after.term > before.term) ? after : null;
+}
+
+/* Returns the index of the last entry that the message added to its receiver's log, or 0. */
+function entryDeliveredBy(run, sent) {
+  const {records, kinds, flights} = run, arrival = flights.end[sent];
+  return records.kind[arrival] === kinds.delivered && logIfGrown(run, records.node[arrival], records.at[arrival])?.last || 0;
+}
+
+function describeWrite(run, {at, nodes: [node]}) {
+  const {facts, records, kinds} = run, name = nodeName(run, node), entry = logIfGrown(run, node, at);
+  const dropped = records.kind.indexOf(kinds.proposal_dropped, firstIndexWhere(records.at, time => time >= at));
+  if (records.at[dropped] === at) return `write to ${name}, but ${facts.sentences[records.sentence[dropped]]}`;
+  const leads = ({role, term}) => role === 'leader' && term === entry.term;
+  const end = entry && firstStateWhere(run, node, at, state => !leads(state) || state.log.commit >= entry.last);
+  if (!end) return `write to ${name}`;
+  return `write to ${name}, which ${leads(end) ? `commits it as entry ${entry.last} after ${formatDuration(end.at - at)}`
+    : `does not commit it in its ${TERM}`}`;
+}
+
+function describeStart(run, {at, nodes: [node]}) {
+  const committed = Math.max(...clusterAt(run, at).nodes.map(({log}) => log?.commit ?? 0));
+  const end = committed && firstStateWhere(run, node, at, ({lead, log}) => lead && log.commit >= committed);
+  return `start ${nodeName(run, node)}${end?.at ? `, which catches up to entry ${committed} after ${formatDuration(end.at - at)}` : ''}`;
+}
+
+function describeDrop({facts, records, kinds}, {at, end, words}) {
+  const lost = records.kind.indexOf(kinds.lost, firstIndexWhere(records.at, time => time >= at));
+  const isOnly = end && records.at[lost] <= end && !(records.at[records.kind.indexOf(kinds.lost, lost + 1)] <= end);
+  return isOnly ? facts.sentences[records.sentence[lost]] : words;
+}
+
+/* Describes the action that was just added at `time`. */
+function describeAddedAction(run, time) {
+  const {faults, whatIf: {idle}} = run.facts, added = faults.findLast(({at}) => at === time);
+  const describe = {propose: describeWrite, restart: added?.harmless && describeStart, drop: !idle && describeDrop}[added?.action];
+  const words = describe ? describe(run, added) : added?.words;
+  return `Added at ${formatClock(time)}${words ? `: ${words}` : ''}.${idle ? ` It has no effect yet, because ${idle.because}.` : ''}`;
+}
+
+/* Describes a message's term, its travel time, and the events that its arrival causes. */
+function describeMessage(run, sent) {
+  const {facts, records, kinds, flights} = run, arrival = flights.end[sent], entry = entryDeliveredBy(run, sent);
+  const start = `Sent at ${formatClock(records.at[sent])}${records.term[sent] ? ` in ${TERM} ${records.term[sent]}` : ''}`;
+  if (records.kind[arrival] !== kinds.delivered) return `${start}. It does not arrive.`;
+  const effects = new Set(entry ? [`${nodeName(run, records.peer[sent])} has entry ${entry}`] : []);
+  for (let i = arrival + 1; records.at[i] === records.at[arrival] && records.kind[i] !== kinds.delivered; i++)
+    if (EVENT_KINDS.includes(facts.kinds[records.kind[i]])) effects.add(facts.sentences[records.sentence[i]]);
+  return `${start}. It arrives after ${formatDuration(records.at[arrival] - records.at[sent])}.${effects.size ? ` Then ${[...effects].join('; ')}.` : ''}`;
+}
