@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/paths.h"
 #include "sim/config/lookup/gather.h"
 #include "sim/scenario/bind.h"
@@ -37,7 +38,6 @@ static const struct shape_key shape_keys[] = {
 
 static const struct danger dangers[] = {
 #define DANGER(whose, ...) {.systems = whose, .name = __VA_ARGS__},
-#include "sim/base/hint.h"
 #include "sim/scenario/systems/systems.def"
 };
 

@@ -196,3 +196,10 @@ playgroundTest('a node is offered the repair that ends its fault', {fragment: li
       await choose(page, label);
     }
 });
+
+playgroundTest('a broker that is starting is not offered again, and nothing claims that it has caught up', {}, async page => {
+  await page.locator('#shipped').selectOption('kraft-broker-crash');
+  await waitForResult(page);
+  assert.match(await press(page, '#start'), /start n2\./);
+  assert.ok(await picture(page).locator('#start').isHidden());
+});

@@ -20,7 +20,8 @@ function repairChoices(run, {nodes, cuts, faults}, {from, to}) {
   const ends = repair => ({action}) => offerNamed(run, repair).ends.includes(action), crash = own.find(ends('restart'));
   const isCut = cuts.some(cut => cut.includes(from) && (!to || cut.includes(to)));
   const repairs = to ? [[isCut, 'repair', 'heal', [name, nodeName(run, to)]]] : [
-    [nodes[from - 1].process === 'down' && (crash || !own.length), 'start', 'restart', crash?.id && crash.nodes.length === 1 ? `same-as:${crash.id}` : name],
+    [nodes[from - 1].process === 'down' && (crash || !own.length), crash ? 'start' : 'restart', 'restart',
+      crash?.id && crash.nodes.length === 1 ? `same-as:${crash.id}` : name],
     [own.some(ends('resume')), 'resume', 'resume', name],
     [isCut, 'reconnect', 'reconnect', name],
     [own.some(fault => ends('heal')(fault) && !['restart', 'resume', 'reconnect'].some(repair => ends(repair)(fault))), 'heal', 'heal', name],
@@ -29,7 +30,7 @@ function repairChoices(run, {nodes, cuts, faults}, {from, to}) {
     .map(([, label, action, node]) => ({...choiceOf(offerNamed(run, action), {node}), label, repairs: true}));
 }
 
-/* Returns the choice that starts the first node that can be started, with that `node`, or undefined. */
+/* Returns the choice that starts the first crashed or stopped node, with that `node`, or undefined. */
 function firstStartChoice(run, cluster) {
   return cluster.nodes.flatMap(({process}, i) => process !== 'down' ? []
     : repairChoices(run, cluster, {from: i + 1}).map(choice => ({...choice, node: i + 1}))).find(({label}) => label === 'start');

@@ -102,13 +102,19 @@ function actAt(scene, time, action) {
   return whyUnreachable(run, at) || changeScenario(scene, changeToAdd(run, action, at), true);
 }
 
+function unusedCrashId({faults, whatIf}) {
+  let number = whatIf.position + 1;
+  while (faults.some(({id}) => id === `crash-${number}`)) number++;
+  return `crash-${number}`;
+}
+
 /* Applies an action to the leader, or during an election to its winner. Returns a refusal or ''. The entry names the
  * role and not the node, so that it keeps its meaning with another seed, size or preset. The id of a crash lets a later
  * start refer to the same node. */
 function actOnLeader(scene, name) {
   const {run} = scene, time = nextTimeWithLeader(run, scene.cursor);
-  if (time === null) return 'No leader is elected from here on. Start or reconnect a node, or undo.';
-  const id = name === 'crash' ? `crash-${run.facts.whatIf.position + 1}` : undefined;
+  if (time === null) return 'No leader is elected from here on. Click a node to repair it, or undo.';
+  const id = name === 'crash' ? unusedCrashId(run.facts) : undefined;
   return actAt(scene, time, {...nodeChoice(offerNamed(run, name), 'leader').action, wait_for_leader: true, id});
 }
 
@@ -121,7 +127,7 @@ function showStartButton({run}, cluster) {
 
 function startNode(scene) {
   const choice = firstStartChoice(scene.run, clusterAt(scene.run, scene.cursor));
-  return choice ? actAt(scene, scene.cursor, choice.action) : 'No node is down.';
+  return choice ? actAt(scene, scene.cursor, choice.action) : ''; // The first half of a double click has started it.
 }
 
 function showRefusal(refusal) {

@@ -20,9 +20,9 @@ function describeProgress({process, role, log}, leaderLog) {
   return role === 'leader' ? role : leaderLog?.last > log.last ? `${leaderLog.last - log.last} behind` : '';
 }
 
-function describeNewestEntry(nodes, {last, term, commit}) {
+function describeNewestEntry({partitions}, nodes, {last, term, commit}) {
   const copies = nodes.filter(({log}) => log?.last === last && log.term === term).length;
-  return `Entry ${last} is on ${copies} running node${copies > 1 ? 's' : ''}, and is ${commit < last ? 'not ' : ''}committed.`;
+  return `${partitions ? 'Metadata entry' : 'Entry'} ${last} is ${commit < last ? 'not ' : ''}committed. Copies on nodes that are up: ${copies}.`;
 }
 
 function showLogs({run, logRows, ownWrites}, {time, nodes}) {
@@ -43,7 +43,7 @@ function showLogs({run, logRows, ownWrites}, {time, nodes}) {
       cell.classList.toggle('own', ownWrites.some(write => write.last === index && write.term === term));
     });
   });
-  setText($('replicated'), leaderLog?.last && !nodes.some(({leftOut}) => leftOut) ? describeNewestEntry(nodes, leaderLog) : '');
+  setText($('replicated'), leaderLog?.last && !nodes.some(({leftOut}) => leftOut) ? describeNewestEntry(run.facts, nodes, leaderLog) : '');
 }
 
 function makeLogs(scene, pick) {

@@ -27,8 +27,8 @@ function entryDeliveredBy(run, sent) {
 
 function describeWrite(run, {at, nodes: [node]}) {
   const {facts, records, kinds} = run, name = nodeName(run, node), entry = logIfGrown(run, node, at);
-  const dropped = records.kind.indexOf(kinds.proposal_dropped, firstIndexWhere(records.at, time => time >= at));
-  if (records.at[dropped] === at) return `write to ${name}, but ${facts.sentences[records.sentence[dropped]]}`;
+  for (let i = firstIndexWhere(records.at, time => time >= at); records.at[i] === at; i++)
+    if ([kinds.proposal_dropped, kinds.proposal_forwarded].includes(records.kind[i])) return `write to ${name}; ${facts.sentences[records.sentence[i]]}`;
   const leads = ({role, term}) => role === 'leader' && term === entry.term;
   const end = entry && firstStateWhere(run, node, at, state => !leads(state) || state.log.commit >= entry.last);
   if (!end) return `write to ${name}`;
@@ -36,9 +36,11 @@ function describeWrite(run, {at, nodes: [node]}) {
     : `does not commit it in its ${TERM}`}`;
 }
 
+/* A broker also has partitions to catch up on, which the Raft log does not show. */
 function describeStart(run, {at, nodes: [node]}) {
-  const committed = Math.max(...clusterAt(run, at).nodes.map(({log}) => log?.commit ?? 0));
-  const end = committed && firstStateWhere(run, node, at, ({lead, log}) => lead && log.commit >= committed);
+  const logs = run.facts.nodes.map((_, n) => latestLog(run, n + 1, at - 1).log), committed = Math.max(...logs.map(log => log?.commit ?? 0));
+  const isBehind = !run.facts.partitions && logs[node - 1]?.last < committed;
+  const end = isBehind ? firstStateWhere(run, node, at, ({log}) => log?.commit >= committed) : null;
   return `start ${nodeName(run, node)}${end?.at ? `, which catches up to entry ${committed} after ${formatDuration(end.at - at)}` : ''}`;
 }
 

@@ -114,8 +114,9 @@ static void add_idle_action(const struct cluster_state *cluster, uint32_t count,
         return;
     const struct no_effect_info *reason = deed ? no_effect_info(deed->no_effect) : NULL;
     cJSON *idle = cJSON_AddObjectToObject(what_if, "idle");
-    cJSON_AddStringToObject(
-        idle, "because", reason ? reason->words : "it found no target, or the run stopped first");
+    cJSON_AddStringToObject(idle, "because",
+                            reason ? reason->words
+                                   : "its node was paused or down, or the run stopped first");
     cJSON_AddBoolToObject(
         idle, "waiting",
         reason && action_is_lasting_fault(deed->action) &&
