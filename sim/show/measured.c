@@ -1,4 +1,5 @@
 #include "sim/show/measured.h"
+
 #include "sim/base/hint.h"
 
 #define MS_PER_DAY 86400e3

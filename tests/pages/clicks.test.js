@@ -203,3 +203,11 @@ playgroundTest('a broker that is starting is not offered again, and nothing clai
   assert.match(await press(page, '#start'), /start n2\./);
   assert.ok(await picture(page).locator('#start').isHidden());
 });
+
+playgroundTest("a write's messages are events to step through, although heartbeats are hidden", {}, async page => {
+  await goToTime(page, '1s');
+  await press(page, '#write');
+  await picture(page).locator('#forth').click();
+  assert.match(await text(picture(page), '#now'), /receives .* from n1/);
+  assert.ok(parseFloat(await text(picture(page), '#clock')) < 1.05);
+});

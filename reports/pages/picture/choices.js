@@ -30,10 +30,10 @@ function repairChoices(run, {nodes, cuts, faults}, {from, to}) {
     .map(([, label, action, node]) => ({...choiceOf(offerNamed(run, action), {node}), label, repairs: true}));
 }
 
-/* Returns the choice that starts the first crashed or stopped node, with that `node`, or undefined. */
-function firstStartChoice(run, cluster) {
-  return cluster.nodes.flatMap(({process}, i) => process !== 'down' ? []
-    : repairChoices(run, cluster, {from: i + 1}).map(choice => ({...choice, node: i + 1}))).find(({label}) => label === 'start');
+/* Returns the choice that starts the node that last crashed or stopped, with that `node`, or undefined. */
+function latestStartChoice(run, cluster) {
+  return cluster.faults.flatMap(({nodes}) => nodes).filter(node => cluster.nodes[node - 1].process === 'down')
+    .flatMap(node => repairChoices(run, cluster, {from: node}).map(choice => ({...choice, node}))).findLast(({label}) => label === 'start');
 }
 
 function faultChoices(run, {nodes}, {from, to}) {

@@ -31,6 +31,12 @@ function nodeTableCells(state, time, name) {
     known(log, () => log.last ? `${log.last} / ${log.term}` : 'empty'), role && leads !== undefined ? String(leads) : ''];
 }
 
+function describeNode(run, node, time) {
+  const state = simulatedNodeState(run, node, time), {role, term, vote, log} = state, name = one => nodeName(run, one);
+  return [`${name(node)}: ${describeRole(state, name)}`, role && `${TERM} ${term}`, vote && `voted for ${name(vote)}`,
+    log && `last entry ${log.last}, commit index ${log.commit}`].filter(Boolean).join(', ');
+}
+
 function describeCutLinks(cuts, name) {
   const all = new Set(cuts.map(String)), both = ([from, to]) => all.has(String([to, from]));
   return summarizeList(cuts.filter(cut => cut[0] < cut[1] || !both(cut)),

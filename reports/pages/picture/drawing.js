@@ -69,7 +69,7 @@ function drawAxis(scene) {
   for (let x = size.left; x < size.width - 24;) {
     const from = xToTime(scene, x), step = roundUpAxisStep(Math.max(xToTime(scene, x + 64) - from, 1));
     const time = Math.ceil(from / step) * step, at = timeToX(scene, time);
-    if (at > size.left + 14 && at < size.width - 26 && time <= run.facts.end) {
+    if (at > size.left + 14 && at < size.width - 26 && time >= 0 && time <= run.facts.end) {
       const decimals = Math.min(6, Math.max(0, 6 - Math.floor(Math.log10(step) + 1e-9)));
       g.fillStyle = ink.faint;
       g.fillText(axisLabel(time, decimals), at, 11);
@@ -557,13 +557,11 @@ function drawMessageHistogram(scene, seen) {
   });
 }
 
-/* Draws the arrows in `drawn`, lost messages and, if enabled, routine messages; too many become a histogram. If
- * routine messages are few, the ones that deliver entries get arrows too. The arrows' labels are left for later, in
- * the callback `scene.named`. */
+/* Draws the arrows in `drawn`, lost messages and, if enabled, routine messages; too many become a histogram. The
+ * arrows' labels are left for later, in the callback `scene.named`. */
 function drawMessages(scene, drawn) {
   const {g, run} = scene, {arrows} = run, NAMED = 150;
   const rest = scene.routine ? visibleArrows(scene, arrows.rest) : [];
-  if (rest.length <= NAMED) drawn = drawn.concat(rest.filter(i => entryDeliveredBy(run, run.records.cause[i])));
   (rest.length > MANY ? drawMessageHistogram : drawRoutineMessages)(scene, rest);
   drawLostMessages(scene, visibleArrows(scene, arrows.lost));
   if (drawn.length > MANY) return drawMessageHistogram(scene, drawn);

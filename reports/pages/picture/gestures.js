@@ -1,12 +1,12 @@
 /* Pans and zooms the view by pointer, wheel and touch, and draws the overview of the whole run. page.js installs the
  * listeners. Turning the wheel without a modifier key scrolls the page as usual. */
 
-/* Returns the range of axis positions, limited to the run plus a 2 % margin on each side. A very narrow range is
+/* Returns the range of axis positions, limited to the run plus a small margin on each side. A very narrow range is
  * widened. */
 function clampView(scene, from, to) {
   const end = scene.scale.place(scene.run.facts.end);
   const span = Math.min(end * 1.04, Math.max(to - from, 20));
-  const least = -end * .02, start = Math.max(least, Math.min(from, end * 1.02 - span));
+  const margin = Math.min(end * .02, span * .06), start = Math.max(-margin, Math.min(from, end + margin - span));
   return {from: start, to: start + span};
 }
 

@@ -42,6 +42,7 @@ function loadPage(scene, {name, description, run}) {
   setText($('crash-leader'), run.facts.partitions?.controller ? 'Crash the controller' : 'Crash the leader');
   setText($('done'), '');
   $('write').hidden = !offerNamed(run, 'propose') || Boolean(run.facts.partitions); // It would not reach a partition.
+  giveArrowsToOwnMessages(run);
   loadRun(scene, run);
 }
 
@@ -118,15 +119,14 @@ function actOnLeader(scene, name) {
   return actAt(scene, time, {...nodeChoice(offerNamed(run, name), 'leader').action, wait_for_leader: true, id});
 }
 
-/* Offers a button that starts the first node that is down. */
 function showStartButton({run}, cluster) {
-  const {node} = firstStartChoice(run, cluster) ?? {};
+  const {node} = latestStartChoice(run, cluster) ?? {};
   $('start').hidden = !node;
   if (node) setText($('start'), `Start ${nodeName(run, node)}`);
 }
 
 function startNode(scene) {
-  const choice = firstStartChoice(scene.run, clusterAt(scene.run, scene.cursor));
+  const choice = latestStartChoice(scene.run, clusterAt(scene.run, scene.cursor));
   return choice ? actAt(scene, scene.cursor, choice.action) : ''; // The first half of a double click has started it.
 }
 

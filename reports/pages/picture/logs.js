@@ -60,6 +60,6 @@ function makeLogs(scene, pick) {
     return {row, note, cells};
   });
   $('logs').replaceChildren(...scene.logRows.map(({row}) => row));
-  scene.ownWrites = facts.faults.flatMap(({action, at, nodes}) => inPlayground && action === 'propose' && logIfGrown(run, nodes[0], at) || []);
+  scene.ownWrites = inPlayground ? findOwnWrites(run) : [];
   $('own-writes').hidden = !scene.ownWrites.length;
 }

@@ -25,6 +25,31 @@ function entryDeliveredBy(run, sent) {
   return records.kind[arrival] === kinds.delivered && logIfGrown(run, records.node[arrival], records.at[arrival])?.last || 0;
 }
 
+/* Returns the entries {last, term} that the scenario's writes added to a leader's log. */
+const findOwnWrites = run => run.facts.faults.flatMap(({action, at, nodes}) => action === 'propose' && logIfGrown(run, nodes[0], at) || []);
+
+/* Returns the event of the one message that was lost during a fault, or -1 if there were more or none. */
+function onlyLossDuring({records, kinds}, {at, end}) {
+  const lost = records.kind.indexOf(kinds.lost, firstIndexWhere(records.at, time => time >= at));
+  return end && records.at[lost] <= end && !(records.at[records.kind.indexOf(kinds.lost, lost + 1)] <= end) ? lost : -1;
+}
+
+/* Gives an arrow to the routine messages that the user is looking for: a dropped one, and the ones that replicate or
+ * acknowledge a write. */
+function giveArrowsToOwnMessages(run) {
+  const {facts, records, kinds, messages, arrows} = run, written = new Set(findOwnWrites(run).map(({last}) => last));
+  const dropped = new Set(facts.faults.filter(({action}) => action === 'drop').map(fault => onlyLossDuring(run, fault)));
+  const owesReplySince = new Map();
+  for (const end of arrows.rest) {
+    const sent = records.cause[end], sender = records.node[sent], replicates = written.size && written.has(entryDeliveredBy(run, sent));
+    const acknowledges = records.message[sent] === messages.append_reply && owesReplySince.get(sender) < sent;
+    if (replicates) owesReplySince.set(records.peer[sent], end);
+    if (acknowledges) owesReplySince.delete(sender);
+    if (replicates || acknowledges || dropped.has(end)) records.flags[sent] |= ARROW;
+  }
+  run.arrows = findArrows(records, kinds);
+}
+
 function describeWrite(run, {at, nodes: [node]}) {
   const {facts, records, kinds} = run, name = nodeName(run, node), entry = logIfGrown(run, node, at);
   for (let i = firstIndexWhere(records.at, time => time >= at); records.at[i] === at; i++)
@@ -44,10 +69,9 @@ function describeStart(run, {at, nodes: [node]}) {
   return `start ${nodeName(run, node)}${end?.at ? `, which catches up to entry ${committed} after ${formatDuration(end.at - at)}` : ''}`;
 }
 
-function describeDrop({facts, records, kinds}, {at, end, words}) {
-  const lost = records.kind.indexOf(kinds.lost, firstIndexWhere(records.at, time => time >= at));
-  const isOnly = end && records.at[lost] <= end && !(records.at[records.kind.indexOf(kinds.lost, lost + 1)] <= end);
-  return isOnly ? facts.sentences[records.sentence[lost]] : words;
+function describeDrop(run, fault) {
+  const lost = onlyLossDuring(run, fault);
+  return lost < 0 ? fault.words : run.facts.sentences[run.records.sentence[lost]];
 }
 
 /* Describes the action that was just added at `time`. */

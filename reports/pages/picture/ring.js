@@ -95,7 +95,7 @@ function showMessages(ring, run, messages) {
   ring.messages.replaceChildren(...messages.slice(-MOST).map(({sent, part}) => {
     const [cx, cy] = messagePosition(ring, records.node[sent], records.peer[sent], part), arrow = records.flags[sent] & ARROW;
     const colour = arrow ? messageColour(run, sent) : entryDeliveredBy(run, sent) ? 'tell' : null;
-    const dot = svgElement('circle', {cx, cy, r: colour ? 5.5 : 3.5, class: colour ?? 'quiet'});
+    const dot = svgElement('circle', {cx, cy, r: colour ? 6.5 : 5, class: colour ?? 'quiet'});
     dot.onpointerdown = () => ring.pick(messageTarget(run, sent)); // A moving dot is replaced before a click ends.
     return dot;
   }));

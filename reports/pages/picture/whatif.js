@@ -67,6 +67,7 @@ function adviceOnChoices({run, cursor}, {from, to}, choices) {
 function offerChoices(scene, target) {
   const {run, cursor} = scene, {from, to = 0} = target, choices = choicesFor(run, cursor, target);
   $('asked').textContent = `What if this happened at ${formatClock(cursor)}?`;
+  if (!to) $('about').textContent = describeNode(run, from, cursor);
   $('target').replaceChildren(...run.facts.nodes.map(({name}, i) => element('option',
     i + 1 === from ? name : `link ${nodeName(run, from)} \u2192 ${name}`, {value: i + 1 === from ? 0 : i + 1})));
   $('target').value = to;
