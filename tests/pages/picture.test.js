@@ -16,7 +16,7 @@ test('the picture opens on the longest outage, and says why two candidates tie',
   const page = await open(plot('scenarios/split-vote.json'));
   assert.equal(await text(page, '#which'), 'outage 1 of 1');
   assert.equal((await drawnTexts(page))
-    .filter(({words}) => /(gets 2, needs|2 of) 3.*\(split vote\)$/.test(words)).length, 2);
+    .filter(({words}) => /(gets 2, needs 3|2 of 5).*\(split vote\)$/.test(words)).length, 2);
   for (const candidate of ['n2', 'n3'])
     assert.ok((await drawnTexts(page)).some(({words}) => words === `votes for ${candidate}` || words === `\u2713 ${candidate}`));
   assert.deepEqual(page.wrong, []);

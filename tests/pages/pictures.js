@@ -14,7 +14,9 @@ export let folder;
 
 before(async () => {
   folder = mkdtempSync(join(tmpdir(), 'raftsim-pages-'));
-  browser = await chromium.launch({executablePath: CHROMIUM});
+  /* If a frame has its own process, Chromium may send it a click that comes right after a scroll and was meant for the
+   * page around it. */
+  browser = await chromium.launch({executablePath: CHROMIUM, args: ['--disable-site-isolation-trials']});
 });
 after(async () => {
   await browser?.close();

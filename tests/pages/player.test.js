@@ -59,7 +59,7 @@ for (const scenario of ['split-vote', 'cloudflare-2020', 'random-members', 'live
       const {width} = await page.locator('#overview').boundingBox(), way = next();
       if (way < .5 || !i) await page.locator('#overview').click({position: {x: 2 + next() * (width - 6), y: 20}});
       else if (way < .7) await page.keyboard.press(',');
-      else await page.locator('#forth').click();
+      else await page.keyboard.press('.');
       assertMatchesExplain(scenario, await cursorTime(page), await readClusterPanel(page));
     }
     assert.deepEqual(page.wrong, []);

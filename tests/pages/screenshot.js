@@ -9,7 +9,7 @@ await page.goto(pathToFileURL(file).href);
 const frame = page.frameLocator('iframe');
 await page.locator('#election:not(.stale)').waitFor();
 await page.locator('#more').click();
-for (const [time, button] of [['0.3s', '#write'], ['0.45s', '#crash-leader'], ['0.675s']]) {
+for (const [time, button] of [['0.3s', '#write'], ['0.45s', '#crash-leader'], ['0.598s']]) {
   await frame.locator('main[aria-busy=false]').waitFor({state: 'attached'});
   await frame.locator('#find').fill(time);
   await page.keyboard.press('Enter');
