@@ -14,8 +14,8 @@ await page.locator('html[data-ready]').waitFor();
 await page.clock.pauseAt(6e4);
 await page.keyboard.press(' ');
 
-const player = await page.locator('.player').boundingBox(), lanes = await page.locator('#picture').boundingBox();
-const clip = {x: player.x - 8, y: player.y, width: player.width + 16, height: lanes.y + lanes.height - player.y};
+const player = await page.locator('.player').boundingBox(), logs = await page.locator('#replicated').boundingBox();
+const clip = {x: player.x - 8, y: player.y, width: player.width + 16, height: logs.y + logs.height - player.y};
 for (let frame = 0, done = false; !done && frame < FRAMES_MOST; frame++) {
   await page.screenshot({path: join(folder, `frame-${String(frame).padStart(3, '0')}.png`), clip});
   done = /is the working leader/.test(await page.locator('#now').textContent());

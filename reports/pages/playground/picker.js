@@ -14,8 +14,7 @@ export function fillPicker({scenarios, systems}, onPick) {
   const fillFaults = () => {
     const chosen = $('fault').value;
     $('fault').replaceChildren(...faultsOf().map(({name, title}) => new Option(title, name, false, name === chosen)));
-    $('fault').disabled = !$('fault').length;
-    if ($('fault').disabled) $('fault').add(new Option('fault', ''));
+    $('fault').hidden = !$('fault').length;
   };
   const reset = () => {
     $('shipped').value = $('system').value = '';

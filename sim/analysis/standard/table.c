@@ -3,6 +3,7 @@
 
 #include "sim/analysis/standard/parts.h"
 #include "sim/analysis/standard/print.h"
+#include "sim/analysis/starter/client.h"
 #include "sim/scenario/behaviour.h"
 
 enum data_fate fate_of_data(const struct standard_row *row)
@@ -129,6 +130,8 @@ void fault_table_legend(const struct standard *standard, struct doc *doc)
              "worst run.",
              short_counted(most, "run").text,
              standard->cluster->brokers ? "leader epochs" : "terms");
+    if (!standard->cluster->brokers && client_routing_of(standard->cluster) == ROUTING_ROTATE)
+        text_add(text, " Requests to the faulty node are expected to fail.");
     if (any_exceeds)
         text_add(text, " *After the repair; only lost data and the recovery are judged.");
 }
