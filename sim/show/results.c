@@ -556,8 +556,7 @@ static struct short_text longest_of_run(const struct results *results, enum resu
         return result_time_text(results_longest_failover(results));
     }
     if (unconverged) {
-        text_add(caption, "the nodes did not agree on a leader after %s",
-                 short_counted(unconverged, "outage").text);
+        text_add(caption, "no agreed leader in %s", short_counted(unconverged, "outage").text);
         return (struct short_text){"never"};
     }
     struct result_times times =

@@ -13,7 +13,7 @@ const results = page => picture(page).locator('#results strong').allInnerTexts()
 const logs = page => picture(page).locator('#logs div + div').evaluateAll(rows => rows.map(row =>
   [...row.querySelectorAll('i:not(:empty)')].map(({textContent: term, classList}) => classList.contains('committed') ? term : `(${term})`).join(' ')));
 
-/* Clicks "Crash the leader" or "Send a write", and returns the answer beside it. */
+/* Clicks a button such as "Crash the leader", and returns the answer beside it. */
 async function press(page, button) {
   const answer = picture(page).locator('#done');
   await answer.evaluate(line => line.replaceChildren());

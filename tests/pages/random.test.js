@@ -62,6 +62,7 @@ async function playAndPause(page) {
   await frame.locator('#play').click();
   await frame.locator('#clock').filter({hasNotText: before}).waitFor();
   await frame.locator('#play').evaluate(button => button.textContent === 'Pause' && button.click());
+  await clickOverview(page); // Where playback stopped depends on the machine's speed.
   return 'play';
 }
 
@@ -95,8 +96,8 @@ playgroundTest(`${STEPS} random clicks and edits each do something, and leave no
       steps.push(await takeStep(page));
       const where = `step ${steps.length}, after ${steps.slice(-6).join('; ')}`;
       for (let tries = 0; ; tries++) {
-        await page.locator('#output[aria-busy=false]').waitFor({state: 'attached'});
         await frame.locator('main:not([aria-busy=true])').waitFor({state: 'attached'});
+        await page.locator('#output[aria-busy=false]').waitFor({state: 'attached'});
         if (await appearance(page) !== before) break;
         assert.ok(tries < 100, `nothing changed at ${where}`);
         await page.waitForTimeout(50);

@@ -32,7 +32,8 @@ function repairChoices(run, {nodes, cuts, faults}, {from, to}) {
 
 /* Returns the choice that starts the node that last crashed or stopped, with that `node`, or undefined. */
 function latestStartChoice(run, cluster) {
-  return cluster.faults.flatMap(({nodes}) => nodes).filter(node => cluster.nodes[node - 1].process === 'down')
+  return cluster.faults.filter(({action}) => offerNamed(run, 'restart').ends.includes(action))
+    .flatMap(({nodes}) => nodes).filter(node => cluster.nodes[node - 1].process === 'down')
     .flatMap(node => repairChoices(run, cluster, {from: node}).map(choice => ({...choice, node}))).findLast(({label}) => label === 'start');
 }
 

@@ -127,7 +127,7 @@ function showStartButton({run}, cluster) {
 
 function startNode(scene) {
   const choice = latestStartChoice(scene.run, clusterAt(scene.run, scene.cursor));
-  return choice ? actAt(scene, scene.cursor, choice.action) : ''; // The first half of a double click has started it.
+  return choice ? actAt(scene, scene.cursor, choice.action) : 'No node is down.';
 }
 
 function showRefusal(refusal) {
@@ -135,8 +135,10 @@ function showRefusal(refusal) {
 }
 
 function connectToPlayground(scene) {
-  const buttons = {'crash-leader': () => actOnLeader(scene, 'crash'), write: () => actOnLeader(scene, 'propose'), start: () => startNode(scene)};
-  for (const [id, act] of Object.entries(buttons)) $(id).onclick = () => enqueueClick(scene, act).then(showRefusal);
+  const click = act => enqueueClick(scene, act).then(showRefusal);
+  $('crash-leader').onclick = () => click(() => actOnLeader(scene, 'crash'));
+  $('write').onclick = () => click(() => actOnLeader(scene, 'propose'));
+  $('start').onclick = ({detail: clicks}) => clicks < 2 && click(() => startNode(scene)); // A double click starts one node.
   addEventListener('pointerdown', ({pageX, pageY, target}) => {
     scene.pointer = [pageX, pageY];
     if (scene.picked && !target.closest('#whatif, #ring g, figure, button, input, select')) cancelWhatIf(scene);

@@ -28,6 +28,9 @@ function entryDeliveredBy(run, sent) {
 /* Returns the entries {last, term} that the scenario's writes added to a leader's log. */
 const findOwnWrites = run => run.facts.faults.flatMap(({action, at, nodes}) => action === 'propose' && logIfGrown(run, nodes[0], at) || []);
 
+const hasEntry = (run, node, time, {last, term}) =>
+  simulatedNodeState(run, node, time).log?.last >= last && termOfEntry(run, node, time, last) === term;
+
 /* Returns the event of the one message that was lost during a fault, or -1 if there were more or none. */
 function onlyLossDuring({records, kinds}, {at, end}) {
   const lost = records.kind.indexOf(kinds.lost, firstIndexWhere(records.at, time => time >= at));
@@ -37,14 +40,16 @@ function onlyLossDuring({records, kinds}, {at, end}) {
 /* Gives an arrow to the routine messages that the user is looking for: a dropped one, and the ones that replicate or
  * acknowledge a write. */
 function giveArrowsToOwnMessages(run) {
-  const {facts, records, kinds, messages, arrows} = run, written = new Set(findOwnWrites(run).map(({last}) => last));
+  const {facts, records, kinds, messages, arrows} = run, writes = findOwnWrites(run);
   const dropped = new Set(facts.faults.filter(({action}) => action === 'drop').map(fault => onlyLossDuring(run, fault)));
-  const owesReplySince = new Map();
+  const unanswered = arrayByNode(facts.nodes, () => []); // the arrivals of writes at each node
   for (const end of arrows.rest) {
-    const sent = records.cause[end], sender = records.node[sent], replicates = written.size && written.has(entryDeliveredBy(run, sent));
-    const acknowledges = records.message[sent] === messages.append_reply && owesReplySince.get(sender) < sent;
-    if (replicates) owesReplySince.set(records.peer[sent], end);
-    if (acknowledges) owesReplySince.delete(sender);
+    const sent = records.cause[end], sender = records.node[sent], receiver = records.peer[sent], at = records.at[end];
+    const replicates = writes.length && entryDeliveredBy(run, sent) &&
+      writes.some(write => hasEntry(run, receiver, at, write) && !hasEntry(run, receiver, at - 1, write));
+    const acknowledges = records.message[sent] === messages.append_reply && unanswered[sender][0] < sent;
+    if (replicates) unanswered[receiver].push(end);
+    if (acknowledges) unanswered[sender].shift();
     if (replicates || acknowledges || dropped.has(end)) records.flags[sent] |= ARROW;
   }
   run.arrows = findArrows(records, kinds);
@@ -61,7 +66,7 @@ function describeWrite(run, {at, nodes: [node]}) {
     : `does not commit it in its ${TERM}`}`;
 }
 
-/* A broker also has partitions to catch up on, which the Raft log does not show. */
+/* Reports no catch-up for Kafka, because the Raft log does not show partitions. */
 function describeStart(run, {at, nodes: [node]}) {
   const logs = run.facts.nodes.map((_, n) => latestLog(run, n + 1, at - 1).log), committed = Math.max(...logs.map(log => log?.commit ?? 0));
   const isBehind = !run.facts.partitions && logs[node - 1]?.last < committed;

@@ -52,7 +52,7 @@ function offerToDropMessage(scene, target) {
   $('asked').textContent = run.facts.sentences[run.records.sentence[target.sent]];
   $('about').textContent = describeMessage(run, target.sent);
   $('offers').replaceChildren(element('button', 'drop it', {onclick: () => submitChange(scene, changeToDropMessage(run, target))}),
-    element('button', 'faults of its link', {onclick: () => openWhatIf(scene, {from: target.from, to: target.to})}));
+    element('button', 'link faults', {onclick: () => openWhatIf(scene, {from: target.from, to: target.to})}));
 }
 
 /* Returns what the user should know before choosing, or ''. */

@@ -13,7 +13,7 @@ import {WELCOME} from './welcome.js';
 
 const PLOT_LIMIT_S = 20, TAB_LIMIT_S = 120, STATUS_REFUSED = 2;
 const PLOT = {words: ['plot', '--out', '.'], keep: '.html'};
-/* These edits remove what holds only for an example as it was written. */
+/* Removes an example's description and checks, which an added action invalidates. */
 const WITHOUT_CHECKS = [[['description']], [['expect']], [['sweep', 'expect']]];
 
 const showMessage = (...parts) => $('message').replaceChildren(...parts);
@@ -118,7 +118,7 @@ class Playground {
     for (const tab of Object.values(this.tabs)) tab.forget?.();
   }
 
-  /* Plots the scenario with a change from a click, and leaves the editor alone. Returns {html} or {refusal}. */
+  /* Plots the scenario with a change from a click, and leaves the editor alone. Returns {html, note} or {refusal}. */
   async #tryChange(change) {
     if (this.#sourceOf.election !== this.editor.text) return {refusal: 'This picture is of an earlier edit. Fix or undo that edit first.'};
     const {text} = this.editor, isExample = this.examples.has(text);

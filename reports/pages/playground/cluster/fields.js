@@ -40,7 +40,7 @@ export function shellCommand(words) {
   return ['raftsim', ...words].map(quote).join(' ');
 }
 
-/* Splits a text of raftsim into strings and, in place of their flags, fields. Other flags, such as etcd's, stay. */
+/* Splits raftsim's output into strings and, in place of their flags, fields. Other flags, such as etcd's, stay. */
 export function splitAtFlags(text, preset) {
   const fields = fieldsOf(preset), parts = [];
   let done = 0;

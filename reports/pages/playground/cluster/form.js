@@ -7,7 +7,7 @@ const PRIVATE = {autocomplete: 'off', autocapitalize: 'off', spellcheck: false, 
 const COMMON_SYSTEMS = [/^etcd-/, /^kubeadm$/, /^k3s$/, /^kraft-/, /^consul$/, /^nomad$/, /^vault$/];
 /* raftsim has the same limit, but a much larger text would freeze the page before raftsim could refuse it. */
 const FILE_MAX = 1 << 20, TOO_LARGE = 'That is larger than 1 MiB, the limit for a settings file.';
-/* This name has no ending, so raftsim detects the syntax from the text. */
+/* This name has no extension, so raftsim detects the syntax from the text. */
 const PASTED_NAME = 'settings';
 
 const linkButton = (label, onclick) => element('button', {type: 'button', className: 'link', onclick}, label);

@@ -27,7 +27,7 @@ export class ClusterResults {
   #count = 0;
   element = part('results', this.#banner, this.#report);
 
-  /* `render` turns a text of raftsim into a list of nodes. */
+  /* `render` turns raftsim's output into a list of nodes. */
   constructor(render) {
     this.render = render;
     this.clear('empty', 'Will your cluster survive?', 'raftsim simulates it under each standard fault: crashes, power loss, ' +

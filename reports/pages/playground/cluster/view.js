@@ -34,7 +34,7 @@ export class ClusterTest {
     };
   }
 
-  /* Returns the nodes for a text of raftsim, in which each flag becomes a link to its field. */
+  /* Returns the nodes for raftsim's output, in which each flag becomes a link to its field. */
   #render(text) {
     const linkTo = field => element('a', {href: '#', className: 'link', onclick: event => {
       event.preventDefault();
