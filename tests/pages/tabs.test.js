@@ -73,6 +73,7 @@ playgroundTest('a sweep is drawn over the previous one, and opens its worst seed
   const checkSlowerAtP90 = async () => {
     const {width, height} = await page.locator('.u-over').boundingBox();
     await page.locator('.u-over').hover({position: {x: width * .9, y: height / 2}});
+    await page.locator('.u-legend .u-value').first().getByText('90').waitFor();
     const [percentile, now, before] = (await page.locator('.u-legend .u-value').allTextContents()).map(parseFloat);
     assert.ok(percentile === 90 && now > before, `${percentile}: ${now}, ${before}`);
   };
@@ -112,6 +113,7 @@ playgroundTest('no tab is wider than a phone or a laptop', {}, async page => {
     await openTab(page, tab);
     for (const width of [390, 1366]) {
       await page.setViewportSize({width, height: 768});
+      await page.evaluate(() => new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))));
       assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${tab} at ${width}`);
     }
   }

@@ -62,11 +62,11 @@ struct cluster_spec {
         *unread_topic; /* a topic that is left out because its replicas are unknown, or NULL */
     /* SPEC_STORAGE: a replaced pod starts with an empty disk. */
     bool voters_lose_disks, brokers_lose_disks;
+    bool flag_overrides_contradiction; /* a flag such as --nodes settles `contradiction` */
     /* SPEC_TOGETHER: how many share a host, or may be evicted at once. 0 counts as 1. */
     uint64_t voters_together, brokers_together;
     const struct cluster_shape *shape; /* what the files say, or NULL */
     const char *contradiction; /* a sentence on how the files contradict themselves, or NULL */
-    bool flag_overrides_contradiction;
     struct zones zones;
     const char *rtt, *fsync;   /* histogram buckets from --metrics, or NULL */
     struct system_setup setup; /* the preset's options, with the user's settings */
