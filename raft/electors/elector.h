@@ -2,7 +2,7 @@
  *
  * An elector runs beside the Raft node of every broker. It is a pure state machine: heartbeats,
  * applied metadata, changes of the Raft leader and the time go in, and commands for the Raft log
- * come out. It reads no clock, draws no chance and performs no I/O. */
+ * come out. It reads no clock, performs no I/O, and draws only from the seed in its config. */
 #ifndef RAFT_ELECTORS_ELECTOR_H
 #define RAFT_ELECTORS_ELECTOR_H
 
@@ -36,6 +36,7 @@ struct elector_config {
     struct elector_options options;
     uint32_t id;                     /* of the node */
     const struct metadata *metadata; /* as this node has applied it; a loan until close */
+    uint64_t seed; /* the key for chance_draw, where an order or a phase is arbitrary in Kafka */
     /* Where a broker's log of a partition ends now. Only users' electors ask. */
     uint64_t (*log_end)(const void *host, uint32_t broker, uint32_t partition);
     const void *host;
@@ -75,6 +76,9 @@ struct elector_input {
                     its last entry on taking office; applied here, nothing older is under way */
     uint32_t leader_epoch, partition_epoch;
     uint16_t isr;
+    /* ALTER_ISR: for each position in `isr`, the incarnation of that broker that the leader means
+     * (KIP-903). 0 or NULL: unknown, like Kafka's broker epoch -1. Valid only during the step. */
+    const uint32_t *isr_incarnations;
     bool stops;   /* HEARTBEAT: the broker was told to stop, and asks to be fenced first */
     bool clean;   /* HEARTBEAT: the broker's process before this one closed its logs */
     bool prefers; /* ELECT: the preferred replica leads if it may */

@@ -37,6 +37,8 @@ enum rng_purpose {
     RNG_TILT = 24,          /* which draws of a tilted run are moved */
     RNG_RETRY = 25,         /* number of the call */
     RNG_RECONNECT = 26,     /* number of the client, node */
+    RNG_ELECTOR = 27,       /* node, incarnation */
+    RNG_LAG_PHASE = 28,     /* node */
 };
 
 /* All streams of a purpose. */

@@ -178,14 +178,16 @@ static void broker_start(struct world *world, struct node *node)
     struct brokers *brokers = world->state.brokers;
     struct broker *broker = broker_of(world, node->state.id);
     metadata_open(&broker->metadata, brokers->layout);
-    broker->elector = brokers->rules->open(broker->elector, &(struct elector_config){
-                                                                .rules = brokers->rules,
-                                                                .options = brokers->options,
-                                                                .id = node->state.id,
-                                                                .metadata = &broker->metadata,
-                                                                .log_end = log_end,
-                                                                .host = &world->state,
-                                                            });
+    struct elector_config config = {
+        .rules = brokers->rules,
+        .options = brokers->options,
+        .id = node->state.id,
+        .metadata = &broker->metadata,
+        .seed = rng_key(world->seed, RNG_ELECTOR, node->state.id, node->state.incarnation),
+        .log_end = log_end,
+        .host = &world->state,
+    };
+    broker->elector = brokers->rules->open(broker->elector, &config);
     broker->role_leads = broker->sweeping = broker->knows_any = false;
     broker->role_leader = RAFT_NONE;
     broker->role_term = 0;
