@@ -9,6 +9,7 @@
 #include "sim/observe/timeline/strip.h"
 
 struct evidence;
+struct outcome_comparison;
 struct live_facts; /* sim/live/driver/facts.h */
 struct recording;  /* sim/observe/timeline/recording.h */
 
@@ -16,6 +17,8 @@ struct report {
     const struct run *run;
     const struct strip *strip;
     const struct evidence *evidence;
+    /* NULL unless the run was live and had topics. */
+    const struct outcome_comparison *outcome;
     const struct recording *recording; /* for an output that needs it */
     const struct live_facts *live;     /* NULL: the run was simulated */
     const struct settings *simulated;  /* live: the changes that simulate the same */

@@ -4,6 +4,7 @@
 #include "sim/analysis/live/page.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
+#include "sim/show/terminal/outcome.h"
 #include "sim/show/times.h"
 
 static void add_value_with_interval(cJSON *object, const char *name, struct metric_estimate value)
@@ -122,12 +123,15 @@ void live_study_print_json(const struct live_study *study, FILE *out)
     notes_add_json(object, study->scenario);
     tree_add_text(object, "why", text_of(&reason));
     tree_add_text(object, "differs_in",
-                  study->agreement == AGREEMENT_DIFFERS ? live_metric_at(study->culprit)->name
-                                                        : NULL);
+                  study->agreement == AGREEMENT_DIFFERS   ? live_metric_at(study->culprit)->name
+                  : study->agreement == AGREEMENT_OUTCOME ? "outcome"
+                                                          : NULL);
     tree_add_text(object, "phase",
                   study->phase < LIVE_METRICS ? live_metric_at(study->phase)->name : NULL);
     tree_add_text(object, "size",
-                  difference_size_name(study->agreement == AGREEMENT_DIFFERS, !study->slight));
+                  difference_size_name(study->agreement == AGREEMENT_DIFFERS ||
+                                           study->agreement == AGREEMENT_OUTCOME,
+                                       !study->slight));
     cJSON_AddBoolToObject(object, "outages_compared", study->unseen_stalls == 0);
     tree_add_live_changes(object, &study->plan.changes);
     tree_add_results(object, &study->results);
@@ -139,6 +143,10 @@ void live_study_print_json(const struct live_study *study, FILE *out)
         if (live_study_can_compare_metric(study, i))
             cJSON_AddItemToObject(metrics, live_metric_at(i)->name,
                                   metric_comparison_to_json(study, i));
+    tree_add_overridden_defaults(object, study->plan.server, study->scenario);
+    cJSON *outcomes = study->outcome_count ? cJSON_AddArrayToObject(object, "outcomes") : NULL;
+    for (size_t i = 0; i < study->outcome_count; i++)
+        cJSON_AddItemToArray(outcomes, outcome_to_json(&study->outcomes[i], study->scenario));
     tree_print(object, out);
     cJSON_Delete(object);
     text_close(&reason);

@@ -8,6 +8,8 @@
 #include "sim/show/output.h"
 
 enum { FAULTS_FILE, TRACE_FILE, FIRST_LOG };
+/* The name does not end in .log, so that *.log selects the nodes' logs. */
+#define CLIENTS_FILE "clients.txt"
 
 void kept_files_declare_names(struct out_folder *folder, const struct scenario *scenario)
 {
@@ -23,6 +25,8 @@ void kept_files_declare_names(struct out_folder *folder, const struct scenario *
         out_folder_declare(folder, "%s.log", text_of(&name));
         text_close(&name);
     }
+    if (scenario->layout.partition_count)
+        out_folder_declare(folder, CLIENTS_FILE);
 }
 
 bool kept_files_open(struct kept_files *kept_files, const char *folder,
@@ -39,6 +43,8 @@ bool kept_files_open(struct kept_files *kept_files, const char *folder,
     for (uint32_t i = 0; ok && i < scenario->node_count; i++)
         ok = file_out_open(&kept_files->logs[i + 1], path_join(stage, names[FIRST_LOG + i]).text,
                            error);
+    if (ok && scenario->layout.partition_count)
+        ok = file_out_open(&kept_files->logs[0], path_join(stage, CLIENTS_FILE).text, error);
     kept_files->is_open = ok;
     if (ok)
         fputs("unix_time\trun_time\tevent\taction\tnodes\tlinks\n", kept_files->faults.stream);
@@ -116,7 +122,7 @@ bool kept_files_close(struct kept_files *kept_files, struct error *error)
 {
     bool ok = save_or_discard_file(&kept_files->trace,
                                    save_or_discard_file(&kept_files->faults, true, error), error);
-    for (size_t id = 1; id < countof(kept_files->logs); id++)
+    for (size_t id = 0; id < countof(kept_files->logs); id++)
         ok = save_or_discard_file(&kept_files->logs[id], ok, error);
     if (kept_files->is_open)
         ok = out_folder_end(&kept_files->folder, ok, error);

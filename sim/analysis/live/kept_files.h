@@ -24,7 +24,7 @@ bool kept_files_open(struct kept_files *kept_files, const char *folder,
                      const struct scenario *scenario, struct error *error);
 /* Starts writing the cluster's trace events to the files, if they are open. */
 void kept_files_subscribe(struct kept_files *kept_files, const struct cluster_state *cluster);
-/* Appends a line to the log of node `id`. This is the callback for live_plan.line. */
+/* Appends a line to the log of node `id`, or of Kafka's clients if it is 0; see live_plan.line. */
 void kept_files_write_log_line(void *kept_files, uint32_t id, const char *line);
 /* Closes the files and moves them from the staging folder to their final place. */
 bool kept_files_close(struct kept_files *kept_files, struct error *error);

@@ -5,6 +5,7 @@
 
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
+#include "sim/show/terminal/outcome.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/times.h"
 
@@ -146,14 +147,19 @@ void live_study_describe_verdict(const struct live_study *study, struct text *te
     case AGREEMENT_HARM:
         sweep_harms_text(&study->all, text);
         break;
+    case AGREEMENT_OUTCOME:
+        text_add(text, "no simulated seed shares the outcome of %zu of %s", study->unshared_count,
+                 short_counted(study->outcome_count, "real run").text);
+        break;
     case AGREEMENT_DIFFERS:
         describe_main_difference(study, text);
         break;
     case AGREEMENT_TOO_FEW:
         text_add(text,
-                 "nothing differs so far, but a verdict needs %d completed failovers (or runs "
+                 "%sa verdict needs %d completed failovers (or runs "
                  "without a failover) and has only %" PRIu64,
-                 SAMPLES_ENOUGH, live_study_sample_count(study));
+                 study->unshared ? "" : "nothing differs so far, but ", SAMPLES_ENOUGH,
+                 live_study_sample_count(study));
         break;
     case AGREEMENT_NOISY:
         describe_noise_verdict(study, text);
@@ -260,6 +266,7 @@ static void add_run_summary(const struct live_study *study, struct text *text)
                  short_counted(study->spoiled, "run").text);
     describe_unchecked_harms(study->unchecked_harms, text);
     describe_live_overrides(&study->plan.changes, text);
+    describe_overridden_defaults(study->plan.server, study->scenario, text);
 }
 
 /* Prints the verdict's caveats. Also reports the harms of the real runs, such as
@@ -300,6 +307,14 @@ void live_study_write_report(const struct live_study *study, struct doc *doc)
     add_caveats(study, doc);
     objectives_write(&study->all.objectives, NULL, doc);
     notes_print(study->scenario, NULL, doc);
+    if (study->unshared) {
+        text = doc_paragraph(doc, "", 0);
+        text_add(text, "Below is the real run of seed %" PRIu64 ". ", study->unshared->real_seed);
+        outcome_describe(study->unshared, text);
+        outcome_print(study->unshared, study->scenario, doc);
+    } else if (study->outcome_count) {
+        text_add(doc_paragraph(doc, "", 0), "Each real outcome also occurs in the simulation.");
+    }
     add_comparison_table(study, doc);
     add_run_summary(study, doc_paragraph(doc, "", 0));
     times_print(&study->times, doc);

@@ -33,7 +33,7 @@
 
 /* The header of a child process's result. The child sends the parent, in this order: one byte to
  * announce that its cluster has started up, this header, a text, the run's serialised metrics
- * (`row_size` bytes), and the run's samples. */
+ * (`row_size` bytes), the periods of its outcome, and its samples. */
 struct run_summary {
     enum live_end end;
     enum verdict verdict;
@@ -43,7 +43,7 @@ struct run_summary {
     struct process_times times;
     uint32_t unchecked_harms;
     size_t text_size; /* the text is an error message, or the rule that was broken */
-    size_t row_size;
+    size_t row_size, period_count;
 };
 
 struct child {
@@ -95,11 +95,14 @@ static void serialise_run_result(const struct live_study *study, struct live_tri
     }
     outcome.text_size = trial->trouble.count;
     outcome.row_size = row.size;
+    outcome.period_count = trial->outcome.real.count;
     bytes_add(packed, &outcome, sizeof outcome);
     bytes_add(packed, text_of(&trial->trouble), outcome.text_size);
     if (end != LIVE_RAN)
         return;
     bytes_add(packed, row.data, row.size);
+    for (size_t i = 0; i < outcome.period_count; i++)
+        bytes_add(packed, &trial->outcome.real.items[i], sizeof(struct outcome_period));
     live_metrics_serialise_samples(trial->run, &trial->facts->stalls, packed);
     free(row.data);
 }
@@ -246,6 +249,16 @@ static bool was_run_disturbed_by_load(const struct live_study *study,
     return outcome->spoiled || noise_ms > smallest_relevant_change_ms("client.wait_ms", 0, 0);
 }
 
+static void add_outcome(struct live_study *study, uint64_t seed, const void *periods, size_t count)
+{
+    struct run_outcome real = {allocate(count, sizeof *real.items), count, count, NULL};
+    memcpy(real.items, periods, count * sizeof *real.items);
+    study->outcomes = make_room(study->outcomes, &study->outcome_room, study->outcome_count + 1,
+                                sizeof *study->outcomes);
+    study->outcomes[study->outcome_count++] =
+        (struct outcome_comparison){.real = real, .real_seed = seed};
+}
+
 /* Adds a real run's results to the study. If the machine's scheduling delays were too long,
  * discards the run's samples and queues its seed again, up to the repeat limit. Also adjusts the
  * limit on concurrent runs. */
@@ -256,7 +269,8 @@ static void add_finished_run(struct real_runs *real, const struct child *child,
     struct lateness *worst = &study->lateness;
     bool none_counts = study->spoiled == study->done;
     size_t calm_before = study->real[live_metric_index_by_name("calm_wait_ms")].count;
-    size_t row_at = sizeof *outcome + outcome->text_size, samples_at = row_at + outcome->row_size;
+    size_t row_at = sizeof *outcome + outcome->text_size, periods_at = row_at + outcome->row_size;
+    size_t samples_at = periods_at + outcome->period_count * sizeof(struct outcome_period);
     const struct bytes packed = {.data = child->sent.data + row_at, .size = outcome->row_size};
     const struct bytes samples = {.data = child->sent.data + samples_at,
                                   .size = child->sent.size - samples_at};
@@ -278,6 +292,8 @@ static void add_finished_run(struct real_runs *real, const struct child *child,
         pool_add(real->counted, run);
         times_merge(&study->times, &outcome->times);
         live_metrics_deserialise_samples(&samples, study->real);
+        if (outcome->period_count)
+            add_outcome(study, child->seed, child->sent.data + periods_at, outcome->period_count);
     }
     concurrency_limit_update(&real->pace, child->number, real->count + 1,
                              was_run_disturbed_by_load(study, outcome, calm_before));

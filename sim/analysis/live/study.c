@@ -1,6 +1,7 @@
 #include "sim/analysis/live/study.h"
 
 #include <math.h>
+#include <stdlib.h>
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/batch/batch.h"
@@ -63,7 +64,9 @@ enum live_end live_study_run(struct live_study *study)
                                            .work = simulate_one_seed,
                                            .take = add_simulated_run});
     metric_sample_list_sort(&study->simulated[live_metric_index_by_name("calm_wait_ms")]);
-    return live_study_run_real(study);
+    enum live_end end = live_study_run_real(study);
+    outcomes_compare(study->outcomes, study->outcome_count, study->scenario, OUTCOME_SEEDS);
+    return end;
 }
 
 /* Returns true if a metric can be compared on these real servers. `use` says what the metric needs
@@ -253,6 +256,8 @@ static enum agreement decide_live_verdict(const struct live_study *study)
         return AGREEMENT_OBJECTIVE;
     if (study->scenario->strict && sweep_unexpected_harms(&study->all))
         return AGREEMENT_HARM;
+    if (study->unshared && outcome_differs(study->unshared))
+        return AGREEMENT_OUTCOME;
     if (study->culprit < LIVE_METRICS)
         return study->distances[study->culprit].differs ? AGREEMENT_DIFFERS : AGREEMENT_NOISY;
     if (too_few)
@@ -276,6 +281,12 @@ void live_study_judge(struct live_study *study)
                 ? compare_real_with_simulated(&study->real[i], &study->simulated[i],
                                               tolerance_of(study, i))
                 : (struct distance){0};
+    for (size_t i = study->outcome_count; i-- > 0;) {
+        const struct outcome_comparison *outcome = &study->outcomes[i];
+        study->unshared_count += !outcome->sharing;
+        if (!outcome->sharing && (!study->unshared || outcome_differs(outcome)))
+            study->unshared = outcome;
+    }
     study->culprit = most_different_metric(study);
     study->agreement = decide_live_verdict(study);
     bool differs = study->agreement == AGREEMENT_DIFFERS;
@@ -290,6 +301,9 @@ void live_study_close(struct live_study *study)
         metric_sample_list_close(&study->real[i]);
         metric_sample_list_close(&study->simulated[i]);
     }
+    for (size_t i = 0; i < study->outcome_count; i++)
+        outcome_comparison_close(&study->outcomes[i]);
+    free(study->outcomes);
     sweep_close(&study->all);
     columns_close(&study->columns);
     text_close(&study->unsafe);

@@ -14,6 +14,7 @@
     X(LATE, "machine late", 6)                                                                     \
     X(OBJECTIVE, "objective", 1)                                                                   \
     X(HARM, "expectation", 1)                                                                      \
+    X(OUTCOME, "differs", 1)                                                                       \
     X(DIFFERS, "differs", 1)                                                                       \
     X(NOISY, "cannot tell", 6)                                                                     \
     X(TOO_FEW, "too few runs", 6)                                                                  \
@@ -56,7 +57,13 @@ struct live_study {
     struct process_times times; /* excludes runs with too long scheduling delays */
     uint64_t simulated_runs;
     struct metric_sample_list real[LIVE_METRICS], simulated[LIVE_METRICS];
+    struct outcome_comparison *outcomes; /* with topics: one for each run that gave samples */
+    size_t outcome_count, outcome_room;
     /* live_study_judge sets the remaining fields. */
+    /* The number of real outcomes that no seed shares, and one of them: if possible, one that
+     * differs. */
+    size_t unshared_count;
+    const struct outcome_comparison *unshared;
     struct distance distances[LIVE_METRICS];
     double slack_ms;      /* times that differ by less count as equal */
     double calm_noise_ms; /* how much longer real clients wait, without faults */

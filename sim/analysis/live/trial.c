@@ -9,6 +9,8 @@ static void subscribe_observers(void *context, const struct cluster_state *clust
     struct live_trial *trial = context;
     strip_open(trial->strip, cluster);
     evidence_open(trial->evidence, cluster);
+    if (cluster->brokers)
+        outcome_subscribe(&trial->outcome.real, cluster);
     kept_files_subscribe(&trial->kept_files, cluster);
 }
 
@@ -24,6 +26,9 @@ static enum live_end run_on_real_processes(struct live_trial *trial)
                 &(struct run_options){
                     .driver = &driver, .subscribe = subscribe_observers, .context = trial});
     const struct live_facts *facts = trial->facts = live_finish(trial->live);
+    trial->outcome.real_seed = trial->seed;
+    if (trial->outcome.real.trackers)
+        outcome_finish(&trial->outcome.real, trial->run->cluster);
     if (!facts->failed)
         return LIVE_RAN;
     text_add(&trial->trouble, "%s%s\n%s", facts->failure.text,
@@ -51,6 +56,7 @@ void live_trial_close(struct live_trial *trial)
     run_free(trial->run);
     strip_free(trial->strip);
     evidence_free(trial->evidence);
+    outcome_comparison_close(&trial->outcome);
     if (trial->live)
         live_free(trial->live);
     text_close(&trial->trouble);

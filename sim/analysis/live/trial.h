@@ -6,6 +6,7 @@
 #include "sim/live/driver/live.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/observe/run/run.h"
+#include "sim/observe/timeline/outcome.h"
 #include "sim/observe/timeline/strip.h"
 
 enum live_end { LIVE_RAN, LIVE_FAILED, LIVE_INTERRUPTED, LIVE_NOT_KEPT, LIVE_CRASHED };
@@ -20,6 +21,7 @@ struct live_trial {
     struct run *run;
     struct strip *strip;
     struct evidence *evidence;
+    struct outcome_comparison outcome; /* only its real side, which is empty without topics */
     const struct live_facts *facts;
     struct text trouble; /* the error message if the run did not end with LIVE_RAN */
     struct live *live;

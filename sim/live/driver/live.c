@@ -248,6 +248,7 @@ const struct live_facts *live_finish(struct live *live)
     facts->lateness.max_ns = max_u64(facts->lateness.max_ns, stalls_longest_ns(&facts->stalls));
     facts->spoiled = facts->lateness.p99_ns > timeout_ns / OFTEN_LATE ||
                      facts->lateness.max_ns > timeout_ns / ONCE_LATE;
+    partitions_read_leader_logs(live);
     lab_close(live->lab);
     live->lab = NULL;
     return facts;

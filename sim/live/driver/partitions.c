@@ -92,6 +92,27 @@ void partitions_start_clients(struct live *live)
         send_to_clients(live, "begin\n");
 }
 
+void partitions_read_leader_logs(struct live *live)
+{
+    const struct cluster_state *cluster = &live->world->state;
+    for (uint32_t i = 0; i < cluster->scenario->layout.partition_count && !live->facts.failed;
+         i++) {
+        struct write_ids ids = {0};
+        uint32_t leader = partition_leader(cluster, i);
+        if (leader && !live->plan.server->system->read_partition(&live->deployment, leader, i, &ids,
+                                                                 &live->facts.failure))
+            live_fail(live, leader);
+        for (size_t k = 0; k < ids.count; k++) {
+            struct replica *replica = broker_replica(cluster, leader, i);
+            must(ids.items[k] <= cluster->brokers->records.count);
+            *(struct replica_record *)packed_add(&replica->log, &replica_record_type) =
+                (struct replica_record){.record = ids.items[k]};
+            replica->end++;
+        }
+        free(ids.items);
+    }
+}
+
 /* ---- hooks ---- */
 
 /* Sends a producer's next Kafka record. The producer cycles through the partitions of its topic. */

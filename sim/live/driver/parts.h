@@ -106,6 +106,8 @@ struct broker_hooks partitions_hooks(void);
 void partitions_handle_consumed(struct live *live, const char *words);
 /* Notifies the Kafka clients that the run has reached time 0. */
 void partitions_start_clients(struct live *live);
+/* Copies the log of each partition's leader from its files, once the run has ended. */
+void partitions_read_leader_logs(struct live *live);
 /* Applies a broker or partition event from Kafka's log to the simulator's state. */
 void partitions_apply_record(struct live *live, struct record record);
 /* Stores whether the Kafka record `number` was acknowledged, and emits a trace event. */

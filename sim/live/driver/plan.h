@@ -8,7 +8,7 @@ struct live_plan {
     const struct server *server;
     const char *data;        /* the folder for the nodes' files; NULL keeps them in memory */
     struct settings changes; /* the changes made to the scenario; see live_add_required_overrides */
-    /* If not NULL, this is called with each line that a node prints. */
+    /* If not NULL, this is called with each line that a node prints, or a client (`id` 0). */
     void (*line)(void *context, uint32_t id, const char *line);
     void *context;
     /* If not NULL, the run's clock starts only once the cluster is ready and this returns true. */

@@ -138,21 +138,19 @@ uint64_t processes_update(struct live *live)
 
 /* ---- output and exits ---- */
 
-/* Passes the host's buffered line to the client handler, or to the caller's callback and the
+/* Passes the host's buffered line to the caller's callback, and to the client handler or the
  * server's log parser. Keeps a copy for error reports, and clears the buffer. */
 static void dispatch_output_line(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
     const char *line = text_of(&process->line);
     snprintf(process->last_lines[process->line_count++ % LAST_LINES], LAST_LINE_SIZE, "%s", line);
-    if (!is_node(live, host)) {
+    if (live->plan.line)
+        live->plan.line(live->plan.context, is_node(live, host) ? host : 0, line);
+    if (!is_node(live, host))
         clients_handle_line(live, host - live->world->state.node_count, line);
-    } else {
-        if (live->plan.line)
-            live->plan.line(live->plan.context, host, line);
-        if (!server_reports_steps(live->plan.server))
-            live->plan.server->system->read(&live->deployment, host, line);
-    }
+    else if (!server_reports_steps(live->plan.server))
+        live->plan.server->system->read(&live->deployment, host, line);
     text_clear(&process->line);
 }
 

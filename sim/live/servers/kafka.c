@@ -13,6 +13,7 @@
 #include "sim/base/paths.h"
 #include "sim/live/servers/kafka_partitions.h"
 #include "sim/live/servers/kafka_quorum.h"
+#include "sim/live/servers/kafka_segments.h"
 #include "sim/live/servers/kafka_settings.h"
 #include "sim/live/servers/program.h"
 
@@ -314,7 +315,7 @@ static bool start_jvm_for_all_clients(struct deployment *deployment, uint32_t nu
     arguments_add(&arguments, "%s", scenario->elector_options.elr ? "true" : "false");
     kafka_format_topics(&text, scenario);
     bool ok = write_and_free_text(folder, "topics", &text, error) &&
-              write_log4j_config(deployment, folder, "ERROR", error) &&
+              write_log4j_config(deployment, folder, "WARN", error) &&
               program_write_file(folder, "Client.java", kafka_client_source, error);
     for (uint32_t client = 0; ok && client <= scenario->client_count; client++) {
         const struct client_plan *plan = client ? &scenario->clients[client - 1] : NULL;
@@ -337,6 +338,20 @@ static void read_log_line(struct deployment *deployment, uint32_t id, const char
     kafka_quorum_read_log_line(&kafka->voters[id], deployment, id, line);
     if (deployment->scenario->layout.partition_count)
         kafka_partitions_read_log_line(&kafka->partitions, deployment, id, line);
+}
+
+static bool read_partition(const struct deployment *deployment, uint32_t id, uint32_t partition,
+                           struct write_ids *ids, struct error *error)
+{
+    const struct scenario *scenario = deployment->scenario;
+    uint32_t topic = 0;
+    while (partition >= scenario->topics[topic].first + scenario->topics[topic].count)
+        topic++;
+    char folder[PATH_SIZE];
+    snprintf(folder, sizeof folder, "%s/" KAFKA_DATA "/%s-%" PRIu32,
+             lab_folder(deployment->lab, id), kafka_topic_name(scenario, topic).text,
+             partition - scenario->topics[topic].first);
+    return &scenario->topics[topic] == scenario->offsets || kafka_read_segments(folder, ids, error);
 }
 
 static void close_kafka(struct deployment *deployment)
@@ -363,5 +378,7 @@ const struct system system_kafka = {
     .start_member = start_member,
     .start_client = start_jvm_for_all_clients,
     .read = read_log_line,
+    .read_partition = read_partition,
+    .overridden_defaults = kafka_overridden_defaults,
     .close = close_kafka,
 };

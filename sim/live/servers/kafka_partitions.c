@@ -293,7 +293,8 @@ static void read_broker_line(struct kafka_partitions *partitions,
                              const struct deployment *deployment, uint32_t id, const char *text)
 {
     const struct kafka_line line = kafka_line_read(text);
-    bool leads = line.event == KAFKA_LEADS, follows = line.event == KAFKA_FOLLOWS;
+    bool leads = line.event == KAFKA_LEADS && !partitions->unregistered[id];
+    bool follows = line.event == KAFKA_FOLLOWS;
     struct record record = {.node = id};
     if (!(leads || follows || line.event == KAFKA_OPENS) ||
         !parse_partition_name(deployment, line.name, &record.index))
@@ -330,6 +331,10 @@ void kafka_partitions_read_log_line(struct kafka_partitions *partitions,
         read_controller_line(partitions, deployment, id, controller);
     else if (broker)
         read_broker_line(partitions, deployment, id, broker);
+    else if (strstr(line, " [BrokerServer id=") && strstr(line, " from SHUTDOWN to STARTING"))
+        partitions->unregistered[id] = true;
+    else if (strstr(line, "] Successfully registered broker "))
+        partitions->unregistered[id] = false;
 }
 
 void kafka_partitions_close(struct kafka_partitions *partitions)

@@ -28,6 +28,9 @@ struct kafka_partitions {
     struct kafka_changes uncommitted; /* changes that await their commit, oldest first */
     struct kafka_partition *items;    /* one element per partition */
     uint64_t operations;              /* counts the operations that changed something */
+    /* The broker has started, but the controller has not accepted it yet. It replays the metadata
+     * meanwhile, and logs the leaderships of its previous process, which it does not serve. */
+    bool unregistered[LAB_HOSTS_MAX + 1];
 };
 
 void kafka_partitions_read_log_line(struct kafka_partitions *partitions,

@@ -168,6 +168,19 @@ static void add_leadership_settings(struct text *text, const struct elector_opti
                  options->rebalance_ns / NS_PER_S);
 }
 
+struct settings kafka_overridden_defaults(const struct scenario *scenario)
+{
+    static const char *const overrides[] = {
+        "auto.create.topics.enable=false",
+        /* Many servers share one machine. */
+        "num.network.threads=1", "num.io.threads=2", "background.threads=2",
+        "group.coordinator.threads=1", "log.cleaner.dedupe.buffer.size=2097152",
+        /* Only without topics: a broker then stands in for a learner, which never gives up. */
+        "initial.broker.registration.timeout.ms=1000000000"};
+    return (struct settings){(uint32_t)countof(overrides) - (scenario->layout.partition_count > 0),
+                             overrides};
+}
+
 void kafka_format_server_properties(struct text *text, const struct scenario *scenario, uint32_t id,
                                     const struct node_options *options)
 {
@@ -180,16 +193,10 @@ void kafka_format_server_properties(struct text *text, const struct scenario *sc
         add_leadership_settings(text, &scenario->elector_options);
     if (scenario->offsets)
         text_add(text, "offsets.topic.num.partitions=%" PRIu32 "\n", scenario->offsets->count);
-    /* Make a broker wait for a controller indefinitely, as simulated nodes do. By default it
-     * exits after a minute. */
-    text_add(text, "initial.broker.registration.timeout.ms=%d\n", TIMEOUT_MAX_MS);
-    text_add(text, "log.dirs=" KAFKA_DATA "\n"
-                   "auto.create.topics.enable=false\n"
-                   "num.network.threads=1\n"
-                   "num.io.threads=2\n"
-                   "background.threads=2\n"
-                   "group.coordinator.threads=1\n"
-                   "log.cleaner.dedupe.buffer.size=2097152\n");
+    text_add(text, "log.dirs=" KAFKA_DATA "\n");
+    struct settings overrides = kafka_overridden_defaults(scenario);
+    for (uint32_t i = 0; i < overrides.count; i++)
+        text_add(text, "%s\n", overrides.items[i]);
 }
 
 /* ---- clients ---- */

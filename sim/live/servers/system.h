@@ -46,6 +46,11 @@ struct deployment {
     void *context;
 };
 
+struct write_ids {
+    uint32_t *items;
+    size_t count, room;
+};
+
 /* Describes how to run one kind of real server, such as etcd, and its clients.
  *
  * raftsim controls each client process with lines on standard input and output. The client first
@@ -98,6 +103,12 @@ struct system {
     /* Sends a member an operator's request: a leadership transfer, or the membership change in a
      * RAFT_PROPOSE. NULL for built-in nodes, and for systems that support neither request. */
     void (*operate)(struct deployment *deployment, uint32_t id, const struct raft_input *input);
+    /* With topics: appends the ID of each write in broker `id`'s log of the partition. */
+    bool (*read_partition)(const struct deployment *deployment, uint32_t id, uint32_t partition,
+                           struct write_ids *ids, struct error *error);
+    /* Returns the defaults that raftsim overrides although the scenario does not ask for it, as
+     * NAME=VALUE. NULL if the system does not list them. */
+    struct settings (*overridden_defaults)(const struct scenario *scenario);
     void (*close)(struct deployment *deployment); /* frees what `state` owns; may be NULL */
 };
 

@@ -24,6 +24,16 @@ void tree_add_live_changes(cJSON *object, const struct settings *changes)
         cJSON_AddItemToArray(list, cJSON_CreateString(changes->items[i]));
 }
 
+void tree_add_overridden_defaults(cJSON *object, const struct server *server,
+                                  const struct scenario *scenario)
+{
+    if (!server->system->overridden_defaults)
+        return;
+    struct settings overrides = server->system->overridden_defaults(scenario);
+    cJSON_AddItemToObject(object, "overridden_defaults",
+                          cJSON_CreateStringArray(overrides.items, (int)overrides.count));
+}
+
 static cJSON *unexpected_event_to_json(const struct cluster_state *cluster,
                                        const struct unexpected_event *event)
 {
@@ -57,4 +67,5 @@ void tree_add_live(cJSON *object, const struct run *run, const struct live_facts
     for (size_t i = 0; i < details->unexpected_count; i++)
         cJSON_AddItemToArray(
             list, unexpected_event_to_json(run->cluster, &details->unexpected_events[i]));
+    tree_add_overridden_defaults(live, details->server, run->scenario);
 }

@@ -70,6 +70,9 @@ cJSON *server_to_json(const struct server *server);
 void tree_add_unchecked_harms(cJSON *object, uint32_t harms);
 /* Adds the list "changed": the scenario's settings that raftsim overrode to run real processes. */
 void tree_add_live_changes(cJSON *object, const struct settings *changes);
+/* Adds the list "overridden_defaults", if the server's system has one. */
+void tree_add_overridden_defaults(cJSON *object, const struct server *server,
+                                  const struct scenario *scenario);
 /* Adds "live": what ran, what was not checked, how late the machine was. */
 void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts);
 

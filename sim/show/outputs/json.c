@@ -9,6 +9,7 @@
 #include "sim/show/output.h"
 #include "sim/show/system.h"
 #include "sim/show/tally.h"
+#include "sim/show/terminal/outcome.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
@@ -203,6 +204,9 @@ static void write_json(const struct report *report, FILE *out)
     add_head(object, run);
     if (report->live)
         tree_add_live(object, run, report->live);
+    if (report->outcome)
+        cJSON_AddItemToObject(cJSON_GetObjectItem(object, "live"), "outcome",
+                              outcome_to_json(report->outcome, run->scenario));
     struct results results = results_of_run(run);
     tree_add_results(object, &results);
     add_network(object, run->scenario);

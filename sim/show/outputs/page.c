@@ -1,4 +1,5 @@
 #include "sim/show/terminal/page.h"
+#include "sim/show/terminal/outcome.h"
 
 enum { FIRST_SHOWN = 3, ALL_SHOWN = 6 };
 
@@ -40,6 +41,10 @@ static void add_head(const struct page *page)
 {
     page_verdict(page);
     page_warn_of_scheduling_delays(page);
+    if (page->report->outcome) {
+        outcome_describe(page->report->outcome, doc_paragraph(page->doc, "", 0));
+        doc_paint(page->doc, page->report->outcome->sharing ? PAINT_NONE : PAINT_BAD);
+    }
     if (page->report->run->cluster->stream->judge.broken)
         doc_print(page->doc, "\n");
     page_violation(page);
@@ -50,6 +55,8 @@ static void add_all_parts(const struct page *page)
     page_settings(page);
     page_print_live_run_details(page);
     page_actions(page);
+    if (page->report->outcome)
+        outcome_print(page->report->outcome, page->scenario, page->doc);
     page_partitions(page);
     bool partitions_drawn = page_draw_partition_timeline(page);
     page_elections(page);

@@ -1,12 +1,13 @@
 #include <string.h>
 
+#include "sim/cluster/brokers/state.h"
 #include "sim/cluster/user_log.h"
 #include "sim/show/output.h"
 
 /* A line is made here and handed over whole; names longer than a line's room cannot occur. */
 struct line {
     size_t count;
-    char text[1024];
+    char text[4096];
 };
 
 static void put(struct line *line, const char *text)
@@ -120,6 +121,28 @@ static void put_user_line(struct line *line, const char *text)
     put(line, "\"");
 }
 
+static void put_isr(struct line *line, const struct cluster_state *cluster,
+                    const struct record *record)
+{
+    const struct metadata_layout *layout = cluster->brokers->layout;
+    uint32_t partition = (uint32_t)record->index;
+    const struct metadata_partition *is =
+        &cluster->brokers->items[record->node].metadata.partitions[partition];
+    const char *before = "\"";
+    if (!is->has_isr)
+        return;
+    put_key(line, "isr");
+    put(line, "[");
+    for (uint32_t i = 0; i < layout->stride; i++)
+        if (is->isr & metadata_at(i) && metadata_replica(layout, partition, i)) {
+            put(line, before);
+            put(line, node_name(cluster, metadata_replica(layout, partition, i)));
+            put(line, "\"");
+            before = ",\"";
+        }
+    put(line, "]");
+}
+
 static void write_record(const struct cluster_state *cluster, const struct record *record,
                          FILE *out)
 {
@@ -141,6 +164,8 @@ static void write_record(const struct cluster_state *cluster, const struct recor
     put_detail(&line, info->detail, record);
     if (record->kind == RECORD_USER_LOG)
         put_user_line(&line, user_log_line(cluster, record->value)->text);
+    if (record->kind == RECORD_PARTITION_CHANGED)
+        put_isr(&line, cluster, record);
     put(&line, "}\n");
     fwrite(line.text, 1, line.count, out);
 }

@@ -49,6 +49,17 @@ void describe_live_overrides(const struct settings *changes, struct text *text)
     text_add(text, "%s", changes->count ? "." : "");
 }
 
+void describe_overridden_defaults(const struct server *server, const struct scenario *scenario,
+                                  struct text *text)
+{
+    if (!server->system->overridden_defaults)
+        return;
+    struct settings overrides = server->system->overridden_defaults(scenario);
+    text_add(text, " Besides the scenario's settings, these override the server's defaults:");
+    for (uint32_t i = 0; i < overrides.count; i++)
+        text_add(text, " %s%c", overrides.items[i], i + 1 < overrides.count ? ',' : '.');
+}
+
 void page_print_live_run_details(const struct page *page)
 {
     const struct live_facts *live = page->report->live;
@@ -74,6 +85,7 @@ void page_print_live_run_details(const struct page *page)
             " Replacing a member takes two membership changes, a removal and then an addition.");
     describe_unchecked_harms(harms_not_checked(cluster), text);
     describe_live_overrides(&live->changes, text);
+    describe_overridden_defaults(live->server, page->scenario, text);
 }
 
 /* Prints a warning if a live run's scheduling delays were too long to trust its times. */

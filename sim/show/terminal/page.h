@@ -110,6 +110,9 @@ void describe_scheduling_delays(const struct lateness *lateness, struct text *te
 void describe_unchecked_harms(uint32_t harms, struct text *text);
 /* Adds a space and a sentence that names each change; nothing if there is none. */
 void describe_live_overrides(const struct settings *changes, struct text *text);
+/* Appends a sentence on the server's own defaults that raftsim overrides, if it lists them. */
+void describe_overridden_defaults(const struct server *server, const struct scenario *scenario,
+                                  struct text *text);
 /* These print parts of a live run's report, and nothing for a simulated run. The first prints which
  * servers were used, how long they took to start, what such a run cannot observe, and which
  * settings were changed for it. */
