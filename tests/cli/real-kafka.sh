@@ -20,3 +20,11 @@ holds "a heartbeat of Kafka 3.9 times out after half a session" heartbeat_times_
 expect "a moved partition waits for the fetch that is parked at its new leader" 0 \
     "$program" run live-kafka --set 'topics[0].partitions=6' --set 'expect={"produce.stall_ms": "> 250ms"}' \
     --set 'timeline=[{"at": "10s", "do": "stop", "node": "n1"}]'
+
+isr_after_crash()
+{
+    "$program" run live-kafka --format trace --set 'timeline=[{"at": "8s", "do": "crash", "node": "n2"}]' |
+        jq -es 'map(select(.record == "partition_changed" and .partition == 0).isr) |
+            first == ["n1", "n2", "n3"] and last == ["n1", "n3"]'
+}
+holds "a trace names the members of the ISR" isr_after_crash

@@ -8,7 +8,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/base/file.h"
 #include "sim/base/paths.h"
+#include "sim/live/servers/kafka_segments.h"
 #include "sim/live/servers/kafka_settings.h"
 #include "tests/unit/unit.h"
 
@@ -261,6 +263,17 @@ TEST(a_broker_leads_after_the_change_and_gives_up_only_partitions_led_since_its_
         {0}});
 }
 
+TEST(a_restarted_broker_leads_nothing_until_it_is_registered)
+{
+    assert_log_lines_yield_events((const struct line[]){
+        {LINE(1, "BrokerServer", "Transition from SHUTDOWN to STARTING"), ""},
+        {TAKES_OVER, ""},
+        {FOLLOWS, ""},
+        {LINE(1, "BrokerLifecycleManager", "Successfully registered broker 1 with broker"), ""},
+        {TAKES_OVER, "n1 partition_led t1 i2 v21"},
+        {0}});
+}
+
 TEST(a_line_that_is_truncated_or_has_an_unknown_name_produces_no_record)
 {
     assert_log_lines_yield_events((const struct line[]){
@@ -318,6 +331,48 @@ TEST(a_node_has_its_roles_and_the_timeouts_of_the_scenario)
     HAS(&text, "process.roles=controller");
     scenario_close(&scenario);
     text_close(&text);
+}
+
+TEST(the_listed_overrides_are_written_and_leave_the_registration_timeout_alone)
+{
+    struct scenario scenario;
+    struct text text = {0};
+    parse_scenario(&scenario, BROKERS(""));
+    struct node_options options = first_node_options(&scenario);
+    struct settings overrides = system_kafka.overridden_defaults(&scenario);
+    kafka_format_server_properties(&text, &scenario, 1, &options);
+    ck_assert_uint_gt(overrides.count, 0);
+    for (uint32_t i = 0; i < overrides.count; i++)
+        ck_assert_ptr_nonnull(strstr(text.data, overrides.items[i]));
+    ck_assert_ptr_null(strstr(text.data, "initial.broker.registration"));
+    scenario_close(&scenario);
+    text_close(&text);
+}
+
+TEST_EACH(a_segment_yields_the_writes_of_its_complete_batches_unless_it_is_compressed, 0, 2)
+{
+    /* The header has the length, the version and the compression. The records are writes 7 and 258,
+     * and the second one's time takes two bytes. */
+    uint8_t batch[84] = {[11] = 72, [16] = 2, [22] = (uint8_t)_i};
+    static const uint8_t first[] = {20, 0, 0, 0, 1, 8, 0, 0, 0, 7, 0};
+    static const uint8_t second[] = {22, 0, 0x90, 3, 2, 1, 8, 0, 0, 1, 2, 0};
+    memcpy(batch + 61, first, sizeof first);
+    memcpy(batch + 72, second, sizeof second);
+    char folder[] = "/tmp/raftsim-segment-XXXXXX";
+    ck_assert_ptr_nonnull(mkdtemp(folder));
+    FILE *file = fopen(path_join(folder, "0.log").text, "wb");
+    for (size_t i = 0; i < 3; i++)
+        fwrite(batch, 1, sizeof batch - (i == 2), file);
+    fclose(file);
+    struct write_ids ids = {0};
+    struct error error;
+    bool ok = kafka_read_segments(folder, &ids, &error);
+    directory_remove(folder);
+    ck_assert_int_eq(ok, !_i);
+    ck_assert_uint_eq(ids.count, _i ? 0 : 4);
+    for (size_t i = 0; i < ids.count; i++)
+        ck_assert_uint_eq(ids.items[i], i % 2 ? 258 : 7);
+    free(ids.items);
 }
 
 TEST(topic_and_producer_settings_match_the_scenario)

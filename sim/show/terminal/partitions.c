@@ -325,7 +325,7 @@ static void produce_row(const struct page *page)
         add_count(text, lost, "lost", "lost");
         add_count(text, conflicting, "conflicting", "conflicting");
     } else {
-        text_add(text, "; record loss was not checked");
+        text_add(text, "; see OUTCOME for lost records");
     }
     doc_paint(page->doc, lost || conflicting ? PAINT_BAD : PAINT_NONE);
     add_waits(page, doc_paragraph(page->doc, "", 2));
