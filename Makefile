@@ -92,7 +92,7 @@ real-clients: $(BUILD)/raftsim ## real client libraries under faults: [CASES="no
 	@scripts/real/clients $< --measure $(SERVERS) $(CASES)
 live-shipped: $(BUILD)/raftsim ## run all shipped scenarios on a real etcd: [ETCD=PROGRAM]
 	@scripts/real/live-shipped $< $(or $(ETCD),$(SERVERS)/etcd-3.6/etcd)
-situations: $(BUILD)/raftsim ## real servers in 20 random situations: [SEED=1]
+situations: $(BUILD)/raftsim ## real servers in 40 random situations: [SEED=1]
 	@scripts/real/situations $< $(SERVERS) $(or $(SEED),1)
 starts: $(BUILD)/raftsim ## real etcd and Nomad start exactly when raftsim says so
 	@scripts/real/starts $< $(SERVERS)

@@ -28,7 +28,7 @@ def random_fault(draw: random.Random, node: str, controllers: list[str]) -> Json
 def random_scenario(draw: random.Random, version: str) -> Json:
     """Returns a scenario with two or three faults on different nodes. Each begins at most 8 s after the one before,
     which is then still in effect or, after a restart, still has its session."""
-    controllers = draw.choice([[], ["n4"], ["n4"], ["n4", "n5", "n6"]])
+    controllers = ["n4", "n5", "n6"][:draw.choice([0, 1, 1, 3])]
     factor = draw.choice([2, 3, 3])
     timeline: list[Json] = []
     at_ms = draw.randrange(8000, 10000, 100)
