@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "raft/chance.h"
 #include "raft/room.h"
 
 void controller_add(struct draft *draft, struct metadata_change change)
@@ -18,18 +19,20 @@ void controller_note(struct controller *controller, struct elector_note note)
     elector_output_note(controller->output, note);
 }
 
-static void count_partition(struct controller *controller, const struct metadata_partition *is,
-                            uint32_t by)
+static void count_partition(struct controller *controller, uint32_t partition,
+                            const struct metadata_partition *is, uint32_t by)
 {
     controller->unassigned += is->assigned ? 0 : by;
     controller->leaderless += is->assigned && !is->leader ? by : 0;
+    if (controller_follows(controller, KAFKA_TIMERS_ON_DEMAND))
+        controller->imbalanced += controller_is_imbalanced(controller, partition, is) ? by : 0;
 }
 
 static void on_changed(void *context, uint32_t partition, const struct metadata_partition *before)
 {
     struct controller *controller = context;
-    count_partition(controller, before, UINT32_MAX); /* one less */
-    count_partition(controller, &controller->ahead.partitions[partition], 1);
+    count_partition(controller, partition, before, UINT32_MAX); /* one less */
+    count_partition(controller, partition, &controller->ahead.partitions[partition], 1);
 }
 
 /* The index that a command will have is not known: in `ahead` it is the next one. */
@@ -51,13 +54,12 @@ static void copy_ahead(struct controller *controller)
     const struct metadata *metadata = controller->config.metadata;
     struct metadata *ahead = &controller->ahead;
     metadata_copy(ahead, metadata);
-    controller->unassigned = controller->leaderless = 0;
+    controller->unassigned = controller->leaderless = controller->imbalanced = 0;
     for (uint32_t i = 0; i < metadata->layout->partition_count; i++)
-        count_partition(controller, &ahead->partitions[i], 1);
+        count_partition(controller, i, &ahead->partitions[i], 1);
     for (uint32_t i = 1; i <= metadata->layout->broker_count; i++)
         controller->live[i] = ahead->brokers[i].epoch && !ahead->brokers[i].fenced;
     controller->stuck = controller->registering = false;
-    controller_open_sessions(controller);
 }
 
 /* Only a controller needs memory for it. */
@@ -70,6 +72,24 @@ static void need(struct controller *controller)
     controller->live =
         room_for(controller->live, &controller->live_room, brokers, sizeof *controller->live);
     controller->live[0] = false;
+}
+
+/* Kafka takes brokers from hash tables, whose order an operator cannot predict. The order matters:
+ * of two replicas whose sessions expire together, only the one fenced last stays in the ISR. */
+static void order_brokers(struct controller *controller)
+{
+    const struct elector_config *config = &controller->config;
+    uint32_t count = config->metadata->layout->broker_count;
+    uint64_t key = chance_draw(config->seed, controller->term);
+    uint32_t *order = room_for(controller->order, &controller->order_room, count, sizeof *order);
+    for (uint32_t i = 0; i < count; i++) {
+        uint64_t place =
+            config->rules->shuffles_brokers ? chance_between(chance_draw(key, i), 0, i) : i;
+        if (place != i)
+            order[i] = order[place];
+        order[place] = i + 1;
+    }
+    controller->order = order;
 }
 
 /* Brokers greet a leader as soon as they know of it, which may be before it is in office. */
@@ -87,15 +107,17 @@ static void take_office(struct controller *controller)
     const struct elector_options *options = &controller->config.options;
     uint64_t now_ns = controller->input->now_ns;
     need(controller);
+    order_brokers(controller);
     controller->active = true;
     controller->commands = controller->config.metadata->commands;
     controller->outstanding = 0;
     controller->preferring = controller->late = false;
     controller->new_due_ns = now_ns + options->timeout_ns;
     controller->check_due_ns = now_ns + options->check_ns;
-    controller->prefer_due_ns =
-        options->rebalance_ns ? now_ns + options->rebalance_ns : CONTROLLER_NEVER;
+    controller->prefer_due_ns = controller->unclean_due_ns = CONTROLLER_NEVER;
     copy_ahead(controller);
+    controller_open_sessions(controller,
+                             controller_follows(controller, KAFKA_FAILOVER_RENEWS_FENCED));
     controller_mend(controller);
     controller_hear_again(controller);
     controller_begin(controller);
@@ -106,6 +128,7 @@ static void on_role(struct controller *controller)
     const struct elector_input *input = controller->input;
     controller->active = false;
     controller->leads = input->leads;
+    controller->term = input->term;
     controller->from_index = input->applied;
     if (controller->leads)
         await_greetings(controller);
@@ -127,6 +150,7 @@ static void decide_again(struct controller *controller)
     for (uint32_t i = 1; i <= count; i++)
         controller->greetings[i].lost = is_lost(controller, i);
     copy_ahead(controller);
+    controller_open_sessions(controller, false);
     if (!controller->config.options.retry_ns)
         return;
     for (uint32_t i = 1; i <= count; i++)
@@ -192,6 +216,23 @@ static void on_timeout(struct controller *controller)
     }
     if (now_ns >= controller->prefer_due_ns)
         controller_prefer(controller);
+    if (now_ns >= controller->unclean_due_ns)
+        controller_elect_unclean(controller);
+}
+
+/* Starts the timers for preferred and unclean elections, unless they are running or disabled. */
+static void schedule_elections(struct controller *controller)
+{
+    uint64_t now_ns = controller->input->now_ns;
+    uint64_t prefer_ns = controller->config.options.rebalance_ns;
+    uint64_t unclean_ns = controller->config.rules->unclean_check_ns;
+    bool always = !controller_follows(controller, KAFKA_TIMERS_ON_DEMAND);
+    if (controller->prefer_due_ns == CONTROLLER_NEVER && prefer_ns &&
+        (always || controller->imbalanced))
+        controller->prefer_due_ns = now_ns + prefer_ns;
+    if (controller->unclean_due_ns == CONTROLLER_NEVER && unclean_ns &&
+        (always || controller->leaderless))
+        controller->unclean_due_ns = now_ns + unclean_ns;
 }
 
 static void on_operator(struct controller *controller)
@@ -249,7 +290,8 @@ static uint64_t deadline(const struct controller *controller)
         return CONTROLLER_NEVER;
     if (controller->stuck)
         return controller->outstanding ? CONTROLLER_NEVER : controller->retry_due_ns;
-    uint64_t due_ns = earlier(controller_fence_due(controller), controller->prefer_due_ns);
+    uint64_t due_ns = earlier(controller_fence_due(controller),
+                              earlier(controller->prefer_due_ns, controller->unclean_due_ns));
     return controller->unassigned ? earlier(due_ns, controller->new_due_ns) : due_ns;
 }
 
@@ -267,6 +309,8 @@ static void step(void *self, const struct elector_input *input, struct elector_o
     else if (controller->leads && controller->config.metadata->applied >= controller->from_index)
         take_office(controller);
     obey(controller);
+    if (controller->active)
+        schedule_elections(controller);
     uint64_t due_ns = deadline(controller);
     output->deadline_ns = due_ns < input->now_ns ? input->now_ns : due_ns;
 }
@@ -287,6 +331,7 @@ static void close_controller(void *self)
     silence_close(&controller->contact);
     free(controller->greetings);
     free(controller->live);
+    free(controller->order);
     free(controller);
 }
 
@@ -294,7 +339,7 @@ const struct elector_rules elector_kraft = {
     .name = "kraft",
     .help = "Kafka's controller, with broker sessions, fencing, epochs, ISR changes and preferred "
             "leaders",
-    .source = "Apache Kafka 4.0 (KRaft), ReplicationControlManager.java",
+    .source = "Apache Kafka 3.9 to 4.3 (KRaft), ReplicationControlManager.java",
     .liveness = ELECTOR_BY_HEARTBEAT,
     .gate = ELECTOR_WHO_LEADS,
     .options = {.timeout_ns = UINT64_C(9000000000),
@@ -306,6 +351,8 @@ const struct elector_rules elector_kraft = {
     .controller = true,
     .proposes = true,
     .racks = true,
+    .shuffles_brokers = true,
+    .unclean_check_ns = UINT64_C(300000000000), /* unclean.leader.election.interval.ms */
     .open = open_controller,
     .step = step,
     .close = close_controller,

@@ -29,28 +29,46 @@ struct controller {
     struct elector_config config;
     const struct elector_input *input; /* of the step under way */
     struct elector_output *output;
-    bool leads;                 /* this node is the Raft leader ... */
-    uint64_t from_index;        /* ... and in office once this is applied */
-    bool active;                /* it is in office: all below is meant */
-    struct metadata ahead;      /* with all its own proposals applied */
-    uint64_t commands;          /* metadata->commands as last looked at */
-    uint64_t outstanding;       /* own proposals that are not applied */
-    bool registering;           /* a registration was proposed: its index is not known yet */
-    bool preferring;            /* preferred leaders were proposed */
-    bool late;                  /* new partitions wait for no broker any more */
-    bool stuck;                 /* a proposal was not taken: no more until `ahead` is made anew */
-    uint64_t retry_due_ns;      /* stuck: not before then */
-    uint64_t new_due_ns;        /* new partitions wait for all their brokers until then */
-    uint64_t check_due_ns;      /* stale brokers are looked for then, and each check_ns after */
-    uint64_t prefer_due_ns;     /* the next look for preferred leaders */
-    uint32_t unassigned;        /* partitions of `ahead` without replicas */
-    uint32_t leaderless;        /* and those assigned that nobody leads */
-    struct silence contact;     /* unfenced brokers, in list 0 */
+    uint64_t term;           /* this node's Raft term */
+    bool leads;              /* this node is the Raft leader ... */
+    uint64_t from_index;     /* ... and in office once this is applied */
+    bool active;             /* it is in office: all below is meant */
+    struct metadata ahead;   /* with all its own proposals applied */
+    uint64_t commands;       /* metadata->commands as last looked at */
+    uint64_t outstanding;    /* own proposals that are not applied */
+    bool registering;        /* a registration was proposed: its index is not known yet */
+    bool preferring;         /* preferred leaders were proposed */
+    bool late;               /* new partitions wait for no broker any more */
+    bool stuck;              /* a proposal was not taken: no more until `ahead` is made anew */
+    uint64_t retry_due_ns;   /* stuck: not before then */
+    uint64_t new_due_ns;     /* new partitions wait for all their brokers until then */
+    uint64_t check_due_ns;   /* stale brokers are looked for then, and each check_ns after */
+    uint64_t prefer_due_ns;  /* the next look for preferred leaders */
+    uint64_t unclean_due_ns; /* the next check for unclean elections */
+    uint32_t unassigned;     /* partitions of `ahead` without replicas */
+    uint32_t leaderless;     /* and those assigned that nobody leads */
+    uint32_t imbalanced;    /* and those without their preferred leader, if a timer depends on it */
+    struct silence contact; /* the brokers that have a session, in list 0 */
     struct greeting *greetings; /* [broker] */
     size_t greeting_room;
     bool *live; /* [broker]: registered and not fenced, in `ahead` */
     size_t live_room;
+    uint32_t *order; /* all brokers, in the order in which they are handled when due together */
+    size_t order_room;
 };
+
+static inline bool controller_follows(const struct controller *controller, enum kafka_rule rule)
+{
+    return controller->config.options.kafka_rules & rule;
+}
+
+/* Returns true if a partition in the state `is` has another leader than its preferred, or none. */
+static inline bool controller_is_imbalanced(const struct controller *controller, uint32_t partition,
+                                            const struct metadata_partition *is)
+{
+    return is->leader !=
+           metadata_first(controller->ahead.layout, partition, is->reassignment, is->replicas);
+}
 
 /* Changes on their way into commands. */
 struct draft {
@@ -76,6 +94,8 @@ struct choice {
     uint16_t lost; /* these members' data cannot be relied on: they leave the ELR too */
     bool prefers;  /* the first replica leads if it may */
     bool forced;   /* an operator accepts a leader that is not in sync, whatever the topic says */
+    bool
+        defers_unclean; /* an unclean election that the topic allows waits for the periodic check */
     uint8_t reassignment;          /* an operator moves the replicas; 0: no */
     struct metadata_change change; /* the answer */
     bool unclean;                  /* nobody in sync was left */
@@ -101,6 +121,8 @@ void controller_mend(struct controller *controller);
 void controller_begin(struct controller *controller);
 /* Partitions go back to the first of their replicas, as far as one run goes. */
 void controller_prefer(struct controller *controller);
+/* The periodic check: elects leaders for leaderless partitions that allow unclean elections. */
+void controller_elect_unclean(struct controller *controller);
 /* An operator requests an election (kafka-leader-election.sh). */
 void controller_elect(struct controller *controller);
 /* An operator moves the replicas of a partition (kafka-reassign-partitions.sh). */
@@ -115,11 +137,11 @@ void controller_on_heartbeat(struct controller *controller, uint32_t broker);
 bool controller_heard(const struct controller *controller, uint32_t broker);
 /* The last heartbeats are answered as if they had just come. */
 void controller_hear_again(struct controller *controller);
-/* Sessions that this controller has no contact of begin in full. */
-void controller_open_sessions(struct controller *controller);
+/* Starts a full session for each unfenced broker that has none, and optionally for fenced ones. */
+void controller_open_sessions(struct controller *controller, bool also_fenced);
 /* When the controller will find the oldest session ended; CONTROLLER_NEVER: there is none. */
 uint64_t controller_fence_due(const struct controller *controller);
-/* Fences the broker whose session ended first, if that is due. */
+/* Removes one expired session and fences its broker, if that is due. */
 void controller_expire(struct controller *controller);
 void controller_fence(struct controller *controller, uint32_t broker, enum metadata_reason reason);
 

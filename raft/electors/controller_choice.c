@@ -23,14 +23,17 @@ struct assignment {
 };
 
 /* Returns true if a reassignment can complete: every added replica must be in sync. If the number
- * of replicas shrinks, all remaining ones must be in sync (Kafka's
+ * of replicas shrinks, or before Kafka 4.3, all remaining ones must be in sync (Kafka's
  * PartitionReassignmentReplicas.maybeCompleteReassignment). */
-static bool can_complete_reassignment(const struct assignment *is, uint16_t target, uint16_t isr)
+static bool can_complete_reassignment(const struct controller *controller,
+                                      const struct assignment *is, uint16_t target, uint16_t isr)
 {
     uint16_t removing = is->replicas & (uint16_t)~target, kept = isr & target;
     if (!(is->adding | removing) || !kept || is->adding & ~kept)
         return false;
-    return metadata_count(is->adding) >= metadata_count(removing) || kept == target;
+    bool shrinks = metadata_count(is->adding) < metadata_count(removing);
+    return kept == target ||
+           !(shrinks || controller_follows(controller, KAFKA_MOVE_NEEDS_FULL_ISR));
 }
 
 /* Returns the partition's replicas after this change, which may start or finish a reassignment. */
@@ -49,7 +52,7 @@ static struct assignment next_assignment(const struct controller *controller,
         to.adding = target & (uint16_t)~is->replicas;
         to.replicas |= target;
     }
-    to.complete = can_complete_reassignment(&to, target, choice->isr);
+    to.complete = can_complete_reassignment(controller, &to, target, choice->isr);
     if (to.complete) {
         to.replicas = target;
         to.adding = 0;
@@ -57,13 +60,22 @@ static struct assignment next_assignment(const struct controller *controller,
     return to;
 }
 
+/* Returns the ISR size below which a partition keeps eligible leader replicas. Kafka caps
+ * min.insync.replicas at the replicas of the topic's first partition (getTopicEffectiveMinIsr). */
+static uint32_t effective_min_isr(const struct metadata *ahead, uint32_t partition)
+{
+    const struct metadata_topic *topic = metadata_topic(ahead->layout, partition);
+    uint16_t replicas = ahead->partitions[topic->first].replicas;
+    return metadata_min_insync(ahead->layout, partition,
+                               replicas ? metadata_count(replicas) : topic->replication_factor);
+}
+
 /* Returns the eligible leader replicas (ELR) that the partition will have with this ISR. */
 static uint16_t next_elr(const struct controller *controller, const struct choice *choice,
                          const struct assignment *to, uint16_t isr)
 {
     const struct metadata_partition *is = &controller->ahead.partitions[choice->partition];
-    uint32_t enough = metadata_min_insync(controller->ahead.layout, choice->partition,
-                                          metadata_count(to->replicas));
+    uint32_t enough = effective_min_isr(&controller->ahead, choice->partition);
     if (!controller->config.options.elr || metadata_count(isr) >= enough)
         return 0;
     return (uint16_t)((is->elr | is->isr) & to->replicas & ~isr & ~choice->lost);
@@ -96,7 +108,8 @@ static uint32_t pick_unclean_leader(const struct controller *controller,
     uint32_t last = controller->ahead.partitions[choice->partition].last_leader;
     if (controller->config.options.elr && !eligible && last && (live & metadata_at(last - 1)))
         return metadata_replica(layout, choice->partition, last - 1);
-    if (choice->forced || metadata_topic(layout, choice->partition)->unclean)
+    bool deferred = choice->defers_unclean && controller->config.rules->unclean_check_ns;
+    if (choice->forced || (metadata_topic(layout, choice->partition)->unclean && !deferred))
         return metadata_first(layout, choice->partition, to->reassignment, live);
     return 0;
 }

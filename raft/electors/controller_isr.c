@@ -1,6 +1,22 @@
 /* A partition's leader asks for another ISR: validateAlterPartitionData of Kafka. */
 #include "raft/electors/controller.h"
 
+/* Returns true if the request names a broker's process that is not the registered one (KIP-903).
+ * A broker that has restarted since the leader saw it catch up may have lost those records. */
+static bool names_stale_process(const struct metadata *ahead, const struct elector_input *input)
+{
+    if (!input->isr_incarnations)
+        return false;
+    for (uint16_t left = input->isr; left; left &= (uint16_t)(left - 1)) {
+        uint32_t position = (uint32_t)__builtin_ctz(left);
+        uint32_t broker = metadata_replica(ahead->layout, input->partition, position);
+        uint32_t named = input->isr_incarnations[position];
+        if (named && named != ahead->brokers[broker].incarnation)
+            return true;
+    }
+    return false;
+}
+
 static bool is_valid(const struct controller *controller, const struct elector_input *input)
 {
     const struct metadata *ahead = &controller->ahead;
@@ -10,7 +26,8 @@ static bool is_valid(const struct controller *controller, const struct elector_i
         return false;
     if (is->leader_epoch != input->leader_epoch || is->partition_epoch != input->partition_epoch)
         return false;
-    return (input->isr & asker) && !(input->isr & ~controller_live(controller, input->partition));
+    return (input->isr & asker) && !(input->isr & ~controller_live(controller, input->partition)) &&
+           !names_stale_process(ahead, input);
 }
 
 /* Whoever asks has recovered; neither growing nor shrinking starts a leader epoch (3.6-IV0). An ask

@@ -12,6 +12,16 @@ void controller_fence(struct controller *controller, uint32_t broker, enum metad
         false);
 }
 
+/* Repeats the elections of the partitions that still list a fenced broker as in sync. With `lost`,
+ * the broker also leaves every ELR. */
+static void fence_again(struct controller *controller, uint32_t broker, bool lost)
+{
+    controller_leave(controller,
+                     (struct metadata_command){
+                         .kind = METADATA_CHANGE, .reason = METADATA_FENCED, .broker = broker},
+                     lost);
+}
+
 /* KIP-966: a broker that starts anew may have lost what it had acknowledged, unless it had closed
  * its logs. */
 static void register_broker(struct controller *controller, uint32_t broker)
@@ -20,13 +30,18 @@ static void register_broker(struct controller *controller, uint32_t broker)
                                        .reason = METADATA_REGISTERED,
                                        .broker = broker,
                                        .incarnation = controller->greetings[broker].incarnation};
-    if (controller->config.options.elr && !controller->greetings[broker].clean)
-        controller_leave(controller,
-                         (struct metadata_command){
-                             .kind = METADATA_CHANGE, .reason = METADATA_FENCED, .broker = broker},
-                         true);
+    bool lost = controller->config.options.elr && !controller->greetings[broker].clean;
+    if (lost ||
+        (controller->leaderless && controller_follows(controller, KAFKA_REGISTRATION_ELECTS)))
+        fence_again(controller, broker, lost);
     controller->registering = true;
     controller_propose(controller, command, &(struct draft){0});
+}
+
+static bool may_have_session(const struct controller *controller, uint32_t broker)
+{
+    return controller->live[broker] || (controller->ahead.brokers[broker].epoch &&
+                                        controller_follows(controller, KAFKA_FENCED_KEEPS_SESSION));
 }
 
 /* A session holds as long as last contact + timeout >= now. */
@@ -39,12 +54,15 @@ static uint64_t session_end(const struct controller *controller, uint32_t broker
  * for the check that would find it so. */
 static void on_stranger(struct controller *controller, uint32_t broker)
 {
-    if (controller->live[broker]) {
-        if (!controller->config.rules->takes_over &&
-            controller->input->now_ns < session_end(controller, broker))
+    if (silence_knows(&controller->contact, broker) && !controller->config.rules->takes_over) {
+        if (controller->input->now_ns < session_end(controller, broker))
             return;
-        controller_fence(controller, broker, METADATA_FENCED);
+        /* Kafka's next check only discards the old session, and is then repeated. */
+        controller->check_due_ns = controller_fence_due(controller) + CONTROLLER_AGAIN_NS;
     }
+    if (controller->live[broker])
+        controller_fence(controller, broker, METADATA_FENCED);
+    silence_forget(&controller->contact, broker);
     register_broker(controller, broker);
 }
 
@@ -98,13 +116,13 @@ void controller_on_heartbeat(struct controller *controller, uint32_t broker)
     if (is->epoch && input->incarnation < is->incarnation)
         return;
     controller_greet(controller, broker);
-    bool live = controller->live[broker] && is->incarnation == input->incarnation;
-    if (live && input->stops && !controller->stuck)
-        controller_fence(controller, broker, METADATA_SHUTDOWN);
-    else if (live)
-        silence_heard(&controller->contact, broker, 0, input->now_ns);
-    else
+    bool registered = is->epoch && is->incarnation == input->incarnation;
+    if (!registered || !controller->live[broker])
         answer(controller, broker);
+    else if (input->stops && !controller->stuck)
+        controller_fence(controller, broker, METADATA_SHUTDOWN);
+    if (registered && may_have_session(controller, broker))
+        silence_heard(&controller->contact, broker, 0, input->now_ns);
 }
 
 bool controller_heard(const struct controller *controller, uint32_t broker)
@@ -116,18 +134,20 @@ bool controller_heard(const struct controller *controller, uint32_t broker)
 
 void controller_hear_again(struct controller *controller)
 {
-    for (uint32_t i = 1; i <= controller->ahead.layout->broker_count; i++)
-        if (controller_heard(controller, i))
-            answer(controller, i);
+    for (uint32_t i = 0; i < controller->ahead.layout->broker_count; i++)
+        if (controller_heard(controller, controller->order[i]))
+            answer(controller, controller->order[i]);
 }
 
-void controller_open_sessions(struct controller *controller)
+void controller_open_sessions(struct controller *controller, bool also_fenced)
 {
-    for (uint32_t i = 1; i <= controller->ahead.layout->broker_count; i++) {
-        if (!controller->live[i])
-            silence_forget(&controller->contact, i);
-        else if (!silence_knows(&controller->contact, i))
-            silence_heard(&controller->contact, i, 0, controller->input->now_ns);
+    for (uint32_t i = 0; i < controller->ahead.layout->broker_count; i++) {
+        uint32_t broker = controller->order[i];
+        if (!may_have_session(controller, broker))
+            silence_forget(&controller->contact, broker);
+        else if ((controller->live[broker] || also_fenced) &&
+                 !silence_knows(&controller->contact, broker))
+            silence_heard(&controller->contact, broker, 0, controller->input->now_ns);
     }
 }
 
@@ -147,11 +167,31 @@ uint64_t controller_fence_due(const struct controller *controller)
     return first_ns + (end_ns - first_ns + period_ns - 1) / period_ns * period_ns;
 }
 
+/* A timer fires for the oldest session, but Kafka's periodic check takes any that has expired
+ * (BrokerHeartbeatTracker.maybeRemoveExpired). */
+static uint32_t pick_expired(const struct controller *controller)
+{
+    if (!controller->config.options.check_ns || !controller->config.rules->shuffles_brokers)
+        return silence_first(&controller->contact, 0);
+    for (uint32_t i = 0;; i++) {
+        must(i < controller->ahead.layout->broker_count);
+        uint32_t broker = controller->order[i];
+        if (silence_knows(&controller->contact, broker) &&
+            session_end(controller, broker) <= controller->input->now_ns)
+            return broker;
+    }
+}
+
 /* KAFKA-13173: one an event. */
 void controller_expire(struct controller *controller)
 {
     if (controller_fence_due(controller) > controller->input->now_ns)
         return;
     controller->check_due_ns = controller->input->now_ns + CONTROLLER_AGAIN_NS;
-    controller_fence(controller, silence_first(&controller->contact, 0), METADATA_FENCED);
+    uint32_t broker = pick_expired(controller);
+    silence_forget(&controller->contact, broker);
+    if (controller->live[broker])
+        controller_fence(controller, broker, METADATA_FENCED);
+    else if (controller->leaderless)
+        fence_again(controller, broker, false);
 }

@@ -94,9 +94,12 @@ void controller_mend(struct controller *controller)
     struct sweep sweep = {.controller = controller, .reason = METADATA_FENCED};
     for (uint32_t i = 0; i < ahead->layout->partition_count; i++) {
         const struct metadata_partition *is = &ahead->partitions[i];
-        if (!is->assigned)
+        uint16_t isr = is->isr & controller_live(controller, i);
+        if (!is->assigned || (is->leader && isr == is->isr))
             continue;
-        struct choice choice = {.partition = i, .isr = is->isr & controller_live(controller, i)};
+        /* No proposal was lost if a reassignment gave a leaderless partition its live replicas. */
+        struct choice choice = {
+            .partition = i, .isr = isr, .defers_unclean = !is->leader && is->adding};
         if (controller_choose(controller, &choice))
             add_and_flush(&sweep, &choice);
     }
@@ -141,34 +144,39 @@ void controller_begin(struct controller *controller)
             begin_topic(controller, &layout->topics[i]);
 }
 
-static bool may_go_back(const struct controller *controller, uint32_t partition)
-{
-    const struct metadata_layout *layout = controller->ahead.layout;
-    const struct metadata_partition *is = &controller->ahead.partitions[partition];
-    uint32_t preferred = metadata_first(layout, partition, is->reassignment, is->replicas);
-    return is->assigned && is->leader != preferred &&
-           (is->isr & metadata_bit(layout, partition, preferred)) && controller->live[preferred];
-}
-
 void controller_prefer(struct controller *controller)
 {
     const struct metadata *ahead = &controller->ahead;
     struct sweep sweep = {.controller = controller, .reason = METADATA_PREFERRED};
-    uint64_t pause_ns = controller->config.options.rebalance_ns;
+    controller->prefer_due_ns = CONTROLLER_NEVER;
     for (uint32_t i = 0; i < ahead->layout->partition_count; i++) {
-        if (!may_go_back(controller, i))
+        const struct metadata_partition *is = &ahead->partitions[i];
+        struct choice choice = {
+            .partition = i, .isr = is->isr, .prefers = true, .defers_unclean = true};
+        if (!controller_is_imbalanced(controller, i, is) || !controller_choose(controller, &choice))
             continue;
         if (sweep.clean.count == CONTROLLER_CHANGES_MAX) {
-            pause_ns = CONTROLLER_AGAIN_NS;
+            controller->prefer_due_ns = controller->input->now_ns + CONTROLLER_AGAIN_NS;
             break;
         }
-        struct choice choice = {.partition = i, .isr = ahead->partitions[i].isr, .prefers = true};
-        bool changes = controller_choose(controller, &choice);
-        must(changes);
         add(&sweep, &choice);
     }
     controller->preferring = sweep.clean.count > 0;
-    controller->prefer_due_ns = controller->input->now_ns + pause_ns;
+    flush_all(&sweep);
+}
+
+void controller_elect_unclean(struct controller *controller)
+{
+    const struct metadata *ahead = &controller->ahead;
+    struct sweep sweep = {.controller = controller, .reason = METADATA_UNCLEAN};
+    controller->unclean_due_ns = CONTROLLER_NEVER;
+    for (uint32_t i = 0; controller->leaderless && i < ahead->layout->partition_count; i++) {
+        const struct metadata_partition *is = &ahead->partitions[i];
+        struct choice choice = {.partition = i, .isr = is->isr};
+        if (is->assigned && !is->leader && metadata_topic(ahead->layout, i)->unclean &&
+            controller_choose(controller, &choice))
+            add_and_flush(&sweep, &choice);
+    }
     flush_all(&sweep);
 }
 
@@ -180,7 +188,11 @@ void controller_elect(struct controller *controller)
     struct choice choice = {.partition = input->partition,
                             .isr = is->isr,
                             .prefers = input->prefers,
-                            .forced = input->unclean && !is->leader};
+                            .forced = input->unclean && !is->leader,
+                            .defers_unclean = true};
+    if (is->leader &&
+        !(input->prefers && controller_is_imbalanced(controller, input->partition, is)))
+        return; /* ELECTION_NOT_NEEDED */
     if (is->assigned && controller_choose(controller, &choice))
         add(&sweep, &choice);
     else if (!is->leader)
@@ -196,8 +208,10 @@ void controller_reassign(struct controller *controller)
     const struct elector_input *input = controller->input;
     const struct metadata_partition *is = &controller->ahead.partitions[input->partition];
     struct sweep sweep = {.controller = controller, .reason = METADATA_REASSIGNED};
-    struct choice choice = {
-        .partition = input->partition, .isr = is->isr, .reassignment = input->reassignment};
+    struct choice choice = {.partition = input->partition,
+                            .isr = is->isr,
+                            .reassignment = input->reassignment,
+                            .defers_unclean = true};
     if (!is->assigned || is->reassignment == input->reassignment)
         return;
     bool changes = controller_choose(controller, &choice);

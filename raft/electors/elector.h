@@ -17,7 +17,25 @@ enum elector_liveness {
 
 enum elector_gate { ELECTOR_WHO_LEADS, ELECTOR_WHO_KNOWS_A_LEADER };
 
-/* Settings of a rule set; the plan may change each (`elector` of a scenario). Times in ns. */
+/* The controller's rules that only some releases of Kafka have. */
+enum kafka_rule {
+    /* A fenced broker's heartbeats keep its session alive too, so the session outlives a
+     * controlled shutdown (BrokerHeartbeatTracker). */
+    KAFKA_FENCED_KEEPS_SESSION = 1 << 0,
+    /* A new controller also starts sessions for fenced brokers (ClusterControlManager.activate). */
+    KAFKA_FAILOVER_RENEWS_FENCED = 1 << 1,
+    /* A reassignment completes only when all target replicas are in sync, not just the added ones
+     * (PartitionReassignmentReplicas.maybeCompleteReassignment). */
+    KAFKA_MOVE_NEEDS_FULL_ISR = 1 << 2,
+    /* The timers for preferred and unclean elections start only when a partition needs one
+     * (QuorumController.maybeScheduleNextBalancePartitionLeaders). */
+    KAFKA_TIMERS_ON_DEMAND = 1 << 3,
+    /* A broker's registration repeats the elections of the partitions whose ISR it is in, even
+     * without ELR (ReplicationControlManager.handleBrokerShutdown). */
+    KAFKA_REGISTRATION_ELECTS = 1 << 4,
+};
+
+/* Settings of a rule set, from the preset and the scenario's `elector`. Times in ns. */
 struct elector_options {
     uint64_t check_ns;     /* between two rounds of checks; 0: no rounds */
     uint64_t timeout_ns;   /* silence after which a partition, stream or broker counts as lost */
@@ -27,6 +45,7 @@ struct elector_options {
     uint64_t retry_ns;     /* what was not taken is proposed again after so long; 0: never */
     bool elr;              /* eligible leader replicas (KIP-966) */
     bool at_start;         /* proposes new partitions when it starts, leader or not (Chronik I4) */
+    uint8_t kafka_rules;   /* bits of enum kafka_rule */
 };
 
 struct elector_rules;
@@ -147,14 +166,19 @@ struct elector_rules {
     enum elector_liveness liveness;
     enum elector_gate gate;
     struct elector_options options; /* its own settings */
-    bool epochs;         /* brokers fence by leader epoch, truncate by it, and wait for the ISR */
-    bool local_fallback; /* a broker that knows no leader of a partition serves it itself */
-    bool prefers_leader; /* a new partition is led by the Raft leader, if that is a replica */
-    bool proposes;       /* false: decides, says so, and proposes nothing (chronik-head) */
-    bool stream_refresh; /* a stream's heartbeat counts for its partitions, else only data does */
-    bool takes_over;     /* a broker that starts anew ends its old session at once */
-    bool controller;     /* the Raft leader alone decides, and Kafka calls it the controller */
-    bool racks;          /* replicas are spread over racks, the zones of a scenario */
+    /* The time between checks for leaderless partitions whose topic allows unclean elections.
+     * 0: no check is needed, because every change of a partition tries such an election. */
+    uint64_t unclean_check_ns;
+    bool
+        shuffles_brokers; /* brokers that are due together are handled in random order, not by id */
+    bool epochs;          /* brokers fence by leader epoch, truncate by it, and wait for the ISR */
+    bool local_fallback;  /* a broker that knows no leader of a partition serves it itself */
+    bool prefers_leader;  /* a new partition is led by the Raft leader, if that is a replica */
+    bool proposes;        /* false: decides, says so, and proposes nothing (chronik-head) */
+    bool stream_refresh;  /* a stream's heartbeat counts for its partitions, else only data does */
+    bool takes_over;      /* a broker that starts anew ends its old session at once */
+    bool controller;      /* the Raft leader alone decides, and Kafka calls it the controller */
+    bool racks;           /* replicas are spread over racks, the zones of a scenario */
     bool ignores_operators; /* it takes no ELECT */
     bool isr_order; /* the first of the ISR's live members leads, else of the replicas' order */
     /* Opens one node's elector at its start; `memory` is NULL or an instance to be reused whole. */

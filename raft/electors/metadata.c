@@ -271,9 +271,17 @@ uint16_t metadata_target(const struct metadata_layout *layout, uint32_t partitio
 uint32_t metadata_first(const struct metadata_layout *layout, uint32_t partition,
                         uint32_t reassignment, uint16_t set)
 {
-    const uint8_t *target = reassignment ? target_of(layout, partition, reassignment) : NULL;
-    for (uint32_t i = 0; target && i < METADATA_REPLICAS_MAX && target[i]; i++)
+    if (!reassignment)
+        return set ? metadata_replica(layout, partition, (uint32_t)__builtin_ctz(set)) : 0;
+    const uint8_t *target = target_of(layout, partition, reassignment);
+    for (uint32_t i = 0; i < METADATA_REPLICAS_MAX && target[i]; i++)
         if (set & metadata_at(target[i] - 1u))
             return metadata_replica(layout, partition, target[i] - 1u);
-    return set ? metadata_replica(layout, partition, (uint32_t)__builtin_ctz(set)) : 0;
+    uint32_t lowest = 0;
+    for (; set; set &= (uint16_t)(set - 1)) {
+        uint32_t broker = metadata_replica(layout, partition, (uint32_t)__builtin_ctz(set));
+        if (!lowest || broker < lowest)
+            lowest = broker;
+    }
+    return lowest;
 }

@@ -211,7 +211,7 @@ uint16_t metadata_all(const struct metadata_layout *layout, uint32_t partition);
 uint16_t metadata_target(const struct metadata_layout *layout, uint32_t partition,
                          uint32_t reassignment);
 /* The broker in the set that is preferred as leader after this reassignment (0: before any);
- * 0: the set is empty. */
+ * 0: the set is empty. Replicas that the reassignment removes rank last, by broker id. */
 uint32_t metadata_first(const struct metadata_layout *layout, uint32_t partition,
                         uint32_t reassignment, uint16_t set);
 

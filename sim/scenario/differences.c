@@ -208,7 +208,7 @@ static bool have_same_elector_options(const struct elector_options *a,
                                       const struct elector_options *b)
 {
     return SAME(check_ns) && SAME(timeout_ns) && SAME(heartbeat_ns) && SAME(lag_ns) &&
-           SAME(rebalance_ns) && SAME(retry_ns) && SAME(elr) && SAME(at_start);
+           SAME(rebalance_ns) && SAME(retry_ns) && SAME(elr) && SAME(at_start) && SAME(kafka_rules);
 }
 
 static bool have_same_topic_options(const struct metadata_topic *a, const struct metadata_topic *b)

@@ -261,7 +261,7 @@ const struct field elector_fields[] = {
      .kind = FIELD_BOOL,
      .offset = offsetof(struct scenario, elector_options.elr),
      .help = "enables eligible leader replicas (KIP-966); default: true for kraft with the preset "
-             "kraft-4.3",
+             "kraft-4.1 or later",
      .exercise = &last_replica},
     {PART("initialise", read_initialise, "initialise",
           "whether an elector proposes new partitions as soon as it starts, or waits for a Raft "
@@ -282,6 +282,7 @@ static const struct controller_row {
     uint32_t checks; /* for stale brokers in a session timeout; 0: a timer for each session */
     bool elr;
     bool short_heartbeats; /* a heartbeat times out after one interval, not half a session */
+    uint8_t rules;         /* bits of enum kafka_rule */
 } controllers[] = {
 #define CONTROLLER(...) {.systems = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
@@ -296,6 +297,7 @@ struct elector_options kafka_elector_options(const char *preset, uint64_t timeou
     if (row) {
         options.check_ns = row->checks ? max_u64(timeout_ns / row->checks, NS_PER_MS) : 0;
         options.elr = row->elr;
+        options.kafka_rules = row->rules;
     }
     return options;
 }
@@ -314,6 +316,7 @@ static void default_by_version(struct scenario *scenario, const cJSON *elector)
 {
     struct elector_options *options = &scenario->elector_options;
     struct elector_options kafka = kafka_elector_options(scenario->preset, options->timeout_ns);
+    options->kafka_rules = kafka.kafka_rules;
     if (!json_member(elector, "check"))
         options->check_ns = kafka.check_ns;
     if (!json_member(elector, "elr"))

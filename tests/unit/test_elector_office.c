@@ -18,9 +18,43 @@ TEST(a_new_controller_gives_every_broker_a_full_session)
     ck_assert_str_eq(desk_story(desk), "");
     desk_run_to(desk, 29001);
     desk_ends(desk, "29000+ fence (session lost) n1; p0 n2! isr 23\n"
-                    "29000+ fence (session lost) n2; p0 n3! isr 3\n"
+                    "29000+ fence (session lost) n3; p0 n2 isr 2\n"
                     "29000+ nobody may lead (session lost) p0 n0\n"
-                    "29000+ fence (session lost) n3; p0 n0! isr 3\n");
+                    "29000+ fence (session lost) n2; p0 n0! isr 2\n");
+}
+
+/* `last` has a bit for each replica that is fenced last in some term. */
+static const struct {
+    const char *rules;
+    uint64_t check_ms, heartbeats_apart_ms;
+    uint16_t last;
+} expiries[] = {
+    {"kraft", 0, 0, 7},      /* the sessions are tied */
+    {"kraft", 1125, 100, 7}, /* they expire within one check */
+    {"kraft", 0, 100, 4},    /* each has its own timer */
+    {"fixed", 0, 0, 4},
+};
+
+TEST_EACH(the_order_of_fencing_is_random_only_where_kafkas_is_arbitrary, 0, countof(expiries))
+{
+    uint16_t last = 0;
+    for (uint64_t term = 1; term <= 20; term++) {
+        struct desk *desk = desk_new(expiries[_i].rules, 3, 1);
+        desk->options.check_ns = expiries[_i].check_ms * NS_PER_MS;
+        desk_begin(desk);
+        desk_role(desk, 1);
+        desk_join(desk, 1, 3);
+        desk_tell(desk, (struct elector_input){.kind = ELECTOR_ROLE, .leads = true, .term = term});
+        for (uint32_t id = 1; expiries[_i].heartbeats_apart_ms && id <= 3; id++) {
+            desk_run_to(desk, id * expiries[_i].heartbeats_apart_ms);
+            desk_beat(desk, id, 1);
+        }
+        desk_run_to(desk, 20000);
+        ck_assert_uint_eq(metadata_count(desk->metadata.partitions[0].isr), 1);
+        last |= desk->metadata.partitions[0].isr;
+        desk_free(desk);
+    }
+    ck_assert_uint_eq(last, expiries[_i].last);
 }
 
 TEST(a_new_controller_takes_office_once_it_has_applied_what_earlier_ones_proposed)

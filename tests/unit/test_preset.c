@@ -97,7 +97,8 @@ TEST(a_version_gets_the_newest_preset_that_is_not_newer)
         {"etcd-3.5", "3.3.25", "etcd-3.4"},  {"etcd-3.5", "", "etcd-3.5"},
         {"etcd-3.5", "3", "etcd-3.5"},       {"etcd-3.5", "-3.7", "etcd-3.5"},
         {"nomad", "v1.8.4", "nomad-1.8"},    {"nomad-1.8", "1.11.3", "nomad"},
-        {"kraft-3.9", "4.0.1", "kraft-4.0"}, {"kraft-3.9", "4.1.0", "kraft-4.3"},
+        {"kraft-3.9", "4.0.1", "kraft-4.0"}, {"kraft-3.9", "4.1.0", "kraft-4.1"},
+        {"kraft-3.9", "4.2.1", "kraft-4.1"}, {"kraft-3.9", "4.3.0", "kraft-4.3"},
         {"tikv", "8.5.0", "tikv"},
     };
     for (size_t i = 0; i < countof(rows); i++)

@@ -39,7 +39,8 @@ static const struct time_row {
      {EFFORT_LONGER, TIMERS,
       "Lengthen the session timeout: a broker then keeps its partitions when its heartbeats are "
       "late",
-      .price = "a broker crash takes longer to detect"}},
+      .price = "a broker crash takes longer to detect, and a restarted broker may have to wait "
+               "longer for its old session to expire"}},
     {"heartbeat",
      "broker.heartbeat.interval.ms",
      ELECTOR(heartbeat_ns),
