@@ -111,7 +111,8 @@ enum raft_role {
     X(CONSUME, "consume", BROKER, NOTHING)                                                         \
     X(CONSUME_REPLY, "consume_reply", BROKER, NOTHING)                                             \
     X(GROUP, "group", BROKER, NOTHING)                                                             \
-    X(GROUP_REPLY, "group_reply", BROKER, NOTHING)
+    X(GROUP_REPLY, "group_reply", BROKER, NOTHING)                                                 \
+    X(BROKER_HEARTBEAT_REPLY, "broker_heartbeat_reply", BROKER, NOTHING)
 
 enum raft_message_kind {
 #define X(id, name, receiver, proof) RAFT_MSG_##id,

@@ -157,6 +157,7 @@ static void request(struct core *core, const struct raft_message *message)
     case RAFT_MSG_CONSUME_REPLY:
     case RAFT_MSG_GROUP:
     case RAFT_MSG_GROUP_REPLY:
+    case RAFT_MSG_BROKER_HEARTBEAT_REPLY:
     case RAFT_MSG_KINDS:
         return;
     }

@@ -76,11 +76,12 @@ const char *record_detail_name(const struct record *record)
     case DETAIL_START:
         return start_name(record->detail);
     case DETAIL_CRASH:
-        return record->detail == CRASH_PANIC     ? "panic: its log lacks committed entries"
-               : record->detail == CRASH_LED_ON  ? "panic: it led on after its removal"
-               : record->detail == CRASH_REMOVED ? "exited: it was removed from the cluster"
-               : record->detail == CRASH_EXITED  ? "its process ended by itself"
-                                                 : "stopped by the scenario";
+        return record->detail == CRASH_PANIC          ? "panic: its log lacks committed entries"
+               : record->detail == CRASH_LED_ON       ? "panic: it led on after its removal"
+               : record->detail == CRASH_REMOVED      ? "exited: it was removed from the cluster"
+               : record->detail == CRASH_UNREGISTERED ? "exited: it could not register in time"
+               : record->detail == CRASH_EXITED       ? "its process ended by itself"
+                                                      : "stopped by the scenario";
     case DETAIL_REASON:
         return metadata_reason_name(record->detail);
     case DETAIL_ELECTOR:

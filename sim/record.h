@@ -259,8 +259,16 @@ enum call_kind { CALL_COMMAND, CALL_READ };
 enum call_outcome { CALL_OPEN, CALL_OK, CALL_REFUSED, CALL_UNKNOWN };
 
 /* PANIC: the node ended itself, for its log lacks what it once acknowledged. EXITED: a real
- * process ended by itself. LED_ON: a leader of raft-rs panicked after its own removal. */
-enum crash_how { CRASH_PLAN, CRASH_PANIC, CRASH_REMOVED, CRASH_EXITED, CRASH_LED_ON };
+ * process ended by itself. LED_ON: a leader of raft-rs panicked after its own removal.
+ * UNREGISTERED: a Kafka broker could not register with the controller in time. */
+enum crash_how {
+    CRASH_PLAN,
+    CRASH_PANIC,
+    CRASH_REMOVED,
+    CRASH_EXITED,
+    CRASH_LED_ON,
+    CRASH_UNREGISTERED
+};
 
 enum start_how { START_FIRST, START_AGAIN, START_WIPED };
 

@@ -428,6 +428,7 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_CONSUME_REPLY] = "returns records, or the valid position",
         [RAFT_MSG_GROUP] = "a consumer's coordinator lookup, join, heartbeat or commit",
         [RAFT_MSG_GROUP_REPLY] = "answers a consumer's request about its group",
+        [RAFT_MSG_BROKER_HEARTBEAT_REPLY] = "tells a Kafka broker if it is fenced or may exit",
     };
     return new_row(raft_message_name((enum raft_message_kind)index), help[index]);
 }

@@ -32,10 +32,11 @@ const struct channel_rule common_channels[COMMON_CHANNELS] = {
      .replies = RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE_REPLY), .dial_ns = MS(10000),
      .timeout_ns = MS(30000)},
     {"broker heartbeats",
-     "half of broker.session.timeout.ms; since Kafka 4.1, broker.heartbeat.interval.ms "
+     "half of broker.session.timeout.ms; since Kafka 4.0.1, broker.heartbeat.interval.ms "
      "(BrokerServer.scala)",
-     .requests = RAFT_MSG_BIT(BROKER_HEARTBEAT), .for_broker_heartbeats = true,
-     .dial_ns = MS(10000), .timeout_ns = MS(30000), .retry_min_ns = MS(50)},
+     .requests = RAFT_MSG_BIT(BROKER_HEARTBEAT), .replies = RAFT_MSG_BIT(BROKER_HEARTBEAT_REPLY),
+     .for_broker_heartbeats = true, .dial_ns = MS(10000), .timeout_ns = MS(30000),
+     .retry_min_ns = MS(50)},
     {"ISR changes", "controller.socket.timeout.ms = 30000 (NodeToControllerChannelManager.scala)",
      .requests = RAFT_MSG_BIT(ALTER_PARTITION), .replies = RAFT_MSG_BIT(ALTER_PARTITION_REPLY),
      .dial_ns = MS(10000), .timeout_ns = MS(30000), .retry_min_ns = MS(50)},

@@ -366,6 +366,9 @@ uint64_t scenario_election_max_ns(const struct scenario *scenario);
 /* The defaults of the rules kraft under a preset (NULL: none), for this session timeout. */
 struct elector_options kafka_elector_options(const char *preset, uint64_t timeout_ns);
 uint64_t broker_heartbeat_timeout_ns(const struct scenario *scenario);
+/* Returns true if the wait after a failed heartbeat doubles each time, up to the session timeout.
+ */
+bool broker_heartbeats_back_off(const struct scenario *scenario);
 /* The node of that name, or 0. */
 uint32_t scenario_node(const struct scenario *scenario, const char *name);
 /* Returns the zone of that name, or NULL. */

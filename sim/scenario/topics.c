@@ -302,14 +302,19 @@ struct elector_options kafka_elector_options(const char *preset, uint64_t timeou
     return options;
 }
 
+bool broker_heartbeats_back_off(const struct scenario *scenario)
+{
+    const struct controller_row *row =
+        scenario->preset ? preset_row_in(controllers, scenario->preset, INHERITS_BEHAVIOUR) : NULL;
+    return row && !row->short_heartbeats;
+}
+
 uint64_t broker_heartbeat_timeout_ns(const struct scenario *scenario)
 {
     const struct elector_options *options = &scenario->elector_options;
-    const struct controller_row *row =
-        scenario->preset && scenario->elector == &elector_kraft
-            ? preset_row_in(controllers, scenario->preset, INHERITS_BEHAVIOUR)
-            : NULL;
-    return row && row->short_heartbeats ? options->heartbeat_ns : options->timeout_ns / 2;
+    return scenario->elector == &elector_kraft && !broker_heartbeats_back_off(scenario)
+               ? options->heartbeat_ns
+               : options->timeout_ns / 2;
 }
 
 static void default_by_version(struct scenario *scenario, const cJSON *elector)

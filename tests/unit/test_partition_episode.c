@@ -44,8 +44,9 @@ static const struct figure {
     /* Committed at 27.002 s, sent on at 27.102 s. */
     {"crash", "chronik-2.2.3", "", "", CRASH, "partition[crash].publish_ms", 101},
     {"start", "kraft", "", "", "", "partition[start].elect_ms.max", 2},
-    /* Agreed on at 1010 ms; the others hear of it with the heartbeat that leaves at 1102 ms. */
-    {"start", "kraft", "", "", "", "partition[start].publish_ms.max", 93},
+    /* n1 rejects its own first request as it is not active yet, and retries after 50 ms.
+     * Agreed on at 1056 ms; the others hear of it with the heartbeat that leaves at 1102 ms. */
+    {"start", "kraft", "", "", "", "partition[start].publish_ms.max", 47},
     {"start", "kraft", "", "", "", "partition[start].total_ms.count", 3},
     {"start", "kraft", "", "", "", "partition.total_ms.count", 0},
     {"crash", "kraft", "", "", CRASH, "partition[crash].elect_ms", 2},
@@ -55,11 +56,11 @@ static const struct figure {
     {"crash", "kraft", "", "", CRASH, "broker.fenced", 1},
     /* The session outlives the duration, and the run continues until the failover is over. */
     {"late", "kraft", "", "", "{'at': '55s', 'do': 'crash', 'node': 'n2'}",
-     "partition.unavailable_ms", 9003},
+     "partition.unavailable_ms", 8103},
     {"late", "kraft", "", "", "{'at': '55s', 'do': 'crash', 'node': 'n2'}", "partition.leaderless",
      0},
     {"late", "kraft", "", "", "{'at': '55s', 'do': 'crash', 'node': 'n2'}", "partition.total_ms",
-     9003},
+     8103},
     /* Back before its session ends: nobody noticed. */
     {"pause", "kraft", "", "", "{'at': '20s', 'do': 'pause', 'node': 'n2', 'for': '1s'}",
      "partition[pause].total_ms", 1000},
@@ -217,7 +218,7 @@ static const struct kept {
     {"'do': 'disk-stall', 'node': 'b1', 'for': '12s'", 12000, 12000, false},
     {"'do': 'disk-stall', 'node': ['b1', 'c1']}, {'at': '25s', 'do': 'heal', 'node': 'b1'", 5000,
      5000, false},
-    {"'do': 'cut', 'from': 'b1', 'to': ['b2', 'b3'], 'both': true, 'for': '40s'", 40000, 40000,
+    {"'do': 'cut', 'from': 'b1', 'to': ['b2', 'b3'], 'both': true, 'for': '25s'", 25000, 25000,
      false},
     {"'do': 'cut', 'from': 'b2', 'to': 'b3', 'both': true", 0, 0, false},
     {"'do': 'cut', 'from': 'b1', 'to': 'c1', 'for': '3s'", 0, 0, false},

@@ -44,7 +44,7 @@ static uint16_t followers_behind(const struct cluster_state *cluster, uint32_t b
             leader->followers[position].end >= leader->waiting[leader->waiting_first].end)
             continue;
         if ((leader->isr | leader->asked_isr) & metadata_at(position) ||
-            in_sync_joins(world, &world->nodes[broker], partition, position))
+            in_sync_awaits(world, replica, position))
             behind |= metadata_at(position);
     }
     return behind;

@@ -332,6 +332,7 @@ enum absent {
     ABSENT_UNSTARTED,
     ABSENT_PANICKED,
     ABSENT_LED_ON,
+    ABSENT_UNREGISTERED,
     ABSENT_DOWN,
     ABSENT_CUT,
     ABSENT_PAUSED,
@@ -398,7 +399,9 @@ static struct absence absence_of(const struct explain *explain, const struct no_
                                                             : ABSENT_SLOW;
     const struct deed *fault = fault_causing_absence(explain, missing, id, how);
     if (how == ABSENT_DOWN && !fault && node->panicked)
-        how = node->led_on ? ABSENT_LED_ON : ABSENT_PANICKED;
+        how = node->panic == CRASH_LED_ON         ? ABSENT_LED_ON
+              : node->panic == CRASH_UNREGISTERED ? ABSENT_UNREGISTERED
+                                                  : ABSENT_PANICKED;
     return (struct absence){how, fault};
 }
 
@@ -409,6 +412,7 @@ static const char *absence_phrase(enum absent how)
         [ABSENT_PANICKED] =
             "down after a panic, because committed entries were missing from the log",
         [ABSENT_LED_ON] = "down after a panic, caused by acting as leader after being removed",
+        [ABSENT_UNREGISTERED] = "down after failing to register with a controller",
         [ABSENT_DOWN] = "down",
         [ABSENT_CUT] = "cut off",
         [ABSENT_PAUSED] = "paused",

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/brokers/consumer.h"
+#include "sim/cluster/brokers/controller_channel.h"
 #include "sim/cluster/brokers/own_elector.h"
 #include "sim/cluster/world/clock.h"
 #include "sim/cluster/world/node.h"
@@ -27,6 +28,7 @@ static void free_brokers(struct world *world)
         if (broker->elector)
             brokers->rules->close(broker->elector);
         fetch_free(brokers, id);
+        channels_clear(world, id);
         free(broker->held.items);
         free(broker->busy);
         free(broker->decided);
@@ -79,6 +81,8 @@ static struct brokers *new_brokers(const struct world *world)
         .layout = &scenario->layout,
         .rules = scenario->elector,
         .options = scenario->elector_options,
+        .is_kafka = scenario->elector == &elector_kraft && scenario->elector_options.heartbeat_ns,
+        .heartbeat_timeout_ns = broker_heartbeat_timeout_ns(scenario),
         .items = allocate(world->state.node_count + 1, sizeof *brokers->items),
         .broker_room = world->state.node_count,
         .replica_room = replicas,
@@ -89,6 +93,12 @@ static struct brokers *new_brokers(const struct world *world)
         arena_alloc(&brokers->arena, scenario->layout.partition_count, sizeof *brokers->stopped);
     brokers->clients =
         arena_alloc(&brokers->arena, scenario->client_count, sizeof(struct network_client *));
+    for (uint32_t id = 1; id <= brokers->broker_room; id++) {
+        struct broker *broker = &brokers->items[id];
+        broker->channels = arena_alloc(&brokers->arena, CONTROLLER_APIS, sizeof *broker->channels);
+        broker->peers =
+            arena_alloc(&brokers->arena, brokers->broker_room + 1, sizeof *broker->peers);
+    }
     fetch_open(brokers);
     if (scenario_has_own_elector(scenario))
         brokers->own = own_elector_new(world->state.node_count);
@@ -154,20 +164,6 @@ static void brokers_free(struct world *world)
 
 /* ---- its life ---- */
 
-/* Brokers' heartbeats do not fall together. */
-static uint64_t first_beat_ns(const struct world *world, const struct node *node, uint64_t gap_ns)
-{
-    uint64_t key = rng_key(world->seed, RNG_BEAT, node->state.id, 0);
-    return world->state.now_ns +
-           chance_between(chance_draw(key, node->state.incarnation), 1, gap_ns);
-}
-
-/* The other nodes are controllers only: they register no broker. */
-static bool holds_partitions(const struct world *world, const struct node *node)
-{
-    return raft_set_has(&world->state.scenario->brokers, node->state.id);
-}
-
 static uint64_t log_end(const void *cluster, uint32_t broker, uint32_t partition)
 {
     return broker_replica(cluster, broker, partition)->end;
@@ -192,21 +188,19 @@ static void broker_start(struct world *world, struct node *node)
     broker->role_leader = RAFT_NONE;
     broker->role_term = 0;
     broker->busy_count = broker->decided_count = 0;
-    broker->fetches_more = broker->stops = broker->closes = false;
-    broker->leaves_ns = broker->dropped_index = broker->proposes_ns = 0;
+    broker->sources_changed = broker->stops = broker->closes = false;
+    broker->lifecycle = (struct lifecycle){0};
+    channels_clear(world, node->state.id);
+    broker->dropped_index = broker->proposes_ns = 0;
     broker->deadline_own_ns = UINT64_MAX;
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_START});
-    if (!holds_partitions(world, node))
+    if (!is_broker(world, node))
         return;
-    if (brokers->options.heartbeat_ns > 0 && brokers->rules->liveness != ELECTOR_BY_PRODUCE)
-        broker_timer(world, node, BROKER_BEAT,
-                     first_beat_ns(world, node, brokers->options.heartbeat_ns), ++broker->beat);
+    lifecycle_start(world, node);
     if (!brokers->rules->epochs)
         return;
     fetch_resend_lost(world, node);
-    if (brokers->options.lag_ns > 0)
-        broker_timer(world, node, BROKER_LAG, world->state.now_ns + brokers->options.lag_ns / 2,
-                     node->state.incarnation);
+    in_sync_start(world, node);
 }
 
 /* What it knew of Raft's metadata is gone with the process; its logs are not. Those that it closed
@@ -216,11 +210,9 @@ static void broker_stop(struct world *world, struct node *node)
     struct brokers *brokers = world->state.brokers;
     struct broker *broker = broker_of(world, node->state.id);
     broker->timer++;
-    broker->beat++;
     broker->sweep++;
     broker->decided_count = 0;
-    /* A controlled shutdown that times out still closes the logs (BrokerServer.shutdown). */
-    bool closed = broker->closes || (broker->stops && world->state.now_ns >= node->stops_by_ns);
+    bool closed = broker->closes;
     /* An earlier unclean shutdown counts until the controller has registered the broker again. */
     const struct metadata_broker *self = &broker->metadata.brokers[node->state.id];
     broker->clean = closed && (broker->clean || self->incarnation == node->state.incarnation);
@@ -228,6 +220,8 @@ static void broker_stop(struct world *world, struct node *node)
         struct replica *replica = broker->held.items[i];
         if (replica->leads)
             replica_resign(world, node, broker->held.items[i]->partition);
+        if (replica->leadership)
+            replica->leadership->listed = false;
         replica->source = RAFT_NONE;
         if (closed)
             replica->cache.synced = replica->cache.aged = replica->end;
@@ -246,40 +240,6 @@ static void broker_wipe(struct world *world, uint32_t id)
         replica_reset(broker->held.items[i]);
 }
 
-/* Kafka lets a broker that led partitions go once the heartbeats of all brokers show that they know
- * the new leaders. The broker asks again after 50 ms, which is too early, and then after each
- * heartbeat interval (BrokerLifecycleManager, BrokerHeartbeatManager). */
-static uint64_t leave_wait_ns(struct world *world, const struct node *node)
-{
-    const struct brokers *brokers = world->state.brokers;
-    const struct replica_list *held = &broker_of(world, node->state.id)->held;
-    for (size_t i = 0; brokers->rules == &elector_kraft && i < held->count; i++)
-        if (held->items[i]->leads)
-            return 50 * NS_PER_MS + brokers->options.heartbeat_ns;
-    return 0;
-}
-
-static bool broker_leaves(struct world *world, struct node *node)
-{
-    struct broker *broker = broker_of(world, node->state.id);
-    const struct metadata_broker *self = &broker->metadata.brokers[node->state.id];
-    bool takes_part =
-        self->epoch > 0 && !self->fenced && self->incarnation == node->state.incarnation;
-    broker->closes = world->state.brokers->rules->liveness != ELECTOR_BY_HEARTBEAT || !takes_part;
-    if (broker->closes)
-        return broker->stops && world->state.now_ns < broker->leaves_ns;
-    if (!broker->stops && node->state.backend.fetches)
-        broker->leaves_ns = world->state.now_ns + leave_wait_ns(world, node);
-    broker->stops = true;
-    broker_timer(world, node, BROKER_BEAT, world->state.now_ns, 0);
-    return true;
-}
-
-static void broker_stays(struct world *world, struct node *node)
-{
-    broker_of(world, node->state.id)->stops = broker_of(world, node->state.id)->closes = false;
-}
-
 /* ---- events ---- */
 
 static void elector_due(struct world *world, struct node *node, uint64_t number)
@@ -294,19 +254,6 @@ static void elector_due(struct world *world, struct node *node, uint64_t number)
     }
     broker->deadline_own_ns = UINT64_MAX;
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_TIMEOUT});
-}
-
-/* Number 0 is one beat more, and no series of them. */
-static void beat_due(struct world *world, struct node *node, uint64_t number)
-{
-    struct broker *broker = broker_of(world, node->state.id);
-    if (number != broker->beat && number != 0)
-        return;
-    if (number != 0)
-        broker_timer(world, node, BROKER_BEAT,
-                     world->state.now_ns + world->state.brokers->options.heartbeat_ns, number);
-    if (broker->silenced == 0 && holds_partitions(world, node))
-        broker_beat(world, node, NULL, 0);
 }
 
 /* In the order in which they were decided: each builds on those before it. A node that was slow may
@@ -329,7 +276,7 @@ static void happen(struct world *world, struct node *node, const struct event *e
         elector_due(world, node, event->number);
         break;
     case BROKER_BEAT:
-        beat_due(world, node, event->number);
+        lifecycle_on_beat(world, node, event->number);
         break;
     case BROKER_SWEEP:
         if (event->number == broker_of(world, node->state.id)->sweep)
@@ -350,7 +297,14 @@ static void happen(struct world *world, struct node *node, const struct event *e
         break;
     case BROKER_LAG:
         if (event->number == node->state.incarnation)
-            in_sync_lag(world, node);
+            in_sync_check_lag(world, node);
+        break;
+    case BROKER_CHANNEL:
+        channel_on_timer(world, node, (enum controller_api)event->number);
+        break;
+    case BROKER_REGISTRATION:
+        if (event->number == node->state.incarnation)
+            lifecycle_exit_if_unregistered(world, node);
         break;
     }
 }
@@ -385,23 +339,23 @@ static void broker_event(struct world *world, struct event *event)
 /* A controller hears of a broker, or of what the leader of a partition wants changed. */
 static void hear(struct world *world, struct node *node, const struct packet *packet)
 {
-    const struct broker_body *body = (const void *)packet->body;
     if (world->state.brokers->rules->liveness == ELECTOR_BY_STREAM)
         broker_tell(world, node,
                     (struct elector_input){.kind = ELECTOR_STREAM,
                                            .broker = packet->label.from,
                                            .partition = ELECTOR_ALL});
     else
-        controller_hear(world, node, packet->label.from, body, packet->label.term);
+        controller_serve(world, node, packet);
 }
 
-static void broker_receive(struct world *world, struct node *node, const struct packet *packet)
+void broker_receive(struct world *world, struct node *node, const struct packet *packet)
 {
     static void (*const receivers[RAFT_MSG_KINDS])(struct world *, struct node *,
                                                    const struct packet *) = {
         [RAFT_MSG_BROKER_HEARTBEAT] = hear,
         [RAFT_MSG_ALTER_PARTITION] = hear,
-        [RAFT_MSG_ALTER_PARTITION_REPLY] = in_sync_answered,
+        [RAFT_MSG_ALTER_PARTITION_REPLY] = channel_on_reply,
+        [RAFT_MSG_BROKER_HEARTBEAT_REPLY] = channel_on_reply,
         [RAFT_MSG_FETCH] = fetch_serve,
         [RAFT_MSG_FETCH_REPLY] = fetch_answered,
         [RAFT_MSG_REPLICATE] = replicate_receive,
@@ -450,8 +404,9 @@ const struct broker_hooks broker_hooks = {
     .apply = broker_apply,
     .role = broker_role,
     .dropped = broker_dropped,
-    .leaves = broker_leaves,
-    .stays = broker_stays,
+    .leaves = lifecycle_shut_down,
+    .stays = lifecycle_cancel_shutdown,
+    .disconnected = channels_on_disconnect,
     .disk_changed = broker_disk_changed,
     .lose_cache = broker_lose_cache,
     .receive = broker_receive,

@@ -2,11 +2,10 @@
  * Raft applies. */
 #include <string.h>
 
+#include "sim/cluster/brokers/controller_channel.h"
 #include "sim/cluster/brokers/own_elector.h"
-#include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/user_log.h"
 #include "sim/cluster/world/clock.h"
-#include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 
 /* ---- its elector ---- */
@@ -57,7 +56,7 @@ static void decide(struct world *world, struct node *node, const struct metadata
         return;
     broker->decided = make_room(broker->decided, &broker->decided_room, broker->decided_count + 1,
                                 sizeof *broker->decided);
-    broker->decided[broker->decided_count++] = id;
+    broker->decided[broker->decided_count++] = broker->last_decided = id;
     broker_timer(world, node, BROKER_PROPOSE, max_u64(world->state.now_ns, broker->proposes_ns), 0);
 }
 
@@ -130,6 +129,7 @@ void broker_dropped(struct world *world, struct node *node, uint64_t command)
     struct broker *broker = broker_of(world, node->state.id);
     if (!is_metadata_command(command))
         return;
+    controller_reject_requests(world, node);
     if (world->state.brokers->own) {
         broker->decided_count = 0;
         broker->dropped_index = node->state.view->last;
@@ -155,6 +155,8 @@ void broker_role(struct world *world, struct node *node)
     broker->role_leads = leads;
     broker->role_leader = leader;
     broker->role_term = node->state.term;
+    broker->role_index = leads ? node->state.view->last : 0;
+    controller_reject_requests(world, node);
     if (world->state.brokers->own) /* it discards its pending proposals now */
         broker->decided_count = broker->dropped_index = 0;
     broker_tell(world, node,
@@ -162,9 +164,11 @@ void broker_role(struct world *world, struct node *node)
                                        .leads = leads,
                                        .leader = leader,
                                        .term = node->state.term,
-                                       .applied = leads ? node->state.view->last : 0});
-    if (another && world->state.brokers->rules->liveness == ELECTOR_BY_HEARTBEAT)
-        broker_timer(world, node, BROKER_BEAT, world->state.now_ns, 0);
+                                       .applied = broker->role_index});
+    channels_on_new_leader(world, node);
+    if (another && world->state.brokers->rules->liveness == ELECTOR_BY_HEARTBEAT &&
+        !world->state.brokers->is_kafka)
+        lifecycle_beat_now(world, node);
 }
 
 /* ---- metadata ---- */
@@ -178,19 +182,6 @@ struct application {
     uint64_t id;                      /* of the command */
     uint32_t position;                /* among its changes, for a user's elector */
 };
-
-/* The leader of a partition learns of its new ISR from the answer, before the metadata log has
- * brought it (Partition.handleAlterPartitionUpdate). */
-static void answer_ask(struct world *world, const struct node *node, uint32_t partition)
-{
-    const struct metadata_partition *now = partition_known(world, node->state.id, partition);
-    struct broker_body body = {
-        .partition = partition, .partition_epoch = now->partition_epoch, .isr = now->isr};
-    struct raft_message label =
-        broker_label(node, now->leader, RAFT_MSG_ALTER_PARTITION_REPLY, sizeof body);
-    label.term = now->leader_epoch;
-    net_send(world, &label, &body);
-}
 
 /* A broker that applies metadata. */
 struct holder {
@@ -247,10 +238,6 @@ static void note_change(void *context, uint32_t partition, const struct metadata
                                           .detail = (uint8_t)application->reason});
     if (world->state.brokers->own)
         own_elector_quote_if_violated(world, was_broken, application->id, partition);
-    if (application->node->state.role == RAFT_LEADER && now->leader && now->leader != id &&
-        (application->reason == METADATA_ISR_SHRINK || application->reason == METADATA_ISR_EXPAND ||
-         application->reason == METADATA_ISR_KEPT))
-        answer_ask(world, application->node, partition);
     if (application->outcome)
         application->outcome->written[application->outcome->count++] =
             (struct metadata_written){partition, *now};
@@ -305,9 +292,9 @@ __attribute__((noinline)) static void work_out(struct world *world, struct node 
         application.outcome->to = metadata->digest;
 }
 
-/* Returns true if another broker may join ISRs, as it might not before. A leader does not copy an
- * outcome, because it answers for each change. */
-static inline bool apply_entry(struct world *world, struct node *node, struct logged_command entry,
+/* A leader does not copy an outcome, because a user's elector must learn that its command has been
+ * applied. */
+static inline void apply_entry(struct world *world, struct node *node, struct logged_command entry,
                                bool discarded)
 {
     const struct brokers *brokers = world->state.brokers;
@@ -318,33 +305,22 @@ static inline bool apply_entry(struct world *world, struct node *node, struct lo
                     metadata_repeat(&broker->metadata, command, entry.index, touch, &holder);
     if (!repeated)
         work_out(world, node, entry, command);
-    return command && command->kind == METADATA_UNFENCE && command->broker != node->state.id;
+    if (is_metadata_command(entry.id))
+        broker->last_applied = entry.id;
 }
 
-/* Loads the snapshot that stands for the entries up to `last`, which some node has applied. Returns
- * what apply_entry does. */
-static bool restore_snapshot(struct world *world, struct node *node, uint64_t from, uint64_t last)
+/* Loads the snapshot that stands for the entries up to `last`, which some node has applied. */
+static void restore_snapshot(struct world *world, struct node *node, uint64_t from, uint64_t last)
 {
     const struct brokers *brokers = world->state.brokers;
     struct metadata *metadata = &broker_of(world, node->state.id)->metadata;
-    bool others_back = false;
     size_t i = brokers->logged_count;
     while (i > 0 && brokers->logged[i - 1].index > from)
         i--;
     for (; i < brokers->logged_count && brokers->logged[i].index <= last; i++)
-        others_back = apply_entry(world, node, brokers->logged[i], false) || others_back;
+        apply_entry(world, node, brokers->logged[i], false);
     if (metadata->applied < last)
         metadata_apply(metadata, NULL, last, NULL, NULL);
-    return others_back;
-}
-
-/* Followers that are no longer fenced may join. */
-static void list_all(struct world *world, struct node *node)
-{
-    const struct replica_list *held = &broker_of(world, node->state.id)->held;
-    for (size_t i = 0; i < held->count; i++)
-        if (held->items[i]->leads)
-            replicate_list(world, node, held->items[i]->partition);
 }
 
 /* A broker that is registered as it now runs, or fenced, leads what it may and nothing else. */
@@ -381,10 +357,11 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
     struct metadata_broker before = broker->metadata.brokers[node->state.id];
     uint64_t compacted = min_u64(node->state.view->first - 1, to);
     broker->touched.count = 0;
-    bool others_back = from < compacted && restore_snapshot(world, node, from, compacted);
+    if (from < compacted)
+        restore_snapshot(world, node, from, compacted);
     for (uint64_t index = max_u64(from, compacted) + 1; index <= to; index++) {
         struct logged_command entry = {index, node_entry(&node->state, index).id};
-        others_back = apply_entry(world, node, entry, discarded) || others_back;
+        apply_entry(world, node, entry, discarded);
     }
     say_applied(world, node, from, to);
     const struct metadata_broker *now = &broker->metadata.brokers[node->state.id];
@@ -394,60 +371,11 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
     else
         for (size_t i = 0; i < broker->touched.count; i++)
             replica_follow_metadata(world, node, broker->touched.items[i]);
-    if (others_back)
-        list_all(world, node);
-    fetch_start_new_partitions(world, node);
+    fetch_update_fetchers(world, node);
     if (now->epoch != before.epoch && now->incarnation == node->state.incarnation)
-        broker_timer(world, node, BROKER_BEAT, world->state.now_ns, 0);
+        lifecycle_beat_now(world, node);
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_APPLIED});
     if (broker->dropped_index)
         tell_dropped_when_due(world, node);
-}
-
-/* ---- to the controller ---- */
-
-static void beat_to(struct world *world, struct node *node, uint32_t to,
-                    const struct broker_body *body, uint64_t leader_epoch)
-{
-    struct raft_message label =
-        broker_label(node, to, body->isr ? RAFT_MSG_ALTER_PARTITION : RAFT_MSG_BROKER_HEARTBEAT,
-                     (uint32_t)sizeof *body);
-    label.term = leader_epoch;
-    net_send(world, &label, body);
-}
-
-void controller_hear(struct world *world, struct node *node, uint32_t broker,
-                     const struct broker_body *body, uint64_t leader_epoch)
-{
-    broker_tell(world, node,
-                (struct elector_input){.kind = body->isr ? ELECTOR_ALTER_ISR : ELECTOR_HEARTBEAT,
-                                       .broker = broker,
-                                       .incarnation = body->incarnation,
-                                       .applied = body->applied,
-                                       .partition = body->partition,
-                                       .leader_epoch = (uint32_t)leader_epoch,
-                                       .partition_epoch = body->partition_epoch,
-                                       .isr = body->isr,
-                                       .stops = body->stops != 0,
-                                       .clean = body->clean != 0});
-}
-
-void broker_beat(struct world *world, struct node *node, const struct broker_body *alter,
-                 uint64_t leader_epoch)
-{
-    struct broker_body body = alter ? *alter : (struct broker_body){0};
-    uint32_t controller = node->state.role == RAFT_LEADER ? node->state.id : node->lead;
-    body.incarnation = node->state.incarnation;
-    body.stops = broker_of(world, node->state.id)->stops;
-    body.clean = broker_of(world, node->state.id)->clean;
-    body.applied = broker_of(world, node->state.id)->metadata.applied;
-    if (world->state.brokers->rules->liveness == ELECTOR_BY_STREAM) {
-        for (uint32_t id = 1; id <= world->state.node_count; id++)
-            if (id != node->state.id)
-                beat_to(world, node, id, &body, 0);
-    } else if (controller == node->state.id) {
-        controller_hear(world, node, node->state.id, &body, leader_epoch);
-    } else if (controller) {
-        beat_to(world, node, controller, &body, leader_epoch);
-    }
+    controller_send_replies(world, node);
 }

@@ -144,8 +144,9 @@ void fetch_update_source(struct world *world, struct node *node, struct replica 
 {
     const struct metadata_partition *known =
         partition_known(world, node->state.id, replica->partition);
-    bool holds = known->replicas & metadata_at(replica->position);
-    uint16_t source = !holds || known->leader == node->state.id ? RAFT_NONE : known->leader;
+    struct broker *broker = broker_of(world, node->state.id);
+    bool follows = (broker->stops ? known->isr : known->replicas) & metadata_at(replica->position);
+    uint16_t source = !follows || known->leader == node->state.id ? RAFT_NONE : known->leader;
     if (replica->source == source && !anew)
         return;
     if (replica->source)
@@ -153,22 +154,30 @@ void fetch_update_source(struct world *world, struct node *node, struct replica 
     replica->source = source;
     replica->to_report = false;
     replica->retry_ns = 0;
+    broker->sources_changed = true;
     if (!source)
         return;
     struct fetcher *fetcher = fetcher_of(world, node, source);
     fetcher->following++;
     replica_list_add(&fetcher->followed, replica);
     include_in_next_fetch(fetcher, replica);
-    broker_of(world, node->state.id)->fetches_more = true;
 }
 
-void fetch_start_new_partitions(struct world *world, struct node *node)
+void fetch_update_fetchers(struct world *world, struct node *node)
 {
     struct broker *broker = broker_of(world, node->state.id);
-    for (uint32_t id = 1; broker->fetches_more && id <= world->state.node_count; id++)
-        if (!broker->fetchers[id].waiting && broker->fetchers[id].following > 0)
-            send_fetch(world, node, id, &broker->fetchers[id]);
-    broker->fetches_more = false;
+    for (uint32_t id = 1; broker->sources_changed && id <= world->state.node_count; id++) {
+        struct fetcher *fetcher = &broker->fetchers[id];
+        if (!fetcher->waiting) {
+            send_fetch(world, node, id, fetcher);
+        } else if (fetcher->following == 0 && fetcher->sent_ns != NS_MAX) {
+            /* shutdownIdleFetcherThreads; a fetcher that writes to the disk finishes first. */
+            fetcher->waiting = false;
+            if (world->state.tcp)
+                transport_hang_up(world, node->state.id, id, RAFT_MSG_FETCH);
+        }
+    }
+    broker->sources_changed = false;
 }
 
 /* Sends a full fetch with all offsets, because the leader may have lost its session state. */
@@ -284,9 +293,20 @@ static struct fetch_session *session_of(const struct world *world, const struct 
     return &broker_of(world, node->state.id)->sessions[follower];
 }
 
-uint64_t fetch_incarnation(const struct world *world, const struct node *node, uint32_t follower)
+/* Returns true if the follower's running process has fetched the partition in this leader epoch. */
+static inline bool is_in_session(const struct fetch_session *session,
+                                 const struct follower *follower)
 {
-    return session_of(world, node, follower)->incarnation;
+    return follower->known && follower->incarnation == session->incarnation;
+}
+
+/* Returns the session of the follower at this position, or NULL if it lacks the partition. */
+static inline struct fetch_session *session_with(const struct world *world, const struct node *node,
+                                                 const struct replica *replica, uint32_t position)
+{
+    struct fetch_session *session = session_of(
+        world, node, metadata_replica(world->state.brokers->layout, replica->partition, position));
+    return is_in_session(session, &replica->leadership->followers[position]) ? session : NULL;
 }
 
 /* Updates the leader's state for a follower after a fetch, like Kafka's
@@ -305,6 +325,58 @@ static void update_fetch_state(struct follower *follower, uint64_t end, uint64_t
     follower->known = true;
     follower->fetched_ns = at_ns;
     follower->fetched_end = leader_end;
+}
+
+/* Applies the session's latest fetch to a partition that it did not list. The leader's log must be
+ * unchanged since that fetch. */
+static inline void credit_last_fetch(const struct fetch_session *session, struct news news)
+{
+    if (news.follower->fetched_ns != session->received_ns)
+        update_fetch_state(news.follower, news.follower->end, session->received_ns,
+                           news.replica->end);
+}
+
+void fetch_credit_followers(struct world *world, struct node *node, const struct replica *replica)
+{
+    for (uint32_t i = 0; i < world->state.brokers->layout->stride; i++) {
+        const struct fetch_session *session = session_with(world, node, replica, i);
+        if (session)
+            credit_last_fetch(session, (struct news){replica, &replica->leadership->followers[i]});
+    }
+}
+
+static inline void list_if_outside_isr(struct fetch_session *session, struct news news)
+{
+    if (news.replica->leadership->isr & metadata_at(news.follower->position) ||
+        news.follower->is_candidate)
+        return;
+    news.follower->is_candidate = true;
+    session->candidates = make_room(session->candidates, &session->candidate_room,
+                                    session->candidate_count + 1, sizeof news);
+    session->candidates[session->candidate_count++] = news;
+}
+
+void fetch_list_candidates(struct world *world, struct node *node, const struct replica *replica)
+{
+    for (uint32_t i = 0; i < world->state.brokers->layout->stride; i++) {
+        struct fetch_session *session = session_with(world, node, replica, i);
+        if (session)
+            list_if_outside_isr(session,
+                                (struct news){replica, &replica->leadership->followers[i]});
+    }
+}
+
+/* Empties the list. A partition whose ISR the follower cannot join yet is listed again when the
+ * follower reports a new offset, or the partition's pending change ends. */
+static void admit_candidates(struct world *world, struct node *node, struct fetch_session *session)
+{
+    for (size_t i = 0; i < session->candidate_count; i++) {
+        struct news news = session->candidates[i];
+        news.follower->is_candidate = false;
+        if (news.replica->leads && is_in_session(session, news.follower))
+            in_sync_maybe_expand(world, node, news.replica, news.follower->position);
+    }
+    session->candidate_count = 0;
 }
 
 /* Lists the partition, once, for the next reply to the follower. If it has new `records`, marks
@@ -329,13 +401,12 @@ static void add_partition_to_reply(struct world *world, struct draft *draft,
 {
     const struct replica *replica = news.replica;
     struct follower *follower = news.follower;
-    if (!replica->leads || !follower->news || !follower->known)
-        return;
+    bool is_queued = follower->news;
     follower->news = false;
+    if (!replica->leads || !is_queued || !is_in_session(session, follower))
+        return;
     uint32_t position = follower->position;
-    if (follower->fetched_ns != session->received_ns)
-        update_fetch_state(follower, follower->end, session->received_ns,
-                           session->parked ? follower->end : replica->end);
+    credit_last_fetch(session, news);
     uint64_t count = min_u64(replica->end - follower->end, RECORDS_MAX);
     if (count > 0)
         draft->payload += records_bytes(world, replica, follower->end, &count);
@@ -446,9 +517,9 @@ void fetch_queue_for_followers(struct world *world, struct node *node,
     for (uint32_t set = replicas & ~(1u << replica->position); set; set &= set - 1) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         struct follower *follower = &replica->leadership->followers[position];
-        if (!follower->known)
-            continue;
         struct fetch_session *session = &sessions[ids[position]];
+        if (!is_in_session(session, follower))
+            continue;
         if (records && session->parked && !session->due)
             world->state.brokers->woken[world->state.brokers->woken_count++] = ids[position];
         queue_partition_for_reply(session, (struct news){replica, follower}, records);
@@ -512,7 +583,7 @@ __attribute__((noinline)) static bool reject_if_invalid(struct world *world,
 }
 
 /* Rejects an invalid fetch offset. Otherwise records the follower's progress, queues the records
- * that it lacks, advances the high watermark, and checks whether the follower may join the ISR. */
+ * that it lacks, advances the high watermark, and lists the follower if it is outside the ISR. */
 static void serve_one_partition_of_fetch(struct world *world, struct node *node,
                                          struct fetch_session *session,
                                          const struct fetch_offset *asked, struct draft *rejections)
@@ -524,12 +595,21 @@ static void serve_one_partition_of_fetch(struct world *world, struct node *node,
         reject_if_invalid(world, session, leads ? replica : NULL, asked, rejections))
         return;
     struct follower *follower = &replica->leadership->followers[position];
+    follower->incarnation = (uint32_t)session->incarnation;
     update_fetch_state(follower, asked->end, world->state.now_ns, replica->end);
     if (asked->end < replica->end)
         queue_partition_for_reply(session, (struct news){replica, follower}, true);
     replica_advance(world, node, replica);
-    if (!(replica->leadership->isr & metadata_at(position)))
-        in_sync_look(world, node, asked->partition, false);
+    list_if_outside_isr(session, (struct news){replica, follower});
+}
+
+/* A restarted follower opens a new session, but the last fetch of its old one still counts. */
+static void close_session(struct world *world, struct node *node)
+{
+    const struct replica_list *held = &broker_of(world, node->state.id)->held;
+    for (size_t i = 0; i < held->count; i++)
+        if (held->items[i]->leads)
+            fetch_credit_followers(world, node, held->items[i]);
 }
 
 void fetch_serve(struct world *world, struct node *node, const struct packet *packet)
@@ -541,12 +621,17 @@ void fetch_serve(struct world *world, struct node *node, const struct packet *pa
     struct fetch_session *session = session_of(world, node, from);
     if (head->number <= session->number)
         return;
+    if (head->incarnation != session->incarnation && session->incarnation)
+        close_session(world, node);
     session->number = head->number;
     session->incarnation = head->incarnation;
     session->received_ns = world->state.now_ns;
     session->parked = false;
     for (uint32_t i = 0; i < head->count; i++)
         serve_one_partition_of_fetch(world, node, session, &asked[i], &rejections);
+    if (session->candidate_count > 0 &&
+        broker_active_as(world, node->state.id, from, session->incarnation))
+        admit_candidates(world, node, session);
     session->parked = !rejections.packet && !session->due;
     if (session->parked)
         park_fetch(world, node, from);
@@ -589,7 +674,10 @@ void fetch_clear_state(struct brokers *brokers, uint32_t id)
         fetcher->waiting = false;
         fetcher->following = 0;
         fetcher->followed.count = fetcher->to_report.count = 0;
-        *session = (struct fetch_session){.news = session->news, .news_room = session->news_room};
+        *session = (struct fetch_session){.news = session->news,
+                                          .news_room = session->news_room,
+                                          .candidates = session->candidates,
+                                          .candidate_room = session->candidate_room};
     }
 }
 
@@ -606,6 +694,7 @@ void fetch_free(struct brokers *brokers, uint32_t id)
         free(broker->fetchers[other].followed.items);
         free(broker->fetchers[other].to_report.items);
         free(broker->sessions[other].news);
+        free(broker->sessions[other].candidates);
     }
     free(broker->fetchers);
     free(broker->sessions);

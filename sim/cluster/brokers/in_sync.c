@@ -1,106 +1,169 @@
-/* Which replicas are in sync, as a partition's leader sees it, and what it asks the controller. */
-#include "sim/cluster/brokers/parts.h"
+/* Decides when a partition's leader asks to add a follower to the ISR or to remove one, and builds
+ * its AlterPartition requests. A partition has at most one pending change. */
+#include "sim/cluster/brokers/controller_channel.h"
 
-/* One ask is under way at a time; without an answer it is repeated after this. */
-#define AGAIN_NS (500 * NS_PER_MS)
+/* ---- the rules ---- */
 
-/* Asks the controller for another ISR; asked again by each sweep until the partition changes. */
-static void ask(struct world *world, struct node *node, uint32_t partition, uint16_t isr)
-{
-    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    replica->leadership->asked_isr |= isr;
-    replica->leadership->asked_ns = world->state.now_ns;
-    struct broker_body body = {.partition = partition,
-                               .partition_epoch = replica->leadership->partition_epoch,
-                               .isr = isr};
-    broker_beat(world, node, &body, replica->epoch);
-    replicate_list(world, node, partition);
-}
-
-/* Is it registered as the process that fetched last, and not fenced (isReplicaIsrEligible)? */
-static bool is_eligible(const struct world *world, const struct node *node, uint32_t broker)
-{
-    return broker_active(world, node->state.id, broker) &&
-           broker_of(world, node->state.id)->metadata.brokers[broker].incarnation ==
-               fetch_incarnation(world, node, broker);
-}
-
+/* A follower lags if it lacks records, and was last caught up more than replica.lag.time.max.ms ago
+ * (ReplicaState.isCaughtUp). Until its first fetch it counts as lacking records. */
 static bool lags(const struct world *world, const struct replica *replica, uint32_t position)
 {
     const struct follower *follower = &replica->leadership->followers[position];
-    return follower->end < replica->end &&
+    return (!follower->incarnation || follower->end < replica->end) &&
            (follower->caught_up_ns == 0 ||
             world->state.now_ns - follower->caught_up_ns > world->state.brokers->options.lag_ns);
 }
 
-bool in_sync_joins(const struct world *world, const struct node *node, uint32_t partition,
-                   uint32_t position)
+/* Partition.isReplicaIsrEligible: the process that fetched last is registered and unfenced. */
+static bool is_eligible(const struct world *world, const struct replica *replica, uint32_t position)
 {
-    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    return replica->leadership->followers[position].known && !lags(world, replica, position) &&
-           is_eligible(world, node,
-                       metadata_replica(world->state.brokers->layout, partition, position));
+    uint32_t id = metadata_replica(world->state.brokers->layout, replica->partition, position);
+    return broker_active_as(world, replica->leader, id,
+                            replica->leadership->followers[position].incarnation);
 }
 
-/* A follower joins when it holds all that is acknowledged and all that the leader had when its
- * epoch began (Partition.isFollowerInSync). */
-static uint16_t wanted_isr(const struct world *world, const struct node *node, uint32_t partition,
-                           bool shrinks)
+bool in_sync_awaits(const struct world *world, const struct replica *replica, uint32_t position)
 {
-    const struct metadata_layout *layout = world->state.brokers->layout;
-    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    const struct leadership *leadership = replica->leadership;
-    uint16_t isr = leadership->isr, own = metadata_at(replica->position);
-    uint64_t needed =
-        leadership->start > replica->high_watermark ? leadership->start : replica->high_watermark;
-    for (uint16_t set =
-             partition_known(world, node->state.id, partition)->replicas & (uint16_t)~own;
-         set; set &= (uint16_t)(set - 1)) {
+    return !lags(world, replica, position) && is_eligible(world, replica, position);
+}
+
+static void ask_for_isr(struct world *world, struct node *node, struct leadership *leadership,
+                        uint16_t isr)
+{
+    leadership->wanted_isr = isr;
+    leadership->asked_isr |= isr;
+    channel_request_at(world, node, API_ALTER_PARTITION, world->state.now_ns);
+}
+
+void in_sync_maybe_expand(struct world *world, struct node *node, const struct replica *replica,
+                          uint32_t position)
+{
+    struct leadership *leadership = replica->leadership;
+    const struct follower *follower = &leadership->followers[position];
+    if (world->state.brokers->options.lag_ns == 0 || leadership->asked_isr ||
+        leadership->isr & metadata_at(position) || !is_eligible(world, replica, position) ||
+        follower->end < max_u64(leadership->start, replica->high_watermark))
+        return;
+    leadership->joiner_incarnation = follower->incarnation;
+    ask_for_isr(world, node, leadership, leadership->isr | metadata_at(position));
+}
+
+static void maybe_shrink(struct world *world, struct node *node, const struct replica *replica)
+{
+    struct leadership *leadership = replica->leadership;
+    uint16_t isr = leadership->isr;
+    for (uint32_t set = isr & ~(1u << replica->position); set; set &= set - 1) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
-        const struct follower *follower = &leadership->followers[position];
-        if (isr & metadata_at(position))
-            isr &=
-                (uint16_t) ~(shrinks && lags(world, replica, position) ? metadata_at(position) : 0);
-        else if (follower->known && follower->end >= needed &&
-                 is_eligible(world, node, metadata_replica(layout, partition, position)))
-            isr |= metadata_at(position);
+        if (lags(world, replica, position))
+            isr &= (uint16_t)~metadata_at(position);
     }
-    return isr;
+    if (isr != leadership->isr && !leadership->asked_isr)
+        ask_for_isr(world, node, leadership, isr);
 }
 
-/* A pending ask binds what may be acknowledged until the partition has changed; to be rid of one
- * that can no longer be granted, the present ISR is asked for, which voids it. */
-void in_sync_look(struct world *world, struct node *node, uint32_t partition, bool shrinks)
+/* ReplicaManager checks twice per replica.lag.time.max.ms, so a lost follower leaves the ISR after
+ * 1 to 1.5 times that limit. */
+static uint64_t check_interval_ns(const struct world *world)
 {
-    if (world->state.brokers->options.lag_ns == 0)
-        return;
-    const struct leadership *leadership =
-        broker_replica(&world->state, node->state.id, partition)->leadership;
-    if (leadership->asked_isr && world->state.now_ns - leadership->asked_ns < AGAIN_NS)
-        return;
-    uint16_t wanted = wanted_isr(world, node, partition, shrinks || leadership->asked_isr);
-    if (wanted != leadership->isr || leadership->asked_isr)
-        ask(world, node, partition, wanted);
+    return (world->state.brokers->options.lag_ns + 1) / 2;
 }
 
-/* ReplicaManager looks at each half of replica.lag.time.max.ms, so a follower that is gone leaves
- * the ISR after one to one and a half of it. */
-void in_sync_lag(struct world *world, struct node *node)
+void in_sync_start(struct world *world, struct node *node)
+{
+    if (check_interval_ns(world) == 0)
+        return;
+    uint64_t key = rng_key(world->seed, RNG_LAG_PHASE, node->state.id, 0);
+    uint64_t phase_ns =
+        chance_between(chance_draw(key, node->state.incarnation), 1, check_interval_ns(world));
+    broker_timer(world, node, BROKER_LAG, world->state.now_ns + phase_ns, node->state.incarnation);
+}
+
+void in_sync_check_lag(struct world *world, struct node *node)
 {
     const struct replica_list *held = &broker_of(world, node->state.id)->held;
-    for (size_t i = 0; i < held->count; i++) {
+    for (size_t i = 0; i < held->count; i++)
         if (held->items[i]->leads)
-            in_sync_look(world, node, held->items[i]->partition, true);
-    }
-    broker_timer(world, node, BROKER_LAG,
-                 world->state.now_ns + world->state.brokers->options.lag_ns / 2,
+            maybe_shrink(world, node, held->items[i]);
+    broker_timer(world, node, BROKER_LAG, world->state.now_ns + check_interval_ns(world),
                  node->state.incarnation);
 }
 
-void in_sync_answered(struct world *world, struct node *node, const struct packet *packet)
+/* ---- requests ---- */
+
+/* Gives up adding a follower. A late copy of the request could still be granted, so the leader asks
+ * for its present ISR, whose new partition epoch makes such copies stale. */
+static void withdraw_joiner(struct leadership *leadership)
 {
-    const struct broker_body *body = (const void *)packet->body;
-    const struct replica *replica = broker_replica(&world->state, node->state.id, body->partition);
-    if (replica->leads && replica->epoch == packet->label.term)
-        replica_set_isr(world, node, body->partition, body->isr, body->partition_epoch);
+    leadership->wanted_isr &= leadership->isr;
+}
+
+static struct isr_proposal pending_change(const struct world *world, const struct replica *replica)
+{
+    struct leadership *leadership = replica->leadership;
+    struct isr_proposal change = {.partition = replica->partition,
+                                  .leader_epoch = replica->epoch,
+                                  .partition_epoch = leadership->partition_epoch};
+    uint16_t joins = leadership->wanted_isr & (uint16_t)~leadership->isr;
+    if (joins) {
+        change.joiner = (uint8_t)__builtin_ctz(joins);
+        uint32_t id =
+            metadata_replica(world->state.brokers->layout, replica->partition, change.joiner);
+        if (broker_active_as(world, replica->leader, id, leadership->joiner_incarnation))
+            change.joiner_incarnation = leadership->joiner_incarnation;
+        else
+            withdraw_joiner(leadership);
+    }
+    change.isr = leadership->wanted_isr;
+    return change;
+}
+
+static bool has_pending_change(const struct replica *replica)
+{
+    return replica->leads && replica->leadership->wanted_isr;
+}
+
+struct packet *alter_partition_build(struct world *world, struct node *node)
+{
+    const struct replica_list *held = &broker_of(world, node->state.id)->held;
+    uint32_t count = 0;
+    for (size_t i = 0; i < held->count; i++)
+        count += has_pending_change(held->items[i]);
+    if (count == 0)
+        return NULL;
+    struct packet *packet = controller_request_new(world, node, API_ALTER_PARTITION, count);
+    struct isr_proposal *change = ((struct controller_message *)(void *)packet->body)->changes;
+    for (size_t i = 0; i < held->count; i++)
+        if (has_pending_change(held->items[i]))
+            *change++ = pending_change(world, held->items[i]);
+    return packet;
+}
+
+/* Partition.handleAlterPartitionUpdate and handleAlterPartitionError. */
+static void apply_result(struct world *world, struct node *node, const struct isr_proposal *change)
+{
+    const struct replica *replica =
+        broker_replica(&world->state, node->state.id, change->partition);
+    struct leadership *leadership = replica->leadership;
+    if (!replica->leads || leadership->partition_epoch != change->partition_epoch)
+        return;
+    if (change->result == ISR_GRANTED) {
+        replica_set_isr(world, node, change->partition, change->isr, change->granted_epoch);
+    } else if (change->result == ISR_STALE) {
+        leadership->wanted_isr = 0; /* the change stays pending until the metadata log ends it */
+    } else if (change->result == ISR_INELIGIBLE && change->joiner_incarnation) {
+        withdraw_joiner(leadership);
+        channel_request_at(world, node, API_ALTER_PARTITION, world->state.now_ns);
+    } else {
+        channel_request_at(world, node, API_ALTER_PARTITION,
+                           world->state.now_ns + CONTROLLER_RESEND_NS);
+    }
+}
+
+void alter_partition_complete(struct world *world, struct node *node,
+                              const struct controller_message *reply)
+{
+    if (!reply)
+        channel_request_at(world, node, API_ALTER_PARTITION, world->state.now_ns);
+    for (uint32_t i = 0; reply && i < reply->change_count; i++)
+        apply_result(world, node, &reply->changes[i]);
 }

@@ -9,14 +9,16 @@
 /* Which timer of a broker an EVENT_BROKER is (event.input). */
 enum broker_timer {
     BROKER_ELECTOR, /* its elector's deadline */
-    BROKER_BEAT,    /* it tells the controller that it is there */
-    BROKER_SWEEP,   /* what was not acknowledged is sent again */
+    BROKER_BEAT,  /* a heartbeat without a reply; number: the incarnation, or 0 for an extra one */
+    BROKER_SWEEP, /* Chronik's waiting writes may have timed out */
     BROKER_PROPOSE, /* the oldest command that its elector decided on; at the same instant */
     BROKER_FETCH,   /* fetches that were not answered are sent again */
     BROKER_PARKED,  /* a parked fetch has waited long enough; number: the follower. Node 0: that of
                        the first in brokers.parked */
     BROKER_LAG,     /* followers that lag leave the ISR */
     BROKER_WRITTEN, /* the data disk has done a write; number: which */
+    BROKER_CHANNEL, /* a channel to the controller has work; number: enum controller_api */
+    BROKER_REGISTRATION, /* the broker must be registered by now */
 };
 
 /* What has become of a client's request (event.input of EVENT_PRODUCE and EVENT_METADATA). */
@@ -28,21 +30,6 @@ enum produce_answer {
     ANSWER_NOTHING,    /* the connection broke */
     ANSWER_LOST,       /* without tcp: it is time to send again what a link has lost */
     ANSWER_DUE,        /* a back-off or a timeout of the client may have ended */
-};
-
-/* The body of a broker's messages. The label has: term, the leader epoch; index, the offset where
- * the records begin, or a log's end; log_term, the epoch before it; commit, the high watermark. */
-struct broker_body {
-    uint32_t partition;
-    uint32_t count;   /* replicate: records that follow */
-    uint64_t end;     /* replicate: the leader's log end when it was sent */
-    uint64_t applied; /* broker_heartbeat: the index that its sender has applied */
-    uint64_t incarnation;
-    uint32_t partition_epoch; /* broker_heartbeat with `isr`: what the leader wants changed */
-    uint16_t isr;             /* 0: only a heartbeat */
-    uint16_t stops;           /* broker_heartbeat: 1 if the broker was told to stop */
-    uint16_t clean;           /* broker_heartbeat: 1 if the process before closed its logs */
-    uint16_t padding[3];
 };
 
 /* The size of *count records from an offset on. Lowers *count to what one message carries. */
@@ -78,11 +65,31 @@ static inline const struct metadata_partition *partition_known(const struct worl
     return &world->state.brokers->items[broker].metadata.partitions[partition];
 }
 
-/* May this broker take part? Registered as it now runs, and not fenced, as `knower` knows. */
+/* Returns true if the broker is registered and unfenced in the metadata of `knower`. */
 static inline bool broker_active(const struct world *world, uint32_t knower, uint32_t broker)
 {
     const struct metadata_broker *known = &broker_of(world, knower)->metadata.brokers[broker];
     return known->epoch > 0 && !known->fenced;
+}
+
+/* The same, for one incarnation of the broker. */
+static inline bool broker_active_as(const struct world *world, uint32_t knower, uint32_t broker,
+                                    uint64_t incarnation)
+{
+    return broker_active(world, knower, broker) &&
+           broker_of(world, knower)->metadata.brokers[broker].incarnation == incarnation;
+}
+
+/* The same, for the node's own process. */
+static inline bool broker_takes_part(const struct world *world, const struct node *node)
+{
+    return broker_active_as(world, node->state.id, node->state.id, node->state.incarnation);
+}
+
+/* Returns false for a node that is only a controller. */
+static inline bool is_broker(const struct world *world, const struct node *node)
+{
+    return raft_set_has(&world->state.scenario->brokers, node->state.id);
 }
 
 /* Plans a timer of a broker. */
@@ -103,25 +110,32 @@ void broker_tell(struct world *world, struct node *node, struct elector_input in
 
 /* BROKER_PROPOSE. */
 void broker_propose(struct world *world, struct node *node, uint64_t id);
-/* Tells the controller that the broker is there, or (isr) what it wants changed. */
-void broker_beat(struct world *world, struct node *node, const struct broker_body *alter,
-                 uint64_t leader_epoch);
-/* What a broker says to the controller has arrived. */
-void controller_hear(struct world *world, struct node *node, uint32_t broker,
-                     const struct broker_body *body, uint64_t leader_epoch);
+
+/* ---- sim/cluster/brokers/lifecycle.c ---- */
+
+void lifecycle_start(struct world *world, struct node *node);
+/* Sends an extra heartbeat after this event. */
+void lifecycle_beat_now(struct world *world, struct node *node);
+/* These handle BROKER_BEAT and BROKER_REGISTRATION. */
+void lifecycle_on_beat(struct world *world, struct node *node, uint64_t number);
+void lifecycle_exit_if_unregistered(struct world *world, struct node *node);
+/* The hooks `leaves` and `stays`. */
+bool lifecycle_shut_down(struct world *world, struct node *node);
+void lifecycle_cancel_shutdown(struct world *world, struct node *node);
 
 /* ---- sim/cluster/brokers/in_sync.c ---- */
 
-/* Asks the controller for the ISR that the partition should have, if that is another. Followers
- * that lag leave it only if `shrinks`. */
-void in_sync_look(struct world *world, struct node *node, uint32_t partition, bool shrinks);
-/* BROKER_LAG. */
-void in_sync_lag(struct world *world, struct node *node);
-/* May the follower join, or is it about to? Then the high watermark waits for it. */
-bool in_sync_joins(const struct world *world, const struct node *node, uint32_t partition,
-                   uint32_t position);
-/* The controller has committed another ISR: the leader need not wait for the metadata log. */
-void in_sync_answered(struct world *world, struct node *node, const struct packet *packet);
+/* Schedules the first check for lagging followers, at a random phase. */
+void in_sync_start(struct world *world, struct node *node);
+/* Handles BROKER_LAG: asks to remove the followers that lag. */
+void in_sync_check_lag(struct world *world, struct node *node);
+/* Asks to add the follower if it has reached both the high watermark and the start of the leader's
+ * epoch (Partition.maybeExpandIsr). Call it only while handling that follower's fetch. */
+void in_sync_maybe_expand(struct world *world, struct node *node, const struct replica *replica,
+                          uint32_t position);
+/* Returns true if the high watermark waits for this follower even outside the ISR, because it is
+ * eligible and does not lag. */
+bool in_sync_awaits(const struct world *world, const struct replica *replica, uint32_t position);
 
 /* ---- sim/cluster/brokers/replica.c ---- */
 
@@ -161,13 +175,18 @@ void replica_expire(struct world *world, struct node *node, uint32_t partition);
 /* ---- sim/cluster/brokers/fetch.c: followers that know leader epochs fetch ---- */
 
 /* Makes the replica fetch from the leader that its metadata names. Stops fetching if this broker is
- * the leader, or no longer holds the partition. `anew` is for a new epoch: it restarts fetching
- * even if the leader is unchanged. */
+ * the leader, no longer holds the partition, or is shutting down and has left the ISR. `anew` is
+ * for a new epoch: it restarts fetching even if the leader is unchanged. */
 void fetch_update_source(struct world *world, struct node *node, struct replica *replica,
                          bool anew);
-/* If the broker follows new partitions, sends a fetch to each leader that has no fetch in
- * flight. */
-void fetch_start_new_partitions(struct world *world, struct node *node);
+/* Starts fetching from new leaders, and abandons the fetches to brokers that lead none of this
+ * broker's partitions any more. Call it after fetch_update_source. */
+void fetch_update_fetchers(struct world *world, struct node *node);
+/* A fetch counts for every partition of its session, even those that it does not list. This
+ * function catches up on that bookkeeping; call it before the leader appends a record. */
+void fetch_credit_followers(struct world *world, struct node *node, const struct replica *replica);
+/* Makes the next fetch of each follower outside the ISR check whether that follower may join. */
+void fetch_list_candidates(struct world *world, struct node *node, const struct replica *replica);
 /* Queues the partition for the next fetch reply to each follower. Set `records` if the partition
  * has new records; fetch_wake then answers the waiting fetches. */
 void fetch_queue_for_followers(struct world *world, struct node *node,
@@ -194,8 +213,6 @@ void fetch_open(struct brokers *brokers);
 void fetch_clear_state(struct brokers *brokers, uint32_t id);
 /* Resets the sequence numbers of the broker's fetches to 0 for a new run. */
 void fetch_reset_sequence_numbers(struct brokers *brokers, uint32_t id);
-/* The session's incarnation: which start of the follower sent its latest fetch; 0: none did. */
-uint64_t fetch_incarnation(const struct world *world, const struct node *node, uint32_t follower);
 void fetch_free(struct brokers *brokers, uint32_t id);
 
 /* ---- sim/cluster/brokers/replicate.c: Chronik's leaders push ---- */
@@ -205,8 +222,6 @@ void replicate(struct world *world, struct node *node, uint32_t partition);
 void replicate_receive(struct world *world, struct node *node, const struct packet *packet);
 /* BROKER_SWEEP. */
 void replicate_sweep(struct world *world, struct node *node);
-/* The partition has unfinished work: it is looked at by the next sweep. */
-void replicate_list(struct world *world, struct node *node, uint32_t partition);
 
 /* ---- sim/cluster/brokers/producer.c ---- */
 
@@ -235,6 +250,7 @@ void prefetch_partitions(const struct world *world, uint32_t partition);
 
 void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_t to,
                   bool discarded);
+void broker_receive(struct world *world, struct node *node, const struct packet *packet);
 void broker_role(struct world *world, struct node *node);
 void broker_dropped(struct world *world, struct node *node, uint64_t command);
 

@@ -85,8 +85,9 @@ uint64_t replica_epoch_end(const struct replica *replica, uint32_t epoch)
 
 /* ---- who leads ---- */
 
+/* A re-elected leader still knows its followers' offsets (Replica.resetReplicaState). */
 static void open_leadership(struct brokers *brokers, struct replica *replica, uint64_t now_ns,
-                            const struct metadata_partition *known)
+                            const struct metadata_partition *known, bool is_reelected)
 {
     const uint32_t stride = brokers->layout->stride;
     if (!replica->leadership)
@@ -101,22 +102,27 @@ static void open_leadership(struct brokers *brokers, struct replica *replica, ui
                                       .partition_epoch = known->partition_epoch,
                                       .isr = known->isr,
                                       .listed = leadership->listed};
-    for (uint32_t i = 0; i < stride; i++)
-        leadership->followers[i] =
-            (struct follower){.sent = replica->end,
-                              .caught_up_ns = known->isr & metadata_at(i) ? now_ns : 0,
-                              .position = (uint8_t)i};
+    for (uint32_t i = 0; i < stride; i++) {
+        struct follower *follower = &leadership->followers[i];
+        bool stays = is_reelected && known->replicas & metadata_at(i);
+        *follower = (struct follower){.end = stays ? follower->end : 0,
+                                      .incarnation = stays ? follower->incarnation : 0,
+                                      .sent = replica->end,
+                                      .caught_up_ns = known->isr & metadata_at(i) ? now_ns : 0,
+                                      .position = (uint8_t)i};
+    }
 }
 
 void replica_lead(struct world *world, struct node *node, uint32_t partition, uint32_t epoch)
 {
     struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     must(replica != NULL);
+    bool is_reelected = replica->leads && epoch == replica->epoch + 1;
     replica->leads = true;
     replica->epoch = epoch;
     replica->leader = (uint16_t)node->state.id;
     open_leadership(world->state.brokers, replica, world->state.now_ns,
-                    partition_known(world, node->state.id, partition));
+                    partition_known(world, node->state.id, partition), is_reelected);
     world_emit(world, (struct record){.kind = RECORD_PARTITION_LED,
                                       .node = node->state.id,
                                       .term = epoch,
@@ -150,11 +156,8 @@ void replica_resign(struct world *world, struct node *node, uint32_t partition)
  * fenced (BrokerRegistration). */
 static bool may_lead(const struct world *world, const struct node *node)
 {
-    if (world->state.brokers->rules->liveness != ELECTOR_BY_HEARTBEAT)
-        return true;
-    const struct metadata_broker *self =
-        &broker_of(world, node->state.id)->metadata.brokers[node->state.id];
-    return self->epoch > 0 && !self->fenced && self->incarnation == node->state.incarnation;
+    return world->state.brokers->rules->liveness != ELECTOR_BY_HEARTBEAT ||
+           broker_takes_part(world, node);
 }
 
 void replica_set_isr(struct world *world, struct node *node, uint32_t partition, uint16_t isr,
@@ -166,9 +169,9 @@ void replica_set_isr(struct world *world, struct node *node, uint32_t partition,
         return;
     leadership->partition_epoch = partition_epoch;
     leadership->isr = isr;
-    leadership->asked_isr = 0;
+    leadership->asked_isr = leadership->wanted_isr = 0;
     replica_advance(world, node, replica);
-    replicate_list(world, node, partition);
+    fetch_list_candidates(world, node, replica);
 }
 
 /* The log of a partition that a reassignment took from this broker is of no more use: if the
@@ -287,7 +290,7 @@ static uint64_t least_end(const struct world *world, const struct node *node,
         uint32_t position = (uint32_t)__builtin_ctz(set);
         uint64_t theirs = replica->leadership->followers[position].end;
         if (theirs < end &&
-            (isr & metadata_at(position) || in_sync_joins(world, node, partition, position)))
+            (isr & metadata_at(position) || in_sync_awaits(world, replica, position)))
             end = theirs;
     }
     return end;
@@ -378,6 +381,15 @@ static bool takes(struct world *world, struct node *node, const struct replica *
     return replica->leads;
 }
 
+static void append_as_leader(struct world *world, struct node *node, struct replica *replica,
+                             uint32_t record)
+{
+    fetch_credit_followers(world, node, replica);
+    page_cache_prepare_append(replica, world->state.now_ns);
+    replica_append(replica, record, replica->epoch);
+    page_cache_flush(world, replica, replica->partition);
+}
+
 /* What was stored at an earlier try is not stored again (idempotent producers). */
 static uint64_t store(struct world *world, struct node *node, struct replica *replica,
                       uint32_t record)
@@ -387,9 +399,7 @@ static uint64_t store(struct world *world, struct node *node, struct replica *re
     uint64_t end = produced->tries > 1 ? find_record(world, replica, record) : 0;
     if (end)
         return end;
-    page_cache_prepare_append(replica, world->state.now_ns);
-    replica_append(replica, record, replica->epoch);
-    page_cache_flush(world, replica, partition);
+    append_as_leader(world, node, replica, record);
     world_emit(world, (struct record){.kind = RECORD_APPENDED,
                                       .node = node->state.id,
                                       .term = replica->epoch,
@@ -432,9 +442,7 @@ uint64_t replica_write_empty(struct world *world, struct node *node, struct repl
 {
     if (!enough_in_sync(world, node, replica))
         return 0;
-    page_cache_prepare_append(replica, world->state.now_ns);
-    replica_append(replica, 0, replica->epoch);
-    page_cache_flush(world, replica, replica->partition);
+    append_as_leader(world, node, replica, 0);
     replica_advance(world, node, replica);
     fetch_queue_for_followers(world, node, replica, true);
     fetch_wake(world, node);

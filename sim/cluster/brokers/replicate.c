@@ -1,10 +1,58 @@
-/* How partitions are replicated in Chronik: the leader pushes, and followers take what comes. What
- * is unfinished is looked at twice a second, whatever the rules. */
+/* How partitions are replicated in Chronik: the leader pushes, and followers take what comes. */
 #include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/world/net.h"
 
 #define SWEEP_NS (500 * NS_PER_MS)
 enum { BATCH_MAX = 500 }; /* records in one message */
+
+/* The body of a batch, which its records follow, or of the reply. The label has: term, the leader
+ * epoch; index, the offset where the records begin, or a log's end; log_term, the epoch before it;
+ * commit, the high watermark. */
+struct broker_body {
+    uint32_t partition, count;
+};
+
+/* ---- writes that wait for followers ---- */
+
+static void schedule_sweep(struct world *world, struct node *node)
+{
+    struct broker *broker = broker_of(world, node->state.id);
+    if (broker->sweeping || broker->busy_count == 0)
+        return;
+    broker->sweeping = true;
+    broker_timer(world, node, BROKER_SWEEP, world->state.now_ns + SWEEP_NS, ++broker->sweep);
+}
+
+static void list_if_writes_wait(struct world *world, struct node *node,
+                                const struct replica *replica)
+{
+    struct broker *broker = broker_of(world, node->state.id);
+    if (replica->leadership->listed || replica->leadership->waiting_count == 0)
+        return;
+    replica->leadership->listed = true;
+    broker->busy =
+        make_room(broker->busy, &broker->busy_room, broker->busy_count + 1, sizeof *broker->busy);
+    broker->busy[broker->busy_count++] = replica->partition;
+    schedule_sweep(world, node);
+}
+
+void replicate_sweep(struct world *world, struct node *node)
+{
+    struct broker *broker = broker_of(world, node->state.id);
+    size_t kept = 0;
+    for (size_t i = 0; i < broker->busy_count; i++) {
+        struct leadership *leadership =
+            broker_replica(&world->state, node->state.id, broker->busy[i])->leadership;
+        leadership->listed = leadership->waiting_count > 0;
+        if (leadership->listed)
+            broker->busy[kept++] = broker->busy[i];
+    }
+    broker->busy_count = kept;
+    for (size_t i = 0; i < kept; i++)
+        replica_expire(world, node, broker->busy[i]);
+    broker->sweeping = false;
+    schedule_sweep(world, node);
+}
 
 /* ---- the leader ---- */
 
@@ -21,8 +69,7 @@ static void send_records(struct world *world, struct node *node, uint32_t partit
         struct replica_record records[BATCH_MAX];
     } full;
     uint64_t payload = records_bytes(world, replica, begin, &count);
-    full.body =
-        (struct broker_body){.partition = partition, .count = (uint32_t)count, .end = replica->end};
+    full.body = (struct broker_body){.partition = partition, .count = (uint32_t)count};
     for (uint64_t i = 0; i < count; i++)
         full.records[i] = *replica_record_at(replica, begin + i);
     struct raft_message label = broker_label(
@@ -47,7 +94,7 @@ void replicate(struct world *world, struct node *node, uint32_t partition)
         if (metadata_replica(layout, partition, position) != node->state.id &&
             replica->leadership->followers[position].sent < replica->end)
             send_records(world, node, partition, position);
-    replicate_list(world, node, partition);
+    list_if_writes_wait(world, node, replica);
 }
 
 static void take_answer(struct world *world, struct node *node, uint32_t partition,
@@ -114,71 +161,4 @@ void replicate_receive(struct world *world, struct node *node, const struct pack
         follow(world, node, packet);
     else if (replica->leads && label->term == replica->epoch)
         take_answer(world, node, body->partition, label);
-}
-
-/* ---- unfinished work ---- */
-
-/* Chronik: clients wait for followers. Else: an ISR is asked for, or is not complete although all
- * brokers of the partition are there. */
-static bool unfinished(const struct world *world, const struct node *node, uint32_t partition)
-{
-    const struct metadata_layout *layout = world->state.brokers->layout;
-    const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
-    if (!replica->leads)
-        return false;
-    if (!world->state.brokers->rules->epochs)
-        return replica->leadership->waiting_count > 0;
-    uint16_t replicas = partition_known(world, node->state.id, partition)->replicas;
-    for (uint16_t set = replicas & (uint16_t)~replica->leadership->isr; set;
-         set &= (uint16_t)(set - 1)) {
-        uint32_t position = (uint32_t)__builtin_ctz(set);
-        if (replica->leadership->followers[position].known &&
-            broker_active(world, node->state.id, metadata_replica(layout, partition, position)))
-            return true;
-    }
-    return replica->leadership->asked_isr != 0;
-}
-
-void replicate_list(struct world *world, struct node *node, uint32_t partition)
-{
-    struct broker *broker = broker_of(world, node->state.id);
-    struct leadership *leadership =
-        broker_replica(&world->state, node->state.id, partition)->leadership;
-    if (leadership->listed || !unfinished(world, node, partition))
-        return;
-    leadership->listed = true;
-    broker->busy =
-        make_room(broker->busy, &broker->busy_room, broker->busy_count + 1, sizeof *broker->busy);
-    broker->busy[broker->busy_count++] = partition;
-    if (broker->sweeping)
-        return;
-    broker->sweeping = true;
-    broker_timer(world, node, BROKER_SWEEP, world->state.now_ns + SWEEP_NS, ++broker->sweep);
-}
-
-/* Those that are done leave the list; the others keep their order. */
-void replicate_sweep(struct world *world, struct node *node)
-{
-    struct broker *broker = broker_of(world, node->state.id);
-    size_t count = broker->busy_count, kept = 0;
-    broker->sweeping = false;
-    for (size_t i = 0; i < count; i++) {
-        uint32_t partition = broker->busy[i];
-        struct leadership *leadership =
-            broker_replica(&world->state, node->state.id, partition)->leadership;
-        bool goes_on = unfinished(world, node, partition);
-        leadership->listed = goes_on;
-        if (goes_on)
-            broker->busy[kept++] = partition;
-    }
-    broker->busy_count = kept;
-    for (size_t i = 0; i < kept; i++)
-        if (world->state.brokers->rules->epochs)
-            in_sync_look(world, node, broker->busy[i], false);
-        else
-            replica_expire(world, node, broker->busy[i]);
-    if (kept == 0)
-        return;
-    broker->sweeping = true;
-    broker_timer(world, node, BROKER_SWEEP, world->state.now_ns + SWEEP_NS, ++broker->sweep);
 }

@@ -32,9 +32,11 @@ struct follower {
     /* When the follower last had the whole log. At the start of a leader epoch, it is set to the
      * current time for members of the ISR, and to 0 for other replicas. */
     uint64_t caught_up_ns;
-    bool known;       /* the follower has fetched in this leader epoch */
-    bool news;        /* the next fetch reply to the follower includes this partition */
-    uint8_t position; /* position in the partition's replica list */
+    uint32_t incarnation; /* of the process that reported `end`; 0 if `end` is unknown */
+    bool is_candidate;    /* the partition is in the `candidates` of the follower's session */
+    bool known;           /* the follower has fetched in this leader epoch */
+    bool news;            /* the next fetch reply to the follower includes this partition */
+    uint8_t position;     /* position in the partition's replica list */
 };
 
 struct replica_list {
@@ -52,7 +54,7 @@ struct fetcher {
     struct replica_list followed;  /* replicas fetched from that broker; may be stale */
 };
 
-/* A partition to include in the leader's next fetch reply to one follower. */
+/* A partition in the fetch session of one follower. */
 struct news {
     const struct replica *replica; /* the leader's replica */
     struct follower *follower;
@@ -64,8 +66,10 @@ struct fetch_session {
     uint64_t incarnation; /* incarnation of the follower that sent the fetch */
     bool parked;          /* the fetch waits at the leader for records, at most 500 ms */
     bool due;             /* a partition in `news` has records to send */
-    struct news *news;
+    struct news *news;    /* the partitions to include in the next reply */
     size_t news_count, news_room;
+    struct news *candidates; /* the partitions whose ISR the follower may join at its next fetch */
+    size_t candidate_count, candidate_room;
 };
 
 /* A fetch that the leader answers at `due`, unless a record arrives earlier. */
@@ -98,11 +102,12 @@ struct leadership {
     uint64_t start;          /* the log end offset when this leader's epoch began */
     struct waiting *waiting; /* ascending by `end`, from waiting_first on */
     size_t waiting_first, waiting_count, waiting_room;
-    uint32_t partition_epoch; /* the partition epoch that `isr` belongs to */
-    uint16_t isr;             /* from the controller's last answer or from the metadata log */
-    uint16_t asked_isr;       /* the ISR requested since the partition last changed, or 0 */
-    uint64_t asked_ns;
-    bool listed; /* the partition is in the broker's `busy` list */
+    uint32_t partition_epoch;    /* the partition epoch that `isr` belongs to */
+    uint16_t isr;                /* from the controller's last answer or from the metadata log */
+    uint16_t asked_isr;          /* all members of the ISRs requested in this partition epoch */
+    uint16_t wanted_isr;         /* the ISR to put into the next request, or 0 */
+    uint32_t joiner_incarnation; /* of the follower that `wanted_isr` adds */
+    bool listed;                 /* the partition is in the broker's `busy` list */
     /* One entry for each replica position of the partition; there are layout->stride positions. */
     struct follower followers[];
 };
@@ -151,6 +156,17 @@ struct data_disk {
     bool overdue;    /* the current write should have finished by now, but the disk hangs */
 };
 
+/* A broker exits unless it registers this soon (initial.broker.registration.timeout.ms). */
+#define BROKER_REGISTRATION_TIMEOUT_NS (60 * NS_PER_S)
+
+/* What the controller's replies have told a Kafka broker since it started. */
+struct lifecycle {
+    uint64_t backoff_ns;        /* the wait after the last heartbeat, if that failed */
+    uint64_t exits_by_ns;       /* when a controlled shutdown times out */
+    uint64_t resigns_within_ns; /* the time that the node's Raft gets after that shutdown */
+    bool is_registered, was_unfenced, has_shutdown_reply;
+};
+
 struct broker {
     struct replica_list held; /* every replica that the broker may ever hold, ascending */
     uint8_t *positions;       /* per partition: 1 + the broker's replica position, or 0 */
@@ -158,16 +174,15 @@ struct broker {
     void *elector;
     uint64_t deadline_own_ns;    /* the elector's deadline by the node's clock, or UINT64_MAX */
     uint64_t timer;              /* number of the current elector timer; others are ignored */
-    uint64_t beat, sweep;        /* numbers of the current heartbeat and retry timers */
-    bool sweeping;               /* a retry is scheduled */
+    uint64_t sweep;              /* number of the current timer for `busy` */
+    bool sweeping;               /* that timer is scheduled */
     struct replica_list touched; /* replicas changed by the metadata being applied */
     bool knows_any;              /* has applied metadata for one of its own partitions */
-    /* The partitions that this broker leads and must check again on a timer, because an ISR change
-     * is pending, a follower may join the ISR, or a write may time out. */
+    /* The partitions whose waiting writes may time out under Chronik's rules. */
     uint32_t *busy;
     size_t busy_count, busy_room;
-    bool fetches_more;        /* the broker follows new partitions that no fetch has included yet */
-    struct fetcher *fetchers; /* indexed by the broker fetched from */
+    bool sources_changed;           /* fetch_update_fetchers has work to do */
+    struct fetcher *fetchers;       /* indexed by the broker fetched from */
     struct fetch_session *sessions; /* indexed by the broker that fetches */
     struct data_disk disk;
     uint64_t *decided; /* the elector's commands not yet proposed to Raft, oldest first */
@@ -179,12 +194,17 @@ struct broker {
     uint64_t proposes_ns; /* the elector's commands are not proposed before this time */
     uint32_t silenced;    /* number of active faults that stop the broker's heartbeats */
     bool stops;           /* the broker is shutting down, so its heartbeats ask to be fenced */
-    uint64_t leaves_ns;   /* earliest time at which a stopping broker may exit */
     bool closes; /* the stopping broker need not wait to be fenced: it closes its logs and exits */
     bool clean;  /* the broker's previous process shut down cleanly */
     bool role_leads; /* this field and the next two hold the role last given to the elector */
     uint32_t role_leader;
     uint64_t role_term;
+    uint64_t role_index; /* a leader is the active controller once it has applied this index */
+    uint64_t last_decided, last_applied; /* ids of metadata commands, or 0 */
+    struct lifecycle lifecycle;
+    struct controller_channel *channels; /* indexed by enum controller_api */
+    struct controller_peer *peers;       /* indexed by broker */
+    uint32_t deferred_count;             /* the replies that wait in `peers` */
 };
 
 /* The outcome of a produced record, as seen by its client. PRODUCE_UNKNOWN means that the producer
@@ -226,6 +246,8 @@ struct brokers {
     struct consumer *consumers; /* indexed by client - 1; NULL if there are no consumers */
     const struct elector_rules *rules;
     struct elector_options options;
+    bool is_kafka; /* requests to the controller wait for replies, with Kafka's timeouts */
+    uint64_t heartbeat_timeout_ns;
     struct broker *items; /* [1 .. node_count] */
     uint32_t broker_room;
     struct replica *replicas; /* [partition * stride + position] */

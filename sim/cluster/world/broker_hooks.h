@@ -30,6 +30,8 @@ struct broker_hooks {
     bool (*leaves)(struct world *world, struct node *node);
     /* Cancels a controlled shutdown, because the node is restarted before it has stopped. */
     void (*stays)(struct world *world, struct node *node);
+    /* Called when a running node's TCP connection for these kinds of request has failed. */
+    void (*disconnected)(struct world *world, struct node *node, uint32_t peer, uint64_t kinds);
     /* Called when the node's disk stalls or recovers. */
     void (*disk_changed)(struct world *world, struct node *node);
     /* Called when the machine loses power, to drop all or some of the unsynced records. */

@@ -199,12 +199,9 @@ static void look_again(struct world *world, const struct node *node)
                    .kind = EVENT_STOP, .node = node->state.id, .number = node->state.incarnation});
 }
 
-/* Returns true while the node hands over: a broker first the partitions that it leads, then a
- * leader of Raft its leadership. */
+/* Returns true while a Raft leader hands over its leadership. */
 static bool hands_over(struct world *world, struct node *node)
 {
-    if (world->state.brokers && world->broker_hooks->leaves(world, node))
-        return true;
     if (node->state.hands_over)
         return node->state.role == RAFT_LEADER || node->lead == RAFT_NONE;
     bool can = node->state.host.hands_over && !(node->state.backend.lacks >> RAFT_TRANSFER & 1);
@@ -227,6 +224,8 @@ static bool hands_over(struct world *world, struct node *node)
 static bool prepares_to_stop(struct world *world, struct node *node)
 {
     if (!node->state.leaves) {
+        if (world->state.brokers && world->broker_hooks->leaves(world, node))
+            return true;
         if (world->state.now_ns < node->stops_by_ns && hands_over(world, node))
             return true;
         if (!node->state.host.leaves)

@@ -312,9 +312,10 @@ void node_panic(struct world *world, uint32_t id, enum crash_how how)
     node->downs += node->panicked;
     node->starting = false;
     /* A node whose log is too short panics as a follower. */
-    node->led_on = how == CRASH_PANIC && node->state.role == RAFT_LEADER;
+    node->panic =
+        (uint8_t)(how == CRASH_PANIC && node->state.role == RAFT_LEADER ? CRASH_LED_ON : how);
     if (node->state.running)
-        stop(world, node, node->led_on ? CRASH_LED_ON : how);
+        stop(world, node, node->panic);
 }
 
 void node_exit(struct world *world, uint32_t id)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/world/bandwidth.h"
+#include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 
@@ -305,6 +306,9 @@ static void abandon_failed_socket(struct world *world, struct packet_state *pack
     emit_connection_change(world, packet_state, socket->channel, socket->connection.failure);
     if (socket->channel >= COMMON_CHANNELS)
         node_disconnected(world, packet_state->nodes[SENDER], packet_state->nodes[RECEIVER]);
+    else if (!packet_state->client && world->nodes[packet_state->nodes[SENDER]].state.running)
+        world->broker_hooks->disconnected(world, &world->nodes[packet_state->nodes[SENDER]],
+                                          packet_state->nodes[RECEIVER], rule->requests);
 }
 
 /* Returns the time at which the dialer gives up on the socket, or NS_MAX if the dialer is not

@@ -110,7 +110,7 @@ struct node {
     bool member;         /* by the latest change that it knows to be committed */
     bool exited;         /* it was removed: the first of them, until it is added again */
     bool panicked;       /* it ended itself: the first of them, until it is taken down */
-    bool led_on;         /* that panic was a CRASH_LED_ON */
+    uint8_t panic;       /* enum crash_how: why it last ended itself */
     bool awaits_start;   /* started while it was held: it has not stepped yet */
     uint64_t started_ns; /* the last time */
     bool starting;       /* its process is there, and its raft does not run yet */

@@ -169,6 +169,8 @@ static void observe_node(void *context, const struct cluster_state *cluster,
         lane->panic_ns = record->at_ns;
     if (record->kind == RECORD_CRASHED && record->detail == CRASH_LED_ON)
         lane->led_on_ns = record->at_ns;
+    if (record->kind == RECORD_CRASHED && record->detail == CRASH_UNREGISTERED)
+        lane->unregistered_ns = record->at_ns;
     note_term(strip, record->at_ns, record->term);
     if (record->kind == RECORD_PAUSED && record->value)
         forget_since(lane, record->at_ns - record->value);
@@ -264,7 +266,8 @@ static void make_lanes(struct strip *strip, uint32_t node_count)
     }
     strip->node_count = node_count;
     for (uint32_t node = 0; node <= node_count; node++) {
-        strip->lanes[node].count = strip->lanes[node].led_on_ns = strip->lanes[node].panics = 0;
+        strip->lanes[node].count = strip->lanes[node].led_on_ns =
+            strip->lanes[node].unregistered_ns = strip->lanes[node].panics = 0;
         strip->states[node] = (struct state){0};
     }
 }

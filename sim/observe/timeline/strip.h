@@ -40,6 +40,7 @@ struct lane {
     uint64_t panic_ns;  /* when the node first ended itself (CRASH_PANIC) */
     uint32_t panics;    /* how often it did */
     uint64_t led_on_ns; /* when it last panicked as a removed leader (CRASH_LED_ON); 0: never */
+    uint64_t unregistered_ns; /* when it last exited with CRASH_UNREGISTERED; 0: never */
 };
 
 struct term_change {

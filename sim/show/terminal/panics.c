@@ -1,5 +1,6 @@
 /* Prints the PANICS section, which lists the nodes that panicked by themselves, rather than
  * being crashed by the scenario. */
+#include "sim/cluster/brokers/state.h"
 #include "sim/show/terminal/page.h"
 
 /* Reports that a node panicked because its disk lost committed log entries. */
@@ -29,13 +30,22 @@ static void print_removed_leader_panic(const struct page *page, uint32_t id)
              page_node(page, id).text);
 }
 
+static void print_registration_timeout(const struct page *page, uint32_t id)
+{
+    text_add(page_event(page, strip_lane(page->report->strip, id)->unregistered_ns),
+             "%s exited because it could not register with a controller within %s "
+             "(initial.broker.registration.timeout.ms). If a supervisor would start it again, add "
+             "a \"restart\".",
+             page_node(page, id).text, short_duration(BROKER_REGISTRATION_TIMEOUT_NS).text);
+}
+
 /* Prints the PANICS section, if any node panicked. */
 void page_panics(const struct page *page)
 {
     bool any = false;
     for (uint32_t id = 1; id <= page->scenario->node_count; id++) {
         const struct lane *lane = strip_lane(page->report->strip, id);
-        if (!lane->panics && !lane->led_on_ns)
+        if (!lane->panics && !lane->led_on_ns && !lane->unregistered_ns)
             continue;
         if (!any) {
             doc_heading(page->doc, "PANICS");
@@ -46,5 +56,7 @@ void page_panics(const struct page *page)
             print_lost_entries_panic(page, id);
         if (lane->led_on_ns)
             print_removed_leader_panic(page, id);
+        if (lane->unregistered_ns)
+            print_registration_timeout(page, id);
     }
 }
