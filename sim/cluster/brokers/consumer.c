@@ -2,8 +2,6 @@
  * (ClassicKafkaConsumer, OffsetFetcher and AbstractFetch of Kafka's clients). */
 #include "sim/cluster/brokers/consumer.h"
 
-#include <string.h>
-
 #define JOIN_TIMEOUT_NS (305 * NS_PER_S) /* max.poll.interval.ms and JOIN_GROUP_TIMEOUT_LAPSE */
 /* Wait before repeating a refused fetch. Kafka does not wait, but without network latency the
  * simulation would then loop for ever at one instant. */
@@ -31,21 +29,20 @@ static bool update_leader(const struct world *world, struct consumer *consumer,
         return false;
     assigned->known = news;
     assigned->request = 0;
+    assigned->caught_up = assigned->idle = false;
     if (world->state.brokers->rules->epochs && assigned->position.offset > 0)
         set_position_valid(consumer, assigned, false);
     return true;
 }
 
-static void group_partitions_by_leader(const struct world *world, struct consumer *consumer)
+static void group_partitions_by_leader(struct world *world, struct consumer *consumer)
 {
-    for (uint32_t broker = 0; broker <= world->state.node_count; broker++)
-        consumer->sources[broker].partitions = NULL;
-    for (uint32_t i = consumer->client.topic->count; i-- > 0;) {
-        struct assigned_partition *assigned = &consumer->partitions[i];
-        struct consumer_source *source = &consumer->sources[assigned->known.leader];
-        assigned->next = source->partitions;
-        source->partitions = assigned;
+    for (uint32_t broker = 0; broker <= world->state.node_count; broker++) {
+        struct consumer_source *source = &consumer->sources[broker];
+        source->lists[API_FETCH].count = source->lists[API_VALIDATE].count = source->idle = 0;
     }
+    for (uint32_t i = 0; i < consumer->client.topic->count; i++)
+        consumer_list_partition(world, consumer, i);
 }
 
 /* ---- the poll loop ---- */
@@ -60,13 +57,11 @@ static void send_leader_request(struct world *world, struct consumer *consumer, 
     uint64_t ready_ns = max_u64(request->retry_ns, consumer->client.links[broker].retry_ns);
     if (request->to || !consumer_due_or_schedule(world, consumer, ready_ns))
         return;
-    for (struct assigned_partition *each = source->partitions; each; each = each->next) {
-        if (each->valid != (api == API_FETCH))
-            continue;
-        if (!request->to)
-            request_send(world, consumer, request, api, broker);
-        each->request = request->number;
-    }
+    const struct assigned_list *list = &source->lists[api];
+    if (list->count > 0 || (api == API_FETCH && source->idle > 0))
+        request_send(world, consumer, request, api, broker);
+    for (size_t i = 0; i < list->count; i++)
+        consumer->partitions[list->items[i]].request = request->number;
 }
 
 static uint64_t request_deadline_ns(const struct consumer *consumer,
@@ -117,7 +112,7 @@ static void disconnect_if_timed_out(struct world *world, struct consumer *consum
 static void poll_once(struct world *world, struct consumer *consumer)
 {
     struct group_member *member = &consumer->member;
-    if (consumer->sources[RAFT_NONE].partitions ||
+    if (consumer->sources[RAFT_NONE].lists[API_VALIDATE].count > 0 ||
         consumer_due_or_schedule(world, consumer, consumer->client.refresh.stale_ns))
         request_metadata_refresh(world, &consumer->client);
     member_poll(world, consumer);
@@ -136,45 +131,55 @@ static void poll_once(struct world *world, struct consumer *consumer)
 /* ---- answers ---- */
 
 /* Handles a NOT_LEADER reply by requesting fresh metadata. If the reply names a newer leader,
- * adopts it and returns true. Only a fetch reply can do so (KIP-951). Otherwise backs off and
- * returns false. */
-static bool on_not_leader(struct world *world, struct consumer *consumer,
+ * adopts it. Only a fetch reply can do so (KIP-951). Otherwise backs off. */
+static void on_not_leader(struct world *world, struct consumer *consumer,
                           struct consumer_request *request, struct assigned_partition *assigned)
 {
     bool fetch = request->api == API_FETCH;
     request_metadata_refresh(world, &consumer->client);
     if (fetch && assigned->reply.hint.epoch > assigned->known.epoch &&
         update_leader(world, consumer, assigned, assigned->reply.hint))
-        return true;
+        return;
     request->retry_ns = world->state.now_ns + (fetch ? REFETCH_NS : RETRY_BACKOFF_NS);
-    return false;
 }
 
-/* Applies each partition's reply. If records arrived, the next fetch is sent before any other
- * request, as in Kafka's poll(). */
+/* Moves the partition's position to the end of its reply. Returns true if records arrived. */
+static bool advance_position(struct world *world, struct consumer *consumer,
+                             struct assigned_partition *assigned)
+{
+    assigned->position = assigned->reply.position;
+    assigned->idle = assigned->caught_up;
+    set_position_valid(consumer, assigned, assigned->reply.answer == ANSWER_ACKED);
+    if (!assigned->reply.record)
+        return false;
+    world_emit(world, (struct record){.kind = RECORD_CONSUMED,
+                                      .node = assigned->known.leader,
+                                      .index = consumer->client.number,
+                                      .value = assigned->reply.record});
+    assigned->reply.record = 0;
+    return true;
+}
+
+/* Applies the replies in partition order. If records arrived, the next fetch is sent before any
+ * other request, as in Kafka's poll(). */
 static void apply_partition_replies(struct world *world, struct consumer *consumer,
                                     struct consumer_request *request, uint32_t broker)
 {
-    bool moved = false, received = false;
-    for (struct assigned_partition *each = consumer->sources[broker].partitions; each;
-         each = each->next) {
-        if (each->request != request->number)
-            continue;
-        if (each->reply.answer == ANSWER_NOT_LEADER) {
-            moved |= on_not_leader(world, consumer, request, each);
-            continue;
-        }
-        each->position = each->reply.position;
-        set_position_valid(consumer, each, each->reply.answer == ANSWER_ACKED);
-        received |= each->reply.record != 0;
-        if (each->reply.record)
-            world_emit(world, (struct record){.kind = RECORD_CONSUMED,
-                                              .node = broker,
-                                              .index = consumer->client.number,
-                                              .value = each->reply.record});
+    struct assigned_list *list = &consumer->sources[broker].lists[request->api];
+    size_t count = list->count;
+    bool received = false;
+    for (size_t i = 1; i < count; i++)
+        if (list->items[i - 1] > list->items[i])
+            stable_sort(list->items, count, sizeof *list->items, compare_numbers);
+    list->count = 0; /* the loop refills the list in place */
+    for (size_t i = 0; i < count; i++) {
+        struct assigned_partition *each = &consumer->partitions[list->items[i]];
+        if (each->request == request->number && each->reply.answer == ANSWER_NOT_LEADER)
+            on_not_leader(world, consumer, request, each);
+        else if (each->request == request->number)
+            received |= advance_position(world, consumer, each);
+        consumer_list_partition(world, consumer, list->items[i]);
     }
-    if (moved)
-        group_partitions_by_leader(world, consumer);
     if (received)
         send_leader_request(world, consumer, broker, API_FETCH);
 }
@@ -256,8 +261,9 @@ static void on_disconnected(struct world *world, uint32_t number, uint32_t broke
 static bool apply_new_metadata(struct world *world, uint32_t number)
 {
     struct consumer *consumer = consumer_of(world, number);
-    bool news = false;
-    for (uint32_t i = 0; i < consumer->client.topic->count; i++)
+    bool news = false, unprocessed = consumer->client.refresh.unprocessed;
+    consumer->client.refresh.unprocessed = false;
+    for (uint32_t i = 0; unprocessed && i < consumer->client.topic->count; i++)
         news |=
             update_leader(world, consumer, &consumer->partitions[i], consumer->client.listed[i]);
     if (news)
@@ -287,7 +293,8 @@ static void consumer_open(struct world *world, uint32_t number)
                                   .invalid = topic->count,
                                   .timer_ns = NS_MAX,
                                   .member = {.next_step = API_JOIN}};
-    memset(consumer->sources, 0, sources * sizeof *consumer->sources);
+    for (size_t i = 0; i < sources; i++)
+        consumer->sources[i].fetch = consumer->sources[i].validate = (struct consumer_request){0};
     for (uint32_t i = 0; i < topic->count; i++)
         consumer->partitions[i] = (struct assigned_partition){.partition = topic->first + i};
     group_partitions_by_leader(world, consumer);

@@ -49,9 +49,10 @@ struct log_position {
 struct assigned_partition {
     uint32_t partition;
     struct leader_and_epoch known;
-    struct assigned_partition *next; /* the next partition with the same known leader */
     struct log_position position;
     bool valid;       /* the known leader has confirmed the position, so the consumer may fetch */
+    bool caught_up;   /* `reply` reaches the high watermark, and no replica has changed since */
+    bool idle;        /* the consumer has applied that reply, so the partition is in no list */
     uint32_t request; /* the number of the latest request that includes the partition */
     struct {
         enum produce_answer answer; /* REFUSED: the offset is out of range */
@@ -61,9 +62,17 @@ struct assigned_partition {
     } reply;
 };
 
-/* The partitions that the consumer reads from one broker, and its requests for them. */
+/* Indexes into consumer.partitions. */
+struct assigned_list {
+    uint64_t *items;
+    size_t count, room;
+};
+
+/* The partitions that the consumer reads from one broker, and its requests for them. Every fetch
+ * covers the idle partitions without visiting them, like an incremental fetch (KIP-227). */
 struct consumer_source {
-    struct assigned_partition *partitions;
+    struct assigned_list lists[2]; /* the partitions to visit, for API_FETCH and API_VALIDATE */
+    uint32_t idle;                 /* number of idle partitions */
     struct consumer_request fetch, validate;
 };
 
@@ -137,6 +146,8 @@ void consumer_handle_event(struct world *world, struct event *event);
 bool consumer_due_or_schedule(struct world *world, struct consumer *consumer, uint64_t at_ns);
 void request_send(struct world *world, struct consumer *consumer, struct consumer_request *request,
                   enum consumer_api api, uint32_t broker);
+/* Adds the partition with this index to a list of its known leader, or counts it as idle. */
+void consumer_list_partition(struct world *world, struct consumer *consumer, size_t index);
 /* Marks the request as no longer in flight. */
 void request_end(struct consumer *consumer, struct consumer_request *request);
 /* Sends one message of this request's exchange. `what` selects the message. ANSWER_REQUEST sends

@@ -64,6 +64,7 @@ static bool read_partition(const struct world *world, struct consumer_request *r
 {
     const struct replica *replica = replica_if_leader(world, request->to, assigned->partition);
     uint64_t from = assigned->position.offset, to = from;
+    assigned->caught_up = false;
     assigned->reply.answer = ANSWER_ACKED;
     assigned->reply.record = 0;
     assigned->reply.position = assigned->position;
@@ -84,6 +85,8 @@ static bool read_partition(const struct world *world, struct consumer_request *r
             request->bytes + records_bytes(world, replica, from, &count), UINT32_MAX);
         to += count;
     }
+    assigned->caught_up =
+        request->api == API_FETCH && from <= replica->end && to >= replica->high_watermark;
     /* Find the last real record: Chronik, a Kafka-compatible server, fills gaps in its logs with
      * empty records. */
     for (uint64_t end = to; end > from && !assigned->reply.record; end--)
@@ -100,9 +103,10 @@ static void serve_fetch_or_validation(struct world *world, struct consumer *cons
 {
     const struct consumer_source *source = &consumer->sources[request->to];
     bool ready = request->api == API_VALIDATE;
-    for (struct assigned_partition *each = source->partitions; each; each = each->next)
-        if (each->request == request->number)
-            ready |= read_partition(world, request, each);
+    const struct assigned_list *list = &source->lists[request->api];
+    for (size_t i = 0; i < list->count; i++)
+        if (consumer->partitions[list->items[i]].request == request->number)
+            ready |= read_partition(world, request, &consumer->partitions[list->items[i]]);
     if (!ready && !park_and_check_timeout(world, consumer, request, FETCH_WAIT_NS))
         return;
     send_reply(world, consumer, request, ANSWER_ACKED);
@@ -213,6 +217,20 @@ void consumer_serve(struct world *world, struct consumer *consumer,
     }
 }
 
+/* Makes fetches visit the partition again, beginning with the one in flight. */
+static void mark_partition_changed(struct world *world, struct consumer *consumer, size_t index)
+{
+    struct assigned_partition *assigned = &consumer->partitions[index];
+    struct consumer_source *source = &consumer->sources[assigned->known.leader];
+    assigned->caught_up = false;
+    if (!assigned->idle)
+        return;
+    assigned->idle = false;
+    assigned->request = source->fetch.number;
+    source->idle--;
+    consumer_list_partition(world, consumer, index);
+}
+
 /* Wakes the requests that are parked on a changed partition. If the partition holds a group's
  * offsets, its leader is the group's coordinator. A change of leader then restarts the group's
  * session timeout. */
@@ -224,8 +242,11 @@ static void on_partition_change(void *state, const struct cluster_state *cluster
         struct consumer *consumer = consumer_of(world, number);
         if (!consumer->sources)
             continue;
-        if (record->index - consumer->client.topic->first < consumer->client.topic->count)
+        uint64_t index = record->index - consumer->client.topic->first;
+        if (index < consumer->client.topic->count) {
+            mark_partition_changed(world, consumer, index);
             wake_request(world, consumer, &consumer->sources[record->node].fetch, record->node);
+        }
         if (record->index != consumer->client.plan->coordinator_partition)
             continue;
         wake_request(world, consumer, &consumer->member.request, record->node);

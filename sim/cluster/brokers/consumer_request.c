@@ -67,6 +67,20 @@ void request_send(struct world *world, struct consumer *consumer, struct consume
     request_transmit(world, consumer, request, ANSWER_REQUEST);
 }
 
+void consumer_list_partition(struct world *world, struct consumer *consumer, size_t index)
+{
+    const struct assigned_partition *assigned = &consumer->partitions[index];
+    struct consumer_source *source = &consumer->sources[assigned->known.leader];
+    struct assigned_list *list = &source->lists[assigned->valid ? API_FETCH : API_VALIDATE];
+    if (assigned->idle) {
+        source->idle++;
+        return;
+    }
+    list->items = arena_make_room(&world->state.brokers->arena, list->items, &list->room,
+                                  list->count + 1, sizeof *list->items);
+    list->items[list->count++] = index;
+}
+
 void request_end(struct consumer *consumer, struct consumer_request *request)
 {
     consumer->client.links[request->to].requests -= request->api < API_JOIN;
