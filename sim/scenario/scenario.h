@@ -369,6 +369,8 @@ uint64_t broker_heartbeat_timeout_ns(const struct scenario *scenario);
 /* Returns true if the wait after a failed heartbeat doubles each time, up to the session timeout.
  */
 bool broker_heartbeats_back_off(const struct scenario *scenario);
+/* Returns true if Kafka's clients return to their bootstrap servers when no known broker works. */
+bool kafka_clients_rebootstrap(const struct scenario *scenario);
 /* The node of that name, or 0. */
 uint32_t scenario_node(const struct scenario *scenario, const char *name);
 /* Returns the zone of that name, or NULL. */

@@ -279,6 +279,7 @@ const struct field elector_fields[] = {
 /* What a new cluster of each version of Kafka does under the rules kraft. */
 static const struct controller_row {
     const char *systems;
+    bool no_rebootstrap; /* clients have metadata.recovery.strategy=none (before KIP-1102) */
     uint32_t checks; /* for stale brokers in a session timeout; 0: a timer for each session */
     bool elr;
     bool short_heartbeats; /* a heartbeat times out after one interval, not half a session */
@@ -315,6 +316,13 @@ uint64_t broker_heartbeat_timeout_ns(const struct scenario *scenario)
     return scenario->elector == &elector_kraft && !broker_heartbeats_back_off(scenario)
                ? options->heartbeat_ns
                : options->timeout_ns / 2;
+}
+
+bool kafka_clients_rebootstrap(const struct scenario *scenario)
+{
+    const struct controller_row *row =
+        scenario->preset ? preset_row_in(controllers, scenario->preset, INHERITS_BEHAVIOUR) : NULL;
+    return !row || !row->no_rebootstrap;
 }
 
 static void default_by_version(struct scenario *scenario, const cJSON *elector)

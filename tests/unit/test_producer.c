@@ -138,8 +138,9 @@ TEST_EACH(a_paused_leader_gets_five_requests_and_blocks_the_producer_until_they_
     struct seen seen = RUN(", 'timeout': '20s'", "{'at': '10s', 'do': 'pause', 'node': 'n1'}");
     ck_assert_uint_eq(seen.sent[1], 5);
     ck_assert_uint_lt(seen.led_ms, 21000);
-    ck_assert_uint_ge(seen.stall_ms, 20000);
-    ck_assert_uint_lt(seen.stall_ms, 20200);
+    /* The sender falls asleep when it opens a sixth batch, 250 ms after the first. */
+    ck_assert_uint_ge(seen.stall_ms, 20250);
+    ck_assert_uint_lt(seen.stall_ms, 20350);
     ck_assert_uint_eq(seen.stored, seen.records);
 }
 

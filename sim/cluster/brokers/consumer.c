@@ -28,6 +28,7 @@ static bool update_leader(const struct world *world, struct consumer *consumer,
         (news.epoch == assigned->known.epoch && news.leader == assigned->known.leader))
         return false;
     assigned->known = news;
+    raft_set_add(&consumer->client.brokers, news.leader);
     assigned->request = 0;
     assigned->caught_up = assigned->idle = false;
     if (world->state.brokers->rules->epochs && assigned->position.offset > 0)
@@ -64,15 +65,17 @@ static void send_leader_request(struct world *world, struct consumer *consumer, 
         consumer->partitions[list->items[i]].request = request->number;
 }
 
-static uint64_t request_deadline_ns(const struct consumer *consumer,
+static uint64_t request_deadline_ns(const struct world *world, const struct consumer *consumer,
                                     const struct consumer_request *request)
 {
+    const struct group_member *member = &consumer->member;
+    uint64_t timeout_ns = consumer->client.plan->timeout_ns;
     if (request->api < API_JOIN)
-        return link_deadline_ns(&consumer->client, request->to, request->sent_ns);
-    if (!consumer->member.connected)
-        return request->sent_ns + DIAL_TIMEOUT_NS;
-    return request->sent_ns +
-           (request->api == API_JOIN ? JOIN_TIMEOUT_NS : consumer->client.plan->timeout_ns);
+        return link_deadline_ns(world, &consumer->client, request->to, request->sent_ns);
+    if (request->api == API_JOIN && member->connected)
+        return request->sent_ns + JOIN_TIMEOUT_NS;
+    return min_u64(request->sent_ns + min_u64(timeout_ns, member->dial_ns),
+                   member_has_joined(member) ? member->session_ends_ns : NS_MAX);
 }
 
 /* Closes the connection that carries this request, and fails the request. Group requests use a
@@ -99,7 +102,7 @@ static void disconnect_if_timed_out(struct world *world, struct consumer *consum
                                     struct consumer_request *request)
 {
     if (!request->to ||
-        !consumer_due_or_schedule(world, consumer, request_deadline_ns(consumer, request)))
+        !consumer_due_or_schedule(world, consumer, request_deadline_ns(world, consumer, request)))
         return;
     close_connection(world, consumer, request);
     poll_soon(world, consumer);
@@ -217,6 +220,8 @@ static void on_request_event(struct world *world, struct consumer *consumer,
         poll_once(world, consumer);
     } else {
         dispatch_broker_reply(world, consumer, request);
+        if (consumer->client.refresh.to)
+            send_waiting_metadata_request(world, &consumer->client);
         poll_once(world, consumer);
     }
 }
@@ -277,7 +282,7 @@ static bool apply_new_metadata(struct world *world, uint32_t number)
 /* Resets consumer `number` for a new run, and schedules its first poll. */
 static void consumer_open(struct world *world, uint32_t number)
 {
-    static const struct client_hooks hooks = {on_disconnected, apply_new_metadata};
+    static const struct client_hooks hooks = {on_disconnected, apply_new_metadata, NULL};
     struct consumer *consumer = consumer_of(world, number);
     struct arena *arena = &world->state.brokers->arena;
     size_t sources = (size_t)world->state.node_count + 1;

@@ -9,6 +9,8 @@
 
 #include "sim/cluster/brokers/network_client.h"
 
+#define SESSION_NS (45 * NS_PER_S) /* session.timeout.ms */
+
 enum consumer_api {
     API_FETCH,
     API_VALIDATE, /* OffsetsForLeaderEpoch, or ListOffsets for the first position */
@@ -82,10 +84,13 @@ struct group_member {
     /* The broker named in the latest FindCoordinator answer, or 0. It becomes `coordinator`, unless
      * the consumer is still backing off from that broker. */
     uint32_t named;
-    uint32_t lost, failures;          /* the last failed coordinator, and its failures in a row */
-    uint64_t redial_ns;               /* when the back-off for the broker `lost` ends */
-    enum consumer_api next_step;      /* API_JOIN, API_SYNC, or API_HEARTBEAT once it has joined */
-    bool connected;                   /* the coordinator has read a request since it was found */
+    uint32_t lost, failures;     /* the last failed coordinator, and its failures in a row */
+    uint32_t failed_dials;       /* dials to the broker `lost` that failed in a row */
+    uint64_t redial_ns;          /* when the back-off for the broker `lost` ends */
+    enum consumer_api next_step; /* API_JOIN, API_SYNC, or API_HEARTBEAT once it has joined */
+    bool connected;              /* the coordinator has read a request since it was found */
+    uint64_t dial_ns; /* timeout for reaching the coordinator's port; NS_MAX once it is reached */
+    uint64_t session_ends_ns; /* when a coordinator that answers no heartbeat is forgotten */
     uint64_t heartbeat_ns, commit_ns; /* when the next heartbeat and the next commit are due */
     /* `find` is the FindCoordinator request. `request` is the latest request to the coordinator. */
     struct consumer_request find, request;

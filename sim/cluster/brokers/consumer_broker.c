@@ -5,7 +5,6 @@
 
 #define FETCH_WAIT_NS (500 * NS_PER_MS)   /* fetch.max.wait.ms */
 #define REBALANCE_DELAY_NS (3 * NS_PER_S) /* group.initial.rebalance.delay.ms */
-#define SESSION_NS (45 * NS_PER_S)        /* session.timeout.ms */
 #define WRITE_TIMEOUT_NS (5 * NS_PER_S)   /* offsets.commit.timeout.ms */
 
 static struct replica *replica_if_leader(const struct world *world, uint32_t broker,
@@ -182,10 +181,14 @@ static bool receive_request(struct world *world, struct consumer *consumer,
         request_transmit(world, consumer, request, ANSWER_NOTHING);
         return false;
     }
+    if (request->api < API_JOIN)
+        link_mark_connected(world, &consumer->client, request->to);
+    else
+        consumer->member.dial_ns = NS_MAX;
     if (node_defers(world, node, event))
         return false;
     if (request->api < API_JOIN)
-        link_mark_ready(&consumer->client, request->to);
+        consumer->client.links[request->to].greeted = true;
     else
         consumer->member.connected = true;
     world_emit(world,

@@ -23,8 +23,7 @@ static void send_find_coordinator_if_due(struct world *world, struct consumer *c
     struct consumer_request *find = &consumer->member.find;
     if (find->to || !consumer_due_or_schedule(world, consumer, find->retry_ns))
         return;
-    uint32_t first = (uint32_t)(client_draw(&consumer->client) % world->state.node_count);
-    uint32_t broker = least_loaded_broker_from(world, &consumer->client, first);
+    uint32_t broker = least_loaded_broker(world, &consumer->client);
     if (broker)
         request_send(world, consumer, find, API_FIND_COORDINATOR, broker);
     else
@@ -77,6 +76,10 @@ void member_on_coordinator_found(struct world *world, struct consumer *consumer)
     }
     member->coordinator = member->named;
     member->heartbeat_ns = now_ns;
+    member->session_ends_ns = now_ns + SESSION_NS;
+    if (member->named != member->lost)
+        member->failed_dials = 0;
+    member->dial_ns = client_dial_timeout_ns(&consumer->client, member->failed_dials);
     emit_coordinator_change(world, consumer, COORDINATOR_FOUND);
 }
 
@@ -86,6 +89,7 @@ static void forget_coordinator_and_back_off(struct world *world, struct consumer
     uint64_t now_ns = world->state.now_ns;
     bool again = member->lost == member->coordinator && !member->connected;
     member->failures = again ? member->failures + 1 : 1;
+    member->failed_dials = member->dial_ns == NS_MAX ? 0 : member->failed_dials + 1;
     member->redial_ns =
         now_ns + client_backoff_ns(&consumer->client, RECONNECT_BACKOFF_NS, member->failures);
     member->lost = member->coordinator;
@@ -104,6 +108,8 @@ void member_on_reply(struct world *world, struct consumer *consumer, enum produc
      * committed offsets. The rewind is left out because it would delay no new record: a single
      * fetch would return both the old and the new records. */
     struct group_member *member = &consumer->member;
+    if (answer == ANSWER_ACKED && member->request.api != API_COMMIT)
+        member->session_ends_ns = world->state.now_ns + SESSION_NS;
     if (answer == ANSWER_NOTHING)
         request_metadata_refresh(world, &consumer->client);
     if (answer == ANSWER_NOTHING || answer == ANSWER_NOT_LEADER) {

@@ -60,6 +60,8 @@ void request_transmit(struct world *world, struct consumer *consumer,
 void request_send(struct world *world, struct consumer *consumer, struct consumer_request *request,
                   enum consumer_api api, uint32_t broker)
 {
+    if (api < API_JOIN)
+        link_dial(world, &consumer->client, broker);
     *request = (struct consumer_request){
         .to = broker, .number = ++consumer->requests, .api = api, .sent_ns = world->state.now_ns};
     consumer->client.links[broker].requests += api < API_JOIN;

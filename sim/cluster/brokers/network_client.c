@@ -3,6 +3,9 @@
 #include "sim/cluster/world/node.h"
 
 #define BACKOFF_MAX_NS NS_PER_S
+#define DIAL_TIMEOUT_NS (10 * NS_PER_S)
+#define DIAL_TIMEOUT_MAX_NS (30 * NS_PER_S)
+#define REBOOTSTRAP_NS (300 * NS_PER_S)    /* metadata.recovery.rebootstrap.trigger.ms */
 #define METADATA_AGE_NS (300 * NS_PER_S)   /* metadata.max.age.ms */
 #define RETRANSMIT_NS (200 * NS_PER_MS)    /* Linux: TCP_RTO_MIN */
 #define RETRANSMIT_MAX_NS (120 * NS_PER_S) /* Linux: TCP_RTO_MAX */
@@ -25,6 +28,7 @@ void network_client_open(struct world *world, struct network_client *client, uin
                                       .key = rng_key(world->seed, RNG_PRODUCE, number, 0),
                                       .links = client->links,
                                       .listed = client->listed,
+                                      .brokers = world->state.scenario->brokers,
                                       .refresh = {.timer_ns = NS_MAX}};
     must(client->links != NULL);
     for (size_t i = 0; i < links; i++)
@@ -45,10 +49,21 @@ uint64_t client_draw(struct network_client *client)
     return chance_draw(~client->key, client->draws++);
 }
 
+static uint64_t jittered_backoff_ns(struct network_client *client, uint64_t first_ns,
+                                    uint32_t times, uint64_t most_ns)
+{
+    uint64_t ns = exponential_backoff_ns(first_ns, times, most_ns);
+    return min_u64(chance_between(client_draw(client), ns - ns / 5, ns + ns / 5), most_ns);
+}
+
 uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uint32_t failures)
 {
-    uint64_t ns = exponential_backoff_ns(first_ns, failures > 0 ? failures - 1 : 0, BACKOFF_MAX_NS);
-    return min_u64(chance_between(client_draw(client), ns - ns / 5, ns + ns / 5), BACKOFF_MAX_NS);
+    return jittered_backoff_ns(client, first_ns, failures > 0 ? failures - 1 : 0, BACKOFF_MAX_NS);
+}
+
+uint64_t client_dial_timeout_ns(struct network_client *client, uint32_t failed_dials)
+{
+    return jittered_backoff_ns(client, DIAL_TIMEOUT_NS, failed_dials, DIAL_TIMEOUT_MAX_NS);
 }
 
 void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event)
@@ -66,6 +81,7 @@ void link_send(struct world *world, struct client_message *message, uint64_t bit
     struct broker_link *link =
         &network_client_of(world, message->client)->links[message->fails.node];
     message->last_ns = &link->arrives_ns[message->label.from != RAFT_NONE];
+    message->dial_ends_ns = link->connected ? 0 : link->dial_ends_ns;
     if (net_client(world, message, bits) || world->state.tcp)
         return;
     struct event lost = message->fails;
@@ -76,23 +92,32 @@ void link_send(struct world *world, struct client_message *message, uint64_t bit
                lost);
 }
 
-uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, uint64_t sent_ns)
+void link_dial(const struct world *world, struct network_client *client, uint32_t broker)
 {
+    struct broker_link *link = &client->links[broker];
+    uint64_t now_ns = world->state.now_ns;
+    if (!link->connected && link->dial_ends_ns <= now_ns && link->requests == 0 &&
+        client->refresh.to != broker)
+        link->dial_ends_ns = now_ns + client_dial_timeout_ns(client, link->failed_dials);
+}
+
+uint64_t link_deadline_ns(const struct world *world, const struct network_client *client,
+                          uint32_t broker, uint64_t sent_ns)
+{
+    const struct broker_link *link = &client->links[broker];
     uint64_t timeout_ns = client->plan->timeout_ns;
-    return sent_ns +
-           (client->links[broker].connected ? timeout_ns : min_u64(timeout_ns, DIAL_TIMEOUT_NS));
+    return link->connected ? max_u64(sent_ns, link->connected_ns) + timeout_ns
+                           : min_u64(link->dial_ends_ns, world->state.now_ns + timeout_ns);
 }
 
-void link_mark_connected(struct network_client *client, uint32_t broker)
+void link_mark_connected(const struct world *world, struct network_client *client, uint32_t broker)
 {
-    client->links[broker].connected = true;
-    client->links[broker].failures = 0;
-}
-
-void link_mark_ready(struct network_client *client, uint32_t broker)
-{
-    link_mark_connected(client, broker);
-    client->links[broker].greeted = true;
+    struct broker_link *link = &client->links[broker];
+    if (link->connected)
+        return;
+    link->connected = true;
+    link->connected_ns = world->state.now_ns;
+    link->failures = link->failed_dials = 0;
 }
 
 void link_close(struct world *world, struct network_client *client, uint32_t broker)
@@ -101,6 +126,8 @@ void link_close(struct world *world, struct network_client *client, uint32_t bro
     struct refresh *refresh = &client->refresh;
     uint64_t now_ns = world->state.now_ns;
     link->closed_ns = now_ns;
+    link->dial_ends_ns = 0;
+    link->failed_dials += !link->connected;
     link->retry_ns = now_ns + client_backoff_ns(client, RECONNECT_BACKOFF_NS, ++link->failures);
     link->arrives_ns[0] = link->arrives_ns[1] = 0;
     if (refresh->to == broker) {
@@ -173,11 +200,27 @@ static void send_metadata_message(struct world *world, struct network_client *cl
 bool broker_is_starting(const struct world *world, const struct network_client *client,
                         uint32_t broker)
 {
-    /* The port stays closed until the broker knows the assignment of the first partition in the
-     * client's topic. Under the rule `local_fallback`, a broker serves clients even without
+    if (world->state.brokers->rules->liveness == ELECTOR_BY_HEARTBEAT &&
+        !broker_of(world, broker)->was_unfenced)
+        return true;
+    /* The port also stays closed until the broker knows the assignment of the first partition in
+     * the client's topic. Under the rule `local_fallback`, a broker serves clients even without
      * metadata. */
     return !partition_known(world, broker, client->topic->first)->assigned &&
            !world->state.brokers->rules->local_fallback;
+}
+
+/* Returns the brokers that a metadata answer lists. Kafka omits the fenced ones. */
+static struct raft_set brokers_reported_by(const struct world *world, uint32_t broker)
+{
+    const struct metadata_broker *known = broker_of(world, broker)->metadata.brokers;
+    struct raft_set brokers = world->state.scenario->brokers;
+    if (world->state.brokers->rules->liveness != ELECTOR_BY_HEARTBEAT)
+        return brokers;
+    for (uint32_t id = 1; id <= world->state.node_count; id++)
+        if (known[id].epoch == 0 || known[id].fenced)
+            raft_set_remove(&brokers, id);
+    return brokers;
 }
 
 /* Copies the leaders that the broker knows into client->listed. Skips the copy if the metadata is
@@ -191,6 +234,7 @@ static void copy_leaders_to_client(const struct world *world, struct network_cli
         return;
     client->refresh.listed = digest;
     client->refresh.unprocessed = true;
+    client->refresh.brokers = brokers_reported_by(world, broker);
     for (uint32_t i = 0; i < client->topic->count; i++)
         client->listed[i] = leader_reported_by(world, broker, client->topic->first + i);
 }
@@ -207,11 +251,11 @@ static void serve_metadata(struct world *world, struct network_client *client, s
         send_metadata_message(world, client, ANSWER_NOTHING);
         return;
     }
-    link_mark_connected(client, event->node);
+    link_mark_connected(world, client, event->node);
     client->refresh.queued = client->links[event->node].answered < client->refresh.turn;
     if (client->refresh.queued || node_defers(world, node, event))
         return;
-    link_mark_ready(client, event->node);
+    client->links[event->node].greeted = true;
     world_emit(world, metadata_trace_record(RECORD_DELIVERED, client, ANSWER_REQUEST));
     world->state.events++;
     copy_leaders_to_client(world, client, event->node);
@@ -237,53 +281,63 @@ void send_reset_for_metadata_request(struct world *world, struct network_client 
 /* ---- metadata: at the client ---- */
 
 /* Ranks a link like Kafka's leastLoadedNode; lower is better. Connections with the fewest requests
- * in flight come first, then the broker that was disconnected longest ago. Returns UINT64_MAX if
- * the link cannot take a request now. */
+ * in flight come first, then those being opened, then the broker that was disconnected longest ago.
+ * Returns UINT64_MAX if the link cannot take a request now. */
 static uint64_t link_load_rank(const struct broker_link *link, uint64_t now_ns)
 {
     if (link->connected && link->requests >= REQUESTS_MAX)
         return UINT64_MAX;
     if (link->connected)
         return link->greeted ? link->requests : REQUESTS_MAX;
-    return link->retry_ns <= now_ns ? REQUESTS_MAX + link->closed_ns : UINT64_MAX;
+    if (link->dial_ends_ns > now_ns)
+        return REQUESTS_MAX;
+    return link->retry_ns <= now_ns ? REQUESTS_MAX + 1 + link->closed_ns : UINT64_MAX;
 }
 
-uint32_t least_loaded_broker_from(const struct world *world, const struct network_client *client,
-                                  uint32_t first)
+uint32_t least_loaded_broker(const struct world *world, struct network_client *client)
 {
-    const struct raft_set *brokers = &world->state.scenario->brokers;
-    uint32_t count = world->state.node_count, best = RAFT_NONE;
+    uint32_t best = RAFT_NONE, ties = 0;
     uint64_t least = UINT64_MAX;
-    for (uint32_t i = 0; i < count; i++) {
-        uint32_t id = (first + i) % count + 1;
+    for (uint32_t id = 0; (id = raft_set_next(&client->brokers, id));) {
         uint64_t load = link_load_rank(&client->links[id], world->state.now_ns);
-        if (raft_set_has(brokers, id) && load < least) {
-            least = load;
+        if (load > least || load == UINT64_MAX)
+            continue;
+        ties = load < least ? 1 : ties + 1;
+        least = load;
+        if (ties == 1 || client_draw(client) % ties == 0)
             best = id;
-        }
     }
     return best;
 }
 
-/* Returns the least loaded broker. Ties rotate with each request, and differ between clients. */
-static uint32_t least_loaded_broker(const struct world *world, const struct network_client *client)
+/* Returns to the bootstrap servers if all known brokers are backing off, or if none has answered
+ * for REBOOTSTRAP_NS (metadata.recovery.strategy, KIP-1102). */
+static void maybe_rebootstrap(const struct world *world, struct network_client *client)
 {
-    return least_loaded_broker_from(world, client, client->number - 1 + client->refresh.number);
+    struct refresh *refresh = &client->refresh;
+    uint64_t now_ns = world->state.now_ns;
+    if (!refresh->rebootstrap_ns)
+        refresh->rebootstrap_ns = now_ns + REBOOTSTRAP_NS;
+    for (uint32_t id = 0; (id = raft_set_next(&client->brokers, id));)
+        if (client->links[id].retry_ns <= now_ns && now_ns < refresh->rebootstrap_ns)
+            return;
+    if (kafka_clients_rebootstrap(world->state.scenario))
+        client->brokers = world->state.scenario->brokers;
 }
 
 /* Returns when the metadata request in flight times out, or else when the next one may be sent.
  * Returns NS_MAX if no refresh is wanted. */
-static uint64_t refresh_due_ns(const struct network_client *client)
+static uint64_t refresh_due_ns(const struct world *world, const struct network_client *client)
 {
     const struct refresh *refresh = &client->refresh;
     if (refresh->to)
-        return link_deadline_ns(client, refresh->to, refresh->sent_ns);
+        return link_deadline_ns(world, client, refresh->to, refresh->sent_ns);
     return refresh->wanted ? refresh->retry_ns : NS_MAX;
 }
 
 static void arm_refresh_timer(struct world *world, struct network_client *client)
 {
-    client_arm_timer(world, &client->refresh.timer_ns, refresh_due_ns(client),
+    client_arm_timer(world, &client->refresh.timer_ns, refresh_due_ns(world, client),
                      metadata_request_event(client, ANSWER_DUE));
 }
 
@@ -298,7 +352,11 @@ void request_metadata_refresh(struct world *world, struct network_client *client
 static void send_metadata_request(struct world *world, struct network_client *client)
 {
     struct refresh *refresh = &client->refresh;
-    refresh->to = least_loaded_broker(world, client);
+    maybe_rebootstrap(world, client);
+    uint32_t broker = least_loaded_broker(world, client);
+    if (broker)
+        link_dial(world, client, broker);
+    refresh->to = broker;
     refresh->crowded_out = !refresh->to;
     if (!refresh->to) {
         refresh->retry_ns = world->state.now_ns + RECONNECT_BACKOFF_NS;
@@ -333,12 +391,14 @@ static void on_refresh_timer(struct world *world, struct network_client *client)
     if (refresh->timer_ns != world->state.now_ns)
         return;
     refresh->timer_ns = NS_MAX;
-    bool due = refresh_due_ns(client) <= world->state.now_ns;
+    bool due = refresh_due_ns(world, client) <= world->state.now_ns;
     if (due && refresh->to)
         link_close(world, client, refresh->to);
     else if (due)
         send_metadata_request(world, client);
     arm_refresh_timer(world, client);
+    if (due && client->hooks->wake)
+        client->hooks->wake(world, client->number);
 }
 
 /* Applies a metadata reply, and sets the back-off for the next request. The back-off grows with
@@ -350,6 +410,9 @@ static void on_metadata_reply(struct world *world, struct network_client *client
     world_emit(world, metadata_trace_record(RECORD_DELIVERED, client, ANSWER_ACKED));
     refresh->wanted = false;
     refresh->failures = 0;
+    refresh->rebootstrap_ns = 0;
+    if (raft_set_next(&refresh->brokers, 0))
+        client->brokers = refresh->brokers;
     refresh->repeats = client->hooks->on_metadata(world, client->number) ? 0 : refresh->repeats + 1;
     refresh->to = RAFT_NONE;
     refresh->retry_ns =

@@ -7,7 +7,6 @@
 #include "sim/cluster/world/net.h"
 
 #define RECONNECT_BACKOFF_NS (50 * NS_PER_MS) /* reconnect.backoff.ms */
-#define DIAL_TIMEOUT_NS (10 * NS_PER_S)       /* socket.connection.setup.timeout.ms */
 #define RETRY_BACKOFF_NS (100 * NS_PER_MS)    /* retry.backoff.ms */
 
 enum { REQUESTS_MAX = 5 }; /* max.in.flight.requests.per.connection */
@@ -27,6 +26,9 @@ struct broker_link {
     uint32_t sent, answered;
     uint32_t requests;      /* number of requests in flight, for all partitions */
     uint32_t failures;      /* disconnects since the last successful connection */
+    uint32_t failed_dials;  /* those of them that ended a dial */
+    uint64_t dial_ends_ns;  /* when the latest dial times out; 0 after a disconnect */
+    uint64_t connected_ns;  /* when that dial succeeded */
     uint64_t closed_ns;     /* time of the last disconnect */
     uint64_t retry_ns;      /* earliest time for the next dial */
     uint64_t arrives_ns[2]; /* arrival of the latest request and answer; keeps messages in order */
@@ -47,9 +49,11 @@ struct refresh {
     uint64_t listed;  /* digest of the metadata in client.listed, or 0 */
     bool unprocessed; /* the client has not processed client.listed yet */
     uint64_t sent_ns;
-    uint64_t retry_ns; /* end of the back-off */
-    uint64_t stale_ns; /* when the metadata is refreshed even if nothing fails */
-    uint64_t timer_ns; /* time of the next ANSWER_DUE event, or NS_MAX */
+    uint64_t retry_ns;       /* end of the back-off */
+    uint64_t rebootstrap_ns; /* when to give up on the known brokers; 0 after an answer */
+    struct raft_set brokers; /* the unfenced brokers in the latest answer */
+    uint64_t stale_ns;       /* when the metadata is refreshed even if nothing fails */
+    uint64_t timer_ns;       /* time of the next ANSWER_DUE event, or NS_MAX */
 };
 
 /* Callbacks into the producer or consumer, which `number` identifies. */
@@ -58,6 +62,8 @@ struct client_hooks {
     void (*disconnected)(struct world *world, uint32_t number, uint32_t broker);
     /* Called when a metadata answer has arrived. Returns true if it changed a known leader. */
     bool (*on_metadata)(struct world *world, uint32_t number);
+    /* Called when a metadata request is due or times out. May be NULL. */
+    void (*wake)(struct world *world, uint32_t number);
 };
 
 struct network_client {
@@ -69,6 +75,7 @@ struct network_client {
     struct broker_link *links; /* indexed by broker */
     /* The leaders in the latest metadata answer. Element i is for the topic's partition i. */
     struct leader_and_epoch *listed;
+    struct raft_set brokers; /* the brokers that the client knows; at first, all of them */
     struct refresh refresh;
 };
 
@@ -82,15 +89,16 @@ static inline struct network_client *network_client_of(const struct world *world
 void network_client_open(struct world *world, struct network_client *client, uint32_t number,
                          const struct client_hooks *hooks);
 uint64_t client_draw(struct network_client *client);
-/* Returns true while the broker's client port is closed because the broker has not yet read the
- * metadata log. */
+/* Returns true while the broker's client port is closed. A Kafka broker opens it when it is first
+ * unfenced (BrokerServer.startup). */
 bool broker_is_starting(const struct world *world, const struct network_client *client,
                         uint32_t broker);
-/* Returns the least loaded broker, for a request that any broker can answer, or 0 if none can be
- * asked now. The search begins at node id `first` + 1 and wraps around. Ties go to the broker found
- * first. */
-uint32_t least_loaded_broker_from(const struct world *world, const struct network_client *client,
-                                  uint32_t first);
+/* Returns the least loaded known broker, for a request that any broker can answer, or 0 if none can
+ * be asked now. Ties are broken at random. */
+uint32_t least_loaded_broker(const struct world *world, struct network_client *client);
+/* Returns the timeout of a dial: 10 s, doubled for each failed dial, with 20 % jitter, and at most
+ * 30 s (socket.connection.setup.timeout.ms, socket.connection.setup.timeout.max.ms). */
+uint64_t client_dial_timeout_ns(struct network_client *client, uint32_t failed_dials);
 /* Returns the back-off after this many failures. It starts at `first_ns` and doubles with each
  * further failure. It has 20 % jitter, and is at most 1 s (retry.backoff.max.ms,
  * reconnect.backoff.max.ms). */
@@ -101,13 +109,14 @@ void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, s
  * latency. If the message is lost and TCP is not simulated, the request gets an ANSWER_LOST event
  * when TCP would retransmit. `losses` counts earlier losses, each of which doubles that wait. */
 void link_send(struct world *world, struct client_message *message, uint64_t bits, uint32_t losses);
-/* Returns when a request that was sent at `sent_ns` times out. */
-uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, uint64_t sent_ns);
+/* Starts a dial, unless the link is connected or dialing. Call it before counting a new request. */
+void link_dial(const struct world *world, struct network_client *client, uint32_t broker);
+/* Returns the earliest time at which a request that was sent at `sent_ns` can time out. Its timeout
+ * starts only when the dial has succeeded. */
+uint64_t link_deadline_ns(const struct world *world, const struct network_client *client,
+                          uint32_t broker, uint64_t sent_ns);
 /* Marks the link as connected, because a request has reached the broker's port. */
-void link_mark_connected(struct network_client *client, uint32_t broker);
-/* Marks the link as ready (established and past Kafka's ApiVersions handshake), because the
- * broker's process has read a request. */
-void link_mark_ready(struct network_client *client, uint32_t broker);
+void link_mark_connected(const struct world *world, struct network_client *client, uint32_t broker);
 /* Counts one more answered request on the connection. If a metadata request was queued behind that
  * request, the broker now serves it. */
 void link_count_answer(struct world *world, struct network_client *client, uint32_t broker);

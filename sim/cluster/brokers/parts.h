@@ -26,7 +26,7 @@ enum produce_answer {
     ANSWER_REQUEST,    /* no answer yet: it reaches the broker */
     ANSWER_ACKED,      /* the record is stored; the metadata has come */
     ANSWER_NOT_LEADER, /* the broker names the leader that it knows */
-    ANSWER_REFUSED,    /* too few replicas are in sync, or the record before is missing */
+    ANSWER_REFUSED,    /* too few in-sync replicas, a missing earlier record, or a timeout */
     ANSWER_NOTHING,    /* the connection broke */
     ANSWER_LOST,       /* without tcp: it is time to send again what a link has lost */
     ANSWER_DUE,        /* a back-off or a timeout of the client may have ended */
@@ -227,6 +227,9 @@ void replicate_sweep(struct world *world, struct node *node);
 
 /* Produces the client's next record, for the next partition in round-robin order. */
 void producer_tick(struct world *world, uint32_t number);
+/* Starts the broker's timeout for the request of this record, which it has just appended. */
+void producer_await_replication(struct world *world, const struct produced *produced,
+                                uint32_t broker);
 /* Handles EVENT_PRODUCE: a producer's timer, or the arrival or loss of one of its requests or
  * answers. */
 void producer_event(struct world *world, struct event *event);

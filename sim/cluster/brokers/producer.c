@@ -5,17 +5,17 @@
 #include <stdlib.h>
 
 #define BLOCK_MAX_NS (60 * NS_PER_S) /* max.block.ms */
-/* A special partition index. It identifies the timer for the records that wait for buffer space. */
-#define BLOCKED_TIMER UINT32_MAX
 
 enum { REQUEST_BYTES_MAX = 1 << 20 }; /* max.request.size */
 
 static void on_broker_disconnected(struct world *world, uint32_t number, uint32_t broker);
 static bool apply_new_metadata(struct world *world, uint32_t number);
+static void wake_sender(struct world *world, uint32_t number);
 
 static void producer_open(struct world *world, uint32_t number)
 {
-    static const struct client_hooks hooks = {on_broker_disconnected, apply_new_metadata};
+    static const struct client_hooks hooks = {on_broker_disconnected, apply_new_metadata,
+                                              wake_sender};
     struct producer *producer = producer_of(world, number);
     network_client_open(world, &producer->client, number, &hooks);
     const struct metadata_topic *topic = producer->client.topic;
@@ -27,11 +27,17 @@ static void producer_open(struct world *world, uint32_t number)
         producer->pipelines = arena_alloc(arena, pipelines, sizeof *producer->pipelines);
     }
     producer->sequence = 0;
-    producer->changed = (struct raft_set){0};
+    producer->woke_ns = 0;
+    producer->changed = producer->overdue = (struct raft_set){0};
     producer->free_batches = (uint32_t)max_u64(1, plan->buffer_bytes / batch_buffer_bytes(plan));
     producer->blocked = (struct blocked_records){.timer_ns = NS_MAX};
     for (size_t i = 0; i < pipelines; i++)
-        producer->pipelines[i] = (struct pipeline){.timer_ns = NS_MAX};
+        producer->pipelines[i] = (struct pipeline){
+            .timer_ns = NS_MAX,
+            .delayed = {.expires_ns = NS_MAX,
+                        .timer_ns = NS_MAX,
+                        .unread = producer->pipelines[i].delayed.unread,
+                        .unread_room = producer->pipelines[i].delayed.unread_room}};
     for (uint32_t i = 0; i < topic->count; i++)
         producer->backlogs[i] = (struct record_queue){.timer_ns = NS_MAX};
 }
@@ -228,6 +234,8 @@ static bool update_leader(struct producer *producer, struct record_queue *backlo
         remove_from_ready_list(&producer->pipelines[backlog->known.leader], backlog);
         raft_set_add(&producer->changed, backlog->known.leader);
     }
+    if (news.leader)
+        raft_set_add(&producer->client.brokers, news.leader);
     backlog->known = news;
     backlog->retry_ns = 0;
     return true;
@@ -250,6 +258,7 @@ static bool try_append_record(struct world *world, struct producer *producer, ui
             return false;
         producer->free_batches--;
         produced->opens_batch = true;
+        backlog->newest_batch = record;
         backlog->batch_room =
             (uint32_t)batch_buffer_bytes(producer->client.plan) - BATCH_HEADER_BYTES;
     }
@@ -261,6 +270,9 @@ static bool try_append_record(struct world *world, struct producer *producer, ui
     backlog->newest = record;
     if (!backlog->unsent)
         backlog->unsent = record;
+    /* KafkaProducer.doSend wakes the sender for a new batch, or if several batches are queued. */
+    if (record == backlog->newest_batch || backlog->unsent < backlog->newest_batch)
+        producer->woke_ns = world->state.now_ns;
     reschedule_backlog(world, producer, backlog);
     return true;
 }
@@ -337,6 +349,8 @@ static void send_request(struct world *world, struct producer *producer, uint32_
                               .tries = record_of(world, first)->tries,
                               .awaited = first,
                               .sent_ns = world->state.now_ns};
+    producer->woke_ns = world->state.now_ns;
+    link_dial(world, &producer->client, broker);
     if (producer->client.plan->acks != ACKS_NONE) {
         pipeline->requests[link->requests++] = request;
         link->sent++;
@@ -353,12 +367,30 @@ static bool can_send_request(const struct network_client *client, uint32_t broke
                               : link->requests + (client->refresh.to == broker) < REQUESTS_MAX;
 }
 
-static uint64_t oldest_request_deadline_ns(const struct producer *producer, uint32_t broker)
+static uint64_t oldest_request_deadline_ns(const struct world *world,
+                                           const struct producer *producer, uint32_t broker)
 {
     uint64_t sent_ns = producer->pipelines[broker].requests[0].sent_ns;
     return producer->client.links[broker].requests
-               ? link_deadline_ns(&producer->client, broker, sent_ns)
+               ? link_deadline_ns(world, &producer->client, broker, sent_ns)
                : NS_MAX;
+}
+
+static uint64_t sleep_end_ns(const struct producer *producer)
+{
+    return producer->woke_ns + producer->client.plan->timeout_ns;
+}
+
+/* Returns true if the sender cannot be asleep. It polls while a metadata request waits for a
+ * connection, and while a broker could take a batch that must wait for an older one. */
+static bool is_sender_polling(const struct world *world, const struct producer *producer)
+{
+    const struct network_client *client = &producer->client;
+    for (uint32_t broker = 1; broker <= world->state.node_count; broker++)
+        if (producer->pipelines[broker].first_ready && client->links[broker].greeted &&
+            can_send_request(client, broker))
+            return true;
+    return client->refresh.to && !client->links[client->refresh.to].greeted;
 }
 
 /* Sends produce requests to the broker while batches are ready and the connection allows it. Then
@@ -371,21 +403,44 @@ static void send_ready_batches(struct world *world, struct producer *producer, u
         while (pipeline->first_ready && can_send_request(&producer->client, broker) &&
                !is_retry_behind_older_batch(world, pipeline->first_ready))
             send_request(world, producer, broker);
-        due_ns = oldest_request_deadline_ns(producer, broker);
+        due_ns = raft_set_has(&producer->overdue, broker)
+                     ? sleep_end_ns(producer)
+                     : oldest_request_deadline_ns(world, producer, broker);
     }
     if (due_ns < pipeline->timer_ns)
         client_arm_timer(world, &pipeline->timer_ns, due_ns, timer_event(producer, broker, 0));
 }
 
-/* Sends every request that may be sent now. Call it at the end of each producer event. */
-static void run_sender(struct world *world, struct producer *producer)
+/* Sends every request that may be sent now. */
+static void send_all_ready_batches(struct world *world, struct producer *producer)
 {
-    append_blocked_records(world, producer);
     for (uint32_t broker; (broker = raft_set_next(&producer->changed, 0));) {
         raft_set_remove(&producer->changed, broker);
         send_ready_batches(world, producer, broker);
         append_blocked_records(world, producer);
     }
+}
+
+/* If the sender is awake, closes the connections whose requests have timed out. Then sends what is
+ * ready. Call it at the end of each producer event. */
+static void run_sender(struct world *world, struct producer *producer)
+{
+    uint64_t now_ns = world->state.now_ns;
+    append_blocked_records(world, producer);
+    for (uint32_t broker;
+         producer->woke_ns == now_ns && (broker = raft_set_next(&producer->overdue, 0));) {
+        raft_set_remove(&producer->overdue, broker);
+        raft_set_add(&producer->changed, broker);
+        if (oldest_request_deadline_ns(world, producer, broker) <= now_ns)
+            link_close(world, &producer->client, broker);
+    }
+    send_all_ready_batches(world, producer);
+}
+
+static void wake_sender(struct world *world, uint32_t number)
+{
+    producer_of(world, number)->woke_ns = world->state.now_ns;
+    run_sender(world, producer_of(world, number));
 }
 
 /* Returns what an unacknowledged record is waiting for: a request in flight, or buffer space. */
@@ -487,15 +542,13 @@ static void fail_all_requests(struct world *world, struct producer *producer, ui
         link_count_answer(world, &producer->client, broker);
 }
 
-/* Fails producer `number`'s requests to the broker, and sends what can now be sent. If the oldest
- * request timed out, the broker may first handle the one queued behind it. */
+/* Fails producer `number`'s requests to the broker, and sends what can now be sent. */
 static void on_broker_disconnected(struct world *world, uint32_t number, uint32_t broker)
 {
     struct producer *producer = producer_of(world, number);
-    if (oldest_request_deadline_ns(producer, broker) <= world->state.now_ns)
-        pipeline_serve_next_on_timeout(world, producer, broker);
+    pipeline_on_close(world, producer, broker);
     fail_all_requests(world, producer, broker);
-    run_sender(world, producer);
+    wake_sender(world, number);
 }
 
 /* If the connection to the partition's old leader is not ready yet, fails the requests on it, which
@@ -528,7 +581,7 @@ static bool apply_new_metadata(struct world *world, uint32_t number)
         if (backlog->unsent && !backlog->ready)
             reschedule_backlog(world, producer, backlog);
     }
-    run_sender(world, producer);
+    wake_sender(world, number);
     return news;
 }
 
@@ -571,25 +624,47 @@ static bool clear_timer_if_due(const struct world *world, uint64_t *timer_ns)
     return true;
 }
 
-/* Handles a timer, and then runs the sender. A `broker`'s timer closes the connection if a request
- * timed out. Otherwise `index` is BLOCKED_TIMER, or the partition whose expired records are given
- * up. */
+/* Notes a request to the broker that has timed out. Returns true if the sender notices it now. */
+static bool on_connection_timer(const struct world *world, struct producer *producer,
+                                uint32_t broker)
+{
+    uint64_t now_ns = world->state.now_ns;
+    clear_timer_if_due(world, &producer->pipelines[broker].timer_ns);
+    raft_set_add(&producer->changed, broker);
+    if (oldest_request_deadline_ns(world, producer, broker) > now_ns)
+        return false;
+    raft_set_add(&producer->overdue, broker);
+    return sleep_end_ns(producer) <= now_ns || !producer->client.links[broker].greeted ||
+           is_sender_polling(world, producer);
+}
+
+/* Gives up the partition's expired records. Returns true if the sender wakes, because a batch has
+ * expired or a back-off has ended. */
+static bool on_backlog_timer(struct world *world, struct producer *producer,
+                             struct record_queue *backlog)
+{
+    bool wakes = backlog->retry_ns == world->state.now_ns;
+    while (oldest_record_expiry_ns(world, producer, backlog) <= world->state.now_ns) {
+        wakes |= record_of(world, backlog->oldest)->opens_batch;
+        finish_oldest_record(world, producer, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
+    }
+    reschedule_backlog(world, producer, backlog);
+    return wakes;
+}
+
+/* Handles an event from timer_event, and then runs the sender. */
 static void on_producer_timer(struct world *world, struct producer *producer, uint32_t broker,
                               uint64_t index)
 {
-    if (broker) {
-        clear_timer_if_due(world, &producer->pipelines[broker].timer_ns);
-        if (oldest_request_deadline_ns(producer, broker) <= world->state.now_ns)
-            link_close(world, &producer->client, broker);
-        raft_set_add(&producer->changed, broker);
-    } else if (index == BLOCKED_TIMER) {
+    bool wakes = false;
+    if (broker)
+        wakes = on_connection_timer(world, producer, broker);
+    else if (index == BLOCKED_TIMER)
         clear_timer_if_due(world, &producer->blocked.timer_ns);
-    } else if (clear_timer_if_due(world, &producer->backlogs[index].timer_ns)) {
-        struct record_queue *backlog = &producer->backlogs[index];
-        while (oldest_record_expiry_ns(world, producer, backlog) <= world->state.now_ns)
-            finish_oldest_record(world, producer, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
-        reschedule_backlog(world, producer, backlog);
-    }
+    else if (clear_timer_if_due(world, &producer->backlogs[index].timer_ns))
+        wakes = on_backlog_timer(world, producer, &producer->backlogs[index]);
+    if (wakes)
+        producer->woke_ns = world->state.now_ns;
     run_sender(world, producer);
 }
 
@@ -610,6 +685,7 @@ static void on_reply_or_connection_failure(struct world *world, struct producer 
     } else if (request && world->state.tcp && request != producer->pipelines[broker].requests) {
         link_close(world, &producer->client, broker);
     } else if (request) {
+        producer->woke_ns = world->state.now_ns;
         request->stage = REQUEST_RETURNED;
         while (link->requests && producer->pipelines[broker].requests[0].stage == REQUEST_RETURNED)
             complete_request(world, producer, broker, true);
@@ -626,6 +702,8 @@ void producer_event(struct world *world, struct event *event)
         producer_of(world, event->input == ANSWER_DUE ? number : record_of(world, number)->client);
     if (event->input == ANSWER_REQUEST)
         pipeline_on_request_arrival(world, producer, event);
+    else if (event->input == ANSWER_DUE && event->number >> 32 == BROKER_TIMER)
+        pipeline_on_broker_timer(world, producer, event);
     else if (event->input == ANSWER_DUE)
         on_producer_timer(world, producer, event->node, event->number >> 32);
     else

@@ -8,6 +8,10 @@
 
 #include "sim/cluster/brokers/network_client.h"
 
+/* Special partition indexes, for the timers that belong to no partition. */
+#define BLOCKED_TIMER UINT32_MAX      /* of the records that wait for buffer space */
+#define BROKER_TIMER (UINT32_MAX - 1) /* of a struct delayed_produce */
+
 enum produce_stage {
     REQUEST_SENT,
     REQUEST_ARRIVED,  /* the broker is paused or busy */
@@ -31,6 +35,7 @@ struct request {
 struct record_queue {
     uint32_t oldest, newest; /* record numbers; oldest is 0 if the queue is empty */
     uint32_t unsent;         /* the oldest record that is not in flight; 0: none */
+    uint32_t newest_batch;   /* the first record of the newest batch */
     uint32_t batch_room;     /* bytes left in the newest batch; 0 once the batch is sent */
     uint32_t failures;       /* failures since the last acknowledgement */
     bool ready;              /* the queue is in the ready list of its leader's pipeline */
@@ -41,13 +46,23 @@ struct record_queue {
     struct leader_and_epoch hinted; /* leader named in a NOT_LEADER reply in flight */
 };
 
+/* The request that waits for replication at a broker, as in Kafka's DelayedProduce. */
+struct delayed_produce {
+    uint64_t expires_ns; /* when the broker answers REQUEST_TIMED_OUT; NS_MAX if none waits */
+    uint64_t timer_ns;   /* time of the next BROKER_TIMER event, or NS_MAX */
+    /* If the producer has closed the connection, the records of the next request in its socket. */
+    uint32_t *unread;
+    size_t unread_count, unread_room;
+};
+
 /* A producer's requests in flight to one broker, and the partitions that are ready to send to
  * it. */
 struct pipeline {
     struct request requests[REQUESTS_MAX]; /* oldest first; broker_link.requests is the count */
     struct record_queue *first_ready, *last_ready; /* partitions with a batch to send, in turn */
     uint64_t timer_ns; /* time of the next ANSWER_DUE event, or NS_MAX */
-    bool broken;       /* the broker's process exited with these requests in flight */
+    struct delayed_produce delayed;
+    bool broken; /* the broker's process exited with these requests in flight */
 };
 
 /* The records that wait for room in the buffer, linked by produced.next. The application has one
@@ -68,6 +83,10 @@ struct producer {
     /* The brokers that run_sender must look at again, because a request to them began or ended, or
      * because the partitions with data ready for them changed. */
     struct raft_set changed;
+    /* Kafka's sender checks request timeouts only when it wakes. It sleeps until a message arrives,
+     * a batch is opened or full, or a back-off ends, and for at most one request timeout. */
+    uint64_t woke_ns;
+    struct raft_set overdue; /* brokers whose request has timed out since woke_ns */
     struct blocked_records blocked;
 };
 
@@ -110,9 +129,11 @@ struct request *pipeline_find_request(const struct producer *producer, const str
 /* Handles a request's arrival at its broker (ANSWER_REQUEST). */
 void pipeline_on_request_arrival(struct world *world, struct producer *producer,
                                  struct event *event);
-/* Simulates the broker's side when the oldest request times out and the producer disconnects. */
-void pipeline_serve_next_on_timeout(struct world *world, const struct producer *producer,
-                                    uint32_t broker);
+/* Handles BROKER_TIMER: the broker ends an expired wait for replication, and reads on. */
+void pipeline_on_broker_timer(struct world *world, struct producer *producer, struct event *event);
+/* Leaves the next request in the broker's socket when the producer disconnects. The broker still
+ * reads it, because it notices the closed connection only when a second answer cannot be sent. */
+void pipeline_on_close(struct world *world, const struct producer *producer, uint32_t broker);
 /* Resends a lost request or answer (ANSWER_LOST). The request's timeout keeps running. */
 void pipeline_retransmit(struct world *world, const struct producer *producer,
                          struct request *request, uint32_t broker);

@@ -106,24 +106,35 @@ static void set_request_stage(struct world *world, const struct producer *produc
                    event_for_produce_request(next, broker, ANSWER_REQUEST));
 }
 
-/* Hands each record of the request, from record `first` on, to its replica or queues it for the
- * disk. Then answers the followers' fetches that waited for records. */
+/* Hands the record to its replica, or queues it for the disk. */
+static void handle_record(struct world *world, struct node *node, uint32_t record)
+{
+    world_emit(world, (struct record){.kind = RECORD_DELIVERED,
+                                      .message = RAFT_MSG_PRODUCE,
+                                      .node = node->state.id,
+                                      .index = record_of(world, record)->partition,
+                                      .value = record});
+    world->state.events++;
+    if (!data_disk_try_defer_write(world, node, record, NULL))
+        replica_produce(world, node, record);
+}
+
+/* Handles each record of the request, from record `first` on. Then answers the followers' fetches
+ * that waited for records. */
 static void handle_produce_request(struct world *world, struct node *node, uint32_t first)
 {
     for (uint32_t record = first; record && node->state.running;
          record = record_of(world, record)->with) {
-        struct produced *produced = record_of(world, record);
-        produced->answer = ANSWER_DUE;
-        world_emit(world, (struct record){.kind = RECORD_DELIVERED,
-                                          .message = RAFT_MSG_PRODUCE,
-                                          .node = node->state.id,
-                                          .index = produced->partition,
-                                          .value = record});
-        world->state.events++;
-        if (!data_disk_try_defer_write(world, node, record, NULL))
-            replica_produce(world, node, record);
+        record_of(world, record)->answer = ANSWER_DUE;
+        handle_record(world, node, record);
     }
     fetch_wake(world, node);
+}
+
+static void cancel_delayed_produce(struct delayed_produce *delayed)
+{
+    delayed->expires_ns = NS_MAX;
+    delayed->unread_count = 0;
 }
 
 void pipeline_on_request_arrival(struct world *world, struct producer *producer,
@@ -138,14 +149,15 @@ void pipeline_on_request_arrival(struct world *world, struct producer *producer,
         producer->client.plan->acks == ACKS_NONE ? &unkept : pipeline_find_request(producer, event);
     if (!request)
         return;
-    if (!node->state.running || pipeline->broken) {
+    if (!node->state.running || pipeline->broken ||
+        broker_is_starting(world, &producer->client, event->node)) {
         emit_for_each_record(
             world, request->first,
             (struct record){.kind = RECORD_LOST, .peer = event->node, .detail = LOSS_DOWN});
         pipeline_transmit(world, request, event->node, ANSWER_NOTHING);
         return;
     }
-    link_mark_connected(&producer->client, event->node);
+    link_mark_connected(world, &producer->client, event->node);
     request->stage = REQUEST_ARRIVED;
     if (request != &unkept && request != pipeline->requests &&
         request[-1].stage < stage_that_unblocks_next(world)) {
@@ -156,24 +168,83 @@ void pipeline_on_request_arrival(struct world *world, struct producer *producer,
     }
     if (node_defers(world, node, event))
         return;
-    link_mark_ready(&producer->client, event->node);
+    producer->client.links[event->node].greeted = true;
+    cancel_delayed_produce(&producer->pipelines[event->node].delayed);
     if (request != &unkept)
         set_request_stage(world, producer, event->node, request, REQUEST_HANDLED);
     handle_produce_request(world, node, request->first);
 }
 
-void pipeline_serve_next_on_timeout(struct world *world, const struct producer *producer,
-                                    uint32_t broker)
+static void arm_broker_timer(struct world *world, const struct producer *producer, uint32_t broker)
 {
-    /* A real broker also handles the next queued request. Its own timeout for the oldest request
-     * (DelayedProduce) ends at about this time, and it notices the closed connection only when it
-     * sends an answer. */
-    const struct pipeline *pipeline = &producer->pipelines[broker];
-    const struct request *next = &pipeline->requests[1];
+    struct delayed_produce *delayed = &producer->pipelines[broker].delayed;
+    if (delayed->expires_ns < delayed->timer_ns)
+        client_arm_timer(
+            world, &delayed->timer_ns, delayed->expires_ns,
+            (struct event){.kind = EVENT_PRODUCE,
+                           .input = ANSWER_DUE,
+                           .node = broker,
+                           .number = producer->client.number | (uint64_t)BROKER_TIMER << 32});
+}
+
+void producer_await_replication(struct world *world, const struct produced *produced,
+                                uint32_t broker)
+{
+    const struct producer *producer = producer_of(world, produced->client);
+    if (produced->broker != broker || produced->answer != ANSWER_DUE)
+        return;
+    producer->pipelines[broker].delayed.expires_ns =
+        world->state.now_ns + producer->client.plan->timeout_ns;
+    arm_broker_timer(world, producer, broker);
+}
+
+/* Returns the request that the broker is handling, or NULL. */
+static const struct request *handled_request(const struct producer *producer, uint32_t broker)
+{
+    for (const struct request *request = producer->pipelines[broker].requests;
+         request < requests_end(producer, broker); request++)
+        if (request->stage == REQUEST_HANDLED)
+            return request;
+    return NULL;
+}
+
+void pipeline_on_broker_timer(struct world *world, struct producer *producer, struct event *event)
+{
+    uint32_t broker = event->node;
     struct node *node = &world->nodes[broker];
-    if (next < requests_end(producer, broker) && pipeline->requests[0].stage == REQUEST_HANDLED &&
-        next->stage == REQUEST_QUEUED && !pipeline->broken && node->state.holds == 0)
-        handle_produce_request(world, node, next->first);
+    struct delayed_produce *delayed = &producer->pipelines[broker].delayed;
+    if (delayed->timer_ns <= world->state.now_ns)
+        delayed->timer_ns = NS_MAX;
+    if (delayed->expires_ns > world->state.now_ns) {
+        arm_broker_timer(world, producer, broker);
+        return;
+    }
+    if (node_defers(world, node, event))
+        return;
+    const struct request *request = handled_request(producer, broker);
+    for (uint32_t record = request ? request->awaited : 0; record;
+         record = record_of(world, record)->with)
+        producer_answer(world, record, broker, ANSWER_REFUSED);
+    for (size_t i = 0; i < delayed->unread_count; i++)
+        if (record_of(world, delayed->unread[i])->outcome == PRODUCE_PENDING)
+            handle_record(world, node, delayed->unread[i]);
+    cancel_delayed_produce(delayed);
+    fetch_wake(world, node);
+}
+
+void pipeline_on_close(struct world *world, const struct producer *producer, uint32_t broker)
+{
+    struct delayed_produce *delayed = &producer->pipelines[broker].delayed;
+    const struct request *request = handled_request(producer, broker);
+    if (!request || request + 1 == requests_end(producer, broker) ||
+        request[1].stage != REQUEST_QUEUED)
+        return;
+    for (uint32_t record = request[1].first; record; record = record_of(world, record)->with) {
+        delayed->unread =
+            arena_make_room(&world->state.brokers->arena, delayed->unread, &delayed->unread_room,
+                            delayed->unread_count + 1, sizeof *delayed->unread);
+        delayed->unread[delayed->unread_count++] = record;
+    }
 }
 
 /* Sends the broker's replies in request order, up to the first request with an undecided record. */
@@ -191,6 +262,7 @@ static void answer_finished_requests(struct world *world, struct producer *produ
                 return;
             request->awaited = produced->with;
         }
+        cancel_delayed_produce(&producer->pipelines[broker].delayed);
         pipeline_transmit(world, request, broker, ANSWER_ACKED);
         link_count_answer(world, &producer->client, broker);
         set_request_stage(world, producer, broker, request, REQUEST_ANSWERED);
@@ -226,7 +298,10 @@ void producers_reset(struct world *world, uint32_t broker)
 {
     for (uint32_t number = 1; number <= world->state.brokers->producer_count; number++) {
         struct producer *producer = producer_of(world, number);
-        if (!producer->client.links || !producer->client.links[broker].connected)
+        if (!producer->client.links)
+            continue;
+        cancel_delayed_produce(&producer->pipelines[broker].delayed);
+        if (!producer->client.links[broker].connected)
             continue;
         send_reset_for_metadata_request(world, &producer->client, broker);
         struct pipeline *pipeline = &producer->pipelines[broker];

@@ -425,6 +425,8 @@ void replica_produce(struct world *world, struct node *node, uint32_t record)
         return;
     }
     uint64_t end = store(world, node, replica, record);
+    if (needs_isr)
+        producer_await_replication(world, &produced, node->state.id);
     if (produced.acks == ACKS_ALL)
         await(world, replica, end, record);
     else if (!world->state.brokers->rules->epochs && end > replica->high_watermark)

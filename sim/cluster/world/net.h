@@ -43,6 +43,8 @@ struct client_message {
     struct event fails; /* over TCP: a request was lost with its connection */
     struct record lost; /* emitted with the reason if it is lost, unless it is {0} */
     uint64_t *last_ns;  /* it arrives no earlier, and moves that time; NULL: it may overtake */
+    /* Over TCP, when a dial for this request times out; 0 for the channel's default. */
+    uint64_t dial_ends_ns;
 };
 /* A client without a place is beside every node, and no link loses its messages. Otherwise the
  * message takes a link of a node that the client is beside, and meets what is done to that link.

@@ -39,6 +39,8 @@ struct socket {
     uint64_t behind_ns;
     uint64_t since_ns; /* earliest time from which the socket's timeout counts */
     uint64_t extra_ns; /* extra timeout for a call that carries a snapshot */
+    /* When the dial times out, if its client has chosen a time after since_ns. */
+    uint64_t dial_ends_ns;
 };
 
 struct channel {
@@ -131,6 +133,7 @@ static struct socket *socket_new(struct world *world, struct route *route, uint3
     }
     socket->channel = channel;
     socket->since_ns = world->state.now_ns;
+    socket->dial_ends_ns = route->dial_ends_ns;
     socket->next = packet_state->sockets;
     packet_state->sockets = socket;
     return socket;
@@ -324,6 +327,8 @@ socket_timeout_ns(const struct world *world, const struct packet_state *packet_s
     uint64_t read_ns = max_u64(socket->since_ns, ends[RECEIVER].read_ns);
     if (socket->retired)
         return NS_MAX;
+    if (!socket->opened && socket->dial_ends_ns > socket->since_ns)
+        return socket->dial_ends_ns;
     if (!socket->opened)
         return socket->since_ns +
                (packet_state->client ? min_u64(timeout_ns, rule->dial_ns) : rule->dial_ns);

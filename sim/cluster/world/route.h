@@ -29,6 +29,7 @@ struct route {
     uint32_t number;        /* position in world->routes */
     uint32_t dials;         /* connections made so far */
     uint64_t arrives_ns[2]; /* arrival of the last message from and to a client (fast path only) */
+    uint64_t dial_ends_ns;  /* client_message.dial_ends_ns of the latest message */
     struct packet_state *packet_state; /* packet-level state; NULL on the fast path or if unused */
     struct packet_state *saved_state; /* packet-level state saved while on the fast path, or NULL */
     /* Traffic on the fast path, by channel and end. Keep this field last: transport_open clears

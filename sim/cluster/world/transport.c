@@ -135,6 +135,7 @@ void transport_send_client(struct world *world, const struct client_message *mes
         queue_push(&world->queue, *arrives_ns, message->arrives);
         return;
     }
+    route->dial_ends_ns = message->dial_ends_ns;
     struct raft_message with_body = *label;
     with_body.body_size = sizeof *message;
     send_as_packets(world, route, packet_new(world, &with_body, message), false);
