@@ -77,7 +77,7 @@ plan silent '{"duration": "70s", "network": {"latency": "1ms"}, "elector": {"rul
     "clients": [{"produce": {"topic": "t", "every": "200ms", "from": "5s"}}],
     "timeline": [{"at": "20s", "do": "isolate", "node": "b1"}]}'
 silent() { "$program" "$@" "$folder/silent.json" -v | tr -s '\n ' ' ' >"$folder/out"; } # the page as one line
-session='\([789]\|10\)[.0-9]* s' timeout='3[01][.0-9]* s'
+session='\([789]\|10\)[.0-9]* s' timeout='6[01][.0-9]* s' # the leader answers the first timeout
 silent run
 holds "the results have the time to a new leader, and the producer's wait" \
     said "Failover partitions (isolate): $session producers waited up to $timeout"
@@ -181,4 +181,4 @@ holds "replicas are said to be down only until one restarts" \
     eval 'says "were down until b2 restarted" && says "but that broker was no longer in the ISR"'
 
 "$program" run scenarios/random-brokers-chronik.json --seed 20 -v >"$folder/out"
-holds "overlapping stalls count each of the 9 partitions at most once" says_like "clicks/1 and [1-8] more: 121 s"
+holds "overlapping stalls count each of the 9 partitions at most once" says_like "orders/1 and [1-8] more: 121 s"
