@@ -186,7 +186,6 @@ static void broker_start(struct world *world, struct node *node)
     broker->elector = brokers->rules->open(broker->elector, &config);
     broker->role_leads = broker->sweeping = broker->knows_any = false;
     broker->role_leader = RAFT_NONE;
-    broker->was_unfenced = false;
     broker->role_term = 0;
     broker->busy_count = broker->decided_count = 0;
     broker->sources_changed = broker->stops = broker->closes = false;

@@ -365,8 +365,6 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
     }
     say_applied(world, node, from, to);
     const struct metadata_broker *now = &broker->metadata.brokers[node->state.id];
-    broker->was_unfenced |=
-        now->epoch > 0 && !now->fenced && now->incarnation == node->state.incarnation;
     broker->knows_any |= broker->touched.count > 0;
     if (broker->knows_any && (now->epoch != before.epoch || now->fenced != before.fenced))
         see_own_state(world, node);

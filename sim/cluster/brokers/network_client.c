@@ -201,7 +201,8 @@ bool broker_is_starting(const struct world *world, const struct network_client *
                         uint32_t broker)
 {
     if (world->state.brokers->rules->liveness == ELECTOR_BY_HEARTBEAT &&
-        !broker_of(world, broker)->was_unfenced)
+        !broker_of(world, broker)->lifecycle.was_unfenced &&
+        !broker_takes_part(world, &world->nodes[broker]))
         return true;
     /* The port also stays closed until the broker knows the assignment of the first partition in
      * the client's topic. Under the rule `local_fallback`, a broker serves clients even without

@@ -182,7 +182,6 @@ struct broker {
     uint32_t *busy;
     size_t busy_count, busy_room;
     bool sources_changed;           /* fetch_update_fetchers has work to do */
-    bool was_unfenced;              /* since this process started; its client port is then open */
     struct fetcher *fetchers;       /* indexed by the broker fetched from */
     struct fetch_session *sessions; /* indexed by the broker that fetches */
     struct data_disk disk;
