@@ -24,7 +24,7 @@ run_on_scenario explain -v --runs 1
 tells "a campaign is not explained by a request of an earlier term" \
     "never got the request. Messages from n3 to n1 had been held up since 6.461 s because a TCP packet was lost"
 
-"$program" explain scenarios/kraft-stretch-cluster.json --seed 14 --runs 1 >"$folder/out"
+"$program" explain scenarios/kraft-stretch-cluster.json --seed 4 --runs 1 >"$folder/out"
 tells "a producer that asks a dead broker for the leader waits for a second timeout" \
     "At 50.100 s it asked e2 and got no reply, so it waited another 30 s (request.timeout.ms)."
 
