@@ -141,7 +141,7 @@ conformance: $(BUILD)/conformance ## replay vectors of etcd/raft's own tests: [V
 kafka-cases: $(call tested,unit) ## replay new Kafka cases: [KAFKA=4.3.1] [COUNT=200] [SEED=1]
 	@rm -rf $(BUILD)/kafka-cases
 	@tests/kafka-controller/record $(BUILD)/kafka-cases $(or $(SEED),1) $(or $(COUNT),200) \
-	    $(or $(KAFKA),$(patsubst %.txt.gz,%,$(notdir $(wildcard tests/kafka-controller/cases/*))))
+	    $(or $(KAFKA),$(patsubst %.txt.gz,%,$(shell ls tests/kafka-controller/cases | grep -v seed)))
 	@KAFKA_CASES=$(BUILD)/kafka-cases CK_RUN_SUITE=kafka_controller CK_DEFAULT_TIMEOUT=0 $<
 golden: $(call tested,raftsim) ## every scenario gives the run that was accepted
 	@scripts/checks/golden $< compare

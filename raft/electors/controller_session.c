@@ -16,6 +16,8 @@ void controller_fence(struct controller *controller, uint32_t broker, enum metad
  * the broker also leaves every ELR. */
 static void fence_again(struct controller *controller, uint32_t broker, bool lost)
 {
+    if (!lost && !controller->leaderless)
+        return;
     controller_leave(controller,
                      (struct metadata_command){
                          .kind = METADATA_CHANGE, .reason = METADATA_FENCED, .broker = broker},
@@ -31,8 +33,13 @@ static void register_broker(struct controller *controller, uint32_t broker)
                                        .broker = broker,
                                        .incarnation = controller->greetings[broker].incarnation};
     bool lost = controller->config.options.elr && !controller->greetings[broker].clean;
-    if (lost ||
-        (controller->leaderless && controller_follows(controller, KAFKA_REGISTRATION_ELECTS)))
+    silence_forget(&controller->contact, broker);
+    if (controller->live[broker])
+        controller_leave(controller,
+                         (struct metadata_command){
+                             .kind = METADATA_FENCE, .reason = METADATA_FENCED, .broker = broker},
+                         lost);
+    else if (lost || controller_follows(controller, KAFKA_REGISTRATION_ELECTS))
         fence_again(controller, broker, lost);
     controller->registering = true;
     controller_propose(controller, command, &(struct draft){0});
@@ -60,9 +67,6 @@ static void on_stranger(struct controller *controller, uint32_t broker)
         /* Kafka's next check only discards the old session, and is then repeated. */
         controller->check_due_ns = controller_fence_due(controller) + CONTROLLER_AGAIN_NS;
     }
-    if (controller->live[broker])
-        controller_fence(controller, broker, METADATA_FENCED);
-    silence_forget(&controller->contact, broker);
     register_broker(controller, broker);
 }
 
@@ -117,10 +121,13 @@ void controller_on_heartbeat(struct controller *controller, uint32_t broker)
         return;
     controller_greet(controller, broker);
     bool registered = is->epoch && is->incarnation == input->incarnation;
-    if (!registered || !controller->live[broker])
-        answer(controller, broker);
-    else if (input->stops && !controller->stuck)
+    bool stops = registered && input->stops && !controller->stuck;
+    if (stops && controller->live[broker])
         controller_fence(controller, broker, METADATA_SHUTDOWN);
+    else if (stops)
+        fence_again(controller, broker, false);
+    else if (!registered || !controller->live[broker])
+        answer(controller, broker);
     if (registered && may_have_session(controller, broker))
         silence_heard(&controller->contact, broker, 0, input->now_ns);
 }
@@ -192,6 +199,6 @@ void controller_expire(struct controller *controller)
     silence_forget(&controller->contact, broker);
     if (controller->live[broker])
         controller_fence(controller, broker, METADATA_FENCED);
-    else if (controller->leaderless)
+    else
         fence_again(controller, broker, false);
 }
