@@ -26,12 +26,16 @@ struct message_filter select_replication_messages(uint32_t follower, uint32_t le
                                    .to_ns = when.to_ns};
 }
 
-/* Returns a filter for the heartbeats that a broker sent to the controller during `when`. */
+/* Returns a filter for a broker's heartbeats and the controller's replies during `when`. */
 struct message_filter select_broker_heartbeats(uint32_t broker, uint32_t controller,
                                                struct timespan when)
 {
-    return (struct message_filter){broker, controller,   RAFT_MSG_BIT(BROKER_HEARTBEAT),
-                                   0,      when.from_ns, when.to_ns};
+    return (struct message_filter){broker,
+                                   controller,
+                                   RAFT_MSG_BIT(BROKER_HEARTBEAT),
+                                   RAFT_MSG_BIT(BROKER_HEARTBEAT_REPLY),
+                                   when.from_ns,
+                                   when.to_ns};
 }
 
 /* Returns true if the fault actually dropped a message that matches the query. In a dropped

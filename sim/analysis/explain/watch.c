@@ -467,7 +467,8 @@ static bool is_kept(const struct record *record)
     bool message = record->kind == RECORD_SENT || record->kind == RECORD_DELIVERED;
     return !message ||
            (record->message != RAFT_MSG_HEARTBEAT && record->message != RAFT_MSG_HEARTBEAT_REPLY &&
-            record->message != RAFT_MSG_BROKER_HEARTBEAT);
+            record->message != RAFT_MSG_BROKER_HEARTBEAT &&
+            record->message != RAFT_MSG_BROKER_HEARTBEAT_REPLY);
 }
 
 static void observe_message(struct watch *watch, const struct cluster_state *cluster,

@@ -27,6 +27,31 @@ static const struct alternatives clusters = {
      PLAN("'nodes': ['b1', 'b2', 'b3', 'c1', 'c2', 'c3'], 'controllers': ['c1', 'c2', 'c3'],"
           "'raft': {'preset': 'kraft-4.3'}")}};
 
+/* The partitions of "sparse" are idle for longer than the replica lag limit. */
+static const struct other_traffic {
+    const char *topic, *client;
+} other_traffic[] = {
+    {"{'name': 'sparse', 'partitions': ?2, 'replication_factor': 3}",
+     "{'produce': {'topic': 'sparse', 'every': '4s', 'timeout': '2s', 'give_up': '6s'}}"},
+    {"{'name': '__consumer_offsets', 'partitions': 1, 'replication_factor': 3}",
+     "{'consume': {'topic': 't', 'group': 'g', 'timeout': '2s'}}"}};
+
+static bool try_append(struct draft *draft, const char *key, const char *entry)
+{
+    cJSON *list = cJSON_Duplicate(json_member(draft->plan, key), true);
+    if (!list)
+        return false;
+    cJSON_AddItemToArray(list, template_expand_value(draft, (struct json_template){.text = entry}));
+    return draft_try_set(draft, draft->plan, key, list);
+}
+
+static void add_random_traffic(struct draft *draft)
+{
+    for (size_t i = 0; i < countof(other_traffic); i++)
+        if (dice_once_in(&draft->dice, 3) && try_append(draft, "topics", other_traffic[i].topic))
+            try_append(draft, "clients", other_traffic[i].client);
+}
+
 /* ---- variations, for testing a partition elector ---- */
 
 #define TOPIC(name, keys) "{'name': '" name "', 'partitions': " keys "}"
@@ -97,6 +122,7 @@ static void adapt_to_brokers_without_sessions(struct draft *draft, enum elector_
 /* ---- faults: times are percentages of the broker session timeout ---- */
 
 #define PARTITION_LEADER "'partition-leader:t/0'"
+#define QUICK_RESTARTS FAULT(150, ON("stop", "'random'"), 20) /* within the old session */
 #define DROP_FETCHES FAULT(150, "'do': 'drop', 'kinds': ['fetch'], 'from': 'random'", 250)
 
 static const struct alternatives faults[] = {
@@ -220,12 +246,16 @@ cJSON *generate_scenario_with_topics(struct draft *draft, const struct swarm *sw
         draft, (struct json_template){.text = template_choose_random(draft, &clusters)});
     if (swarm->elector)
         randomise_topics_and_timeouts(draft);
+    else if (dice_once_in(&draft->dice, 2))
+        put_value(json_member(draft->plan, "elector"), "rules", cJSON_CreateString("kraft"));
     const char *file = settings_elector(settings);
     const struct elector_rules *own = file ? library_find_elector(file) : NULL;
     if (own && !own->epochs)
         adapt_to_brokers_without_sessions(draft, own->liveness);
     if (!draft_apply(draft, settings, error))
         return NULL;
+    if (!swarm->elector)
+        add_random_traffic(draft);
     const struct elector_options *elector = &draft->cluster.elector_options;
     uint64_t session_ns = draft->unit_ns =
         max_u64(elector->timeout_ns + elector->check_ns, swarm_timeout_ns(&draft->cluster));
@@ -250,6 +280,9 @@ cJSON *generate_scenario_with_topics(struct draft *draft, const struct swarm *sw
         if (!draft->cluster.elector->ignores_operators && draft->cluster.elector->epochs)
             template_append_entries(draft, plan, "chaos",
                                     (struct json_template){request, heal_ns + 3 * session_ns, 0});
+    } else if (dice_once_in(&draft->dice, 3)) {
+        template_append_entries(draft, plan, "chaos",
+                                (struct json_template){QUICK_RESTARTS, heal_ns, 0});
     }
     template_append_entries(draft, plan, "timeline",
                             (struct json_template){"{'at': +0, 'do': 'heal'}", heal_ns, 0});
