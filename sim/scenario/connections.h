@@ -52,7 +52,8 @@ struct channel_rule {
 
 enum { QUEUE_DEFAULT = 4096, POOL_MAX = 3 };
 enum {
-    CHANNEL_OF_HEARTBEATS = 2, /* positions in common_channels */
+    CHANNEL_OF_FETCHES = 1, /* positions in common_channels */
+    CHANNEL_OF_HEARTBEATS = 2,
     CHANNEL_OF_ISR_CHANGES = 3,
     COMMON_CHANNELS = 4,
     STYLE_CHANNELS_MAX = 4,

@@ -364,6 +364,15 @@ void broker_receive(struct world *world, struct node *node, const struct packet 
     receivers[packet->label.kind](world, node, packet);
 }
 
+static void broker_disconnected(struct world *world, struct node *node, uint32_t peer,
+                                uint64_t kinds)
+{
+    if (kinds & RAFT_MSG_BIT(FETCH))
+        fetch_on_disconnect(world, node, peer);
+    else
+        channels_on_disconnect(world, node, peer, kinds);
+}
+
 /* ---- what is so, and what actions do ---- */
 
 void broker_silence(struct world *world, uint32_t id)
@@ -406,7 +415,7 @@ const struct broker_hooks broker_hooks = {
     .dropped = broker_dropped,
     .leaves = lifecycle_shut_down,
     .stays = lifecycle_cancel_shutdown,
-    .disconnected = channels_on_disconnect,
+    .disconnected = broker_disconnected,
     .disk_changed = broker_disk_changed,
     .lose_cache = broker_lose_cache,
     .receive = broker_receive,

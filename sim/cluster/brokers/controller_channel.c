@@ -99,9 +99,10 @@ static void fail_attempt(struct world *world, struct node *node, enum controller
 
 static void hang_up(struct world *world, struct node *node, enum controller_api api)
 {
+    const struct controller_channel *channel = channel_of(world, node, api);
     if (world->state.tcp && world->state.brokers->is_kafka)
-        transport_hang_up(world, node->state.id, channel_of(world, node, api)->controller,
-                          apis[api].kind);
+        transport_hang_up(world, node->state.id, channel->controller, apis[api].kind,
+                          world->state.now_ns >= channel->timeout_ns);
     fail_attempt(world, node, api);
 }
 

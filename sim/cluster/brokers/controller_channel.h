@@ -23,7 +23,7 @@ enum isr_result {
 /* One partition of an AlterPartition request or reply. */
 struct isr_proposal {
     uint32_t partition, leader_epoch, partition_epoch;
-    uint32_t joiner_incarnation; /* the process whose fetch caught up, or 0 if nobody joins */
+    uint32_t joiner_incarnation; /* the process whose fetch caught up, or ANY_INCARNATION */
     uint32_t granted_epoch;      /* the new partition epoch, with ISR_GRANTED */
     uint16_t isr;
     uint8_t joiner; /* position in the replica list */
@@ -80,7 +80,7 @@ void channel_request_at(struct world *world, struct node *node, enum controller_
                         uint64_t at_ns);
 void channel_on_timer(struct world *world, struct node *node, enum controller_api api);
 void channel_on_reply(struct world *world, struct node *node, const struct packet *packet);
-/* The hook `disconnected`. */
+/* Fails the request in flight to this peer, if it is of one of these kinds. */
 void channels_on_disconnect(struct world *world, struct node *node, uint32_t peer, uint64_t kinds);
 /* Call this when the node's Raft knows of another leader, or of none. */
 void channels_on_new_leader(struct world *world, struct node *node);

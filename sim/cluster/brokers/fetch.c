@@ -12,7 +12,7 @@
 
 #define WAIT_MAX_NS (500 * NS_PER_MS) /* replica.fetch.wait.max.ms */
 #define BACKOFF_NS NS_PER_S           /* replica.fetch.backoff.ms */
-#define LOST_NS NS_PER_S              /* a fetch that is unanswered for this long is resent */
+#define LOST_NS NS_PER_S              /* without `tcp`, an unanswered fetch is resent after this */
 /* The maximum number of records per partition in one reply. records_bytes applies the limit on
  * their size (replica.fetch.max.bytes). */
 enum { RECORDS_MAX = 65536 };
@@ -21,7 +21,8 @@ enum { RECORDS_MAX = 65536 };
  * a `struct fetch_offset`. In a reply, each is a `struct fetched` with its records. */
 struct fetch_head {
     uint64_t number, incarnation;
-    uint32_t count, padding;
+    uint32_t count;
+    bool unregistered; /* the follower has no broker epoch yet */
 };
 
 struct fetch_offset {
@@ -136,7 +137,12 @@ static void send_fetch(struct world *world, struct node *node, uint32_t leader,
     }
     fetcher->to_report.count = kept;
     fetcher->waiting = true;
-    fetcher->sent_ns = world->state.now_ns;
+    fetcher->resend_ns =
+        world->state.now_ns +
+        (world->state.tcp ? common_channels[CHANNEL_OF_FETCHES].timeout_ns + BACKOFF_NS : LOST_NS);
+    ((struct fetch_head *)(void *)draft.packet->body)->unregistered =
+        world->state.brokers->is_kafka &&
+        !broker_of(world, node->state.id)->lifecycle.is_registered;
     send_message(world, node, leader, RAFT_MSG_FETCH, draft);
 }
 
@@ -170,11 +176,11 @@ void fetch_update_fetchers(struct world *world, struct node *node)
         struct fetcher *fetcher = &broker->fetchers[id];
         if (!fetcher->waiting) {
             send_fetch(world, node, id, fetcher);
-        } else if (fetcher->following == 0 && fetcher->sent_ns != NS_MAX) {
+        } else if (fetcher->following == 0 && fetcher->resend_ns != NS_MAX) {
             /* shutdownIdleFetcherThreads; a fetcher that writes to the disk finishes first. */
             fetcher->waiting = false;
             if (world->state.tcp)
-                transport_hang_up(world, node->state.id, id, RAFT_MSG_FETCH);
+                transport_hang_up(world, node->state.id, id, RAFT_MSG_FETCH, false);
         }
     }
     broker->sources_changed = false;
@@ -202,21 +208,24 @@ static void send_full_fetch(struct world *world, struct node *node, uint32_t lea
     send_fetch(world, node, leader, fetcher);
 }
 
-/* Returns true if the fetch or its reply is still in a TCP connection. Such a fetch is not resent,
- * because TCP delivers it unless the connection fails. */
-static bool is_fetch_in_flight(const struct world *world, uint32_t follower, uint32_t leader)
+void fetch_on_disconnect(struct world *world, struct node *node, uint32_t leader)
 {
-    return world->state.tcp &&
-           (transport_oldest_undelivered(world, follower, leader, RAFT_MSG_BIT(FETCH)) ||
-            transport_oldest_undelivered(world, leader, follower, RAFT_MSG_BIT(FETCH_REPLY)));
+    struct fetcher *fetcher = fetcher_of(world, node, leader);
+    if (fetcher->resend_ns != NS_MAX)
+        fetcher->resend_ns = world->state.now_ns + BACKOFF_NS;
 }
 
 void fetch_resend_lost(struct world *world, struct node *node)
 {
     for (uint32_t id = 1; id <= world->state.node_count; id++) {
         const struct fetcher *fetcher = fetcher_of(world, node, id);
-        if (fetcher->waiting && fetcher->sent_ns + LOST_NS <= world->state.now_ns &&
-            !is_fetch_in_flight(world, node->state.id, id))
+        if (!fetcher->waiting || world->state.now_ns < fetcher->resend_ns)
+            continue;
+        /* Without `tcp`, a resend stands for a retransmission. A paused leader needs none, because
+         * its machine still receives. */
+        if (world->state.tcp)
+            transport_hang_up(world, node->state.id, id, RAFT_MSG_FETCH, true);
+        if (world->state.tcp || world->nodes[id].state.holds == 0)
             send_full_fetch(world, node, id);
     }
     broker_timer(world, node, BROKER_FETCH, world->state.now_ns + WAIT_MAX_NS,
@@ -625,12 +634,13 @@ void fetch_serve(struct world *world, struct node *node, const struct packet *pa
         close_session(world, node);
     session->number = head->number;
     session->incarnation = head->incarnation;
+    session->registered_as = head->unregistered ? ANY_INCARNATION : (uint32_t)head->incarnation;
     session->received_ns = world->state.now_ns;
     session->parked = false;
     for (uint32_t i = 0; i < head->count; i++)
         serve_one_partition_of_fetch(world, node, session, &asked[i], &rejections);
     if (session->candidate_count > 0 &&
-        broker_active_as(world, node->state.id, from, session->incarnation))
+        broker_active_as(world, node->state.id, from, session->registered_as))
         admit_candidates(world, node, session);
     session->parked = !rejections.packet && !session->due;
     if (session->parked)
@@ -645,13 +655,13 @@ void fetch_answered(struct world *world, struct node *node, const struct packet 
 {
     const struct fetch_head *head = (const void *)packet->body;
     struct fetcher *fetcher = fetcher_of(world, node, packet->label.from);
-    if (!fetcher->waiting || fetcher->sent_ns == NS_MAX || head->number != fetcher->number ||
+    if (!fetcher->waiting || fetcher->resend_ns == NS_MAX || head->number != fetcher->number ||
         head->incarnation != node->state.incarnation)
         return;
     if (packet->label.entry_count == 0 || !data_disk_try_defer_write(world, node, 0, packet))
         fetch_apply_reply(world, node, packet);
     else if (node->state.running)
-        fetcher->sent_ns = NS_MAX;
+        fetcher->resend_ns = NS_MAX;
 }
 
 /* ---- allocation and reset ---- */

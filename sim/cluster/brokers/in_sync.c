@@ -14,12 +14,20 @@ static bool lags(const struct world *world, const struct replica *replica, uint3
             world->state.now_ns - follower->caught_up_ns > world->state.brokers->options.lag_ns);
 }
 
-/* Partition.isReplicaIsrEligible: the process that fetched last is registered and unfenced. */
+static uint32_t broker_at(const struct world *world, const struct replica *replica,
+                          uint32_t position)
+{
+    return metadata_replica(world->state.brokers->layout, replica->partition, position);
+}
+
+/* Partition.isReplicaIsrEligible: the follower's fetch matches an unfenced registration. */
 static bool is_eligible(const struct world *world, const struct replica *replica, uint32_t position)
 {
-    uint32_t id = metadata_replica(world->state.brokers->layout, replica->partition, position);
-    return broker_active_as(world, replica->leader, id,
-                            replica->leadership->followers[position].incarnation);
+    uint32_t id = broker_at(world, replica, position);
+    uint32_t incarnation = replica->leadership->followers[position].incarnation;
+    const struct fetch_session *session = &broker_of(world, replica->leader)->sessions[id];
+    return incarnation && incarnation == session->incarnation &&
+           broker_active_as(world, replica->leader, id, session->registered_as);
 }
 
 bool in_sync_awaits(const struct world *world, const struct replica *replica, uint32_t position)
@@ -44,7 +52,9 @@ void in_sync_maybe_expand(struct world *world, struct node *node, const struct r
         leadership->isr & metadata_at(position) || !is_eligible(world, replica, position) ||
         follower->end < max_u64(leadership->start, replica->high_watermark))
         return;
-    leadership->joiner_incarnation = follower->incarnation;
+    leadership->joiner_incarnation = broker_of(world, node->state.id)
+                                         ->sessions[broker_at(world, replica, position)]
+                                         .registered_as;
     ask_for_isr(world, node, leadership, leadership->isr | metadata_at(position));
 }
 
@@ -106,8 +116,7 @@ static struct isr_proposal pending_change(const struct world *world, const struc
     uint16_t joins = leadership->wanted_isr & (uint16_t)~leadership->isr;
     if (joins) {
         change.joiner = (uint8_t)__builtin_ctz(joins);
-        uint32_t id =
-            metadata_replica(world->state.brokers->layout, replica->partition, change.joiner);
+        uint32_t id = broker_at(world, replica, change.joiner);
         if (broker_active_as(world, replica->leader, id, leadership->joiner_incarnation))
             change.joiner_incarnation = leadership->joiner_incarnation;
         else
@@ -150,7 +159,7 @@ static void apply_result(struct world *world, struct node *node, const struct is
         replica_set_isr(world, node, change->partition, change->isr, change->granted_epoch);
     } else if (change->result == ISR_STALE) {
         leadership->wanted_isr = 0; /* the change stays pending until the metadata log ends it */
-    } else if (change->result == ISR_INELIGIBLE && change->joiner_incarnation) {
+    } else if (change->result == ISR_INELIGIBLE && change->isr & ~leadership->isr) {
         withdraw_joiner(leadership);
         channel_request_at(world, node, API_ALTER_PARTITION, world->state.now_ns);
     } else {

@@ -77,7 +77,8 @@ static inline bool broker_active_as(const struct world *world, uint32_t knower, 
                                     uint64_t incarnation)
 {
     return broker_active(world, knower, broker) &&
-           broker_of(world, knower)->metadata.brokers[broker].incarnation == incarnation;
+           (incarnation == ANY_INCARNATION ||
+            broker_of(world, knower)->metadata.brokers[broker].incarnation == incarnation);
 }
 
 /* The same, for the node's own process. */
@@ -199,6 +200,8 @@ void fetch_serve(struct world *world, struct node *node, const struct packet *pa
 void fetch_answered(struct world *world, struct node *node, const struct packet *packet);
 /* Applies a fetch reply to the follower's replicas, and sends the next fetch. */
 void fetch_apply_reply(struct world *world, struct node *node, const struct packet *packet);
+/* Makes the fetch in flight to this leader fail, so that it is resent after a back-off. */
+void fetch_on_disconnect(struct world *world, struct node *node, uint32_t leader);
 /* Handles BROKER_FETCH: resends the fetches that seem lost, and schedules the next such check. */
 void fetch_resend_lost(struct world *world, struct node *node);
 /* Handles a BROKER_PARKED event that has no node. Dequeues the oldest waiting fetch, which is due,

@@ -46,10 +46,10 @@ struct replica_list {
 
 /* A follower's state for fetching from one other broker. One fetch is in flight at a time. */
 struct fetcher {
-    uint64_t number; /* number of the latest fetch, to detect late replies */
-    uint64_t sent_ns;
-    uint32_t following;            /* number of partitions fetched from that broker */
-    bool waiting;                  /* the latest fetch is unanswered */
+    uint64_t number;    /* number of the latest fetch, to detect late replies */
+    uint64_t resend_ns; /* when to repeat it; NS_MAX while its reply waits for the disk */
+    uint32_t following; /* number of partitions fetched from that broker */
+    bool waiting;       /* the latest fetch is unanswered */
     struct replica_list to_report; /* replicas whose offsets the next fetch reports */
     struct replica_list followed;  /* replicas fetched from that broker; may be stale */
 };
@@ -60,13 +60,17 @@ struct news {
     struct follower *follower;
 };
 
+/* Kafka's broker epoch -1, which matches every registration of a broker. */
+enum { ANY_INCARNATION = 0 };
+
 /* A leader's state for the latest fetch from one other broker. */
 struct fetch_session {
     uint64_t number, received_ns;
-    uint64_t incarnation; /* incarnation of the follower that sent the fetch */
-    bool parked;          /* the fetch waits at the leader for records, at most 500 ms */
-    bool due;             /* a partition in `news` has records to send */
-    struct news *news;    /* the partitions to include in the next reply */
+    uint64_t incarnation;   /* incarnation of the follower that sent the fetch */
+    uint32_t registered_as; /* the same, or ANY_INCARNATION until the follower has registered */
+    bool parked;            /* the fetch waits at the leader for records, at most 500 ms */
+    bool due;               /* a partition in `news` has records to send */
+    struct news *news;      /* the partitions to include in the next reply */
     size_t news_count, news_room;
     struct news *candidates; /* the partitions whose ISR the follower may join at its next fetch */
     size_t candidate_count, candidate_room;

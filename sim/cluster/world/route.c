@@ -1178,9 +1178,13 @@ void route_mark_address_changed(struct route *route, enum end_name name)
         socket->connection.ends[name].moved = true;
 }
 
-void route_hang_up(struct world *world, struct route *route, uint32_t channel)
+void route_hang_up(struct world *world, struct route *route, uint32_t channel, bool timed_out)
 {
     struct socket *socket = find_idle_socket(world, route->packet_state, channel);
+    if (socket && socket->opened && timed_out) {
+        connection_close(world, &socket->connection, SENDER, DISCONNECT_TIMEOUT);
+        emit_connection_change(world, route->packet_state, channel, DISCONNECT_TIMEOUT);
+    }
     if (socket && socket->opened)
         discard_socket(world, socket);
     route_schedule_due_work(world, route);

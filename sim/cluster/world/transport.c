@@ -241,11 +241,12 @@ void transport_change_address(struct world *world, uint32_t id)
     }
 }
 
-void transport_hang_up(struct world *world, uint32_t from, uint32_t to, enum raft_message_kind kind)
+void transport_hang_up(struct world *world, uint32_t from, uint32_t to, enum raft_message_kind kind,
+                       bool timed_out)
 {
     struct route *route = route_of(world, from, to);
     if (simulate_packets_if_used(world, route))
-        route_hang_up(world, route, world->state.scenario->connections.channel_of[kind]);
+        route_hang_up(world, route, world->state.scenario->connections.channel_of[kind], timed_out);
 }
 
 void transport_hang_up_if_overdue(struct world *world, const struct raft_message *label,
@@ -255,7 +256,7 @@ void transport_hang_up_if_overdue(struct world *world, const struct raft_message
     uint32_t channel = connections->channel_of[label->kind];
     const struct channel_rule *rule = &connections->channels[channel];
     if (rule->negotiates && ns >= rule->timeout_ns && !is_reply(world, label))
-        transport_hang_up(world, label->from, label->to, label->kind);
+        transport_hang_up(world, label->from, label->to, label->kind, false);
 }
 
 bool transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds)

@@ -41,8 +41,8 @@ void transport_stop(struct world *world, uint32_t id);
 /* Changes the address of a node that is down, so that its old connections get no more resets. */
 void transport_change_address(struct world *world, uint32_t id);
 /* Closes the open connection on which `from` sends this kind of request to `to`. */
-void transport_hang_up(struct world *world, uint32_t from, uint32_t to,
-                       enum raft_message_kind kind);
+void transport_hang_up(struct world *world, uint32_t from, uint32_t to, enum raft_message_kind kind,
+                       bool timed_out);
 /* Call this when a request has waited `ns` at its receiver. If that reaches the request timeout
  * (channel_rule.timeout_ns), the sender closes the connection. This applies only to connections
  * with channel_rule.negotiates, such as KRaft's. */
