@@ -78,24 +78,37 @@ static uint64_t check_interval_ns(const struct world *world)
     return (world->state.brokers->options.lag_ns + 1) / 2;
 }
 
+static void schedule_check(struct world *world, struct node *node, uint64_t wait_ns)
+{
+    uint64_t at_ns = broker_of(world, node->state.id)->lag_check_ns = world->state.now_ns + wait_ns;
+    broker_timer(world, node, BROKER_LAG, at_ns, node->state.incarnation);
+}
+
+static uint64_t draw(const struct world *world, const struct node *node, uint64_t number)
+{
+    return chance_draw(rng_key(world->seed, RNG_LAG_PHASE, node->state.id, 0), number);
+}
+
 void in_sync_start(struct world *world, struct node *node)
 {
-    if (check_interval_ns(world) == 0)
-        return;
-    uint64_t key = rng_key(world->seed, RNG_LAG_PHASE, node->state.id, 0);
-    uint64_t phase_ns =
-        chance_between(chance_draw(key, node->state.incarnation), 1, check_interval_ns(world));
-    broker_timer(world, node, BROKER_LAG, world->state.now_ns + phase_ns, node->state.incarnation);
+    uint64_t interval_ns = check_interval_ns(world);
+    if (interval_ns > 0)
+        schedule_check(world, node,
+                       chance_between(draw(world, node, node->state.incarnation), 1, interval_ns));
 }
 
 void in_sync_check_lag(struct world *world, struct node *node)
 {
-    const struct replica_list *held = &broker_of(world, node->state.id)->held;
-    for (size_t i = 0; i < held->count; i++)
-        if (held->items[i]->leads)
-            maybe_shrink(world, node, held->items[i]);
-    broker_timer(world, node, BROKER_LAG, world->state.now_ns + check_interval_ns(world),
-                 node->state.incarnation);
+    const struct broker *broker = broker_of(world, node->state.id);
+    /* The check has its own thread. After a pause, the requests that waited may overtake it. */
+    if (world->state.now_ns > broker->lag_check_ns && draw(world, node, world->state.now_ns) & 1) {
+        schedule_check(world, node, 0);
+        return;
+    }
+    for (size_t i = 0; i < broker->held.count; i++)
+        if (broker->held.items[i]->leads)
+            maybe_shrink(world, node, broker->held.items[i]);
+    schedule_check(world, node, check_interval_ns(world));
 }
 
 /* ---- requests ---- */

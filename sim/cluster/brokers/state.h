@@ -205,6 +205,7 @@ struct broker {
     uint64_t role_term;
     uint64_t role_index; /* a leader is the active controller once it has applied this index */
     uint64_t last_decided, last_applied; /* ids of metadata commands, or 0 */
+    uint64_t lag_check_ns;               /* when the next check for lagging followers is due */
     struct lifecycle lifecycle;
     struct controller_channel *channels; /* indexed by enum controller_api */
     struct controller_peer *peers;       /* indexed by broker */
