@@ -262,3 +262,12 @@ check_diagnosis "all their partitions lack the dead broker's replica" '[.partiti
     '[["under-replicated",[2,3]]]' "$real"/n?.log
 run_diagnose "$folder"/miswired/kafka-port/n?.log
 tells "voters that listen on another port than their peers dial are found" "refused on port 9093"
+
+start_new_logs
+echo "[2026-03-04 10:00:20,000] INFO Setting new leader for topicId $id, partition 0 to 1 using an unclean election." \
+    "Previous partition: $(print_partition_registration "0, 1, 2" 0 0 0 0) (kafka)" >>"$folder/c.log"
+log_controller_line 00:20,002 "UNCLEAN partition change for pay-0 with topic ID $id: isr: [0] -> [1], leader: 0 -> 1," \
+    "leaderEpoch: 0 -> 1, partitionEpoch: 0 -> 1"
+run_diagnose "$folder"/*.log
+tells "an unclean election that Kafka 4.3 logs twice counts once" "lost in 1 unclean election"
+holds "  and neither line is unrecognised" lacks "Setting new leader"

@@ -3,8 +3,75 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/brokers/state.h"
+#include "sim/cluster/brokers/controller_channel.h"
 #include "sim/cluster/faults.h"
+
+const struct broker_wait *find_broker_wait(const struct brokers_seen *seen,
+                                           enum broker_wait_kind kind, uint32_t broker,
+                                           uint64_t from_ns, uint64_t to_ns)
+{
+    for (size_t i = seen->wait_count; i-- > 0;) {
+        const struct broker_wait *wait = &seen->waits[i];
+        if (wait->kind == kind && wait->broker == broker && wait->from_ns <= to_ns &&
+            wait->to_ns >= from_ns)
+            return wait;
+    }
+    return NULL;
+}
+
+/* Begins or ends a wait of the record's node, unless that has already happened. */
+static void set_waiting(struct brokers_seen *seen, const struct record *record,
+                        enum broker_wait_kind kind, bool waits, uint16_t controller)
+{
+    if (waits == raft_set_has(&seen->waiting[kind], record->node))
+        return;
+    if (waits) {
+        raft_set_add(&seen->waiting[kind], record->node);
+        seen->waits =
+            make_room(seen->waits, &seen->wait_room, seen->wait_count + 1, sizeof *seen->waits);
+        seen->waits[seen->wait_count++] =
+            (struct broker_wait){kind, (uint16_t)record->node, controller, record->at_ns, NS_MAX};
+    } else {
+        raft_set_remove(&seen->waiting[kind], record->node);
+        const struct broker_wait *open = find_broker_wait(seen, kind, record->node, 0, NS_MAX);
+        seen->waits[open - seen->waits].to_ns = record->at_ns;
+    }
+}
+
+/* Returns the replaced controller that the channel's request is addressed to, or 0. */
+static uint16_t awaited_old_controller(const struct brokers_seen *seen,
+                                       const struct controller_channel *channel)
+{
+    return channel->request && channel->controller != seen->controller
+               ? (uint16_t)channel->controller
+               : 0;
+}
+
+static void update_broker_waits(void *state, const struct cluster_state *cluster,
+                                const struct record *record)
+{
+    struct brokers_seen *seen = state;
+    const struct broker *broker = &brokers_of(cluster)->items[record->node];
+    bool runs = record->kind != RECORD_CRASHED && record->kind != RECORD_STARTED;
+    uint16_t old = awaited_old_controller(seen, &broker->channels[API_ALTER_PARTITION]);
+    bool is_refused =
+        broker->channels[API_BROKER_HEARTBEAT].connected && !broker->lifecycle.is_registered;
+    set_waiting(seen, record, AWAITS_OLD_CONTROLLER, runs && old, old);
+    set_waiting(seen, record, AWAITS_OLD_SESSION, runs && is_refused, 0);
+    if (!runs)
+        set_waiting(seen, record, AWAITS_RESTART,
+                    record->kind == RECORD_CRASHED && record->detail == CRASH_UNREGISTERED, 0);
+}
+
+/* Returns the pause that the broker is taking after a failed heartbeat, or 0. */
+static uint64_t heartbeat_backoff_ns(const struct brokers *brokers, const struct broker *broker)
+{
+    const struct controller_channel *channel = &broker->channels[API_BROKER_HEARTBEAT];
+    if (!brokers->is_kafka || channel->request || channel->connected)
+        return 0;
+    return broker->lifecycle.backoff_ns ? broker->lifecycle.backoff_ns
+                                        : brokers->options.heartbeat_ns;
+}
 
 /* If the proposed metadata command fences a broker, stores when and why that happened. */
 static void record_fencing(struct brokers_seen *seen, const struct cluster_state *cluster,
@@ -21,6 +88,8 @@ static void record_fencing(struct brokers_seen *seen, const struct cluster_state
         .during = timespan_since(silent_ns), .node = command->broker, .effects = EFFECT(PAUSES)};
     bool ran = node_runs(cluster, command->broker) &&
                seen->started_ns[command->broker] <= silent_ns && !fault_find(cluster, pause);
+    const struct broker *broker = &brokers_of(cluster)->items[command->broker];
+    const struct controller_channel *heartbeats = &broker->channels[API_BROKER_HEARTBEAT];
     seen->fencings = make_room(seen->fencings, &seen->fencing_room, seen->fencing_count + 1,
                                sizeof *seen->fencings);
     seen->fencings[seen->fencing_count++] =
@@ -30,6 +99,8 @@ static void record_fencing(struct brokers_seen *seen, const struct cluster_state
                          .started_ns = seen->started_ns[command->broker],
                          .broker = (uint16_t)command->broker,
                          .controller = (uint16_t)record->node,
+                         .old_controller = awaited_old_controller(seen, heartbeats),
+                         .backoff_ns = heartbeat_backoff_ns(brokers_of(cluster), broker),
                          .reason = record->detail,
                          .ran = ran};
 }
@@ -137,6 +208,7 @@ static void update_brokers_seen(void *state, const struct cluster_state *cluster
             record_heartbeat(seen, cluster, record);
     } else if (record->kind == RECORD_BECAME_LEADER) {
         seen->elected_ns[record->node] = cluster->now_ns;
+        seen->controller = record->node;
     } else if (record->kind == RECORD_STARTED) {
         seen->started_ns[record->node] = cluster->now_ns;
         seen->starts =
@@ -171,6 +243,8 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
     isr_history_open(seen->isr, cluster);
     deliveries_open(&seen->deliveries, cluster);
     seen->fencing_count = seen->cache_count = seen->drop_count = seen->start_count = 0;
+    seen->wait_count = seen->controller = 0;
+    memset(seen->waiting, 0, sizeof seen->waiting);
     packed_clear(&seen->arrivals);
     if (!cluster->brokers)
         return;
@@ -188,6 +262,14 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
         seen->contacts[id] = (struct contact){0};
         seen->elected_ns[id] = seen->started_ns[id] = 0;
     }
+    if (cluster->brokers->is_kafka)
+        cluster_subscribe(
+            cluster, KINDS(RECORD_SENT, RECORD_METADATA_PROPOSED, RECORD_CRASHED, RECORD_STARTED),
+            (struct subscription){.observe = update_broker_waits,
+                                  .state = seen,
+                                  .messages = RAFT_MSG_BIT(BROKER_HEARTBEAT) |
+                                              RAFT_MSG_BIT(BROKER_HEARTBEAT_REPLY) |
+                                              RAFT_MSG_BIT(ALTER_PARTITION)});
     cluster_subscribe(cluster, KINDS(RECORD_LOST),
                       (struct subscription){.observe = store_injected_message_drop, .state = seen});
     cluster_subscribe(
@@ -211,6 +293,7 @@ void brokers_seen_close(struct brokers_seen *seen)
     packed_close(&seen->arrivals);
     deliveries_close(&seen->deliveries);
     free(seen->drops);
+    free(seen->waits);
     free(seen->starts);
     free(seen->slow);
     free(seen->fencings);

@@ -14,9 +14,11 @@ struct fencing {
     uint64_t heard_ns;
     uint64_t controller_elected_ns; /* when this controller was elected */
     uint64_t started_ns;            /* when the broker's process last started */
+    uint64_t backoff_ns; /* the pause after failed heartbeats that the broker was in, or 0 */
     uint16_t broker, controller;
-    uint8_t reason; /* enum metadata_reason */
-    bool ran;       /* the broker has been running ever since it last renewed its session */
+    uint16_t old_controller; /* the replaced controller that its heartbeats still went to, or 0 */
+    uint8_t reason;          /* enum metadata_reason */
+    bool ran; /* the broker has been running ever since it last renewed its session */
 };
 
 /* The last heartbeat of a broker's session, and the controller that received it (0 if none did). A
@@ -24,6 +26,17 @@ struct fencing {
 struct contact {
     uint64_t at_ns;
     uint32_t controller;
+};
+
+/* A period in which a Kafka broker was held up by its dealings with the controller. */
+struct broker_wait {
+    enum broker_wait_kind {
+        AWAITS_OLD_CONTROLLER, /* its ISR change was addressed to a replaced controller */
+        AWAITS_OLD_SESSION,    /* the controller refused to register its new process */
+        AWAITS_RESTART         /* it had exited, because it could not register in time */
+    } kind;
+    uint16_t broker, controller;
+    uint64_t from_ns, to_ns; /* to_ns is NS_MAX while the wait lasts */
 };
 
 /* A power loss in which a broker lost records of a partition that were only in its page cache. */
@@ -66,10 +79,18 @@ struct brokers_seen {
     size_t answered_room, slow_room;
     size_t contact_room, elected_room, started_room, fencing_count, fencing_room;
     size_t cache_count, cache_room;
+    struct broker_wait *waits; /* oldest first */
+    size_t wait_count, wait_room;
+    struct raft_set waiting[AWAITS_RESTART + 1]; /* the brokers in each kind of wait */
+    uint32_t controller;                         /* the latest to be elected */
 };
 
 /* Discards the previous run's data, and subscribes to the cluster if the scenario has topics. */
 void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cluster);
 void brokers_seen_close(struct brokers_seen *seen);
+/* Returns the broker's latest wait of this kind that overlaps the period, or NULL. */
+const struct broker_wait *find_broker_wait(const struct brokers_seen *seen,
+                                           enum broker_wait_kind kind, uint32_t broker,
+                                           uint64_t from_ns, uint64_t to_ns);
 
 #endif

@@ -58,15 +58,22 @@ static const char *was_or_were(uint16_t set)
 
 /* ---- faults of the scenario ---- */
 
-/* Returns the controller that last fenced the broker at or before `at_ns`, or 0. */
-static uint32_t controller_that_fenced(const struct outage_context *ctx, uint32_t broker,
-                                       uint64_t at_ns)
+/* Returns the broker's last fencing at or before `at_ns`, or NULL. */
+static const struct fencing *last_fencing(const struct outage_context *ctx, uint32_t broker,
+                                          uint64_t at_ns)
 {
     const struct brokers_seen *seen = &ctx->explain->watch->brokers;
     for (size_t i = seen->fencing_count; i-- > 0;)
         if (seen->fencings[i].broker == broker && seen->fencings[i].at_ns <= at_ns)
-            return seen->fencings[i].controller;
-    return 0;
+            return &seen->fencings[i];
+    return NULL;
+}
+
+static uint32_t controller_that_fenced(const struct outage_context *ctx, uint32_t broker,
+                                       uint64_t at_ns)
+{
+    const struct fencing *fencing = last_fencing(ctx, broker, at_ns);
+    return fencing ? fencing->controller : 0;
 }
 
 /* Adds a sentence that names the fault as the likely cause, unless it would repeat the previous
@@ -92,6 +99,28 @@ static struct message_filter select_heartbeats_before(const struct outage_contex
                                     timespan(at_ns - session_ns, at_ns));
 }
 
+/* Explains why a broker that could reach the controller was fenced by `at_ns` all the same. */
+static void append_why_heartbeat_was_not_sent(const struct outage_context *ctx, uint32_t broker,
+                                              uint64_t at_ns, struct text *text)
+{
+    const struct explain *explain = ctx->explain;
+    const struct fencing *fencing = last_fencing(ctx, broker, at_ns);
+    if (!fencing || !fencing->ran ||
+        fault_delaying_messages(explain, select_broker_heartbeats(broker, fencing->controller,
+                                                                  timespan_at(fencing->at_ns)))
+            .fault)
+        return;
+    if (fencing->old_controller)
+        text_add(text,
+                 " When its session expired, %s's heartbeat was still waiting for the old "
+                 "controller %s.",
+                 name_of(explain, broker), name_of(explain, fencing->old_controller));
+    else if (fencing->backoff_ns)
+        text_add(text,
+                 " When its session expired, %s was backing off for %s after a failed heartbeat.",
+                 name_of(explain, broker), short_duration(fencing->backoff_ns).text);
+}
+
 /* Explains why no heartbeat of the broker arrived before its session expired at `at_ns`. */
 static void append_why_heartbeat_was_missing(const struct outage_context *ctx, uint32_t broker,
                                              uint64_t at_ns, struct text *text)
@@ -102,9 +131,33 @@ static void append_why_heartbeat_was_missing(const struct outage_context *ctx, u
     delayed_message_text(
         explain, is_brief(explain) ? ignore_delay_if_partitioned(explain, wait, at_ns) : wait,
         text);
+    append_why_heartbeat_was_not_sent(ctx, broker, at_ns, text);
 }
 
 /* ---- the ISR ---- */
+
+/* Names those of the replicas (a bit mask) that waited for their old sessions during `when`. */
+static void append_old_session_waits(const struct outage_context *ctx, uint16_t replicas,
+                                     struct timespan when, struct text *text)
+{
+    for (uint16_t set = replicas; set; set &= (uint16_t)(set - 1)) {
+        uint32_t position = (uint32_t)__builtin_ctz(set);
+        if (!find_broker_wait(&ctx->explain->watch->brokers, AWAITS_OLD_SESSION,
+                              broker_at_position(ctx, position), when.from_ns, when.to_ns))
+            replicas &= (uint16_t)~metadata_at(position);
+    }
+    if (!replicas)
+        return;
+    text_add(text, " ");
+    append_replica_names(ctx, replicas, text);
+    text_add(
+        text,
+        " had restarted, but a broker cannot register until its old session has expired%s (%s).",
+        ctx->explain->page.scenario->elector_options.kafka_rules & KAFKA_FENCED_KEEPS_SESSION
+            ? ", even after a clean shutdown"
+            : "",
+        setting_name(ctx->explain, "broker.session.timeout.ms", "elector.timeout"));
+}
 
 /* Searches backwards from `change` for the change in which the replica last joined or left the
  * ISR. */
@@ -177,6 +230,8 @@ static void append_out_of_sync_replicas(struct outage_context *ctx, const struct
         delayed_message_text(ctx->explain,
                              find_worst_message_delay(&ctx->explain->watch->waits, missed), text);
         blame_fault_once(ctx, fault_delaying_messages(ctx->explain, missed), text);
+        if (left->reason == METADATA_FENCED)
+            append_why_heartbeat_was_not_sent(ctx, broker, left->at_ns, text);
     }
 }
 
@@ -259,13 +314,23 @@ static void append_shutdown_handover(const struct outage_context *ctx, struct te
         led++;
         moved += was_handed_over_on_shutdown(explain, &all[i]);
     }
-    if (moved == led)
-        text_add(text, "got SIGTERM and handed over the partitions that it led");
-    else if (moved)
-        text_add(text, "got SIGTERM and handed over %u of the %u partitions that it led", moved,
-                 led);
+    const struct deed *signal =
+        fault_previous(explain->cluster,
+                       &(struct fault_query){.during = timespan(0, failover->begin_ns),
+                                             .node = failover->lost,
+                                             .effects = EFFECT(SHUTS_DOWN)},
+                       NULL);
+    if (signal && failover->begin_ns - signal->began_ns >= LONG_WAIT_NS)
+        text_add(text, "had been shutting down for %s ",
+                 short_span(failover->begin_ns - signal->began_ns).text);
     else
-        text_add(text, "got SIGTERM but could not hand over any partition");
+        text_add(text, "got SIGTERM ");
+    if (moved == led)
+        text_add(text, "and handed over the partitions that it led");
+    else if (moved)
+        text_add(text, "and handed over %u of the %u partitions that it led", moved, led);
+    else
+        text_add(text, "but could not hand over any partition");
     if (was_handed_over_on_shutdown(explain, failover) || !ctx->before)
         return;
     uint16_t others =
@@ -553,7 +618,9 @@ static void add_session_expiry_line(const struct outage_context *ctx, const stru
                  short_duration(options->check_ns).text);
     text_add(text, ". The controller fenced %s at %s and then looked for a new leader.", broker,
              short_at(fencing->at_ns).text);
-    if (fencing->started_ns > ctx->outage->from_ns)
+    if (fencing->started_ns > ctx->outage->from_ns &&
+        !find_broker_wait(&explain->watch->brokers, AWAITS_RESTART, fencing->broker, fencing->at_ns,
+                          fencing->at_ns))
         text_add(text,
                  " %s had restarted at %s, but a broker cannot register until its old session has "
                  "expired.",
@@ -642,6 +709,28 @@ static void add_no_successor_line(const struct outage_context *ctx, const struct
                               "unclean_leader_election"));
 }
 
+/* Explains what kept a running replica from being elected: its old session after a shutdown, or the
+ * wait for an unclean election. */
+static void append_why_election_waited(const struct outage_context *ctx, struct text *text)
+{
+    const struct partition_outage *outage = ctx->outage;
+    const struct isr_change *change = isr_at(ctx->isr, outage->partition, outage->to_ns);
+    while (change && change->agreed)
+        change = isr_previous_change(ctx->isr, change);
+    if (!change || change->at_ns < outage->from_ns)
+        return;
+    if (outage->episode->cause == PARTITION_LOST_STOP)
+        append_old_session_waits(ctx, change->isr | change->elr,
+                                 timespan(outage->from_ns, outage->to_ns), text);
+    if (change->reason == METADATA_REASSIGNED && ctx->topic->unclean &&
+        ctx->explain->page.scenario->elector == &elector_kraft)
+        text_add(
+            text,
+            " The topic allows an unclean election, but a reassignment does not start one. The "
+            "controller checks for such partitions every %s (unclean.leader.election.interval.ms).",
+            short_duration(elector_kraft.unclean_check_ns).text);
+}
+
 static void add_outage_end_line(const struct outage_context *ctx, struct lines *lines)
 {
     const struct explain *explain = ctx->explain;
@@ -685,6 +774,7 @@ static void add_outage_end_line(const struct outage_context *ctx, struct lines *
     else if (elected->reason == METADATA_UNFENCED)
         text_add(text, ", as soon as it was back");
     text_add(text, ".");
+    append_why_election_waited(ctx, text);
     if (failover->end_ns > elected->at_ns + NS_PER_MS)
         text_add(text, " %s took over at %s, when it received the metadata update.", leader,
                  short_at(failover->end_ns).text);
@@ -863,6 +953,37 @@ static void append_client_on_stale_leader(const struct explain *explain,
                  name_of(explain, stuck->broker));
 }
 
+/* Explains what delayed the ISR change that would have ended the stall. */
+static void append_why_isr_change_waited(const struct outage_context *ctx,
+                                         const struct stall_period *period, struct text *text)
+{
+    const struct explain *explain = ctx->explain;
+    uint16_t all = metadata_all(&explain->page.scenario->layout, ctx->outage->partition);
+    uint16_t missing = period->too_few ? all & (uint16_t)~period->change->isr : 0;
+    /* The full report says this where it lists the replicas that left the ISR. */
+    for (uint16_t set = missing; set && is_brief(explain); set &= (uint16_t)(set - 1)) {
+        uint32_t position = (uint32_t)__builtin_ctz(set);
+        const struct isr_change *left = last_isr_transition(ctx, period->change, position);
+        if (left->reason == METADATA_FENCED)
+            append_why_heartbeat_was_not_sent(ctx, broker_at_position(ctx, position), left->at_ns,
+                                              text);
+    }
+    append_old_session_waits(ctx, missing, timespan(period->from_ns, period->to_ns), text);
+    const struct broker_wait *wait =
+        find_broker_wait(&explain->watch->brokers, AWAITS_OLD_CONTROLLER, period->leader,
+                         period->from_ns, period->to_ns);
+    if (!wait)
+        return;
+    uint64_t length_ns =
+        min_u64(wait->to_ns, period->to_ns) - max_u64(wait->from_ns, period->from_ns);
+    if (length_ns >= LONG_WAIT_NS)
+        text_add(text,
+                 " %s's request to change the ISR waited %s for the old controller %s. A broker "
+                 "tries the new controller only after a request fails.",
+                 name_of(explain, period->leader), short_span(length_ns).text,
+                 name_of(explain, wait->controller));
+}
+
 /* Gives the reason for a write stall, as in "n1 was the leader, but it could not store records." If
  * that reason covers less than 90 % of `whole_ns`, also says how long it applied. */
 static void append_write_stall_reason(const struct outage_context *ctx,
@@ -917,6 +1038,8 @@ static void append_write_stall_reason(const struct outage_context *ctx,
         text_add(text, "%s", words[stuck->stage]);
     }
     text_add(text, ".");
+    if (period->too_few || (stuck->behind && stuck->broker == period->leader))
+        append_why_isr_change_waited(ctx, period, text);
 }
 
 /* Returns a bit mask of the followers that the leader was waiting for during this stall. */
@@ -1305,6 +1428,7 @@ uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_
     if (outages[0].episode) {
         const struct isr_change *successor = stuck_successor(explain, &outages[0]);
         append_leader_loss_summary(&ctx, text);
+        append_why_election_waited(&ctx, text);
         if (successor) {
             text_add(text, " ");
             append_stuck_successor(&ctx, successor, text);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/analysis/explain/partitions.h"
+#include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/run/run.h"
@@ -291,4 +292,27 @@ void partitions_summary(const struct explain *explain, uint32_t told, struct tex
     if (kept)
         text_add(text, " A healthy partition leader was replaced or re-elected %s.",
                  short_times(kept).text);
+}
+
+void exited_brokers_summary(const struct explain *explain, struct text *text)
+{
+    const struct brokers_seen *seen = &explain->watch->brokers;
+    struct raft_set exited = {0};
+    uint64_t first_ns = NS_MAX;
+    for (size_t i = 0; i < seen->wait_count; i++) {
+        if (seen->waits[i].kind != AWAITS_RESTART)
+            continue;
+        raft_set_add(&exited, seen->waits[i].broker);
+        first_ns = min_u64(first_ns, seen->waits[i].from_ns);
+    }
+    if (first_ns == NS_MAX)
+        return;
+    text_add(text, " ");
+    names_text(explain, &exited, text);
+    text_add(
+        text,
+        " could not register with a controller within %s (initial.broker.registration.timeout.ms) "
+        "and exited%s at %s. Such a broker stays down until it is started again.",
+        short_duration(BROKER_REGISTRATION_TIMEOUT_NS).text,
+        raft_set_count(&exited) > 1 ? ", the first" : "", short_at(first_ns).text);
 }

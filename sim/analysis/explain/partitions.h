@@ -10,6 +10,8 @@
  * `described_count` is the number of leader losses that the text already describes, or UINT32_MAX
  * if the text is empty. */
 void partitions_summary(const struct explain *explain, uint32_t described_count, struct text *text);
+/* Names the brokers that exited because they could not register, if any did. */
+void exited_brokers_summary(const struct explain *explain, struct text *text);
 /* Adds lines on the partition leader elections that the worst outages do not already cover. */
 void partition_lines(const struct explain *explain, struct lines *lines);
 enum { PARTITION_OUTAGES_SHOWN = 3 };

@@ -487,6 +487,7 @@ void summary_text(const struct explain *explain, struct text *text)
                  short_span(without_ns(explain)).text);
     if (!run->liveness_absent && !run->liveness_holds)
         liveness_reason_text(run, text);
+    exited_brokers_summary(explain, text);
     partitions_summary(explain, told, text);
     catch_up_summary(explain, text);
     lesser_harms_summary(explain, text);

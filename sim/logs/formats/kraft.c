@@ -360,6 +360,8 @@ static const struct log_program programs[] = {
 };
 
 static const char *const routine[] = {
+    /* The "UNCLEAN partition change" that follows reports this election. */
+    " using an unclean election. Previous partition: ",
     "Attempting durable transition to",
     "Re-elect as candidate after election backoff",
     "Performing controller activation",

@@ -25,6 +25,21 @@ static uint32_t count_outages(const struct run *run, uint32_t subjects, uint64_t
     return count;
 }
 
+/* Returns those of `nodes` that were down at `at_ns` because they had failed to register, and still
+ * had their disks. */
+static struct raft_set exited_brokers(const struct explain *explain, struct raft_set nodes,
+                                      uint64_t at_ns)
+{
+    for (uint32_t id = 0; (id = raft_set_next(&nodes, id));) {
+        const struct fault_query erased = {
+            .during = timespan_at(at_ns), .node = id, .effects = EFFECT(ERASES_DISK)};
+        if (!find_broker_wait(&explain->watch->brokers, AWAITS_RESTART, id, at_ns, at_ns) ||
+            fault_find(explain->cluster, erased))
+            raft_set_remove(&nodes, id);
+    }
+    return nodes;
+}
+
 /* Repeats the run, but applies the repair `extent` to `nodes` at `when.from_ns`.
  * Returns true if that safely ends an outage of `subjects` before `when.to_ns`. */
 static bool repair_ends_outage(const struct explain *explain, const struct raft_set *nodes,
@@ -48,6 +63,14 @@ static bool repair_ends_outage(const struct explain *explain, const struct raft_
             at.text);
     text_add(&key, "timeline[%u].node", timeline_count(scenario));
     fix_set_nodes(&repair, text_of(&key), scenario, nodes);
+    const struct raft_set exited = exited_brokers(explain, *nodes, when.from_ns);
+    if (!set_empty(&exited)) { /* no fault keeps them down, so "heal" does not start them */
+        fix_set(&repair, "timeline[%u]={\"at\": \"%s\", \"do\": \"restart\"}",
+                timeline_count(scenario) + 1, at.text);
+        text_clear(&key);
+        text_add(&key, "timeline[%u].node", timeline_count(scenario) + 1);
+        fix_set_nodes(&repair, text_of(&key), scenario, &exited);
+    }
     for (uint32_t id = 0; (id = raft_set_next(nodes, id));)
         if (!explain->cluster->nodes[id]->incarnation ||
             (scenario->nodes[id].start != NODE_NEVER &&
@@ -159,12 +182,15 @@ static struct raft_set extract_erased_nodes(const struct explain *explain, uint6
     return erased;
 }
 
-/* Returns true if no majority of the voters is up. Voters that are only cut off or paused count as
- * up, because they still have their data and may form a quorum again. */
-static bool are_too_few_voters_up(const struct no_quorum *missing)
+/* Returns true if no majority of the voters is up. Voters that are only cut off or paused, or that
+ * failed to register, count as up, because they still have their data and may form a quorum again.
+ */
+static bool are_too_few_voters_up(const struct explain *explain, const struct no_quorum *missing)
 {
     const struct raft_set *voters = &missing->members.voters;
-    return count_common(voters, &missing->up) <= raft_set_count(voters) / 2;
+    struct raft_set up = exited_brokers(explain, *voters, explain->run->simulated_ns);
+    set_add_all(&up, &missing->up);
+    return count_common(voters, &up) <= raft_set_count(voters) / 2;
 }
 
 /* Returns true if a leader is elected once `nodes` are back. Unless they only need to be started,
@@ -247,9 +273,11 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
         .erased = text_of(&erased_names),
         .erased_count = raft_set_count(&erased),
         .stays_away = !is_over || !set_empty(&erased) || !are_all_running(explain, &absent),
-        .majority = is_over                                          ? MAJORITY_UNKNOWN
-                    : are_too_few_voters_up(missing) && missing->hub ? MAJORITY_LOST
-                                                                     : MAJORITY_MISSING};
+        .majority = is_over                                                   ? MAJORITY_UNKNOWN
+                    : are_too_few_voters_up(explain, missing) && missing->hub ? MAJORITY_LOST
+                                                                              : MAJORITY_MISSING};
+    const struct raft_set exited = exited_brokers(explain, absent, explain->run->simulated_ns);
+    trouble.stays_away &= trouble.erased_count || raft_set_count(&exited) < count;
     const enum repair least = trouble.absence == ABSENT_DOWN      ? REPAIR_START
                               : trouble.absence == ABSENT_CUT_OFF ? REPAIR_RECONNECT
                                                                   : REPAIR_ALL;
@@ -372,6 +400,16 @@ static bool return_restores_partition(const struct explain *explain, struct raft
                               (struct interval){end_ns, NS_MAX});
 }
 
+static void add_exited_brokers_step(const struct explain *explain, const struct raft_set *exited,
+                                    bool needs_repair, struct recovery_steps *advice)
+{
+    struct text *text = add_recovery_step(advice, RECOVERY_START, "start");
+    text_add(text, needs_repair ? "Repair the links and disks, then start " : "Start ");
+    names_text(explain, exited, text);
+    text_add(text,
+             " again. A broker that exited because it could not register still has its data.");
+}
+
 /* Adds advice for an operator on getting leaders for the offline partitions, if there are any. */
 static void add_offline_partition_advice(const struct explain *explain,
                                          struct recovery_steps *advice)
@@ -418,7 +456,13 @@ static void add_offline_partition_advice(const struct explain *explain,
         evidence.unconfirmed = !return_restores_partition(explain, offline.eligible, REPAIR_ALL);
         evidence.needs_repair = !evidence.in_sync_run;
     }
-    add_partition_recovery_steps(advice, &evidence);
+    const struct raft_set exited =
+        exited_brokers(explain, scenario->brokers, explain->run->simulated_ns);
+    if (evidence.in_sync_count && !evidence.unconfirmed && set_empty(&erased) &&
+        count_common(&offline.eligible, &exited) == evidence.in_sync_count)
+        add_exited_brokers_step(explain, &exited, evidence.needs_repair, advice);
+    else
+        add_partition_recovery_steps(advice, &evidence);
     text_close(&names);
     text_close(&in_sync);
     text_close(&others);
@@ -427,7 +471,10 @@ static void add_offline_partition_advice(const struct explain *explain,
 
 void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice)
 {
-    add_quorum_recovery_advice(explain, advice);
+    /* Steps for a past quorum loss would read as steps for the partitions that are offline now. */
+    if (explain->page.episodes[explain->page.episode_count - 1].outcome == OUTCOME_OPEN ||
+        !find_offline_partitions(explain).count)
+        add_quorum_recovery_advice(explain, advice);
     add_offline_partition_advice(explain, advice);
 }
 
