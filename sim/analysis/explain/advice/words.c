@@ -93,9 +93,11 @@ static bool is_gain_hidden_by_earlier_outage(const struct advice *advice, const 
 {
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct goal *goal = &advice->trials.goal;
+    uint64_t before_ns = problem_size_to_show(goal, before);
+    if (before_ns == before->wait_ns && before->unended_ns)
+        before_ns = before->unended_ns; /* the fix may change the earlier outage a little too */
     return goal->gauge == GAUGE_COUNT && amount_is_time(goal) && !goal->shows_catch_up &&
-           !harms_have(after->harms, goal->harm) &&
-           problem_size_to_show(goal, after) >= problem_size_to_show(goal, before);
+           !harms_have(after->harms, goal->harm) && problem_size_to_show(goal, after) >= before_ns;
 }
 
 /* Adds a sentence that compares this run with and without the fix. */

@@ -61,13 +61,18 @@ static uint64_t leaderless_ns_of(const struct run *run, const struct goal *goal,
     return outage->outcome == OUTCOME_OPEN ? unended_length_ns(run, goal, length_ns) : length_ns;
 }
 
+static uint64_t unended_wait_ns(const struct run *run, const struct goal *goal)
+{
+    const struct harm_sign *signs = run->account.signs;
+    return unended_length_ns(
+        run, goal,
+        max_u64(signs[HARM_partitions_down].length_ns, signs[HARM_clients_unserved].length_ns));
+}
+
 /* Returns the longest wait in a run that ends with unserved clients or leaderless partitions. */
 static uint64_t longest_wait_with_unended_ns(const struct run *run, const struct goal *goal)
 {
-    const struct harm_sign *signs = run->account.signs;
-    uint64_t longest_ns = unended_length_ns(
-        run, goal,
-        max_u64(signs[HARM_partitions_down].length_ns, signs[HARM_clients_unserved].length_ns));
+    uint64_t longest_ns = unended_wait_ns(run, goal);
     for (struct outage one = {0};
          outage_next(run->measures, OUTAGES_OF_ALL & ~OUTAGES_OF_LEADERS, &one);)
         if (one.ending != ENDED_NEVER && !one.cold_start)
@@ -269,12 +274,14 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
 struct score score_of(const struct run *run, const struct goal *goal)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    bool ends_waiting =
+        run->account.harms & (HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
     struct score score = {
         .harms = harms_caused_by_cluster(run),
         .outweighed = run->account.outweighed,
-        .wait_ns = run->account.harms & (HARM_BIT(partitions_down) | HARM_BIT(clients_unserved))
-                       ? longest_wait_with_unended_ns(run, goal)
-                       : longest_wait_ns(run, &view),
+        .unended_ns = ends_waiting ? unended_wait_ns(run, goal) : 0,
+        .wait_ns =
+            ends_waiting ? longest_wait_with_unended_ns(run, goal) : longest_wait_ns(run, &view),
         .catch_up_ns = longest_catch_up_ns(run, goal),
         .failover_ns = ordinary_failover_max_ns(&view, measures_of_topics(run->measures)),
         .terms = count_scored_terms(run),

@@ -37,6 +37,7 @@ struct score {
     /* the value of the quantity that advice tries to reduce; times are in ns */
     uint64_t amount;
     uint64_t leaderless_ns, wait_ns, catch_up_ns;
+    uint64_t unended_ns;  /* the longest wait that never ended, or 0 */
     uint64_t failover_ns; /* the time allowed for an ordinary failover */
     uint32_t terms, losses;
     uint32_t changes; /* leaders elected after the first */
