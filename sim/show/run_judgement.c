@@ -108,6 +108,10 @@ static uint32_t add_failure(const struct run *run, const struct objective_answer
                  check->bound ? check->bound->text : check->expectation->word);
         return 0;
     }
+    if (!account_unexpected(&run->account)) {
+        text_add(text, "%s, which fails in strict mode", run->why);
+        return 0;
+    }
     uint32_t described = add_worst_harm(run, account_unexpected(&run->account), text);
     text_add(text, "; strict mode fails on any unexpected harm");
     return described;
@@ -116,8 +120,12 @@ static uint32_t add_failure(const struct run *run, const struct objective_answer
 static uint32_t add_warning(const struct run *run, const struct objective_answers *answers,
                             struct text *text)
 {
+    if (run->why[0])
+        text_add(text, "%s%s", run->why, account_unexpected(&run->account) ? "; " : "");
     if (account_unexpected(&run->account))
         return add_worst_harm(run, account_unexpected(&run->account), text);
+    if (run->why[0])
+        return 0;
     if (objectives_amber_reason(answers)) {
         objective_reason_text(deciding_objective(answers), text);
         return 0;

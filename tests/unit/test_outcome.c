@@ -7,7 +7,9 @@
 #include "sim/analysis/live/page.h"
 #include "sim/base/json.h"
 #include "sim/base/paths.h"
+#include "sim/cluster/world/world.h"
 #include "sim/observe/judge/promise.h"
+#include "sim/show/run_judgement.h"
 #include "sim/show/terminal/outcome.h"
 #include "tests/unit/unit.h"
 
@@ -60,6 +62,15 @@ TEST(seeds_that_drew_other_faults_prove_no_difference)
     outcome_comparison_close(&comparison);
 }
 
+TEST(seeds_that_drew_other_faults_share_no_outcome)
+{
+    struct outcome_comparison comparison =
+        compare_periods((struct outcome_period){.kind = PERIOD_FAULT, .brokers = 2},
+                        (struct outcome_period){.kind = PERIOD_FAULT, .brokers = 1});
+    ck_assert_uint_eq(comparison.sharing, 0);
+    outcome_comparison_close(&comparison);
+}
+
 static void read_scenario(struct scenario *scenario, const char *path, struct settings changes)
 {
     struct error error;
@@ -78,6 +89,76 @@ TEST_EACH(one_real_run_that_no_seed_shares_fails_the_comparison, 0, 2)
     ck_assert_str_eq(live_verdict_name(study.agreement), _i ? "differs" : "too few runs");
     ck_assert_int_eq(live_verdict_exit_status(study.agreement), _i ? 1 : 6);
     live_study_close(&study);
+    scenario_close(&scenario);
+}
+
+TEST_EACH(real_runs_agree_only_if_every_outcome_is_shared, 0, 2)
+{
+    struct scenario scenario;
+    read_scenario(&scenario, "tests/live/kafka/quiet.json", (struct settings){0});
+    const struct server server = {.system = &system_kafka, .version = "4.3.1"};
+    struct live_study study = {
+        .plan.server = &server, .scenario = &scenario, .done = SAMPLES_ENOUGH, .outcome_count = 2};
+    study.outcomes = allocate(2, sizeof *study.outcomes);
+    study.outcomes[0] = (struct outcome_comparison){.seeds = 100, .same_faults = 59, .sharing = 40};
+    study.outcomes[1] = study.outcomes[0];
+    study.outcomes[1].sharing = (uint64_t)_i;
+    live_study_judge(&study);
+    ck_assert_str_eq(live_verdict_name(study.agreement), _i ? "agrees" : "cannot tell");
+    ck_assert_int_eq(live_verdict_exit_status(study.agreement), _i ? 0 : 6);
+    struct doc doc = doc_terminal();
+    live_study_write_report(&study, &doc);
+    ck_assert_ptr_nonnull(
+        strstr(text_of(doc_text(&doc)), _i ? "in 1 to 40 of 100" : "drew the same faults"));
+    doc_close(&doc);
+    live_study_close(&study);
+    scenario_close(&scenario);
+}
+
+static const struct {
+    const char *settings[2];
+    uint64_t sharing, same_faults;
+    enum outcome_kind kind;
+    enum judgement_word word;
+    const char *reason;
+} single_runs[] = {
+    {{"strict=true"}, 1, 60, PERIOD_STATE, JUDGED_PASS, "safe"},
+    {{"strict=false"}, 0, 60, PERIOD_STATE, JUDGED_WARN, "no simulated seed shares"},
+    {{"strict=false"}, 0, 59, PERIOD_UNCHECKED, JUDGED_WARN, "too few drew"},
+    {{"strict=true"}, 0, 60, PERIOD_STATE, JUDGED_FAIL, "no simulated seed shares"},
+    {{"strict=true"}, 0, 59, PERIOD_STATE, JUDGED_UNDECIDED, "too few drew"},
+    {{"strict=false"}, 1, 60, PERIOD_LOST, JUDGED_WARN, "7 acknowledged records were lost"},
+    {{"strict=true"}, 1, 60, PERIOD_LOST, JUDGED_FAIL, "7 acknowledged records were lost"},
+    {{"strict=true", "expected_harms=data-lost"}, 1, 60, PERIOD_LOST, JUDGED_WARN, "as expected"},
+};
+
+TEST_EACH(a_single_run_warns_of_lost_records_and_of_an_unshared_outcome, 0, countof(single_runs))
+{
+    struct scenario scenario;
+    const char *settings[] = {"timeline=[]", single_runs[_i].settings[0],
+                              single_runs[_i].settings[1]};
+    read_scenario(&scenario, "tests/live/kafka/stop-then-crash.json",
+                  (struct settings){settings[2] ? 3 : 2, settings});
+    struct live_trial trial = {.run = run_new(),
+                               .outcome = {.sharing = single_runs[_i].sharing,
+                                           .same_faults = single_runs[_i].same_faults}};
+    run_to_end(trial.run, &scenario, 1, &(struct run_options){0});
+    /* Real servers do not reveal their logs. */
+    trial.run->world->state.knows &= ~(uint32_t)(KNOWS_LOGS | KNOWS_REPLICAS);
+    outcome_add(&trial.outcome.real,
+                (struct outcome_period){.kind = single_runs[_i].kind, .records = 7});
+    live_trial_judge(&trial);
+    live_trial_judge_comparison(&trial);
+    struct judgement judgement = run_judgement(trial.run);
+    const char *reason = text_of(&judgement.reason);
+    ck_assert_msg(judgement.word == single_runs[_i].word && strstr(reason, single_runs[_i].reason),
+                  "%s %s", judgement_word_name(judgement.word), reason);
+    uint32_t unchecked = outcome_unchecked_harms(&trial.outcome, trial.run->cluster);
+    ck_assert_int_eq(harms_have(unchecked, HARM_data_lost),
+                     single_runs[_i].kind == PERIOD_UNCHECKED);
+    judgement_close(&judgement);
+    outcome_comparison_close(&trial.outcome);
+    run_free(trial.run);
     scenario_close(&scenario);
 }
 

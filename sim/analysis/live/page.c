@@ -148,18 +148,22 @@ void live_study_describe_verdict(const struct live_study *study, struct text *te
         sweep_harms_text(&study->all, text);
         break;
     case AGREEMENT_OUTCOME:
+    case AGREEMENT_OTHER_FAULTS:
         text_add(text, "no simulated seed shares the outcome of %zu of %s", study->unshared_count,
                  short_counted(study->outcome_count, "real run").text);
+        if (study->agreement == AGREEMENT_OTHER_FAULTS)
+            text_add(text,
+                     ", but fewer than %d seeds drew the same faults, which is too few to tell",
+                     OUTCOME_SEEDS_MIN);
         break;
     case AGREEMENT_DIFFERS:
         describe_main_difference(study, text);
         break;
     case AGREEMENT_TOO_FEW:
         text_add(text,
-                 "%sa verdict needs %d completed failovers (or runs "
+                 "nothing differs so far, but a verdict needs %d completed failovers (or runs "
                  "without a failover) and has only %" PRIu64,
-                 study->unshared ? "" : "nothing differs so far, but ", SAMPLES_ENOUGH,
-                 live_study_sample_count(study));
+                 SAMPLES_ENOUGH, live_study_sample_count(study));
         break;
     case AGREEMENT_NOISY:
         describe_noise_verdict(study, text);
@@ -291,6 +295,19 @@ static void add_caveats(const struct live_study *study, struct doc *doc)
                  study->plan.server->system->has_topics ? "" : ". Add a client that writes often");
 }
 
+static void describe_shares(const struct live_study *study, struct text *text)
+{
+    uint64_t fewest = UINT64_MAX, most = 0;
+    for (size_t i = 0; i < study->outcome_count; i++) {
+        fewest = min_u64(fewest, study->outcomes[i].sharing);
+        most = max_u64(most, study->outcomes[i].sharing);
+    }
+    text_add(text, "Each real outcome occurs in %s", short_count(fewest).text);
+    if (most > fewest)
+        text_add(text, " to %s", short_count(most).text);
+    text_add(text, " of %s simulated seeds.", short_count(study->outcomes->seeds).text);
+}
+
 void live_study_write_report(const struct live_study *study, struct doc *doc)
 {
     struct judgement judgement = live_study_judgement(study);
@@ -313,7 +330,7 @@ void live_study_write_report(const struct live_study *study, struct doc *doc)
         outcome_describe(study->unshared, text);
         outcome_print(study->unshared, study->scenario, doc);
     } else if (study->outcome_count) {
-        text_add(doc_paragraph(doc, "", 0), "Each real outcome also occurs in the simulation.");
+        describe_shares(study, doc_paragraph(doc, "", 0));
     }
     add_comparison_table(study, doc);
     add_run_summary(study, doc_paragraph(doc, "", 0));

@@ -88,7 +88,7 @@ static void serialise_run_result(const struct live_study *study, struct live_tri
         outcome.spoiled = trial->facts->spoiled;
         for (size_t i = 0; i < trial->facts->unexpected_count; i++)
             outcome.has_unexpected_event |= !trial->facts->unexpected_events[i].peer;
-        outcome.unchecked_harms = harms_not_checked(trial->run->cluster);
+        outcome.unchecked_harms = outcome_unchecked_harms(&trial->outcome, trial->run->cluster);
         columns_pack(&study->columns, trial->run, &row);
         if (outcome.verdict == VERDICT_SAFETY)
             text_add(&trial->trouble, "%s: %s", judge->rule, judge->detail);

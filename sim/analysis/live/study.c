@@ -260,6 +260,8 @@ static enum agreement decide_live_verdict(const struct live_study *study)
         return AGREEMENT_OUTCOME;
     if (study->culprit < LIVE_METRICS)
         return study->distances[study->culprit].differs ? AGREEMENT_DIFFERS : AGREEMENT_NOISY;
+    if (study->unshared)
+        return AGREEMENT_OTHER_FAULTS;
     if (too_few)
         return study->spoiled > live_study_max_repeats(study) ? AGREEMENT_LATE : AGREEMENT_TOO_FEW;
     return AGREEMENT_AGREES;

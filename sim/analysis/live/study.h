@@ -17,6 +17,7 @@
     X(OUTCOME, "differs", 1)                                                                       \
     X(DIFFERS, "differs", 1)                                                                       \
     X(NOISY, "cannot tell", 6)                                                                     \
+    X(OTHER_FAULTS, "cannot tell", 6)                                                              \
     X(TOO_FEW, "too few runs", 6)                                                                  \
     X(AGREES, "agrees", 0)
 

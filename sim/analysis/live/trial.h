@@ -31,6 +31,11 @@ struct live_trial {
 /* Runs the scenario once on real processes. Call it only once per process, because it moves the
  * process into new Linux namespaces. */
 enum live_end live_trial_run(struct live_trial *trial);
+/* The last step of live_trial_run: judges the run, including its outcome's lost records. */
+void live_trial_judge(struct live_trial *trial);
+/* Call it after outcomes_compare. If no seed shares the outcome, a run that passed gets a warning
+ * in its `why`, and no longer passes in strict mode. */
+void live_trial_judge_comparison(struct live_trial *trial);
 void live_trial_close(struct live_trial *trial);
 
 #endif

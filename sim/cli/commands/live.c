@@ -171,8 +171,10 @@ static int run_once(const struct prepared *prepared)
         fprintf(stderr, "running for %s of real time ..\r",
                 short_duration(prepared->scenario.duration_ns).text);
     enum live_end end = live_trial_run(&trial);
-    if (end == LIVE_RAN && trial.outcome.real.count)
+    if (end == LIVE_RAN && trial.outcome.real.count) {
         outcomes_compare(&trial.outcome, 1, trial.scenario, OUTCOME_SEEDS);
+        live_trial_judge_comparison(&trial);
+    }
     if (terminal_can_rewrite_line())
         fputs("\033[K", stderr);
     append_flag_if_given(&replay_flags, "server", given->server);

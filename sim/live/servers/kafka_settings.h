@@ -14,7 +14,8 @@ bool kafka_supports_settings(const struct server *server, const struct scenario 
                              const struct node_options *options, const char **key,
                              struct error *error);
 
-/* Returns the lines of server.properties that change a default, and not for the scenario. */
+/* Returns the lines of server.properties that override a Kafka default although the scenario does
+ * not ask for it. */
 struct settings kafka_overridden_defaults(const struct scenario *scenario);
 /* Appends the contents of a node's server.properties. */
 void kafka_format_server_properties(struct text *text, const struct scenario *scenario, uint32_t id,

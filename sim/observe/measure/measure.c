@@ -304,6 +304,13 @@ uint64_t coordinator_down_since_ns(const struct measures *measures, uint32_t par
     return !state->leader ? 0 : state->gap && down ? all->gaps[state->gap - 1].since_ns : NS_MAX;
 }
 
+void measures_add_records_lost(struct measures *measures, uint64_t count)
+{
+    for (size_t i = 0; i < family_count(); i++)
+        if (family_at(i) == &family_produce)
+            ((struct partition_logs *)measures->states[i])->tally.now[COUNT_LOST] += count;
+}
+
 size_t measures_records_lost(const struct measures *measures, const struct records_lost **losses)
 {
     const struct partition_logs *logs = measures_state(measures, &family_produce);

@@ -33,8 +33,10 @@ static void end_period(struct run_outcome *outcome, struct outcome_period *perio
     struct outcome_period ended = *period;
     ended.to_ns = now_ns;
     ended.open = run_ends;
-    if (period->open &&
-        now_ns - period->from_ns >= (period->kind == PERIOD_GAP ? OUTCOME_BRIEF_NS : !run_ends))
+    uint64_t length_ns = now_ns - period->from_ns;
+    bool long_enough =
+        period->kind == PERIOD_GAP ? length_ns >= OUTCOME_BRIEF_NS : length_ns > 0 || run_ends;
+    if (period->open && long_enough)
         outcome_add(outcome, ended);
     period->from_ns = now_ns;
 }
@@ -162,6 +164,15 @@ void outcome_finish(struct run_outcome *outcome, const struct cluster_state *clu
     outcome->trackers = NULL;
 }
 
+uint32_t outcome_unchecked_harms(const struct outcome_comparison *comparison,
+                                 const struct cluster_state *cluster)
+{
+    bool losses_checked = comparison && comparison->real.count;
+    for (size_t i = 0; losses_checked && i < comparison->real.count; i++)
+        losses_checked = comparison->real.items[i].kind != PERIOD_UNCHECKED;
+    return harms_not_checked(cluster) & ~(losses_checked ? HARM_BIT(data_lost) : 0);
+}
+
 void outcome_close(struct run_outcome *outcome)
 {
     must(!outcome->trackers);
@@ -231,11 +242,15 @@ void outcome_compare_seed(struct outcome_comparison *comparison, struct run_outc
 {
     uint64_t distance = outcome_distance(&comparison->real, simulated);
     struct outcome_totals real = totals_of(&comparison->real), own = totals_of(simulated);
-    comparison->sharing += distance == 0;
-    comparison->same_faults += !real.other_faults && !own.other_faults;
+    bool same_faults = !real.other_faults && !own.other_faults;
+    /* A seed with the same faults is nearer than any seed with other faults. */
+    bool nearer = same_faults == (comparison->same_faults > 0) ? distance < comparison->distance
+                                                               : same_faults;
+    comparison->sharing += same_faults && distance == 0;
+    comparison->same_faults += same_faults;
     comparison->better +=
         own.leaderless < real.leaderless || own.stalled < real.stalled || own.lossy < real.lossy;
-    if (comparison->seeds++ == 0 || distance < comparison->distance) {
+    if (comparison->seeds++ == 0 || nearer) {
         comparison->nearest_seed = seed;
         comparison->nearest.count = 0;
         for (size_t i = 0; i < simulated->count; i++)

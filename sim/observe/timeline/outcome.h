@@ -71,6 +71,9 @@ void outcomes_compare(struct outcome_comparison *comparisons, size_t count,
 /* Adds one simulated run to the comparison. */
 void outcome_compare_seed(struct outcome_comparison *comparison, struct run_outcome *simulated,
                           uint64_t seed);
+/* Returns the harms that a live run cannot fully check. `comparison` may be NULL. */
+uint32_t outcome_unchecked_harms(const struct outcome_comparison *comparison,
+                                 const struct cluster_state *cluster);
 void outcome_comparison_close(struct outcome_comparison *comparison);
 
 static inline bool outcome_differs(const struct outcome_comparison *comparison)

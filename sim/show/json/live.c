@@ -62,7 +62,6 @@ void tree_add_live(cJSON *object, const struct run *run, const struct live_facts
         if (invariant_judges(invariant_at(i), run->scenario) &&
             !invariant_checks(invariant_at(i), run->cluster))
             cJSON_AddItemToArray(list, cJSON_CreateString(invariant_at(i)->name));
-    tree_add_unchecked_harms(live, harms_not_checked(run->cluster));
     list = cJSON_AddArrayToObject(live, "incidents");
     for (size_t i = 0; i < details->unexpected_count; i++)
         cJSON_AddItemToArray(

@@ -202,8 +202,11 @@ static void write_json(const struct report *report, FILE *out)
     cJSON *object = cJSON_CreateObject();
     must(object != NULL);
     add_head(object, run);
-    if (report->live)
+    if (report->live) {
         tree_add_live(object, run, report->live);
+        tree_add_unchecked_harms(cJSON_GetObjectItem(object, "live"),
+                                 outcome_unchecked_harms(report->outcome, run->cluster));
+    }
     if (report->outcome)
         cJSON_AddItemToObject(cJSON_GetObjectItem(object, "live"), "outcome",
                               outcome_to_json(report->outcome, run->scenario));

@@ -3,6 +3,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/live/driver/facts.h"
+#include "sim/observe/timeline/outcome.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/times.h"
@@ -83,7 +84,7 @@ void page_print_live_run_details(const struct page *page)
         text_add(
             text,
             " Replacing a member takes two membership changes, a removal and then an addition.");
-    describe_unchecked_harms(harms_not_checked(cluster), text);
+    describe_unchecked_harms(outcome_unchecked_harms(page->report->outcome, cluster), text);
     describe_live_overrides(&live->changes, text);
     describe_overridden_defaults(live->server, page->scenario, text);
 }

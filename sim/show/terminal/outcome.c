@@ -9,12 +9,6 @@ enum { PARTITIONS_SHOWN = 6, WORDS_COLUMN = 24 };
 
 void outcome_describe(const struct outcome_comparison *comparison, struct text *text)
 {
-    uint64_t lost = 0;
-    for (size_t i = 0; i < comparison->real.count; i++)
-        lost += comparison->real.items[i].records;
-    if (lost)
-        text_add(text, "Kafka lost %s that it had acknowledged. ",
-                 short_counted(lost, "record").text);
     text_add(text, "%s of %s simulated seeds share%s this outcome",
              comparison->sharing ? short_count(comparison->sharing).text : "None",
              short_count(comparison->seeds).text, comparison->sharing > 1 ? "" : "s");

@@ -5,7 +5,7 @@
 #include "sim/observe/timeline/outcome.h"
 #include "sim/show/document.h"
 
-/* Appends sentences that say how many seeds share the outcome, and how many records were lost. */
+/* Appends sentences that say how many seeds share the outcome. */
 void outcome_describe(const struct outcome_comparison *comparison, struct text *text);
 /* Prints the real outcome and, if no seed shares it, that of the nearest seed. */
 void outcome_print(const struct outcome_comparison *comparison, const struct scenario *scenario,

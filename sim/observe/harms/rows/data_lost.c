@@ -92,6 +92,10 @@ struct data_loss {
 static struct data_loss count_data_loss(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
+    const struct partition_logs *logs =
+        cluster->brokers ? measures_state(view->measures, &family_produce) : NULL;
+    if (!cluster_knows(cluster, KNOWS_LOGS))
+        return (struct data_loss){.lost = logs ? logs->tally.now[COUNT_LOST] : 0};
     struct raft_set gone = permanently_down_nodes(cluster);
     uint32_t erased = add_nodes_with_lost_disks(cluster, &gone);
     bool any_gone = raft_set_next(&gone, 0) != 0;
@@ -101,9 +105,8 @@ static struct data_loss count_data_loss(const struct harm_view *view)
         data.overwritten = count_overwritten_entries(cluster);
     if (data.overwritten)
         data.entries = 0; /* `overwritten` already counts the entries that the leader lacks */
-    if (!cluster->brokers || !cluster_knows(cluster, KNOWS_REPLICAS))
+    if (!logs || !cluster_knows(cluster, KNOWS_REPLICAS))
         return data;
-    const struct partition_logs *logs = measures_state(view->measures, &family_produce);
     data.lost = logs->tally.now[COUNT_LOST];
     for (uint32_t id = 0; erased && (id = raft_set_next(&gone, id));)
         /* A running node's replicas already reflect the loss of its disk. */
@@ -123,7 +126,8 @@ static uint64_t total_loss(struct data_loss data)
  * committed. */
 static struct harm_sign detect_data_loss(const struct harm_view *view)
 {
-    bool proven = stream_find_loss(view->cluster->stream) != NULL;
+    bool proven =
+        cluster_knows(view->cluster, KNOWS_LOGS) && stream_find_loss(view->cluster->stream) != NULL;
     if (!proven && !view->cluster->brokers && !view->cluster->commands)
         return (struct harm_sign){0};
     return (struct harm_sign){.count = max_u64(total_loss(count_data_loss(view)), proven)};
@@ -168,9 +172,8 @@ const struct harm harm_data_lost = {
             "are on permanently failed nodes or lost disks",
     .metric = "data.lost",
     .kind = HARM_EVENT,
-    /* Lost records of partitions also need KNOWS_REPLICAS. It is not listed, because any run that
-     * has topics and reveals the Raft logs also reveals the partitions' logs. */
-    .needs = KNOWS_LOGS,
+    /* Real Kafka reveals only the records that its final leaders lack. */
+    .needs_for_all = KNOWS_LOGS,
     .implies = HARM_BIT(not_survived),
     .counts_in = "data.lost produce.lost",
     .expected_through = {.word = "safety=broken:", .high = "data.lost produce.lost"},
