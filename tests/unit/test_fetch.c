@@ -57,7 +57,7 @@ TEST_EACH(the_isr_of_a_healthy_cluster_never_shrinks_at_any_rate_or_round_trip, 
 /* The follower is down for 15 s, but the partition is under-replicated for at most 15 - 7 + 4 s.
  * The follower stays in the ISR for the first 7 s or more: it is fenced 9 s after its last
  * heartbeat, which was at most 2 s before the crash. After its restart it needs up to 4 s to
- * rejoin: its first heartbeat takes 2 s, and the ISR is checked every 500 ms. */
+ * start, register and catch up. */
 TEST_EACH(a_restarted_follower_rejoins_the_isr_under_load, 0, 4)
 {
     struct isr_metrics metrics = run_and_measure_isr(
