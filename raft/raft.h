@@ -112,7 +112,9 @@ enum raft_role {
     X(CONSUME_REPLY, "consume_reply", BROKER, NOTHING)                                             \
     X(GROUP, "group", BROKER, NOTHING)                                                             \
     X(GROUP_REPLY, "group_reply", BROKER, NOTHING)                                                 \
-    X(BROKER_HEARTBEAT_REPLY, "broker_heartbeat_reply", BROKER, NOTHING)
+    X(BROKER_HEARTBEAT_REPLY, "broker_heartbeat_reply", BROKER, NOTHING)                           \
+    X(BROKER_VERSIONS, "broker_versions", BROKER, NOTHING)                                         \
+    X(BROKER_VERSIONS_REPLY, "broker_versions_reply", BROKER, NOTHING)
 
 enum raft_message_kind {
 #define X(id, name, receiver, proof) RAFT_MSG_##id,
@@ -123,6 +125,11 @@ enum raft_message_kind {
 
 _Static_assert(RAFT_MSG_KINDS <= 64, "a set of message kinds is a uint64_t");
 #define RAFT_MSG_BIT(id) (UINT64_C(1) << RAFT_MSG_##id)
+
+/* The messages on a broker's connection for heartbeats. */
+#define RAFT_MSGS_OF_SESSION (RAFT_MSG_BIT(BROKER_HEARTBEAT) | RAFT_MSG_BIT(BROKER_VERSIONS))
+#define RAFT_MSGS_TO_SESSION                                                                       \
+    (RAFT_MSG_BIT(BROKER_HEARTBEAT_REPLY) | RAFT_MSG_BIT(BROKER_VERSIONS_REPLY))
 
 /* The messages between clients and nodes. */
 #define RAFT_MSGS_OF_CLIENT                                                                        \

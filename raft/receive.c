@@ -158,6 +158,8 @@ static void request(struct core *core, const struct raft_message *message)
     case RAFT_MSG_GROUP:
     case RAFT_MSG_GROUP_REPLY:
     case RAFT_MSG_BROKER_HEARTBEAT_REPLY:
+    case RAFT_MSG_BROKER_VERSIONS:
+    case RAFT_MSG_BROKER_VERSIONS_REPLY:
     case RAFT_MSG_KINDS:
         return;
     }

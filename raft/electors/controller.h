@@ -94,8 +94,8 @@ struct choice {
     uint16_t lost; /* these members' data cannot be relied on: they leave the ELR too */
     bool prefers;  /* the first replica leads if it may */
     bool forced;   /* an operator accepts a leader that is not in sync, whatever the topic says */
-    bool
-        defers_unclean; /* an unclean election that the topic allows waits for the periodic check */
+    /* An unclean election that the topic allows waits for the periodic check. */
+    bool defers_unclean;
     uint8_t reassignment;          /* an operator moves the replicas; 0: no */
     struct metadata_change change; /* the answer */
     bool unclean;                  /* nobody in sync was left */

@@ -97,7 +97,8 @@ void controller_mend(struct controller *controller)
         uint16_t isr = is->isr & controller_live(controller, i);
         if (!is->assigned || (is->leader && isr == is->isr))
             continue;
-        /* No proposal was lost if a reassignment gave a leaderless partition its live replicas. */
+        /* A reassignment can add live replicas to a leaderless partition. Kafka leaves their
+         * unclean election to the periodic check. */
         struct choice choice = {
             .partition = i, .isr = isr, .defers_unclean = !is->leader && is->adding};
         if (controller_choose(controller, &choice))

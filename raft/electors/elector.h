@@ -169,16 +169,16 @@ struct elector_rules {
     /* The time between checks for leaderless partitions whose topic allows unclean elections.
      * 0: no check is needed, because every change of a partition tries such an election. */
     uint64_t unclean_check_ns;
-    bool
-        shuffles_brokers; /* brokers that are due together are handled in random order, not by id */
-    bool epochs;          /* brokers fence by leader epoch, truncate by it, and wait for the ISR */
-    bool local_fallback;  /* a broker that knows no leader of a partition serves it itself */
-    bool prefers_leader;  /* a new partition is led by the Raft leader, if that is a replica */
-    bool proposes;        /* false: decides, says so, and proposes nothing (chronik-head) */
-    bool stream_refresh;  /* a stream's heartbeat counts for its partitions, else only data does */
-    bool takes_over;      /* a broker that starts anew ends its old session at once */
-    bool controller;      /* the Raft leader alone decides, and Kafka calls it the controller */
-    bool racks;           /* replicas are spread over racks, the zones of a scenario */
+    /* Brokers that are due together are handled in random order, not by id. */
+    bool shuffles_brokers;
+    bool epochs;         /* brokers fence by leader epoch, truncate by it, and wait for the ISR */
+    bool local_fallback; /* a broker that knows no leader of a partition serves it itself */
+    bool prefers_leader; /* a new partition is led by the Raft leader, if that is a replica */
+    bool proposes;       /* false: decides, says so, and proposes nothing (chronik-head) */
+    bool stream_refresh; /* a stream's heartbeat counts for its partitions, else only data does */
+    bool takes_over;     /* a broker that starts anew ends its old session at once */
+    bool controller;     /* the Raft leader alone decides, and Kafka calls it the controller */
+    bool racks;          /* replicas are spread over racks, the zones of a scenario */
     bool ignores_operators; /* it takes no ELECT */
     bool isr_order; /* the first of the ISR's live members leads, else of the replicas' order */
     /* Opens one node's elector at its start; `memory` is NULL or an instance to be reused whole. */

@@ -429,6 +429,8 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_GROUP] = "a consumer's coordinator lookup, join, heartbeat or commit",
         [RAFT_MSG_GROUP_REPLY] = "answers a consumer's request about its group",
         [RAFT_MSG_BROKER_HEARTBEAT_REPLY] = "tells a Kafka broker if it is fenced or may exit",
+        [RAFT_MSG_BROKER_VERSIONS] = "ApiVersions, which opens a connection for heartbeats",
+        [RAFT_MSG_BROKER_VERSIONS_REPLY] = "lets the broker send heartbeats on that connection",
     };
     return new_row(raft_message_name((enum raft_message_kind)index), help[index]);
 }

@@ -34,7 +34,7 @@ const struct channel_rule common_channels[COMMON_CHANNELS] = {
     {"broker heartbeats",
      "half of broker.session.timeout.ms; since Kafka 4.0.1, broker.heartbeat.interval.ms "
      "(BrokerServer.scala)",
-     .requests = RAFT_MSG_BIT(BROKER_HEARTBEAT), .replies = RAFT_MSG_BIT(BROKER_HEARTBEAT_REPLY),
+     .requests = RAFT_MSGS_OF_SESSION, .replies = RAFT_MSGS_TO_SESSION,
      .for_broker_heartbeats = true, .dial_ns = MS(10000), .timeout_ns = MS(30000),
      .retry_min_ns = MS(50)},
     {"ISR changes", "controller.socket.timeout.ms = 30000 (NodeToControllerChannelManager.scala)",

@@ -280,7 +280,7 @@ const struct field elector_fields[] = {
 static const struct controller_row {
     const char *systems;
     bool no_rebootstrap; /* clients have metadata.recovery.strategy=none (before KIP-1102) */
-    uint32_t checks; /* for stale brokers in a session timeout; 0: a timer for each session */
+    uint32_t checks;     /* for stale brokers in a session timeout; 0: a timer for each session */
     bool elr;
     bool short_heartbeats; /* a heartbeat times out after one interval, not half a session */
     uint8_t rules;         /* bits of enum kafka_rule */
@@ -289,10 +289,14 @@ static const struct controller_row {
 #include "sim/scenario/systems/systems.def"
 };
 
+static const struct controller_row *controller_row_of(const char *preset)
+{
+    return preset ? preset_row_in(controllers, preset, INHERITS_BEHAVIOUR) : NULL;
+}
+
 struct elector_options kafka_elector_options(const char *preset, uint64_t timeout_ns)
 {
-    const struct controller_row *row =
-        preset ? preset_row_in(controllers, preset, INHERITS_BEHAVIOUR) : NULL;
+    const struct controller_row *row = controller_row_of(preset);
     struct elector_options options = elector_kraft.options;
     options.timeout_ns = timeout_ns;
     if (row) {
@@ -305,8 +309,7 @@ struct elector_options kafka_elector_options(const char *preset, uint64_t timeou
 
 bool broker_heartbeats_back_off(const struct scenario *scenario)
 {
-    const struct controller_row *row =
-        scenario->preset ? preset_row_in(controllers, scenario->preset, INHERITS_BEHAVIOUR) : NULL;
+    const struct controller_row *row = controller_row_of(scenario->preset);
     return row && !row->short_heartbeats;
 }
 
@@ -320,8 +323,7 @@ uint64_t broker_heartbeat_timeout_ns(const struct scenario *scenario)
 
 bool kafka_clients_rebootstrap(const struct scenario *scenario)
 {
-    const struct controller_row *row =
-        scenario->preset ? preset_row_in(controllers, scenario->preset, INHERITS_BEHAVIOUR) : NULL;
+    const struct controller_row *row = controller_row_of(scenario->preset);
     return !row || !row->no_rebootstrap;
 }
 
@@ -343,8 +345,7 @@ static void default_by_version(struct scenario *scenario, const cJSON *elector)
 
 void elector_default(struct scenario *scenario)
 {
-    bool kafka =
-        scenario->preset && preset_row_in(controllers, scenario->preset, INHERITS_BEHAVIOUR);
+    bool kafka = controller_row_of(scenario->preset) != NULL;
     scenario->elector = kafka ? &elector_kraft : &elector_fixed;
     scenario->elector_options =
         kafka ? kafka_elector_options(scenario->preset, elector_kraft.options.timeout_ns)

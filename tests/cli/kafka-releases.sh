@@ -78,3 +78,19 @@ recovers_in_some_seeds()
 for release in 3.9 4.3; do
     holds "in Kafka $release, the seed decides which of two tied replicas stays in sync" recovers_in_some_seeds $release
 done
+
+write_scenario long-session 150 3 '"min_insync_replicas": 2' '{"at": "10s", "do": "restart", "node": "n1"}'
+expect "a broker that exits while it waits for its old session is a harm" 1 \
+    run_on long-session 3.9 --set elector.timeout=55s --strict
+tells "  and the verdict says so" "n1 exited because it could not register, and was out of the ISR"
+
+# By Kafka's source, the broker epoch -1 of an unregistered follower bypasses the check of KIP-903.
+write_scenario unregistered-join 100 3 '"replication_factor": 2' '
+    {"at": "10s", "do": "cut", "from": "n1", "to": "n2", "both": true, "for": "17s"},
+    {"at": "26s", "do": "delay", "from": "n1", "kinds": ["alter_partition"], "add": "20s", "for": "30s"},
+    {"at": "27s", "do": "restart", "node": "n2"},
+    {"at": "31s", "do": "cut", "from": "n1", "to": "n2", "both": true, "for": "40s"},
+    {"at": "32s", "do": "wipe", "node": "n2"},
+    {"at": "52s", "do": "crash", "node": "n1", "for": "20s"}'
+expect "a late request admits a wiped follower that had caught up before it registered" 3 \
+    run_on unregistered-join 4.3 --set elector.replica_lag=10s

@@ -39,7 +39,7 @@ static void add_random_fault(struct text *json, struct dice *dice)
 
 static void write_random_scenario(struct text *json, struct dice *dice)
 {
-    text_add(json, "{'duration': '75s', 'continue_after': 'until-loss', 'cluster': {%s, ",
+    text_add(json, "{'duration': '130s', 'continue_after': 'until-loss', 'cluster': {%s, ",
              PICK("'nodes': 3", "'nodes': 4, 'controllers': 1", "'nodes': 6, 'controllers': 3"));
     text_add(json, "'raft': {'preset': '%s'}}, ", PICK("kraft-3.9", "kraft-4.0", "kraft-4.3"));
     text_add(json, "'network': {'transport': '%s', 'latency': {'uniform': ['1ms', '4ms']}}, ",
@@ -201,6 +201,10 @@ static void run_with_spy(const char *json, uint64_t seed, struct findings *findi
     run_until(run, scenario.duration_ns);
     ck_assert_msg(!run->cluster->stream->judge.broken, "unsafe: seed %u of %s", (unsigned)seed,
                   json);
+    /* All faults ended a minute ago, so the laws must not hold just because nobody rejoins. */
+    for (uint32_t i = 0; i < scenario.layout.partition_count; i++)
+        ck_assert_msg(metadata_count(newest_partitions(run->cluster)[i].isr) == BROKERS,
+                      "an ISR is incomplete at the end: seed %u of %s", (unsigned)seed, json);
     run_free(run);
     scenario_close(&scenario);
 }

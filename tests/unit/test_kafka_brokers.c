@@ -23,6 +23,9 @@ struct range {
 #define BUSY "'every': '200ms', 'from': '5s'"
 #define CUT(at, from, to) "{'at': '" at "', 'do': 'cut', 'both': true, 'from': " from ", 'to': " to
 #define HIT(at, action, node) "{'at': '" at "', 'do': '" action "', 'node': " node
+#define SLOW(to, one_way)                                                                          \
+    "{'at': '10s', 'do': 'delay', 'both': true, 'from': 'n1', 'to': " to ", 'add': '" one_way "'}" \
+                                                                                              ","
 #define FOR(time) ", 'for': '" time "'},"
 #define FOR_EVER "},"
 
@@ -136,6 +139,13 @@ TEST(a_late_request_does_not_admit_a_follower_that_was_wiped_since)
                            HIT("26s", "wipe", "'n2'") FOR_EVER HIT("45s", "crash", "'n1'")
                                FOR("20s")};
     assert_within(&story, "produce.lost", 0, 0);
+    assert_within(&story, "partition.leader_changes", 0, 0);
+}
+
+TEST(a_follower_with_a_round_trip_of_seconds_stays_in_sync)
+{
+    struct story story = {.produce = BUSY, .timeline = SLOW("'n2'", "800ms")};
+    assert_within(&story, "partition.isr_shrinks", 0, 0);
 }
 
 /* ---- requests to the controller ---- */
@@ -167,6 +177,27 @@ TEST(heartbeats_that_wait_for_the_old_controller_can_outlast_a_short_session)
     assert_within(&story, "broker.fenced", 0, 0);
     story.elector = "'timeout': '3s', 'heartbeat': '2s'";
     ck_assert_double_gt(range_of(&story, "broker.fenced").most, 0);
+}
+
+TEST(a_broker_is_fenced_if_its_round_trip_exceeds_the_heartbeat_timeout)
+{
+    struct story story = {.timeline = SLOW("'n4'", "1200ms")};
+    assert_within(&story, "broker.fenced", 1, 1);
+    assert_within(&story, "partition.isr_expands", 0, 0);
+}
+
+TEST(a_broker_registers_over_a_link_that_is_just_fast_enough)
+{
+    struct story story = {.timeline = SLOW("'n4'", "600ms") HIT("15s", "restart", "'n1'") FOR_EVER};
+    assert_within(&story, "partition.isr_expands", 1, 1);
+}
+
+TEST(a_broker_stays_fenced_until_its_registration_is_answered)
+{
+    struct story story = {
+        .timeline = HIT("10s", "crash", "'n1'") FOR(
+            "15s") "{'at': '20s', 'do': 'drop', 'to': 'n1', 'kinds': ['broker_heartbeat_reply']},"};
+    assert_within(&story, "partition.isr_expands", 0, 0);
 }
 
 /* The broker needs 1.4 s to start, and its old session ends 18 to 20 s after the crash. */

@@ -30,12 +30,8 @@ struct message_filter select_replication_messages(uint32_t follower, uint32_t le
 struct message_filter select_broker_heartbeats(uint32_t broker, uint32_t controller,
                                                struct timespan when)
 {
-    return (struct message_filter){broker,
-                                   controller,
-                                   RAFT_MSG_BIT(BROKER_HEARTBEAT),
-                                   RAFT_MSG_BIT(BROKER_HEARTBEAT_REPLY),
-                                   when.from_ns,
-                                   when.to_ns};
+    return (struct message_filter){
+        broker, controller, RAFT_MSGS_OF_SESSION, RAFT_MSGS_TO_SESSION, when.from_ns, when.to_ns};
 }
 
 /* Returns true if the fault actually dropped a message that matches the query. In a dropped

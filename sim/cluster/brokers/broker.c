@@ -125,6 +125,7 @@ static void reset(struct world *world)
         own_elector_forget_run(brokers->own);
     for (uint32_t id = 1; id <= brokers->broker_room; id++) {
         brokers->items[id].silenced = 0;
+        brokers->items[id].lifecycle = (struct lifecycle){0};
         brokers->items[id].clean = false;
         data_disk_forget(world, id);
         brokers->items[id].disk.writes = 0;
@@ -356,6 +357,8 @@ void broker_receive(struct world *world, struct node *node, const struct packet 
         [RAFT_MSG_ALTER_PARTITION] = hear,
         [RAFT_MSG_ALTER_PARTITION_REPLY] = channel_on_reply,
         [RAFT_MSG_BROKER_HEARTBEAT_REPLY] = channel_on_reply,
+        [RAFT_MSG_BROKER_VERSIONS] = controller_serve_versions,
+        [RAFT_MSG_BROKER_VERSIONS_REPLY] = channel_on_reply,
         [RAFT_MSG_FETCH] = fetch_serve,
         [RAFT_MSG_FETCH_REPLY] = fetch_answered,
         [RAFT_MSG_REPLICATE] = replicate_receive,

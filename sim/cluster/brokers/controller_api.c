@@ -132,6 +132,15 @@ void controller_reject_requests(struct world *world, struct node *node)
     send_due_replies(world, node, true);
 }
 
+void controller_serve_versions(struct world *world, struct node *node, const struct packet *packet)
+{
+    struct raft_message label = broker_label(
+        node, packet->label.from, RAFT_MSG_BROKER_VERSIONS_REPLY, packet->label.body_size);
+    struct packet *reply = packet_new(world, &label, packet->body);
+    controller_message_send(world, node, reply);
+    packet_free(world, reply);
+}
+
 void controller_serve(struct world *world, struct node *node, const struct packet *packet)
 {
     struct broker *controller = broker_of(world, node->state.id);

@@ -1,6 +1,7 @@
 #include "sim/cluster/brokers/controller_channel.h"
 
 #include "sim/cluster/world/net.h"
+#include "sim/cluster/world/route.h"
 #include "sim/cluster/world/transport.h"
 
 static const struct {
@@ -76,6 +77,11 @@ void channel_request_at(struct world *world, struct node *node, enum controller_
     arm_timer(world, node, api);
 }
 
+void channel_cancel_next_request(struct world *world, struct node *node, enum controller_api api)
+{
+    channel_of(world, node, api)->next_ns = NS_MAX;
+}
+
 static void complete_request(struct world *world, struct node *node, enum controller_api api,
                              const struct controller_message *reply)
 {
@@ -112,6 +118,25 @@ static bool reaches_machine(const struct world *world, uint32_t from, uint32_t t
                           world->nodes[to].unpowered == 0);
 }
 
+/* A new connection carries no heartbeat until ApiVersions is answered, so a link that is slower
+ * than the timeout carries none at all. Beside the timeout of ISR changes, that round trip is
+ * negligible. */
+static bool must_negotiate(const struct controller_channel *channel, enum controller_api api)
+{
+    return api == API_BROKER_HEARTBEAT && !channel->connected;
+}
+
+/* The time that TCP needed to connect does not count towards the timeout of ApiVersions. */
+static void discount_dial(struct world *world, const struct node *node, enum controller_api api)
+{
+    struct controller_channel *channel = channel_of(world, node, api);
+    if (!world->state.tcp || !channel->in_flight || !must_negotiate(channel, api))
+        return;
+    uint64_t sent_ns = route_sending_since_ns(
+        world, route_of(world, node->state.id, channel->controller), CHANNEL_OF_HEARTBEATS);
+    channel->timeout_ns = max_u64(channel->timeout_ns, sent_ns + retry_timeout_ns(world, api));
+}
+
 static void begin_attempt(struct world *world, struct node *node, enum controller_api api)
 {
     struct controller_channel *channel = channel_of(world, node, api);
@@ -122,6 +147,8 @@ static void begin_attempt(struct world *world, struct node *node, enum controlle
     channel->timeout_ns =
         world->state.now_ns + min_u64(dial_hangs ? connection->dial_ns : connection->timeout_ns,
                                       retry_timeout_ns(world, api));
+    channel->request->label.kind =
+        (uint8_t)(must_negotiate(channel, api) ? RAFT_MSG_BROKER_VERSIONS : apis[api].kind);
     channel->request->label.to = channel->controller;
     ((struct controller_message *)(void *)channel->request->body)->number = ++channel->number;
 }
@@ -144,6 +171,7 @@ void channel_on_timer(struct world *world, struct node *node, enum controller_ap
     uint64_t now_ns = world->state.now_ns;
     if (now_ns < channel->timer_ns)
         return;
+    discount_dial(world, node, api);
     if (channel->in_flight && now_ns >= channel->timeout_ns)
         hang_up(world, node, api);
     if (channel->request && !channel->in_flight && now_ns >= channel->expires_ns)
@@ -172,6 +200,10 @@ void channel_on_reply(struct world *world, struct node *node, const struct packe
         return;
     if (packet->label.reject) {
         hang_up(world, node, api);
+    } else if (packet->label.kind == RAFT_MSG_BROKER_VERSIONS_REPLY) {
+        channel->connected = true;
+        channel->in_flight = false;
+        channel->send_ns = world->state.now_ns;
     } else {
         channel->connected = true;
         complete_request(world, node, api, reply);
@@ -182,8 +214,11 @@ void channel_on_reply(struct world *world, struct node *node, const struct packe
 void channels_on_disconnect(struct world *world, struct node *node, uint32_t peer, uint64_t kinds)
 {
     for (enum controller_api api = 0; api < CONTROLLER_APIS; api++) {
-        const struct controller_channel *channel = channel_of(world, node, api);
-        if (kinds >> apis[api].kind & 1 && channel->in_flight && channel->controller == peer) {
+        struct controller_channel *channel = channel_of(world, node, api);
+        if (!(kinds >> apis[api].kind & 1) || channel->controller != peer)
+            continue;
+        channel->connected = false;
+        if (channel->in_flight) {
             fail_attempt(world, node, api);
             arm_timer(world, node, api);
         }

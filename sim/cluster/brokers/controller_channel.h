@@ -78,6 +78,7 @@ void controller_message_send(struct world *world, struct node *node, const struc
 /* Makes the channel build a request at `at_ns`, or when the request before it has ended. */
 void channel_request_at(struct world *world, struct node *node, enum controller_api api,
                         uint64_t at_ns);
+void channel_cancel_next_request(struct world *world, struct node *node, enum controller_api api);
 void channel_on_timer(struct world *world, struct node *node, enum controller_api api);
 void channel_on_reply(struct world *world, struct node *node, const struct packet *packet);
 /* Fails the request in flight to this peer, if it is of one of these kinds. */
@@ -92,6 +93,8 @@ void channels_clear(struct world *world, uint32_t id);
 /* Passes a request to the node's elector. As in Kafka, the reply waits until all that the
  * controller has decided so far is committed. */
 void controller_serve(struct world *world, struct node *node, const struct packet *packet);
+/* Answers ApiVersions, which even an inactive controller does at once. */
+void controller_serve_versions(struct world *world, struct node *node, const struct packet *packet);
 /* Sends the deferred replies whose commands are applied. */
 void controller_send_replies(struct world *world, struct node *node);
 /* Rejects all deferred requests, because their commands may never be applied. */

@@ -116,7 +116,10 @@ static void send_fetch(struct world *world, struct node *node, uint32_t leader,
                        struct fetcher *fetcher)
 {
     size_t kept = 0;
-    if (fetcher->following == 0)
+    if (!fetcher->waiting)
+        fetcher->first_number = fetcher->number + 1;
+    fetcher->waiting = fetcher->following > 0;
+    if (!fetcher->waiting)
         return;
     struct draft draft = begin_message(world, ++fetcher->number, node->state.incarnation);
     for (size_t i = 0; i < fetcher->to_report.count; i++) {
@@ -136,7 +139,6 @@ static void send_fetch(struct world *world, struct node *node, uint32_t leader,
                                         .position = replica->position};
     }
     fetcher->to_report.count = kept;
-    fetcher->waiting = true;
     fetcher->resend_ns =
         world->state.now_ns +
         (world->state.tcp ? common_channels[CHANNEL_OF_FETCHES].timeout_ns + BACKOFF_NS : LOST_NS);
@@ -204,7 +206,6 @@ static void send_full_fetch(struct world *world, struct node *node, uint32_t lea
         fetcher->followed.items[kept++] = replica;
     }
     fetcher->followed.count = kept;
-    fetcher->waiting = false;
     send_fetch(world, node, leader, fetcher);
 }
 
@@ -291,7 +292,11 @@ void fetch_apply_reply(struct world *world, struct node *node, const struct pack
         at += sizeof *fetched + fetched->count * sizeof(struct replica_record);
     }
     fetcher->waiting = false;
-    send_fetch(world, node, leader, fetcher);
+    /* The replies to later resends will be ignored, although the leader counts them as sent. */
+    if (head->number == fetcher->number)
+        send_fetch(world, node, leader, fetcher);
+    else
+        send_full_fetch(world, node, leader);
 }
 
 /* ---- a leader ---- */
@@ -613,7 +618,7 @@ static void serve_one_partition_of_fetch(struct world *world, struct node *node,
 }
 
 /* A restarted follower opens a new session, but the last fetch of its old one still counts. */
-static void close_session(struct world *world, struct node *node)
+static void credit_all_followers(struct world *world, struct node *node)
 {
     const struct replica_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; i < held->count; i++)
@@ -631,7 +636,7 @@ void fetch_serve(struct world *world, struct node *node, const struct packet *pa
     if (head->number <= session->number)
         return;
     if (head->incarnation != session->incarnation && session->incarnation)
-        close_session(world, node);
+        credit_all_followers(world, node);
     session->number = head->number;
     session->incarnation = head->incarnation;
     session->registered_as = head->unregistered ? ANY_INCARNATION : (uint32_t)head->incarnation;
@@ -655,7 +660,7 @@ void fetch_answered(struct world *world, struct node *node, const struct packet 
 {
     const struct fetch_head *head = (const void *)packet->body;
     struct fetcher *fetcher = fetcher_of(world, node, packet->label.from);
-    if (!fetcher->waiting || fetcher->resend_ns == NS_MAX || head->number != fetcher->number ||
+    if (!fetcher->waiting || fetcher->resend_ns == NS_MAX || head->number < fetcher->first_number ||
         head->incarnation != node->state.incarnation)
         return;
     if (packet->label.entry_count == 0 || !data_disk_try_defer_write(world, node, 0, packet))

@@ -28,10 +28,14 @@ static void schedule_heartbeat(struct world *world, struct node *node, uint64_t 
 struct packet *heartbeat_build(struct world *world, struct node *node)
 {
     const struct broker *broker = broker_of(world, node->state.id);
-    if (!broker->silenced && !broker->closes)
-        return controller_request_new(world, node, API_BROKER_HEARTBEAT, 0);
-    schedule_heartbeat(world, node, world->state.brokers->options.heartbeat_ns);
-    return NULL;
+    if (broker->silenced || broker->closes) {
+        schedule_heartbeat(world, node, world->state.brokers->options.heartbeat_ns);
+        return NULL;
+    }
+    struct packet *request = controller_request_new(world, node, API_BROKER_HEARTBEAT, 0);
+    if (!broker->lifecycle.is_registered) /* a registration must not unfence the broker */
+        ((struct controller_message *)(void *)request->body)->applied = 0;
+    return request;
 }
 
 static uint64_t wait_after_failure_ns(const struct world *world, struct lifecycle *lifecycle)
@@ -50,13 +54,14 @@ void heartbeat_complete(struct world *world, struct node *node,
     struct broker *broker = broker_of(world, node->state.id);
     struct lifecycle *lifecycle = &broker->lifecycle;
     if (!reply || !reply->registered) {
-        broker->channels[API_BROKER_HEARTBEAT].next_ns =
-            NS_MAX; /* an extra heartbeat must wait too */
+        channel_cancel_next_request(world, node, API_BROKER_HEARTBEAT);
         schedule_heartbeat(world, node, wait_after_failure_ns(world, lifecycle));
         return;
     }
     uint64_t wait_ns = world->state.brokers->options.heartbeat_ns;
-    if (reply->stops && !lifecycle->has_shutdown_reply)
+    if (!lifecycle->is_registered)
+        wait_ns = 0;
+    else if (reply->stops && !lifecycle->has_shutdown_reply)
         wait_ns = SHUTDOWN_RETRY_NS;
     else if (reply->unfenced && !lifecycle->was_unfenced)
         wait_ns = random_phase_ns(world, node);
@@ -70,8 +75,11 @@ void heartbeat_complete(struct world *world, struct node *node,
 
 void lifecycle_exit_if_unregistered(struct world *world, struct node *node)
 {
-    if (!broker_of(world, node->state.id)->lifecycle.is_registered)
-        node_panic(world, node->state.id, CRASH_UNREGISTERED);
+    struct lifecycle *lifecycle = &broker_of(world, node->state.id)->lifecycle;
+    if (lifecycle->is_registered)
+        return;
+    lifecycle->gave_up_ns = world->state.now_ns;
+    node_panic(world, node->state.id, CRASH_UNREGISTERED);
 }
 
 /* ---- other brokers' heartbeats ---- */

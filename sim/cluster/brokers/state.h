@@ -46,10 +46,11 @@ struct replica_list {
 
 /* A follower's state for fetching from one other broker. One fetch is in flight at a time. */
 struct fetcher {
-    uint64_t number;    /* number of the latest fetch, to detect late replies */
-    uint64_t resend_ns; /* when to repeat it; NS_MAX while its reply waits for the disk */
-    uint32_t following; /* number of partitions fetched from that broker */
-    bool waiting;       /* the latest fetch is unanswered */
+    uint64_t number;       /* number of the latest fetch, to detect late replies */
+    uint64_t first_number; /* the fetches from this one to `number` are resends of one another */
+    uint64_t resend_ns;    /* when to repeat it; NS_MAX while its reply waits for the disk */
+    uint32_t following;    /* number of partitions fetched from that broker */
+    bool waiting;          /* the latest fetch is unanswered */
     struct replica_list to_report; /* replicas whose offsets the next fetch reports */
     struct replica_list followed;  /* replicas fetched from that broker; may be stale */
 };
@@ -168,6 +169,7 @@ struct lifecycle {
     uint64_t backoff_ns;        /* the wait after the last heartbeat, if that failed */
     uint64_t exits_by_ns;       /* when a controlled shutdown times out */
     uint64_t resigns_within_ns; /* the time that the node's Raft gets after that shutdown */
+    uint64_t gave_up_ns;        /* when the broker exited because it could not register, or 0 */
     bool is_registered, was_unfenced, has_shutdown_reply;
 };
 

@@ -1178,6 +1178,15 @@ void route_mark_address_changed(struct route *route, enum end_name name)
         socket->connection.ends[name].moved = true;
 }
 
+uint64_t route_sending_since_ns(const struct world *world, const struct route *route,
+                                uint32_t channel)
+{
+    const struct packet_state *state =
+        route->packet_state ? route->packet_state : route->saved_state;
+    const struct socket *socket = state ? find_idle_socket(world, state, channel) : NULL;
+    return socket && socket->opened ? socket->since_ns : 0;
+}
+
 void route_hang_up(struct world *world, struct route *route, uint32_t channel, bool timed_out)
 {
     struct socket *socket = find_idle_socket(world, route->packet_state, channel);

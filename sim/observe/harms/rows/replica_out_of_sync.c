@@ -1,4 +1,5 @@
-/* Detects running brokers that stay out of an ISR. followers-behind covers Raft members. */
+/* Detects brokers that stay out of an ISR, although no fault keeps them down.
+ * followers-behind covers Raft members. */
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
@@ -8,8 +9,13 @@
 #define REJOIN_USUAL_NS (3 * NS_PER_S)
 #define REJOIN_MAX_NS (60 * NS_PER_S)
 
-/* Returns the time from which the broker could have rejoined the ISR. Returns NS_MAX if it is down
- * or isolated, or has a fault that will end soon. */
+static uint64_t gave_up_registering_ns(const struct cluster_state *cluster, uint32_t id)
+{
+    return cluster->brokers->items[id].lifecycle.gave_up_ns;
+}
+
+/* Returns the time from which the broker could have rejoined the ISR. Returns NS_MAX if a fault
+ * keeps it down or isolated, or if it has a fault that will end soon. */
 static uint64_t can_rejoin_since_ns(const struct cluster_state *cluster, uint32_t id,
                                     const struct partition_state *state)
 {
@@ -17,6 +23,8 @@ static uint64_t can_rejoin_since_ns(const struct cluster_state *cluster, uint32_
     uint32_t controller = health_of(cluster)->serving;
     uint64_t since_ns = max_u64(state->shrunk_ns, cluster->scenario->nodes[id].start_ns);
     uint64_t soon_ns = cluster->now_ns + REJOIN_MAX_NS;
+    if (gave_up_registering_ns(cluster, id))
+        return gave_up_registering_ns(cluster, id) - BROKER_REGISTRATION_TIMEOUT_NS;
     if (!broker_runs(cluster, id) ||
         (!link_up(cluster, id, state->leader) && !link_up(cluster, id, controller)))
         return NS_MAX;
@@ -62,17 +70,19 @@ static void describe_out_of_sync_replica(const struct harm_view *view,
     const struct metadata_layout *layout = &scenario->layout;
     uint32_t partition = result->subject / layout->stride;
     uint32_t broker = metadata_replica(layout, partition, result->subject % layout->stride);
-    text_add(text, "%s was running but out of the ISR of %s for the last %s",
-             node_name(view->cluster, broker), partition_name(scenario, partition).text,
-             short_span(result->length_ns).text);
+    text_add(text, "%s %s out of the ISR of %s for the last %s", node_name(view->cluster, broker),
+             gave_up_registering_ns(view->cluster, broker)
+                 ? "exited because it could not register, and was"
+                 : "was running but",
+             partition_name(scenario, partition).text, short_span(result->length_ns).text);
 }
 
 const struct harm harm_replica_out_of_sync = {
     .name = "replica-out-of-sync",
     .title = "replicas that do not rejoin the ISR",
-    .predicate = "ended with a running replica out of the ISR",
+    .predicate = "ended with a replica that did not rejoin the ISR",
     .help = "the run ends with a broker that is running and not isolated, but does not rejoin an "
-            "ISR within a minute",
+            "ISR within a minute, or that has exited because it could not register",
     .metric = "partition.under_replicated_ms",
     .kind = HARM_STATE,
     .of_topics = true,
