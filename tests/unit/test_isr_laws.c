@@ -26,7 +26,7 @@ static const char *pick(struct dice *dice, const char *const *choices, size_t co
 static void add_random_fault(struct text *json, struct dice *dice)
 {
     text_add(json, "{'at': '%ums', ", (unsigned)dice_between(dice, 6000, 40000));
-    text_add(json, "'for': '%s', ", PICK("300ms", "2s", "6s", "14s", "30s"));
+    text_add(json, "'optional': true, 'for': '%s', ", PICK("300ms", "2s", "6s", "14s", "30s"));
     text_add(json, "'do': %s: ",
              PICK("'crash', 'node'", "'stop', 'node'", "'pause', 'node'", "'isolate', 'node'",
                   "'disk-stall', 'node'", "'heartbeat-stop', 'node'",

@@ -73,9 +73,9 @@ static const struct figure {
     /* With acks=1 a leader needs no follower. */
     {"acks 1", "kraft", "", CLIENT("1"),
      "{'at': '20s', 'do': 'isolate', 'node': 'n2', 'for': '1s'}", "partition.longest_outage_ms", 0},
-    /* At 21 s the broker answers the fetches that waited; then as for the hung disk below. */
+    /* At 21 s the broker stores the records that waited; then as for the hung disk below. */
     {"pause", "kraft", "", CLIENT("'all'"),
-     "{'at': '20s', 'do': 'pause', 'node': 'n2', 'for': '1s'}", "partition[pause].acked_ms", 1004},
+     "{'at': '20s', 'do': 'pause', 'node': 'n2', 'for': '1s'}", "partition[pause].acked_ms", 1003},
     {"isolated", "chronik-2.2.3", "", "",
      "{'at': '20s', 'do': 'isolate', 'node': 'n2', 'for': '2s'}", "partition.longest_outage_ms",
      2000},

@@ -132,7 +132,7 @@ static void discount_dial(struct world *world, const struct node *node, enum con
     struct controller_channel *channel = channel_of(world, node, api);
     if (!world->state.tcp || !channel->in_flight || !must_negotiate(channel, api))
         return;
-    uint64_t sent_ns = route_sending_since_ns(
+    uint64_t sent_ns = route_connected_ns(
         world, route_of(world, node->state.id, channel->controller), CHANNEL_OF_HEARTBEATS);
     channel->timeout_ns = max_u64(channel->timeout_ns, sent_ns + retry_timeout_ns(world, api));
 }

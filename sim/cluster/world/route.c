@@ -37,8 +37,9 @@ struct socket {
      * sent without packets, so `calling` does not cover it. A call made at this same instant counts
      * as pipelined behind the unanswered call. */
     uint64_t behind_ns;
-    uint64_t since_ns; /* earliest time from which the socket's timeout counts */
-    uint64_t extra_ns; /* extra timeout for a call that carries a snapshot */
+    uint64_t opened_ns; /* when the dial succeeded */
+    uint64_t since_ns;  /* earliest time from which the socket's timeout counts */
+    uint64_t extra_ns;  /* extra timeout for a call that carries a snapshot */
     /* When the dial times out, if its client has chosen a time after since_ns. */
     uint64_t dial_ends_ns;
 };
@@ -439,7 +440,7 @@ update_socket(struct world *world, struct packet_state *packet_state, struct soc
     const struct tcp *sender = tcp_of(socket, SENDER);
     if (!socket->opened && tcp_of(socket, connection->dialer)->state == TCP_OPEN) {
         socket->opened = true;
-        socket->since_ns = world->state.now_ns;
+        socket->opened_ns = socket->since_ns = world->state.now_ns;
         if (rule->mode == CHANNEL_PLAIN)
             channel->failures = 0;
         emit_connection_change(world, packet_state, socket->channel, DISCONNECT_NONE);
@@ -1178,13 +1179,12 @@ void route_mark_address_changed(struct route *route, enum end_name name)
         socket->connection.ends[name].moved = true;
 }
 
-uint64_t route_sending_since_ns(const struct world *world, const struct route *route,
-                                uint32_t channel)
+uint64_t route_connected_ns(const struct world *world, const struct route *route, uint32_t channel)
 {
     const struct packet_state *state =
         route->packet_state ? route->packet_state : route->saved_state;
     const struct socket *socket = state ? find_idle_socket(world, state, channel) : NULL;
-    return socket && socket->opened ? socket->since_ns : 0;
+    return socket ? socket->opened_ns : 0;
 }
 
 void route_hang_up(struct world *world, struct route *route, uint32_t channel, bool timed_out)

@@ -105,9 +105,8 @@ bool route_reset(struct world *world, struct route *route, enum end_name name, u
 /* Returns the oldest undelivered message of these kinds, or NULL. */
 const struct packet *route_oldest_undelivered(const struct route *route, uint64_t kinds);
 
-/* Returns when the channel's open connection began to send its current messages, or 0. */
-uint64_t route_sending_since_ns(const struct world *world, const struct route *route,
-                                uint32_t channel);
+/* Returns when the channel's connection finished its dial, or 0 if it has not. */
+uint64_t route_connected_ns(const struct world *world, const struct route *route, uint32_t channel);
 /* Closes the channel's idle connection from the sender's side, without starting a back-off.
  * With `timed_out`, the trace shows a read timeout. */
 void route_hang_up(struct world *world, struct route *route, uint32_t channel, bool timed_out);
