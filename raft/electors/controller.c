@@ -114,6 +114,9 @@ static void take_office(struct controller *controller)
     controller->preferring = controller->late = false;
     controller->new_due_ns = now_ns + options->timeout_ns;
     controller->check_due_ns = now_ns + options->check_ns;
+    if (controller->config.has_unknown_uptime && controller->commands == 0)
+        controller->check_due_ns -=
+            chance_between(chance_mix(controller->config.seed), 0, options->check_ns);
     controller->prefer_due_ns = controller->unclean_due_ns = CONTROLLER_NEVER;
     copy_ahead(controller);
     controller_open_sessions(controller,

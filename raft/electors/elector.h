@@ -56,6 +56,9 @@ struct elector_config {
     uint32_t id;                     /* of the node */
     const struct metadata *metadata; /* as this node has applied it; a loan until close */
     uint64_t seed; /* the key for chance_draw, where an order or a phase is arbitrary in Kafka */
+    /* The first controller stands for one that has been active for an unknown time, so its checks
+     * for expired sessions get a random phase. */
+    bool has_unknown_uptime;
     /* Where a broker's log of a partition ends now. Only users' electors ask. */
     uint64_t (*log_end)(const void *host, uint32_t broker, uint32_t partition);
     const void *host;

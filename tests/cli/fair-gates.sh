@@ -2,16 +2,17 @@
 # records at risk.
 . tests/cli/lib/claims.sh
 
+runs=24
 # Checks a jq condition on the last output. Arguments: test name, condition.
 check_json() { holds "$1" jq -e "$2" "$folder/out"; }
 # Writes a scenario and saves its baseline. Arguments: name, JSON.
-write_with_baseline() { plan "$1" "$2" && "$program" baseline save "$folder/$1.json" --runs 24 >/dev/null 2>&1; }
+write_with_baseline() { plan "$1" "$2" && "$program" baseline save "$folder/$1.json" --runs "$runs" >/dev/null 2>&1; }
 # Checks that `test` and `compare --strict` exit with the same status, and keeps compare's output.
 # Arguments: test name, exit status, scenario name, flags.
 check_both_gates()
 {
-    expect "$1" "$2" "$program" test "$folder/$3.json" --runs 24 "${@:4}"
-    expect "  and compare agrees" "$2" "$program" compare "$folder/$3.json" --strict --runs 24 "${@:4}"
+    expect "$1" "$2" "$program" test "$folder/$3.json" --runs "$runs" "${@:4}"
+    expect "  and compare agrees" "$2" "$program" compare "$folder/$3.json" --strict --runs "$runs" "${@:4}"
 }
 
 write_with_baseline rejoin '{"duration": "16s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
@@ -74,11 +75,13 @@ expect "a lighter load is still another experiment" 2 "$program" baseline check 
 
 # Writes a modified copy of a scenario and saves its baseline. Arguments: new name, original's name, jq filter.
 write_variant_with_baseline() { write_with_baseline "$1" "$(jq "$3" "$folder/$2.json")"; }
+runs=100 # the waits of this pair vary too much for fewer seeds
 write_variant_with_baseline pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[0].produce.timeout = "2s" |
     .clients += [.clients[0] | .produce.acks = 0]'
 first='clients[0].produce' second='clients[1].produce'
 check_both_gates "fixing one of two producers passes" 0 pair --set "$second.acks=all"
 check_both_gates "  but does not hide the other's longer wait" 6 pair --set "$second.acks=all" --set "$first.timeout=25s"
+runs=24
 write_variant_with_baseline cut-short pair '.duration = "22s"'
 check_both_gates "  even if the run ends during that wait" 6 cut-short --set "$second.acks=all" --set "$first.timeout=25s"
 write_variant_with_baseline calm broker '.duration = "10s" | del(.timeline)'

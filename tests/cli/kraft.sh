@@ -81,11 +81,15 @@ eligible.leader.replicas.version=0 elector.elr=false
 END
 refused "a producer's setting needs a producer" "has no producer" run scenarios/leader-crash.json --set acks=1
 
-# A partition leader holds a follower's fetch until it has new records or a timer expires. Here the leader resumes from
-# a pause and starts to hold the same follower's fetch twice at one instant. Each of the two timers must then cost the
-# slow broker its processing time. The trace hash would change if one timer were lost; the expected hash comes from
-# commit fec8326.
-plan twice '{"cluster": {"nodes": 3}, "topics": [{"name": "t", "partitions": 6}], "timeline": [
-  {"at": "12603ms", "do": "pause", "node": "n2", "for": "2200ms"}, {"at": "14804ms", "do": "slow", "node": "n2", "add": "1ms"}]}'
-"$program" run -v "$folder/twice.json" >"$folder/out"
-holds "the timer of each parked fetch takes a step of a slow broker" says 'trace 4707ee060b01139d'
+plan paused '{"duration": "20s", "cluster": {"nodes": 3}, "topics": [{"name": "t", "partitions": 6}],
+  "timeline": [{"at": "12s", "do": "pause", "node": "n2", "for": "1900ms"}]}'
+# Arguments: transport.
+repeats_no_fetch()
+{
+    "$program" run "$folder/paused.json" --set "network.transport=$1" --format trace |
+        jq -es 'map(select(.record == "sent" and .kind == "fetch" and .to == "n2").at_ns / 1e9) |
+            any(. < 12) and all(. <= 12.1 or . >= 13.9)'
+}
+for transport in messages tcp; do
+    holds "a follower does not repeat its fetch to a paused leader over $transport" repeats_no_fetch $transport
+done

@@ -156,8 +156,10 @@ check_step_unfinished "an election of a preferred leader that is dead" "$kafka, 
 check_no_harm "an election of one that is back" "$kafka, $(timeline_after_crash n1 "$elect" ', "for": "11s"')" --set 'timeline[1].at=30s'
 check_fault_not_fired "an election of the present leaders" "$kafka, $(timeline_at_10s "$elect")"
 stop='{"at": "10s", "do": "stop", "node": "n1"}'
-check_step_unfinished "a shutdown that the controller never hears of" \
-    "$kafka, \"timeline\": [{\"at\": \"10s\", \"do\": \"drop\", \"kinds\": \"broker_heartbeat\", \"from\": \"n1\"}, $stop]"
+unheard="$kafka, \"timeline\": [{\"at\": \"10s\", \"do\": \"drop\", \"kinds\": \"broker_heartbeat\", \"from\": \"n1\"}, $stop]"
+check_step_unfinished "a shutdown that the controller never hears of" "$unheard" --set duration=320s
+check_step_unfinished "  and one under the rules fixed" "$unheard" --set elector.rules=fixed --set elector.timeout=9s
+holds "  and one that still waits at the end" has_harms "replica-out-of-sync step-unfinished" "$unheard"
 check_no_harm "an ordinary controlled shutdown" "$kafka, \"timeline\": [$stop]"
 
 # ---- Kafka's rules by default ----

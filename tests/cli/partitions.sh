@@ -122,12 +122,12 @@ done
 refused "only Kafka has brokers" "only Kafka has brokers" new --preset etcd --brokers 3
 refused "the number of brokers is limited" "--brokers: expected at most 100" new --preset kraft --brokers 101
 
-apart() # command, timeline: on four brokers and three controllers; the page is left in out, as one line
+apart() # command, timeline, flags: on four brokers and three controllers; the page is left in out, as one line
 {
     plan apart '{"duration": "140s", "cluster": {"nodes": 7, "controllers": 3, "raft": {"preset": "kafka"}},
         "topics": [{"name": "t", "partitions": 4, "min_insync_replicas": 2}], "elector": {"rules": "kraft"},
         "clients": [{"produce": {"topic": "t", "every": "100ms", "acks": -1}}], "timeline": ['"$2"']}'
-    "$program" "$1" "$folder/apart.json" -v | tr -s '\n ' ' ' >"$folder/out"
+    "$program" "$1" "$folder/apart.json" -v "${@:3}" | tr -s '\n ' ' ' >"$folder/out"
 }
 apart run '{"at": "20s", "do": "disk-stall", "node": "n2", "for": "100s"}'
 holds "the verdict names a partition that acknowledges nothing" says_like '^WARN t/[0-3] had no working leader for 100 s.* producers waited up to 99[.0-9]* s'
@@ -145,9 +145,10 @@ apart explain '{"at": "20s", "do": "stop", "node": "leader"}'
 holds "a controller that is stopped has not crashed" said 'was shut down'
 apart run '{"at": "138s", "do": "crash", "node": "n1", "power": true}'
 holds "records that followers hold are not lost when the run ends before the failover" said 'unknown, 0 lost'
-apart run '{"at": "10s", "do": "crash", "node": ["n5", "n6", "n7"], "for": "30s"},
-    {"at": "12s", "do": "stop", "node": ["n1", "n2", "n3", "n4"], "for": "30s"},
-    {"at": "25s", "do": "crash", "node": ["n1", "n2", "n3", "n4"], "power": true, "for": "5s"}'
+# A shutdown times out after 5 minutes, during which the brokers keep taking records.
+apart run '{"at": "10s", "do": "crash", "node": ["n5", "n6", "n7"], "for": "320s"},
+    {"at": "12s", "do": "stop", "node": ["n1", "n2", "n3", "n4"], "for": "320s"},
+    {"at": "315s", "do": "crash", "node": ["n1", "n2", "n3", "n4"], "power": true, "for": "5s"}' --set duration=380s
 holds "brokers close their logs although no controller answers their shutdown" said 'unknown, 0 lost'
 
 # Lost packets leave holes in the logs of Chronik's followers: about 1 % of 4,000 records reach neither.

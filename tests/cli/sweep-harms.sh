@@ -97,12 +97,12 @@ sweep_with_stall_bound()
 }
 expect "a stall that goes on beyond its bound misses it" 1 sweep_with_stall_bound "<= 25s" -v --store "$folder/stall.db"
 holds "  which the verdict names" judged FAIL "produce.stall_ms.max was 30" "<= 25s"
-holds "with its whole length" said "FAIL  *produce.stall_ms.max  *<= 25s  *300[0-9.]* ms"
+holds "with its whole length" said "FAIL  *produce.stall_ms.max  *<= 25s  *30[0-9][0-9][0-9][0-9.]* ms"
 holds "as in the summary" says_like "producer wait: p50 [^,]*, longest 30[.0-9]* s"
-holds "and the table too" said "^  producer stall .* 300[0-9]*$"
+holds "and the table too" said "^  producer stall .* 30[0-9][0-9][0-9]$"
 expect "its store misses the bound too" 1 "$program" merge "$folder/stall.db" --format json
 holds "and has the same maximum" assert_json \
-    "30000 < got['metrics']['produce.stall_ms']['max'] < 30100"
+    "30000 < got['metrics']['produce.stall_ms']['max'] < 31000"
 expect "a stall that ends within its bound holds it" 0 sweep_with_stall_bound "<= 35s"
 # Sweeps a scenario with one check. Arguments: scenario name, metric, bound, flags.
 sweep_with_bound() { run_sweep "$1" --set "sweep.expect={\"$2\": \"$3\"}" "${@:4}"; }

@@ -25,7 +25,7 @@ struct range {
 #define HIT(at, action, node) "{'at': '" at "', 'do': '" action "', 'node': " node
 #define SLOW(to, one_way)                                                                          \
     "{'at': '10s', 'do': 'delay', 'both': true, 'from': 'n1', 'to': " to ", 'add': '" one_way "'}" \
-                                                                                              ","
+    ","
 #define FOR(time) ", 'for': '" time "'},"
 #define FOR_EVER "},"
 
@@ -209,6 +209,14 @@ TEST(a_refused_broker_retries_at_doubling_intervals_only_in_kafka_3)
     assert_within(&story, "partition.longest_outage_ms", 18000, 22100);
     story.release = "3.9"; /* tries after 0.1, 0.3, 0.7 ... 12.7 and 25.5 s */
     assert_within(&story, "partition.longest_outage_ms", 26500, 28500);
+}
+
+TEST(the_check_for_expired_sessions_has_another_phase_in_each_seed)
+{
+    struct story story = {.elector = "'heartbeat': '100ms'",
+                          .timeline = HIT("10500ms", "crash", "'n1'") FOR_EVER};
+    struct range got = assert_within(&story, "partition.longest_outage_ms", 8850, 10200);
+    ck_assert_double_gt(got.most - got.least, 700);
 }
 
 /* ---- starting and stopping ---- */

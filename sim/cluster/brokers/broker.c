@@ -181,6 +181,7 @@ static void broker_start(struct world *world, struct node *node)
         .id = node->state.id,
         .metadata = &broker->metadata,
         .seed = rng_key(world->seed, RNG_ELECTOR, node->state.id, node->state.incarnation),
+        .has_unknown_uptime = brokers->is_kafka,
         .log_end = log_end,
         .host = &world->state,
     };
@@ -189,7 +190,7 @@ static void broker_start(struct world *world, struct node *node)
     broker->role_leader = RAFT_NONE;
     broker->role_term = 0;
     broker->busy_count = broker->decided_count = 0;
-    broker->sources_changed = broker->stops = broker->closes = false;
+    broker->sources_changed = broker->stops = broker->closes = broker->stop_timed_out = false;
     broker->lifecycle = (struct lifecycle){0};
     channels_clear(world, node->state.id);
     broker->dropped_index = broker->proposes_ns = 0;

@@ -139,11 +139,12 @@ static void await_controlled_shutdown(struct world *world, struct node *node)
     struct lifecycle *lifecycle = &broker->lifecycle;
     if (!broker->stops) {
         broker->closes = !lifecycle->was_unfenced && !broker_takes_part(world, node);
-        lifecycle->exits_by_ns = world->state.now_ns + SHUTDOWN_TIMEOUT_NS;
+        lifecycle->stop_ns = world->state.now_ns;
         lifecycle->resigns_within_ns = node->stops_by_ns - world->state.now_ns;
         lifecycle_beat_now(world, node);
     }
-    broker->closes |= world->state.now_ns >= lifecycle->exits_by_ns;
+    if (!broker->closes && world->state.now_ns >= lifecycle->stop_ns + SHUTDOWN_TIMEOUT_NS)
+        broker->closes = broker->stop_timed_out = true;
     if (!broker->closes)
         node->stops_by_ns = world->state.now_ns + lifecycle->resigns_within_ns;
 }
@@ -153,11 +154,13 @@ bool lifecycle_shut_down(struct world *world, struct node *node)
     struct broker *broker = broker_of(world, node->state.id);
     if (world->state.brokers->is_kafka)
         await_controlled_shutdown(world, node);
-    else if (world->state.brokers->rules->liveness == ELECTOR_BY_HEARTBEAT &&
-             broker_takes_part(world, node) && world->state.now_ns < node->stops_by_ns)
-        lifecycle_beat_now(world, node);
-    else
+    else if (world->state.brokers->rules->liveness != ELECTOR_BY_HEARTBEAT ||
+             !broker_takes_part(world, node))
         broker->closes = true;
+    else if (world->state.now_ns >= node->stops_by_ns)
+        broker->closes = broker->stop_timed_out = true;
+    else
+        lifecycle_beat_now(world, node);
     broker->stops |= !broker->closes;
     return !broker->closes;
 }
@@ -165,7 +168,7 @@ bool lifecycle_shut_down(struct world *world, struct node *node)
 void lifecycle_cancel_shutdown(struct world *world, struct node *node)
 {
     struct broker *broker = broker_of(world, node->state.id);
-    broker->stops = broker->closes = false;
+    broker->stops = broker->closes = broker->stop_timed_out = false;
     for (size_t i = 0; world->state.brokers->rules->epochs && i < broker->held.count; i++)
         fetch_update_source(world, node, broker->held.items[i], false);
     fetch_update_fetchers(world, node);

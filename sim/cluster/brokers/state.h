@@ -167,7 +167,7 @@ struct data_disk {
 /* What the controller's replies have told a Kafka broker since it started. */
 struct lifecycle {
     uint64_t backoff_ns;        /* the wait after the last heartbeat, if that failed */
-    uint64_t exits_by_ns;       /* when a controlled shutdown times out */
+    uint64_t stop_ns;           /* when its controlled shutdown began */
     uint64_t resigns_within_ns; /* the time that the node's Raft gets after that shutdown */
     uint64_t gave_up_ns;        /* when the broker exited because it could not register, or 0 */
     bool is_registered, was_unfenced, has_shutdown_reply;
@@ -201,8 +201,9 @@ struct broker {
     uint32_t silenced;    /* number of active faults that stop the broker's heartbeats */
     bool stops;           /* the broker is shutting down, so its heartbeats ask to be fenced */
     bool closes; /* the stopping broker need not wait to be fenced: it closes its logs and exits */
-    bool clean;  /* the broker's previous process shut down cleanly */
-    bool role_leads; /* this field and the next two hold the role last given to the elector */
+    bool stop_timed_out; /* it closes without the controller's permission */
+    bool clean;          /* the broker's previous process shut down cleanly */
+    bool role_leads;     /* this field and the next two hold the role last given to the elector */
     uint32_t role_leader;
     uint64_t role_term;
     uint64_t role_index; /* a leader is the active controller once it has applied this index */

@@ -158,7 +158,7 @@ static void mark_shutdown_if_timed_out(struct action_outcomes *all,
                                        const struct cluster_state *cluster, uint32_t node)
 {
     const struct broker *broker = cluster->brokers ? &brokers_of(cluster)->items[node] : NULL;
-    bool failed = (broker && broker->stops && !broker->closes) ||
+    bool failed = (broker && broker->stop_timed_out) ||
                   (cluster->nodes[node]->hands_over && !cluster_leader(cluster));
     const struct fault_query ending = {.node = node, .effects = EFFECTS_ENDING_PROCESS};
     const struct deed *shutdown = failed ? fault_find(cluster, ending) : NULL;

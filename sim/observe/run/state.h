@@ -133,7 +133,9 @@ struct run {
     uint64_t seed;
     enum run_end end;
     enum verdict verdict;
-    char why[240]; /* if undecided: the limit reached, or the action without a target */
+    /* If undecided: the limit reached, or the action without a target. Else a live run's warning.
+     */
+    char why[240];
     struct last_output last_output;  /* the last output of a user's program that failed */
     const char *linearizable;        /* "holds", "broken" or "unknown"; "holds" if not checked */
     bool liveness_absent;            /* no leader was elected although one was required */

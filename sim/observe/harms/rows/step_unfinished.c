@@ -1,3 +1,4 @@
+#include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/metrics/items.h"
@@ -28,6 +29,20 @@ static bool has_exact_count_check(const struct scenario *scenario, const struct 
     return false;
 }
 
+/* Returns true if a Kafka broker that this action stopped still waits for permission to exit. */
+static bool is_shutdown_pending(const struct cluster_state *cluster, const struct deed *operation)
+{
+    if (!cluster->brokers || !action_does(operation->action, EFFECT(SHUTS_DOWN)))
+        return false;
+    for (uint32_t id = 0; (id = raft_set_next(&operation->hit, id));) {
+        const struct broker *broker = &cluster->brokers->items[id];
+        if (cluster->nodes[id]->running && broker->stops && !broker->closes &&
+            broker->lifecycle.stop_ns == operation->began_ns)
+            return true;
+    }
+    return false;
+}
+
 /* Returns true if an operator action is still in progress or gave up. Optional and random actions
  * do not count, nor do those for which the scenario expects an exact number of completions. */
 static bool is_action_unfinished(const struct harm_view *view, const struct deed *operation)
@@ -37,6 +52,8 @@ static bool is_action_unfinished(const struct harm_view *view, const struct deed
     const struct item *entry = &scenario->items[operation->item];
     if (entry->optional || entry->chaos)
         return false;
+    if (is_shutdown_pending(view->cluster, operation))
+        return true;
     if (!action_does(operation->action, REPEATED_REQUESTS))
         return all->items[operation->item].unfinished > 0 &&
                !has_exact_count_check(scenario, operation->action);
@@ -55,6 +72,8 @@ static uint64_t action_time_limit_ns(const struct harm_view *view, const struct 
     uint64_t failover_ns = ordinary_failover_max_ns(view, view->cluster->brokers != NULL);
     if (action_does(operation->action, EFFECT(TRANSFERS) | EFFECT(ELECTS)))
         return failover_ns;
+    if (is_shutdown_pending(view->cluster, operation))
+        return max_u64(LEAST_RETRY_TIME_NS, failover_ns);
     if (!operation->running || !action_does(operation->action, REPEATED_REQUESTS))
         return 0;
     return duration_ns - operation->began_ns +
@@ -88,7 +107,8 @@ static void describe_unfinished_actions(const struct harm_view *view,
 {
     const struct deed *operation = &view->cluster->deeds[result->subject];
     text_add(text, "the %s at %s ", operation->action->name, short_at(operation->began_ns).text);
-    if (action_does(operation->action, EFFECT(SHUTS_DOWN)))
+    if (action_does(operation->action, EFFECT(SHUTS_DOWN)) &&
+        !is_shutdown_pending(view->cluster, operation))
         text_add(text, "timed out before %s had handed over leadership",
                  node_name(view->cluster, raft_set_next(&operation->hit, 0)));
     else if (action_does(operation->action, REPEATED_REQUESTS) && !operation->running)
@@ -105,7 +125,8 @@ const struct harm harm_step_unfinished = {
     .name = "step-unfinished",
     .title = "an operator's step never completed",
     .predicate = "had an operator action that never completed",
-    .help = "a reassignment, membership change, leadership transfer or requested election in the "
+    .help = "a reassignment, membership change, leadership transfer, shutdown or requested "
+            "election in the "
             "timeline never completed, or a stopped node exited before handing over leadership",
     .metric = "steps.unfinished",
     .kind = HARM_STATE,
