@@ -71,6 +71,8 @@ def record(program: str, servers: pathlib.Path, logs: pathlib.Path, file: pathli
         if not live or live["late_max_ms"] > LATE_MAX_MS:
             print(f"{file}: {'the machine stalled' if live else 'the run was aborted'}", file=sys.stderr)
             continue
+        if done.returncode == 3:
+            sys.exit(f"{file}: the real run violated a safety rule; its logs are in {logs / file.stem}")
         periods = [{key: value for key, value in period.items() if key != "unmatched" and value is not False}
                    for period in live["outcome"]["real"]]
         file.with_suffix(".outcome").write_text(format_json({

@@ -82,7 +82,16 @@ done
 write_scenario long-session 150 3 '"min_insync_replicas": 2' '{"at": "10s", "do": "restart", "node": "n1"}'
 expect "a broker that exits while it waits for its old session is a harm" 1 \
     run_on long-session 3.9 --set elector.timeout=55s --strict
-tells "  and the verdict says so" "n1 exited because it could not register, and was out of the ISR"
+holds "  and the verdict says so" judged FAIL "n1 exited at 71." "could not register"
+expect "  even if it holds no replica" 1 run_on long-session 3.9 --set elector.timeout=55s --strict \
+    --set 'topics[0].replication_factor=2' --set 'timeline[0].node=n3'
+
+write_scenario hung-stop 330 3 '"min_insync_replicas": 1' '
+    {"at": "10s", "do": "drop", "kinds": "broker_heartbeat", "from": ["n2", "n3"]},
+    {"at": "11s", "do": "stop", "node": ["n2", "n3"]},
+    {"at": "320s", "do": "crash", "node": ["n2", "n3"], "optional": true}'
+holds "a shutdown of two brokers that times out is unfinished" metric_within hung-stop 4.3 steps.unfinished 1 1
+holds "  and so is one that a kill cuts short" metric_within hung-stop 4.3 steps.unfinished 1 1 --set 'timeline[2].at=14s'
 
 # By Kafka's source, the broker epoch -1 of an unregistered follower bypasses the check of KIP-903.
 write_scenario unregistered-join 100 3 '"replication_factor": 2' '

@@ -340,7 +340,8 @@ static unsigned replay_recording(const char *path, bool prints_totals)
                    (unsigned)replay.seed, (int)(replay.unread - line), line, replay.unread,
                    text_of(&replay.outcome));
     }
-    ck_assert_msg(gzclose(file) == Z_OK && cases > 0, "%s is empty or truncated", path);
+    ck_assert_msg(gzclose(file) == Z_OK && cases > 0 && lines > cases, "%s is empty or truncated",
+                  path);
     if (failed || prints_totals)
         printf("%s on %s: %u steps, %u of %u cases disagree\n", strrchr(path, '/') + 1,
                replay.preset, lines - cases, failed, cases);

@@ -151,19 +151,33 @@ static void mark_transfers_complete(struct action_outcomes *all,
     }
 }
 
+/* Returns true if a Kafka broker's controlled shutdown timed out, or if the broker was killed
+ * before it had learned of its handover. */
+static bool has_kafka_shutdown_failed(const struct cluster_state *cluster, uint32_t node)
+{
+    if (!cluster->brokers || !cluster->brokers->is_kafka)
+        return false;
+    const struct broker *broker = &cluster->brokers->items[node];
+    return broker->stop_timed_out ||
+           (broker->stops && !broker->closes && !broker->metadata.brokers[node].fenced);
+}
+
 /* Called when a node exits. If its grace period after SIGTERM ran out before it handed over
  * leadership, marks the scenario's shutdown action as unfinished. A shutdown of several nodes at
- * once is exempt, because no successor is expected then. */
+ * once is exempt, because no successor is expected then; Kafka's brokers need none to exit. */
 static void mark_shutdown_if_timed_out(struct action_outcomes *all,
                                        const struct cluster_state *cluster, uint32_t node)
 {
-    const struct broker *broker = cluster->brokers ? &brokers_of(cluster)->items[node] : NULL;
-    bool failed = (broker && broker->stop_timed_out) ||
+    bool kafka_failed = has_kafka_shutdown_failed(cluster, node);
+    bool failed = kafka_failed ||
+                  (cluster->brokers && cluster->brokers->items[node].stop_timed_out) ||
                   (cluster->nodes[node]->hands_over && !cluster_leader(cluster));
-    const struct fault_query ending = {.node = node, .effects = EFFECTS_ENDING_PROCESS};
+    const struct fault_query ending = {
+        .node = node, .effects = kafka_failed ? EFFECT(SHUTS_DOWN) : EFFECTS_ENDING_PROCESS};
     const struct deed *shutdown = failed ? fault_find(cluster, ending) : NULL;
     if (shutdown && action_does(shutdown->action, EFFECT(SHUTS_DOWN)) &&
-        raft_set_count(&shutdown->hit) == 1 && !cluster->scenario->items[shutdown->item].chaos)
+        (kafka_failed || raft_set_count(&shutdown->hit) == 1) &&
+        !cluster->scenario->items[shutdown->item].chaos)
         all->items[shutdown->item].unfinished = 1;
 }
 

@@ -1,4 +1,4 @@
-/* Detects brokers that stay out of an ISR, although no fault keeps them down.
+/* Detects brokers that stay out of an ISR or of the cluster, although no fault keeps them down.
  * followers-behind covers Raft members. */
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/promise.h"
@@ -9,13 +9,8 @@
 #define REJOIN_USUAL_NS (3 * NS_PER_S)
 #define REJOIN_MAX_NS (60 * NS_PER_S)
 
-static uint64_t gave_up_registering_ns(const struct cluster_state *cluster, uint32_t id)
-{
-    return cluster->brokers->items[id].lifecycle.gave_up_ns;
-}
-
-/* Returns the time from which the broker could have rejoined the ISR. Returns NS_MAX if a fault
- * keeps it down or isolated, or if it has a fault that will end soon. */
+/* Returns the time from which the broker could have rejoined the ISR. Returns NS_MAX if it is down
+ * or isolated, or has a fault that will end soon. */
 static uint64_t can_rejoin_since_ns(const struct cluster_state *cluster, uint32_t id,
                                     const struct partition_state *state)
 {
@@ -23,8 +18,6 @@ static uint64_t can_rejoin_since_ns(const struct cluster_state *cluster, uint32_
     uint32_t controller = health_of(cluster)->serving;
     uint64_t since_ns = max_u64(state->shrunk_ns, cluster->scenario->nodes[id].start_ns);
     uint64_t soon_ns = cluster->now_ns + REJOIN_MAX_NS;
-    if (gave_up_registering_ns(cluster, id))
-        return gave_up_registering_ns(cluster, id) - BROKER_REGISTRATION_TIMEOUT_NS;
     if (!broker_runs(cluster, id) ||
         (!link_up(cluster, id, state->leader) && !link_up(cluster, id, controller)))
         return NS_MAX;
@@ -35,11 +28,35 @@ static uint64_t can_rejoin_since_ns(const struct cluster_state *cluster, uint32_
     return since_ns > cluster->now_ns ? NS_MAX : since_ns;
 }
 
+static uint64_t gave_up_registering_ns(const struct cluster_state *cluster, uint32_t id)
+{
+    return cluster->brokers->items[id].lifecycle.gave_up_ns;
+}
+
+/* Counts the brokers that exited because they could not register. `subject` is the first of them.
+ */
+static struct harm_sign detect_unregistered_brokers(const struct cluster_state *cluster)
+{
+    struct harm_sign result = {.limit_ns = REJOIN_MAX_NS, .ordinary_ns = REJOIN_USUAL_NS};
+    for (uint32_t id = 1; cluster->brokers && id <= cluster->node_count; id++) {
+        uint64_t exit_ns = gave_up_registering_ns(cluster, id);
+        if (exit_ns && result.count++ == 0) {
+            result.length_ns = cluster->now_ns - exit_ns + BROKER_REGISTRATION_TIMEOUT_NS;
+            result.subject = id;
+        }
+    }
+    return result;
+}
+
 /* Counts the replicas that are out of sync. The result's `subject` identifies the replica that has
- * been out longest, as partition * layout->stride + its position in the replica list. */
+ * been out longest, as partition * layout->stride + its position in the replica list. Brokers that
+ * exited take precedence, whether or not they hold a replica. */
 static struct harm_sign detect_out_of_sync_replicas(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
+    struct harm_sign exited = detect_unregistered_brokers(cluster);
+    if (exited.count)
+        return exited;
     if (!cluster->brokers || !health_of(cluster)->serving)
         return (struct harm_sign){0};
     const struct metadata_layout *layout = &cluster->scenario->layout;
@@ -66,15 +83,20 @@ static struct harm_sign detect_out_of_sync_replicas(const struct harm_view *view
 static void describe_out_of_sync_replica(const struct harm_view *view,
                                          const struct harm_sign *result, struct text *text)
 {
+    uint32_t exited = detect_unregistered_brokers(view->cluster).subject;
+    if (exited) {
+        text_add(text, "%s exited at %s because it could not register with a controller",
+                 node_name(view->cluster, exited),
+                 short_at(gave_up_registering_ns(view->cluster, exited)).text);
+        return;
+    }
     const struct scenario *scenario = view->cluster->scenario;
     const struct metadata_layout *layout = &scenario->layout;
     uint32_t partition = result->subject / layout->stride;
     uint32_t broker = metadata_replica(layout, partition, result->subject % layout->stride);
-    text_add(text, "%s %s out of the ISR of %s for the last %s", node_name(view->cluster, broker),
-             gave_up_registering_ns(view->cluster, broker)
-                 ? "exited because it could not register, and was"
-                 : "was running but",
-             partition_name(scenario, partition).text, short_span(result->length_ns).text);
+    text_add(text, "%s was running but out of the ISR of %s for the last %s",
+             node_name(view->cluster, broker), partition_name(scenario, partition).text,
+             short_span(result->length_ns).text);
 }
 
 const struct harm harm_replica_out_of_sync = {
