@@ -105,7 +105,7 @@ plan it '{"duration": "20s", "network": {"transport": "tcp"}, "elector": {"rules
     "timeline": [{"at": "7s", "do": "block-dial", "from": "b1", "by": "certificate"},
                  {"at": "8s", "do": "reset-connection", "from": "b1"}]}'
 run_on_scenario explain -v
-holds "a fenced broker's heartbeat is told" says_like 'broker heartbeat that b1 sent to c1 was lost at [0-9.]* s\. b1 could not dial c1'
+holds "a fenced broker's heartbeat is told" says_like 'handshake for heartbeats that b1 sent to c1 was lost at [0-9.]* s\. b1 could not dial c1'
 holds "so is the fetch that records waited for" says_like 'The fetch that b1 sent to b2'
 
 # ---- scenarios without a transport ----

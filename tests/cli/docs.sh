@@ -42,11 +42,11 @@ expect "  which must be the real one" 1 check_readme '```' '$ raftsim run split-
 expect "a README of 900 words passes" 0 check_readme {1..900}
 expect "  and a longer one fails" 1 check_readme {1..901}
 
-seq $((26960 - $(wc -w <"$tree/docs/a.md"))) | tee "$tree/docs/reference.md" >"$tree/docs/long.md"
-expect "26,960 words pass, not counting the reference" 0 check_readme ''
+seq $((27600 - $(wc -w <"$tree/docs/a.md"))) | tee "$tree/docs/reference.md" >"$tree/docs/long.md"
+expect "27,600 words pass, not counting the reference" 0 check_readme ''
 echo more >>"$tree/reports/methods.md"
 expect "one more word fails" 1 check_readme ''
-tells "  with the count" "have 26,961 words"
+tells "  with the count" "have 27,601 words"
 rm "$tree"/docs/{long,reference}.md
 
 touch "$tree"/docs/{1..22}.md

@@ -147,7 +147,7 @@ tells "heartbeats are under way too" "in flight: heartbeat from n2 to n3"
 explain scenarios/kraft-broker-crash.json --at 22s
 tells "partitions whose leader is down are told at an instant" "6 partitions: 2 leaderless and 0 under-replicated." \
     "orders/1 is assigned to the leader n2, which is down. The ISR is n2, n3, n1." "It leads 2 partitions."
-explain scenarios/kraft-broker-crash.json --at 28.2s
+explain scenarios/kraft-broker-crash.json --at 28.05s
 tells "and those whose next leader does not know yet" "orders/4 is assigned to the leader n1, which has not taken over yet. The ISR is n1, n3."
 explain scenarios/half-link.json
 tells "outages and the start add up to the headline" "no working leader for 51.4 s" "50.4 s in a run of 130 s. In addition, the election at startup took 1.0"

@@ -197,6 +197,13 @@ def left_isr(ctx, node, at, why):
     return ctx.facts.find("partition_changed", *at, partition=ctx.partition)
 
 
+@checks_sentence(r"^All replicas \({ns}\) had been in sync since {t}")
+def were_all_in_sync(ctx, replicas, since):
+    """Checks that the partition's ISR became these replicas at the stated time."""
+    return any(set(one["isr"]) == replicas
+               for one in ctx.facts.find("partition_changed", *since, partition=ctx.partition))
+
+
 @checks_sentence("^{n} had been the leader since {t}")
 def was_leader_since(ctx, node, since):
     """Checks that the node led the partition at the stated time, and stores the node as the broker to blame."""

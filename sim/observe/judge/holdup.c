@@ -18,6 +18,7 @@ struct short_text message_noun(uint8_t kind)
         [RAFT_MSG_PROPOSE] = "forwarded command",
         [RAFT_MSG_TIMEOUT_NOW] = "request to take over",
         [RAFT_MSG_REPLICATE] = "batch of records",
+        [RAFT_MSG_BROKER_VERSIONS] = "handshake for heartbeats",
         [RAFT_MSG_ALTER_PARTITION] = "ISR change",
         [RAFT_MSG_BEGIN_EPOCH] = "BeginQuorumEpoch request",
         [RAFT_MSG_END_EPOCH] = "EndQuorumEpoch request",
