@@ -22,8 +22,8 @@ done
 explain_generated_scenario kraft-4.3 crash
 holds "a fault is named once, in words" says_once "the crash of b1"
 holds "the timeline runs from the last heartbeat to the new leader" \
-    says_like "30.726 s .* last heartbeat from b1. 40.790 s c2 fenced b1.* 40.820 s b2 took over"
-tells "the suggested instant is in the partition's outage" "--at 36417ms"
+    says_like "30.729 s .* last heartbeat from b1. 40.841 s c2 fenced b1.* 40.871 s b2 took over"
+tells "the suggested instant is in the partition's outage" "--at 36442ms"
 
 sed -n '/^<!-- file mine.json/,/^```$/{/^[{ }]/p; /^```$/q}' docs/tutorial.md >"$folder/mine.json"
 run_explain mine.json --seed 6
