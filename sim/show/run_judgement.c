@@ -130,6 +130,8 @@ static uint32_t add_warning(const struct run *run, const struct objective_answer
         objective_reason_text(deciding_objective(answers), text);
         return 0;
     }
+    if (!run->account.harms)
+        return add_worst_harm(run, run->account.excused, text);
     text_add(text, "as expected, ");
     return add_worst_harm(run, run->account.harms, text);
 }

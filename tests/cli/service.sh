@@ -123,7 +123,7 @@ holds "  from its later waits" metric_satisfies client.wait_ms '. < 50'
 # ---- unplanned elections ----
 
 write_etcd_scenario syncs 600s "$writer" '"disk": {"fsync": {"mixture": [[0.99, "3ms"], [0.01, "2500ms"]]}}'
-check_harms "elections that the cluster's own disks cause are term churn" "client-outage requests-failed term-churn" syncs
+check_harms "elections that the cluster's own disks cause are term churn" "long-outage client-outage requests-failed term-churn" syncs
 tells "  and are called unplanned" "unplanned elections in 600 s"
 unplanned=$(jq '.metrics["elections.unplanned"]' "$folder/json")
 expect "sweep counts them" 0 "$program" sweep "$folder/syncs.json" --seeds 1..1

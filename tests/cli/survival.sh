@@ -45,7 +45,7 @@ check_harms "a running replica that never rejoins is a harm" replica-out-of-sync
 check_harms "a power loss every minute is a harm" client-outage kafka '' --set duration=295s \
     --set 'chaos=[{"every": "60s", "do": "crash", "node": "partition-leader:t/0", "for": "20s", "power": true}]'
 pauses='chaos=[{"every": "10s", "do": "pause", "node": "leader", "for": "4s"}]'
-check_harms "so are frequent short pauses" client-outage consul '' --set "$pauses" --set cluster.raft.preset=k3s
+check_harms "so are frequent short pauses" "long-outage client-outage" consul '' --set "$pauses" --set cluster.raft.preset=k3s
 check_harms "  also without a client" long-outage consul '' --set "$pauses" --set cluster.raft.preset=k3s --set clients=null
 check_harms "stopping a stuck leader does not hide that it was stuck" not-survived consul \
     "$(fault_entry disk-stall leader 25s), $(fault_entry stop leader 5s 54s)"
@@ -63,7 +63,7 @@ for length in 6s 40s; do
 done
 check_harms "so has one that resumes within a long session" "" kafka "$(fault_entry pause b1 20s)" --set elector.timeout=60s
 check_harms "but no timeout excuses more than a minute" long-outage kafka "$(fault_entry pause b1 61s)" --set elector.timeout=200s --set clients=null
-check_harms "six crashes that cost a tenth of the time are a harm" client-outage consul '' --set duration=600s \
+check_harms "six crashes that cost a tenth of the time are a harm" "long-outage client-outage" consul '' --set duration=600s \
     --set 'chaos=[{"do": "crash", "node": "leader", "every": "80s", "for": "10s", "from": "60s"}]'
 
 # ---- healthy clusters ----

@@ -102,7 +102,7 @@ def harms_named_by_commands(commands, run, titles):
     commands.run_text("test", "s.json", "--jobs", "1", "--junit", "junit.xml")
     names = re.findall(r'name="(?:expected_)?harm\.([a-z-]+)"', (commands.folder / "junit.xml").read_text())
     yield "test", names[0] if names else None
-    if run["light"] == "amber":
+    if run["light"] == "amber" and run["harms"]:
         shrunk = commands.run_json("shrink", "s.json", "--out", "min.json", "--budget", "20ms", "--jobs", "1")
         named = shrunk["harm"] if shrunk else re.findall(r": (\S+) in seed \d+ clears up", commands.complaint)[0]
         # shrink targets the most serious harm that the scenario does not expect.

@@ -234,7 +234,7 @@ def frequent_failures(outcomes: list[tuple[float, bool]], limit: float, scale: f
     return ""
 
 
-def find_symptoms(history: RequestHistory, failover: float, scale: float) -> dict[str, str]:
+def find_symptoms(history: RequestHistory, timeout: float, failover: float, scale: float) -> dict[str, str]:
     """Compares the requests of one client or partition with the limits in docs/measures.md. Returns a symptom and its
     details for each limit that they exceed. The limits are first multiplied by `scale`. A scale above 1 finds only
     clear symptoms; a scale below 1 also finds borderline ones."""
@@ -252,7 +252,7 @@ def find_symptoms(history: RequestHistory, failover: float, scale: float) -> dic
                 total, count, first = 0.0, 0, start
             total, count = total + end - start, count + 1
             excess = total - (end - first) / 10
-            if excess > min(2 * longest, max(10, 3 * total / count) * scale):
+            if count >= 4 and excess > min(10, 10 * timeout) * scale:
                 found["many waits"] = f"waits exceed a tenth of the time by {excess:.2f} s at {end:.2f} s"
     # Timeouts arrive later than refusals, so look for frequent failures in both request order and reply order. A clear
     # symptom (scale > 1) must show in both orders, a borderline one in either.
@@ -276,7 +276,7 @@ def find_symptoms(history: RequestHistory, failover: float, scale: float) -> dic
 
 def find_all_symptoms(scenario: Json, histories: dict[str, RequestHistory], scale: float) -> dict[str, str]:
     return {symptom: f"{name}: {details}" for name, history in histories.items()
-            for symptom, details in find_symptoms(history, election_and_failover_limits(scenario)[1], scale).items()}
+            for symptom, details in find_symptoms(history, *election_and_failover_limits(scenario), scale).items()}
 
 
 def worse_variants(scenario: Json, exceeded_at: float) -> dict[str, Json]:

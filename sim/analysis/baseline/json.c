@@ -9,8 +9,9 @@
 
 void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool passed)
 {
-    cJSON_AddStringToObject(object, "light",
-                            light_name(light_of(passed, has_harm_after_change(harms))));
+    cJSON_AddStringToObject(
+        object, "light",
+        light_name(light_of(passed, has_harm_after_change(harms) || harms->excused)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = harms->harms[0] | harms->harms[1]; left;)
         cJSON_AddItemToArray(

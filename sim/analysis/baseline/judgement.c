@@ -50,6 +50,9 @@ static void add_warning(const struct baseline_check *check, struct text *text)
                      text);
     else if (check->upgrade.count)
         text_add(text, "this version of raftsim gives other results; save the baseline again");
+    else if (harms->excused)
+        text_add(text, "%s " EXCUSED_PREDICATE,
+                 format_runs_out_of_total(harms->excused, harms->seeds).text);
     else
         objective_reason_text(deciding_objective(&check->objectives), text);
 }
@@ -57,8 +60,8 @@ static void add_warning(const struct baseline_check *check, struct text *text)
 enum light baseline_light(const struct baseline_check *check)
 {
     return light_of(objectives_verdict(&check->objectives, check->verdict) == VERDICT_PASS,
-                    change_has_caveat(&check->change) || check->upgrade.count ||
-                        objectives_amber_reason(&check->objectives));
+                    change_has_caveat(&check->change) || check->change.harms.excused ||
+                        check->upgrade.count || objectives_amber_reason(&check->objectives));
 }
 
 void baseline_reason(const struct baseline_check *check, struct text *text)

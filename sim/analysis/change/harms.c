@@ -332,6 +332,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         count_harms_of_seed(&comparison, &pair, ~first->lacks, runs->first + second->shift + job);
         if (first->plan)
             tally_ack_strength(&comparison, &pair, runs->first + second->shift + job);
+        comparison.excused += pair.accounts[1]->excused != 0;
         comparison.seeds++;
     }
     free(pair.clients);

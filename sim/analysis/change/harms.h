@@ -39,6 +39,7 @@ struct harm_comparison {
      * harms normally rank above a long outage, but drop below it in a run where the outage cost
      * more time (harms_ranked_below_long_outage). */
     uint32_t outweighed;
+    uint64_t excused; /* runs of B with a harm in account.excused */
     /* `gone` is the bit set of the checks that only the changed scenario fails, because the problem
      * that they expect no longer occurs. `gone_runs` counts the runs with such a failure. */
     uint64_t gone, gone_runs;

@@ -24,7 +24,7 @@ enum light compare_side_light(const struct variant *variant)
     const struct change_verdict *change = &variant->change;
     return light_of(scenario_gate_verdict(variant) == VERDICT_PASS &&
                         change->rating != RATING_UNSAFE,
-                    change_has_caveat(change) || *variant->missed.name ||
+                    change_has_caveat(change) || change->harms.excused || *variant->missed.name ||
                         objectives_amber_reason(&variant->objectives));
 }
 
@@ -129,6 +129,8 @@ void judge_compared_scenarios(struct compare_report *report, double tolerance)
                                      tolerance,
                                      report->is_part ? JUDGE_RISKS : JUDGE_SETTINGS,
                                      {&report->variants[0].objectives, &variant->objectives}});
+        if (report->is_part) /* raftsim chose the client of the standard faults */
+            variant->change.harms.excused = 0;
     }
     for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
         for (uint32_t i = 0; i < criteria->count; i++)

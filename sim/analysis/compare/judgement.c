@@ -81,6 +81,9 @@ void compare_side_reason(const struct compare_report *report, uint32_t side, str
     }
     if (*variant->missed.name && of_objectives != VERDICT_EXPECTATION)
         text_add(text, " B fails %s (%s).", variant->missed.name, variant->missed.value);
+    if (change->harms.excused)
+        text_add(text, " Under B, %s " EXCUSED_PREDICATE ".",
+                 format_runs_out_of_total(change->harms.excused, change->harms.seeds).text);
     bool states_rate = change->reason == REASON_NEEDLESS && change->rating == RATING_WORSE;
     if (change->veto.count && !states_rate) {
         text_add(text, " ");

@@ -161,6 +161,8 @@ void headline_text(const struct explain *explain, struct text *text)
     else if (latency != UINT32_MAX)
         text_add(text, "%s%s was %s", gap, run->findings[latency].expectation->text,
                  run->findings[latency].got_text);
+    else if (!run->account.harms && run->account.excused)
+        account_harm_text(run, harms_first_in_table(run->account.excused), text);
     else if (!run->account.harms)
         harmless_headline(explain, text);
     if (run->account.harms && longest_unexplained_wait(run) &&

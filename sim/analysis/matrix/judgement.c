@@ -74,7 +74,7 @@ static void add_row_reason(const struct matrix *matrix, uint32_t row, struct tex
     const struct short_text failed = format_runs_out_of_total(outcome->failure.runs, runs->done);
     enum verdict verdict = row_verdict(matrix, row);
     if (verdict == VERDICT_PASS
-            ? !outcome->harms && !outcome->misses
+            ? !outcome->harms && !outcome->misses && !outcome->excused
             : verdict == objectives_verdict(&variant->objectives, VERDICT_PASS)) {
         objective_reason_text(deciding_objective(&variant->objectives), text);
     } else if (verdict == VERDICT_SAFETY) {
@@ -99,6 +99,9 @@ static void add_row_reason(const struct matrix *matrix, uint32_t row, struct tex
         text_add(text, "%s %s",
                  format_runs_out_of_total(outcome->with_harm[harm].runs, runs->done).text,
                  harm_summary_phrase(harm, runs_failed_library(runs)));
+    } else if (!outcome->misses) {
+        text_add(text, "%s " EXCUSED_PREDICATE,
+                 format_runs_out_of_total(outcome->excused, runs->done).text);
     } else {
         text_add(text, "%s fails (%s)", variant->missed.name, variant->missed.value);
     }

@@ -39,6 +39,7 @@ static struct row_outcome summarise_run_outcomes(const struct runs *runs, uint32
         uint32_t harms = facts->account.harms & ~harms_implied(facts->account.harms);
         outcome.harms |= harms;
         outcome.outweighed |= facts->account.outweighed;
+        outcome.excused += facts->account.excused != 0;
         outcome.harmed += harms != 0;
         for (harms = facts->account.harms; harms; harms &= harms - 1)
             count_and_keep_first_seed(&outcome.with_harm[harms_first_in_table(harms)], seed);
@@ -62,7 +63,7 @@ static void fill_row_from_outcome(struct table_row *row, const struct row_outcom
         [VERDICT_LIVENESS] = "no leader",      [VERDICT_EXPECTATION] = "check failed",
         [VERDICT_UNDECIDED] = "undecided",     [VERDICT_PASS] = "ok"};
     bool passed = outcome->verdict == VERDICT_PASS;
-    row->light = light_of(passed && row->runs, outcome->harms);
+    row->light = light_of(passed && row->runs, outcome->harms || outcome->excused);
     text_add(&row->verdict, "%s",
              !row->runs                  ? "not run"
              : outcome->broken.runs      ? words[VERDICT_SAFETY]

@@ -17,6 +17,7 @@ struct row_outcome {
      * there is no leader. `outweighed` is used to pick the most serious harm: its harms normally
      * rank above a long outage, but rank below it here because the outage cost more time. */
     uint32_t harms, outweighed;
+    uint64_t excused; /* runs with a harm in account.excused */
     struct side_failure with_harm[HARM_COUNT];
     uint64_t harmed; /* runs with any harm */
     /* True if some run failed a check for a real reason. A check that expects a problem, such as a

@@ -8,7 +8,7 @@
 #include "sim/observe/pool/columns.h"
 
 /* Columns of a table before those of metrics. */
-enum { STORE_RUN_FIXED = 14, STORE_EPISODE_FIXED = 8, STORE_ASKED = 5 };
+enum { STORE_RUN_FIXED = 15, STORE_EPISODE_FIXED = 8, STORE_ASKED = 5 };
 
 struct store {
     sqlite3 *handle;

@@ -17,7 +17,7 @@ static enum judgement_word word_of(const struct suite *suite, const struct suite
     bool is_library_test =
         settings_have_backend(suite->settings) && (one->swarm || one->for_user_code);
     bool warns = one->kind < SUITE_AS_EXPECTED || (one->left_out && !one->deselected) ||
-                 (one->kind == SUITE_AS_EXPECTED && !is_library_test);
+                 (one->kind < SUITE_PASSED && !is_library_test);
     return judgement_word_for(suite_kind_status(one->kind), light_of(true, warns));
 }
 
@@ -47,6 +47,8 @@ static void add_outcome(const struct suite_case *one, struct text *text)
     else if (one->kind == SUITE_AS_EXPECTED)
         text_add(text, "as expected, %s",
                  one->harm[harms_most_serious(one->harms, one->outweighed)].words);
+    else if (one->kind == SUITE_EXCUSED)
+        text_add(text, "it " EXCUSED_PREDICATE);
     else if (one->kind == SUITE_VETOED)
         text_add(text, "a timeout is shorter than in the baseline, which is not advised");
     else if (one->kind == SUITE_UPGRADED)

@@ -66,7 +66,7 @@ static void add_case_row(struct overview *overview, const struct suite_case *one
         text_add(table_begin_detail(row), "%s", text_of(&one->change_words));
     if (one->harms)
         suite_describe_harms(one, table_begin_detail(row));
-    if (one->kind <= SUITE_AS_EXPECTED)
+    if (one->kind < SUITE_PASSED)
         suite_add_replay_command(overview->suite, one, &row->command);
 }
 

@@ -192,6 +192,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
         head.kind = try_own(state, one, scenario, &report);
         head.harms = one->swarm ? 0 : run->account.harms & ~harms_implied(run->account.harms);
         head.silence = silent_node_find(run->silence, run->cluster);
+        head.excused = !one->swarm && run->account.excused;
         head.outweighed = run->account.outweighed;
         head.unexpected = head.harms & account_unexpected(&run->account);
     } else {

@@ -41,8 +41,8 @@ uint64_t sweep_count_strict_failures(const struct sweep *sweep)
 enum light sweep_light(const struct sweep *sweep, int status)
 {
     return light_of(status == verdict_status(VERDICT_PASS),
-                    sweep_harms(sweep) || sweep->harms_unknown || sweep->runs == 0 ||
-                        objectives_amber_reason(&sweep->objectives));
+                    sweep_harms(sweep) || sweep->excused || sweep->harms_unknown ||
+                        sweep->runs == 0 || objectives_amber_reason(&sweep->objectives));
 }
 
 static bool are_all_harms_expected(const struct sweep *sweep)
@@ -136,6 +136,9 @@ void sweep_describe_pass_warning(const struct sweep *sweep, struct text *text)
     if (sweep->runs && !sweep_harms(sweep) && !sweep->harms_unknown) {
         if (objectives_amber_reason(&sweep->objectives))
             objective_reason_text(deciding_objective(&sweep->objectives), text);
+        else if (sweep->excused)
+            text_add(text, "%s " EXCUSED_PREDICATE,
+                     format_runs_out_of_total(sweep->excused, sweep->runs).text);
         return;
     }
     text_add(text, "%s", are_all_harms_expected(sweep) ? "as expected, " : "");

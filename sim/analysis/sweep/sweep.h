@@ -116,6 +116,7 @@ struct sweep {
     /* The same without the runs in which the harm follows from a graver one: what pages print. */
     struct harm_runs news[HARM_COUNT];
     uint32_t outweighed;    /* in any run: see harms_ranked_below_long_outage */
+    uint64_t excused;       /* runs with a harm in account.excused */
     uint64_t harms_unknown; /* runs of an older store: they may have more harms than are counted */
     bool predates_doubt;    /* the store is from before too few runs made a check undecided */
     uint64_t hash;          /* of all runs, whatever their order */

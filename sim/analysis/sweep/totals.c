@@ -195,6 +195,7 @@ static void count_liveness_and_harms(struct sweep *sweep, const struct result *r
     sweep->live += !run->absent && run->verdict != VERDICT_UNDECIDED &&
                    (run->judged || result_met_until(run, sweep->scenario)) &&
                    !has_lasting_harm(run->harms);
+    sweep->excused += run->excused != 0;
     if (!run->harms)
         return;
     sweep->outweighed |= run->outweighed;

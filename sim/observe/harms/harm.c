@@ -47,7 +47,8 @@ enum harm_id harm_find(const char *name)
 /* Bundles what the functions that detect harms need to know about the run. */
 struct harm_view harm_view_of(const struct cluster_state *cluster, const struct measures *measures)
 {
-    return (struct harm_view){cluster, measures, health_of(cluster)->stall.typical_timeout_ns};
+    return (struct harm_view){cluster, measures,
+                              .timeout_ns = health_of(cluster)->stall.typical_timeout_ns};
 }
 
 struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view)

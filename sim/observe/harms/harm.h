@@ -30,6 +30,9 @@ struct harm_view {
     const struct cluster_state *cluster;
     const struct measures *measures;
     uint64_t timeout_ns; /* election timeout (upper end) of the median voter */
+    /* Count all that clients suffered, including their requests to a faulty node (faulty_node.h).
+     */
+    bool as_client;
 };
 
 struct harm_view harm_view_of(const struct cluster_state *cluster, const struct measures *measures);
@@ -50,6 +53,7 @@ struct harm_sign {
     /* `limit_ns` and `limit_count` apply to HARM_STATE and HARM_EXCESS. */
     uint64_t limit_ns;    /* a longer length_ns is not ordinary */
     uint64_t limit_count; /* the smallest count that is a harm, if smaller counts are normal */
+    bool repeated;        /* the outages were too frequent, rather than too long */
     /* The remaining fields apply only to HARM_STATE. */
     /* A condition shorter than this, such as a request in flight, is ignored. */
     uint64_t ordinary_ns;
@@ -118,6 +122,11 @@ struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view);
 uint32_t harms_not_checked(const struct cluster_state *cluster);
 /* Returns true if the metric is in the space-separated list. A trailing * matches any suffix. */
 bool metric_list_contains(const char *list, const char *metric);
+
+/* Ends the description of a harm in account.excused. */
+#define EXCUSED_REASON "only because a client kept asking a faulty node"
+/* Completes "3 runs ..." for the runs with such a harm. */
+#define EXCUSED_PREDICATE "had failed or slow requests, " EXCUSED_REASON
 
 /* ---- sets of harms ---- */
 

@@ -1,19 +1,16 @@
 #include "sim/observe/harms/outages.h"
 
 #include "sim/cluster/faults.h"
-#include "sim/observe/harms/series.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Short leader outages are a harm if their total time exceeds both a third of the run and
- * MANY_OUTAGES times the length of an ordinary failover. */
-enum { MANY_OUTAGES = 3 };
 /* A client's request timeout is added to the time that the client may wait. The added timeout is
  * capped at these values, which are the defaults of real clients. */
 #define CLIENT_TIMEOUT_MAX_NS (10 * NS_PER_S)
 #define PRODUCER_TIMEOUT_MAX_NS (30 * NS_PER_S)
 
-uint64_t quorum_start_ns(const struct scenario *scenario)
+/* Returns when the scenario launches the last process that a quorum needs. */
+static uint64_t quorum_launch_ns(const struct scenario *scenario)
 {
     uint64_t earliest_ns = NS_MAX;
     for (uint32_t last = 1; last <= scenario->node_count; last++) {
@@ -27,13 +24,30 @@ uint64_t quorum_start_ns(const struct scenario *scenario)
     return earliest_ns;
 }
 
+/* Returns how long the processes of the first quorum took to start. */
+static uint64_t quorum_startup_ns(const struct harm_view *view)
+{
+    const struct scenario *scenario = view->cluster->scenario;
+    const struct episode *cold_start;
+    measures_episodes(view->measures, &cold_start);
+    uint64_t launch_ns = quorum_launch_ns(scenario);
+    if ((scenario->warm_start && !launch_ns) || cold_start->quorum_ns < launch_ns)
+        return 0;
+    return min_u64(cold_start->quorum_ns - launch_ns, distribution_high(&scenario->startup));
+}
+
+uint64_t quorum_start_ns(const struct harm_view *view)
+{
+    return quorum_launch_ns(view->cluster->scenario) + quorum_startup_ns(view);
+}
+
 struct interval outage_downtime(const struct harm_view *view, const struct outage *outage)
 {
     uint64_t from_ns = outage->from_ns;
     if (outage->subject == OUTAGE_OF_PARTITION)
         from_ns = outage->failover->stopped_ns;
     else if (outage->cold_start && outage_length_ns(outage) > ordinary_failover_max_ns(view, false))
-        from_ns = quorum_start_ns(view->cluster->scenario);
+        from_ns = quorum_start_ns(view);
     return (struct interval){min_u64(from_ns, outage->to_ns), outage->to_ns};
 }
 
@@ -44,27 +58,24 @@ uint64_t long_downtime_ns(const struct harm_view *view, const struct outage *out
     return length_ns > ordinary_failover_max_ns(view, of_partition) ? length_ns : 0;
 }
 
-bool short_outages_add_up(const struct harm_view *view)
+const struct metadata_topic *flow_topic(const struct harm_view *view, struct flow_id id)
 {
-    const struct episode *outages;
-    if (measures_episodes(view->measures, &outages) <= MANY_OUTAGES)
-        return false;
-    uint64_t all_ns = 0;
-    /* Without clients or partitions there are no client waits to check, so look for a series of
-     * frequent leader outages instead. */
-    bool checks_series = !view->cluster->scenario->client_count && !view->cluster->brokers;
-    struct outage_series series = {0};
-    for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF(LEADER), &one);) {
-        struct interval outage = outage_downtime(view, &one);
-        if (outage.from_ns > measures_duration_ns(view->measures))
-            break; /* shares of time leave out the extra time */
-        all_ns += outage.to_ns - outage.from_ns;
-        if (checks_series && !one.cold_start && outage.to_ns - outage.from_ns >= LONG_WAIT_NS &&
-            outage_series_add(&series, outage, ordinary_failover_max_ns(view, false)))
-            return true;
+    const struct scenario *scenario = view->cluster->scenario;
+    if (!is_client_commands_or_reads(id)) {
+        uint32_t partition = flow_partition(measures_service(view->measures), id);
+        return &scenario->topics[scenario->layout.topic_of[partition]];
     }
-    return all_ns > MANY_OUTAGES * ordinary_failover_max_ns(view, false) &&
-           all_ns > measures_duration_ns(view->measures) / 3;
+    const struct client_plan *plan = &scenario->clients[id.number - 1];
+    return plan->kind == CLIENT_PRODUCES || plan->kind == CLIENT_CONSUMES
+               ? &scenario->topics[plan->topic]
+               : NULL;
+}
+
+bool outage_affects_topic(const struct outage *outage, const struct metadata_topic *topic)
+{
+    return outage->subject == OUTAGE_OF_LEADER ||
+           (topic && outage->who.number >= topic->first &&
+            outage->who.number < topic->first + topic->count);
 }
 
 const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id)
@@ -109,7 +120,7 @@ static uint64_t longest_request_timeout_ns(const struct scenario *scenario, stru
 static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct scenario *scenario = view->cluster->scenario;
-    uint64_t failover_ns = ordinary_failover_max_ns(view, view->cluster->brokers);
+    uint64_t failover_ns = ordinary_failover_max_ns(view, flow_topic(view, id));
     return max_u64(failover_ns, healthy_request_limit_ns(view->cluster)) +
            (!is_client_commands_or_reads(id)
                 ? 0
@@ -118,8 +129,7 @@ static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, stru
 
 uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
 {
-    uint64_t left_ns =
-        DERIVED_LIMIT_MAX_NS - ordinary_failover_max_ns(view, view->cluster->brokers);
+    uint64_t left_ns = DERIVED_LIMIT_MAX_NS - ordinary_failover_max_ns(view, flow_topic(view, id));
     return wait_limit_without_timeout_ns(view, id) +
            min_u64(longest_request_timeout_ns(view->cluster->scenario, id), left_ns);
 }
@@ -130,27 +140,25 @@ static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to
     return max_u64(from_ns, min_u64(to_ns, during.to_ns)) - from_ns;
 }
 
-#define ALL_PARTITIONS UINT32_MAX
-
-/* Returns how much of `during` is covered by outages of the Raft leader and of `partition`, which
- * may be ALL_PARTITIONS. Counting may stop once the sum reaches the length of `during`. */
+/* Returns how much of `during` is covered by outages that affect `topic`. Counting may stop once
+ * the sum reaches the length of `during`. */
 static uint64_t outage_overlap_ns(const struct harm_view *view, struct interval during,
-                                  uint32_t partition)
+                                  const struct metadata_topic *topic)
 {
     uint64_t total_ns = 0;
     for (struct outage one = {0};
          total_ns < during.to_ns - during.from_ns &&
          outage_next(view->measures, OUTAGES_OF(LEADER) | OUTAGES_OF(WRITES), &one);)
-        if (one.subject == OUTAGE_OF_LEADER || partition == ALL_PARTITIONS ||
-            one.who.number == partition)
+        if (outage_affects_topic(&one, topic))
             total_ns += overlap_ns(during, one.from_ns, one.to_ns);
     return total_ns;
 }
 
 /* Returns true if a node crashed or paused, or there was an outage, during the interval. */
-static bool had_node_failure_or_outage(const struct harm_view *view, struct interval during)
+static bool had_node_failure_or_outage(const struct harm_view *view, struct flow_id id,
+                                       struct interval during)
 {
-    if (outage_overlap_ns(view, during, ALL_PARTITIONS))
+    if (outage_overlap_ns(view, during, flow_topic(view, id)))
         return true;
     const struct fault_query query = {.during = timespan(during.from_ns, during.to_ns),
                                       .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
@@ -167,24 +175,29 @@ uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *
      * before it. */
     uint64_t limit_ns = wait_limit_without_timeout_ns(view, wait->flow);
     struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
-    bool excused = wait_length_ns(wait) > limit_ns && had_node_failure_or_outage(view, during);
-    return excused ? failover_wait_limit_ns(view, wait->flow) : limit_ns;
+    if (wait_length_ns(wait) > limit_ns && had_node_failure_or_outage(view, wait->flow, during))
+        limit_ns = failover_wait_limit_ns(view, wait->flow);
+    return limit_ns +
+           (wait->first && wait->from_ns < quorum_start_ns(view) ? quorum_startup_ns(view) : 0);
 }
 
 uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait)
 {
     const struct interval during = {wait->from_ns, wait->to_ns};
     /* A consumer waits for one partition, so count no failovers of other partitions. */
-    uint32_t partition = wait->flow.kind == FLOW_CONSUMER
-                             ? flow_partition(measures_service(view->measures), wait->flow)
-                             : ALL_PARTITIONS;
-    return outage_overlap_ns(view, during, partition) + wait->excused_ns +
+    struct metadata_topic one = {.count = 1};
+    const struct metadata_topic *topic = flow_topic(view, wait->flow);
+    if (wait->flow.kind == FLOW_CONSUMER) {
+        one.first = flow_partition(measures_service(view->measures), wait->flow);
+        topic = &one;
+    }
+    return outage_overlap_ns(view, during, topic) + wait->excused_ns +
            longest_request_timeout_ns(view->cluster->scenario, wait->flow);
 }
 
 /* Returns true if the client's requests kept failing for longer than an ordinary failover plus the
  * time that connections need to recover. The time counts from the last start or end of a fault. */
-static bool did_requests_keep_failing(const struct harm_view *view,
+static bool did_requests_keep_failing(const struct harm_view *view, struct flow_id id,
                                       const struct client_flow *client)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -194,7 +207,7 @@ static bool did_requests_keep_failing(const struct harm_view *view,
         from_ns = max_u64(from_ns, fault->running ? fault->began_ns : fault_end_ns(fault));
     }
     return client->asked_ns > from_ns + cluster->scenario->connections.recovery_ns +
-                                  ordinary_failover_max_ns(view, cluster->brokers);
+                                  ordinary_failover_max_ns(view, flow_topic(view, id));
 }
 
 uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id)
@@ -202,13 +215,13 @@ uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id)
     const struct service *service = measures_service(view->measures);
     const struct client_flow *client = client_flow_at(service, id);
     /* Within this time, a request to a healthy node would have ended the wait or its excuse. */
-    if (client->excused_ns && client->flow.served &&
+    if (!view->as_client && client->excused_ns && client->flow.served &&
         client->excused_ns >= longest_request_timeout_ns(view->cluster->scenario, id))
         return NS_MAX;
     bool waits =
         client->flow.since_ns != NS_MAX &&
         (!client_has_stopped_sending(view->cluster, id) || !client_was_served(service, id.number) ||
-         did_requests_keep_failing(view, client));
+         did_requests_keep_failing(view, id, client));
     return waits ? client->flow.since_ns : NS_MAX;
 }
 

@@ -18,17 +18,18 @@
     "startup.* failover* outage.total_ms outage.longest_ms leaderless_ms partition.total_ms "      \
     "partition[* partition.unavailable_ms partition.longest_outage_ms"
 
-/* Returns the time by which a quorum of the initial voters has started. */
-uint64_t quorum_start_ns(const struct scenario *scenario);
+/* Returns the time by which a quorum of the initial voters has started, including `startup`. */
+uint64_t quorum_start_ns(const struct harm_view *view);
 /* Returns the part of a leader's outage in which no leader worked. A partition's old leader may
  * work while it is being replaced. A long cold start counts only from when a quorum had started. */
 struct interval outage_downtime(const struct harm_view *view, const struct outage *outage);
 /* Returns that downtime if it exceeds the limit of an ordinary failover, and otherwise 0. */
 uint64_t long_downtime_ns(const struct harm_view *view, const struct outage *outage);
-/* Returns true if the periods without a leader, even if each is short, together take so much of the
- * run that they are a harm. */
-bool short_outages_add_up(const struct harm_view *view);
 
+/* Returns the topic that the client or partition depends on, or NULL for a client of Raft. */
+const struct metadata_topic *flow_topic(const struct harm_view *view, struct flow_id id);
+/* Returns true for an outage of the Raft leader or of a partition of `topic`, which may be NULL. */
+bool outage_affects_topic(const struct outage *outage, const struct metadata_topic *topic);
 /* Returns how long an ordinary failover may keep this client or partition waiting, including the
  * client's request timeout. */
 uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id);

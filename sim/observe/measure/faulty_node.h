@@ -1,5 +1,5 @@
 /* Decides whether a request went to a faulty node of a cluster that worked. Such a request counts
- * as failed or slow, but is no harm: another node would have served it. */
+ * as failed or slow, but the verdict excuses it: another node would have served it. */
 #ifndef SIM_OBSERVE_MEASURE_FAULTY_NODE_H
 #define SIM_OBSERVE_MEASURE_FAULTY_NODE_H
 

@@ -84,7 +84,7 @@ void service_reset_statistics(void *state, const struct cluster_state *cluster)
     memset(service->any, 0, sizeof service->any);
     service->wait_count = service->slowest_ns = service->pending_ns = service->committed = 0;
     service->slowest_wait_ns = 0;
-    service->backlog = service->consumer_backlog = (struct backlog){0};
+    service->backlog = service->backlog_of_all = service->consumer_backlog = (struct backlog){0};
     packed_clear(&service->owners);
     free_consumer_statistics(service);
     if (scenario->consumer_count)
@@ -169,8 +169,8 @@ static bool is_longer_period(const struct stretch *a, const struct stretch *b)
  * longest such period is saved as its backlog: the time in which requests were queueing up. A
  * period is measured by the arrival times of the replies. So a failover, whose slow replies arrive
  * all at once, gives only a short period. */
-static void update_backlog(struct service *service, struct slow_stretch *slow, struct flow_id id,
-                           uint64_t took_ns)
+static void update_backlog(const struct service *service, struct backlog *backlog,
+                           struct slow_stretch *slow, struct flow_id id, uint64_t took_ns)
 {
     /* A consumed record needs both a write and a fetch, so it may take twice as long. */
     bool consumes = id.kind == FLOW_CONSUMER;
@@ -179,7 +179,6 @@ static void update_backlog(struct service *service, struct slow_stretch *slow, s
         slow->credit -= slow->credit > 0;
         return;
     }
-    struct backlog *backlog = consumes ? &service->consumer_backlog : &service->backlog;
     if (!slow->credit)
         slow->stretch.count = 0;
     slow->credit += slow->credit < SLOW_CREDIT_MAX;
@@ -245,7 +244,8 @@ static void on_client_success(struct service *service, struct flow_id id, uint64
         client->failed += is_counted(service, sent_ns);
     else
         client->succeeded += is_counted(service, sent_ns);
-    client->failing_credit -= client->failing_credit > 0;
+    client->bursts.credit -= client->bursts.credit > 0;
+    client->all_bursts.credit -= client->all_bursts.credit > 0;
 }
 
 /* Adds a successful request's latency to the tracking of periods of slow requests. Also updates the
@@ -259,12 +259,14 @@ static void record_client_latency(struct service *service, struct flow_id id, ui
     uint64_t counted_ns = sent_ns >= client->first.to_ns ? took_ns : 0;
     if (!request_needed_repair(service->cluster, sent_ns))
         service->slowest_ns = max_u64(service->slowest_ns, counted_ns);
+    if (call)
+        update_backlog(service, &service->backlog_of_all, &client->all_slow, id, took_ns);
     /* The faults are searched only for a request that is slow enough to change a result. */
     if (call && took_ns > min_u64(service->slowest_wait_ns, LONG_WAIT_NS) &&
         call_went_to_faulty_node(service->cluster, call, &client->old_faults))
         return;
     service->slowest_wait_ns = max_u64(service->slowest_wait_ns, counted_ns);
-    update_backlog(service, &client->flow.slow, id, took_ns);
+    update_backlog(service, &service->backlog, &client->flow.slow, id, took_ns);
 }
 
 /* Counts a successful reply and its latency, and notes whether it skipped a sequence number. */
@@ -272,7 +274,8 @@ static void on_client_reply(struct service *service, struct flow_id id, uint32_t
                             uint64_t sent_ns, const struct call *call)
 {
     struct client_flow *client = mutable_client_flow(service, id);
-    client->skipped |= sequence > client->next_sequence;
+    if (sequence > client->next_sequence)
+        client->bursts.skipped = client->all_bursts.skipped = true;
     client->next_sequence = (uint32_t)max_u64(client->next_sequence, sequence + 1u);
     on_client_success(service, id, sent_ns);
     record_client_latency(service, id, sent_ns, call);
@@ -289,23 +292,23 @@ static void on_client_failure(struct service *service, struct flow_id id, uint64
 
 /* Tracks the period in which the client keeps failing now and then, and counts the bursts of
  * consecutive failures in that period. */
-static void track_failure_bursts(struct client_flow *client, uint64_t sent_ns, bool same_burst)
+static void track_failure_bursts(struct failure_bursts *bursts, uint64_t sent_ns, bool same_burst)
 {
-    if (!client->failing_credit) {
-        client->failing = (struct stretch){0};
-        client->skipped = true; /* the first failure of a period always counts */
+    if (!bursts->credit) {
+        bursts->current = (struct stretch){0};
+        bursts->skipped = true; /* the first failure of a period always counts */
     }
-    client->failing_credit += FAILING_ONE_IN - 1;
+    bursts->credit += FAILING_ONE_IN - 1;
     /* Count each burst once. A success that skips sequence numbers shows that a run of unsuccessful
      * requests has ended, so the next failure counts as a new burst. Arrival order would not show
      * this, because refusals arrive at once and timeouts arrive late. */
-    if (!client->skipped || same_burst)
+    if (!bursts->skipped || same_burst)
         return;
-    client->skipped = false;
-    extend_period_to(&client->failing, sent_ns);
-    if (client->failing.count >= FAILURE_BURSTS_MIN &&
-        is_longer_period(&client->failing, &client->worst_failing))
-        client->worst_failing = client->failing;
+    bursts->skipped = false;
+    extend_period_to(&bursts->current, sent_ns);
+    if (bursts->current.count >= FAILURE_BURSTS_MIN &&
+        is_longer_period(&bursts->current, &bursts->worst))
+        bursts->worst = bursts->current;
 }
 
 /* Adds the wait of a client that is still waiting for a success at the end of the run. */
@@ -423,11 +426,13 @@ static void on_produce_outcome(struct service *service, const struct produced *p
     }
     if (!acked) {
         on_client_failure(service, client, produced->first_ns);
-        track_failure_bursts(mutable_client_flow(service, client), produced->first_ns, false);
+        track_failure_bursts(&mutable_client_flow(service, client)->bursts, produced->first_ns,
+                             false);
         return;
     }
     requests->served = true;
-    update_backlog(service, &requests->slow, (struct flow_id){produced->partition, FLOW_PARTITION},
+    update_backlog(service, &service->backlog, &requests->slow,
+                   (struct flow_id){produced->partition, FLOW_PARTITION},
                    now_ns - produced->first_ns);
     on_client_reply(service, client, produced->sequence, produced->first_ns, NULL);
 }
@@ -454,8 +459,8 @@ static void record_consumed_age(struct service *service, uint32_t consumer_index
         return;
     service->slowest_ns = max_u64(service->slowest_ns, age_ns);
     service->slowest_wait_ns = max_u64(service->slowest_wait_ns, age_ns);
-    update_backlog(service, &consumer->slow, (struct flow_id){consumer_index, FLOW_CONSUMER},
-                   age_ns);
+    update_backlog(service, &service->consumer_backlog, &consumer->slow,
+                   (struct flow_id){consumer_index, FLOW_CONSUMER}, age_ns);
 }
 
 /* Ends a consumer's wait for one partition, and counts the received record's age as a latency. Also
@@ -622,6 +627,17 @@ static void on_called(struct service *service, struct flow_id id, uint64_t call_
     on_client_request(service, id);
 }
 
+/* A failure that does not count can still continue a burst. */
+static void track_failed_call(struct failure_bursts *bursts, const struct call *call,
+                              uint64_t sent_ns, bool counts)
+{
+    bool same_burst = call->sequence == bursts->next_failure && bursts->credit;
+    if (same_burst || counts)
+        bursts->next_failure = call->sequence + 1;
+    if (counts)
+        track_failure_bursts(bursts, sent_ns, same_burst);
+}
+
 static void on_call_answered(struct service *service, const struct call *call, bool ok)
 {
     const struct cluster_state *cluster = service->cluster;
@@ -635,15 +651,11 @@ static void on_call_answered(struct service *service, const struct call *call, b
         return;
     }
     on_client_failure(service, id, sent_ns);
-    bool same_burst = call->sequence == client->next_failure && client->failing_credit;
     bool excused = call_went_to_faulty_node(cluster, call, &client->old_faults);
-    if (same_burst || !excused)
-        client->next_failure = call->sequence + 1;
-    if (excused)
-        return;
-    track_failure_bursts(client, sent_ns, same_burst);
+    track_failed_call(&client->all_bursts, call, sent_ns, true);
+    track_failed_call(&client->bursts, call, sent_ns, !excused);
     /* A healthy node has failed under a working leader, so the choice of node was not the cause. */
-    if (served_since(cluster, sent_ns).from_ns == sent_ns)
+    if (!excused && served_since(cluster, sent_ns).from_ns == sent_ns)
         client->excused_ns = 0;
 }
 

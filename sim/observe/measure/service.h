@@ -42,7 +42,7 @@ struct service_wait {
     struct flow_id flow;
     bool open;  /* the wait was not ended by a success */
     bool first; /* this was the wait for the very first success */
-    /* The part in which the cluster worked, but the client asked a faulty node. It is no harm. */
+    /* The part in which the cluster worked, but the client asked a faulty node. */
     uint64_t excused_ns;
 };
 
@@ -104,22 +104,28 @@ enum ack_risk {
     ACK_NEVER
 };
 
+/* The periods in which a client's requests kept failing now and then, by their send times. */
+struct failure_bursts {
+    /* The current and the longest period. Their `count` is the number of bursts of consecutive
+     * failures, since each burst is one outage. */
+    struct stretch current, worst;
+    uint64_t credit; /* the number of successes that would end the current period */
+    uint32_t
+        next_failure; /* the sequence number of the call that would continue the latest burst */
+    /* A success has skipped a sequence number since the last burst was counted, so the next failure
+     * counts as a new burst. */
+    bool skipped;
+};
+
 /* The waits and failures of one client's commands or records, or of its reads. */
 struct client_flow {
     enum ack_risk risk; /* the worst risk among a producer's records or a consumer's commits */
     struct flow flow;
     uint64_t asked_ns, failed_ns; /* times of the last request and the last failure */
     uint64_t succeeded, failed;
-    struct interval first; /* the wait for the first success */
-    /* The current and the longest period in which the client's requests kept failing now and then.
-     * Their `count` is the number of bursts of consecutive failures, since each burst is one
-     * outage. */
-    struct stretch failing, worst_failing; /* measured by the requests' send times */
-    uint64_t failing_credit; /* the number of successes that would end the current period */
-    uint32_t next_sequence;  /* 1 + the highest sequence number that succeeded */
-    /* A success has skipped a sequence number since the last burst was counted, so the next failure
-     * counts as a new burst. */
-    bool skipped;
+    struct interval first;        /* the wait for the first success */
+    struct failure_bursts bursts; /* without requests to a faulty node */
+    uint32_t next_sequence;       /* 1 + the highest sequence number that succeeded */
     /* Used if the scenario simulates no replies to commands. Latency is then sampled by timing one
      * command at a time, from when it is sent (timed_ns) until it is committed. */
     uint64_t timed_command, timed_ns;
@@ -132,8 +138,9 @@ struct client_flow {
     struct interval idle;
     /* service_wait.excused_ns of the current wait: up to `judged_ns`, and up to `idle`. */
     uint64_t excused_ns, judged_ns, excused_before_idle_ns;
-    uint32_t next_failure; /* the sequence number that would continue the latest burst */
-    uint32_t old_faults;   /* for call_went_to_faulty_node */
+    struct failure_bursts all_bursts; /* like `bursts`, but with requests to a faulty node */
+    struct slow_stretch all_slow;     /* the same for flow.slow */
+    uint32_t old_faults;              /* for call_went_to_faulty_node */
 };
 
 /* The longest period in which most successful requests of any client or partition were slow. */
@@ -167,6 +174,7 @@ struct service {
     uint64_t pending_ns;      /* the age of the oldest record without an answer at the end */
     bool any[FLOW_KINDS];     /* whether any request of that kind was sent */
     struct backlog backlog, consumer_backlog;
+    struct backlog backlog_of_all; /* of Raft's clients, with their requests to a faulty node */
     /* `owners` and `committed` are used if the scenario simulates no replies to commands. A command
      * then counts as successful when it is committed. */
     struct packed owners; /* the client of each command, indexed by command - 1 */

@@ -77,7 +77,7 @@ struct result {
     bool
         harms_known; /* false: it is from an older store, and has the harms that its columns show */
     uint32_t harms, expected, outweighed; /* as in struct account */
-    uint32_t open;                        /* as in struct account */
+    uint32_t open, excused;               /* as in struct account */
     const double *values;                 /* [run_count]; NaN: null. NULL: it died */
     const char *rule;                     /* safety; "" */
     const char *later;  /* rules that broke after the first, with blanks between; "" or NULL */

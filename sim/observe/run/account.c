@@ -186,6 +186,14 @@ static uint32_t expected_harms_among(const struct run *run, uint32_t harms)
                 expected |= 1U << id;
         }
     }
+    /* Frequent losses of the leader and the frequent waits that they cause are one problem. */
+    const struct harm_sign *signs = run->account.signs;
+    if (signs[HARM_long_outage].repeated) {
+        if (harms_have(expected | harms_expected_by_name(run->scenario), HARM_client_outage))
+            expected |= harms & HARM_BIT(long_outage);
+        if (harms_have(expected, HARM_long_outage) && signs[HARM_client_outage].repeated)
+            expected |= HARM_BIT(client_outage);
+    }
     return (expected | harms_implied(expected)) & harms;
 }
 
@@ -200,17 +208,13 @@ static bool is_lasting_condition_a_harm(const struct run *run, const struct harm
     return awaited || sign->permanent || sign->length_ns > sign->limit_ns;
 }
 
-/* Returns true if the user's objective, instead of raftsim's built-in time limit, decides whether
- * this outage was too long. The objective must set an upper bound on a time metric. The metric's
- * value must also be at least half of the outage's length, or still be growing; otherwise the
- * metric has missed this outage. An objective on client waits also qualifies if the whole outage
- * fits within the objective's bound. */
-static bool objective_replaces_harm_limit(const struct run *run, enum harm_id id,
-                                          const struct expectation *objective)
+/* Returns true if this run is within the objective's time limit, and that limit covers a harm of
+ * this length. The metric's value must be at least half of the length; otherwise the metric has
+ * missed the outage. A limit on client waits also covers any outage that fits within it. */
+static bool objective_allows_harm(const struct run *run, enum harm_id id,
+                                  const struct expectation *objective, uint64_t length_ns)
 {
-    const struct account *account = &run->account;
     bool on_waits = is_expectation_metric_in(CLIENT_WAITS, objective);
-    uint64_t length_ns = account->signs[id].length_ns;
     struct metric_ref ref;
     const char *statistic;
     if (objective->window ||
@@ -218,34 +222,31 @@ static bool objective_replaces_harm_limit(const struct run *run, enum harm_id id
         !expectation_resolve(objective, &ref, &statistic))
         return false;
     const struct samples samples = measure_samples(run->measures, &ref, 0);
-    bool seen = samples.unended ||
-                sample_statistic(&samples, NULL).number >= value_ms(length_ns / 2).number;
-    struct value whole = value_ms(length_ns);
+    const struct value longest = value_of(sample_statistic(&samples, "max").number);
+    bool seen = longest.number >= value_ms(length_ns / 2).number;
     for (const struct bound *limit = objective->bounds;
          limit < objective->bounds + objective->bound_count; limit++)
-        if (limit->time && is_upper_bound(limit) &&
-            (seen || (on_waits && bound_holds(limit, whole))))
+        if (limit->time && is_upper_bound(limit) && !samples.unended &&
+            bound_holds(limit, longest) &&
+            (seen || (on_waits && bound_holds(limit, value_ms(length_ns)))))
             return true;
     return false;
 }
 
-/* Drops 'took too long' harms for which the user set an objective. Those harms use a default limit
- * derived from the timeouts, and the objective replaces it, whether or not it is met. Does nothing
- * while such an outage is still going on. */
-static void drop_harms_covered_by_objectives(struct run *run)
+/* An objective replaces the limits that are derived from timeouts, unless an outage never ends. */
+static bool is_within_an_objective(const struct run *run, enum harm_id id,
+                                   const struct harm_sign *sign)
 {
     const uint32_t timed = HARM_BIT(long_outage) | HARM_BIT(client_outage) | HARM_BIT(backlog);
     const uint32_t unended =
         HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved);
     const struct expectations *objectives = &run->scenario->objectives;
-    struct account *account = &run->account;
-    if (!objectives->count || account->harms & unended)
-        return;
-    for (uint32_t left = account->harms & timed; left; left &= left - 1)
-        for (uint32_t i = 0; i < objectives->count; i++)
-            if (objective_replaces_harm_limit(run, harms_first_in_table(left),
-                                              &objectives->items[i]))
-                account->harms &= ~(1U << harms_first_in_table(left));
+    if (!harms_have(timed, id) || run->account.harms & unended)
+        return false;
+    for (uint32_t i = 0; i < objectives->count; i++)
+        if (objective_allows_harm(run, id, &objectives->items[i], sign->length_ns))
+            return true;
+    return false;
 }
 
 /* Returns the lasting harms that the run would have without its repairs. */
@@ -274,6 +275,24 @@ static bool is_any_client_left_waiting(const struct run *run)
     return false;
 }
 
+/* Returns the harms that clients had, but would not have without their requests to faulty nodes. */
+static uint32_t find_excused_harms(const struct run *run, struct harm_view view)
+{
+    const struct account *account = &run->account;
+    uint32_t excused = 0, left = HARM_BIT(clients_unserved) | HARM_BIT(client_outage) |
+                                 HARM_BIT(requests_failed) | HARM_BIT(backlog);
+    view.as_client = true;
+    for (left &= ~account->harms; left; left &= left - 1) {
+        enum harm_id id = harms_first_in_table(left);
+        const struct harm_sign sign = harm_detect(id, &view);
+        bool is_worse =
+            !harm_is_present(&account->signs[id]) || sign.length_ns > account->signs[id].length_ns;
+        if (harm_is_present(&sign) && is_worse && !is_within_an_objective(run, id, &sign))
+            excused |= 1U << id;
+    }
+    return excused;
+}
+
 void account_detect_harms(struct run *run)
 {
     struct account *account = &run->account;
@@ -296,7 +315,12 @@ void account_detect_harms(struct run *run)
         if (!is_state || is_lasting_condition_a_harm(run, sign))
             account->harms |= 1U << id;
     }
-    drop_harms_covered_by_objectives(run);
+    for (uint32_t left = account->harms; left; left &= left - 1) {
+        enum harm_id id = harms_first_in_table(left);
+        if (is_within_an_objective(run, id, &account->signs[id]))
+            account->harms &= ~(1U << id);
+    }
+    account->excused = run->cluster->calls && has_end ? find_excused_harms(run, view) : 0;
     account->outweighed =
         account->harms ? harms_ranked_below_long_outage(account->harms, account->signs) : 0;
 }
@@ -318,9 +342,13 @@ uint32_t run_partition_outages(const struct run *run,
 
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text)
 {
-    const struct harm_view view = harm_view_of(run->cluster, run->measures);
-    must(harms_have(run->account.harms, id));
-    harm_at(id)->text(&view, &run->account.signs[id], text);
+    struct harm_view view = harm_view_of(run->cluster, run->measures);
+    view.as_client = harms_have(run->account.excused, id);
+    must(view.as_client || harms_have(run->account.harms, id));
+    const struct harm_sign sign = view.as_client ? harm_detect(id, &view) : run->account.signs[id];
+    harm_at(id)->text(&view, &sign, text);
+    if (view.as_client)
+        text_add(text, ", " EXCUSED_REASON);
 }
 
 /* Returns true if the expectation is an upper bound on a time that the harm increases, measured

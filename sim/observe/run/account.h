@@ -46,7 +46,7 @@ uint32_t run_partition_outages(const struct run *run,
  * Appends nothing if the scenario expects the harm by name, or does not have exactly one such
  * limit. */
 void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text);
-/* Appends the description of one harm, which the run must have. */
+/* Appends the description of one harm, which must be in account.harms or account.excused. */
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text);
 /* Appends the descriptions of all harms, most serious first, omitting those that another implies.
  * Returns the set that it described. */

@@ -238,7 +238,8 @@ static uint64_t longest_partition_downtime_ns(const struct run *run, const struc
 static uint64_t measure_quantity_to_reduce(const struct run *run, const struct goal *goal,
                                            const struct score *score)
 {
-    const struct harm_view original_limits = {run->cluster, run->measures, goal->timeout_ns};
+    const struct harm_view original_limits = {run->cluster, run->measures,
+                                              .timeout_ns = goal->timeout_ns};
     switch (goal->gauge) {
     case GAUGE_COUNT:
         if (harm_at(goal->harm)->kind == HARM_EXCESS)

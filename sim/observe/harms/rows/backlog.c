@@ -3,8 +3,10 @@
 
 static bool is_long_backlog(const struct harm_view *view, const struct backlog *backlog)
 {
-    return backlog->stretch.to_ns - backlog->stretch.from_ns >
-           max_u64(ordinary_failover_max_ns(view, view->cluster->brokers), LONG_WAIT_NS);
+    return backlog->stretch.count &&
+           backlog->stretch.to_ns - backlog->stretch.from_ns >
+               max_u64(ordinary_failover_max_ns(view, flow_topic(view, backlog->flow)),
+                       LONG_WAIT_NS);
 }
 
 /* Returns the backlog to report. A backlog of writes takes priority, as it also delays
@@ -12,8 +14,8 @@ static bool is_long_backlog(const struct harm_view *view, const struct backlog *
 static const struct backlog *backlog_to_report(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
-    return is_long_backlog(view, &service->backlog) ? &service->backlog
-                                                    : &service->consumer_backlog;
+    const struct backlog *writes = view->as_client ? &service->backlog_of_all : &service->backlog;
+    return is_long_backlog(view, writes) ? writes : &service->consumer_backlog;
 }
 
 /* Detects a long period of slow requests. The result's length_ns is the latency of the slowest

@@ -13,8 +13,8 @@ enum { FLOW_PARTITION_GAPS = FLOW_KINDS, JUDGED_KINDS };
 
 struct search {
     const struct harm_view *view;
-    struct intervals leaderless; /* outages already reported as the harm long-outage */
-    bool leader_has_many; /* many short leader outages were reported as the harm long-outage */
+    /* The outages already reported as long-outage: [0] for Raft's clients, [1 + i] for topic i. */
+    struct intervals *leaderless;
     struct outage_series (*series)[JUDGED_KINDS]; /* indexed by client or partition */
     struct harm_sign worst;
     uint64_t longest_ns; /* the longest wait, whether or not it was too long */
@@ -26,13 +26,14 @@ static int compare_start_times(const void *a, const void *b)
                            &((const struct interval *)b)->from_ns);
 }
 
-/* Returns the long outages of the leader and of all partitions, sorted and with overlaps merged. */
-static struct intervals merged_long_outages(const struct harm_view *view)
+/* Returns the long outages that affect the topic, sorted and with overlaps merged. */
+static struct intervals merged_long_outages(const struct harm_view *view,
+                                            const struct metadata_topic *topic)
 {
     struct intervals all = {0};
     size_t kept = 0;
     for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_LEADERS, &one);)
-        if (long_downtime_ns(view, &one)) {
+        if (outage_affects_topic(&one, topic) && long_downtime_ns(view, &one)) {
             all.items = make_room(all.items, &all.room, all.count + 1, sizeof *all.items);
             all.items[all.count++] = outage_downtime(view, &one);
         }
@@ -56,24 +57,23 @@ static void keep_longest_outage(struct search *search, struct harm_sign outage)
  * far. Time that is already reported as a long leader outage is not held against the limit. A
  * shorter wait can instead be too long together with the earlier waits in `series`. The caller sets
  * two fields of `outage`: `subject` says who waited, and `limit_ns` how long one wait may last.
- * Waits must be passed in time order. */
+ * Waits must be passed in time order. `series` is NULL for a wait that belongs to none. */
 static void record_wait_if_too_long(struct search *search, struct outage_series *series,
                                     struct interval wait, struct harm_sign outage)
 {
-    uint64_t reported_ns = intervals_sum(&search->leaderless, wait.from_ns, wait.to_ns);
+    const struct metadata_topic *topic =
+        flow_topic(search->view, decode_client_or_partition(outage.subject));
+    ptrdiff_t slot = topic ? 1 + (topic - search->view->cluster->scenario->topics) : 0;
+    uint64_t reported_ns = intervals_sum(&search->leaderless[slot], wait.from_ns, wait.to_ns);
     outage.count = 1;
     outage.length_ns = wait.to_ns - wait.from_ns;
-    search->longest_ns = max_u64(search->longest_ns, outage.length_ns);
     if (outage.length_ns - reported_ns > outage.limit_ns) {
         keep_longest_outage(search, outage);
         return;
     }
-    /* A series is judged by its share of the time, so it ends at the duration. */
-    if (reported_ns || search->leader_has_many ||
-        wait.from_ns > measures_duration_ns(search->view->measures) ||
-        !outage_series_add(series, wait, outage.limit_ns))
+    if (reported_ns || !series || !outage_series_add(series, search->view, wait))
         return;
-    outage.limit_ns = series->limit_ns;
+    outage.repeated = true;
     outage.count = series->count;
     outage.length_ns = series->total_ns;
     keep_longest_outage(search, outage);
@@ -81,11 +81,11 @@ static void record_wait_if_too_long(struct search *search, struct outage_series 
 
 /* A wait that was mostly the cluster's counts in full, because finding the new leader is part of
  * every failover. */
-static uint64_t unexcused_ns(const struct outage *outage)
+static uint64_t unexcused_ns(const struct harm_view *view, const struct outage *outage)
 {
     uint64_t length_ns = outage_length_ns(outage);
     uint64_t excused_ns = outage->subject == OUTAGE_OF_CLIENT ? outage->wait->excused_ns : 0;
-    return excused_ns > length_ns / 2 ? length_ns - excused_ns : length_ns;
+    return !view->as_client && excused_ns > length_ns / 2 ? length_ns - excused_ns : length_ns;
 }
 
 /* Returns the limit for an outage of a client or of a partition's writes, or 0 to ignore it. Writes
@@ -97,8 +97,8 @@ static uint64_t limit_for(const struct harm_view *view, const struct outage *out
                                           client_wait_start_ns(view, outage->who) != NS_MAX))
         return 0;
     if (outage->subject == OUTAGE_OF_WRITES)
-        return outage_length_ns(outage) < LONG_WAIT_NS ? 0 : ordinary_failover_max_ns(view, true);
-    return unexcused_ns(outage) < healthy_request_limit_ns(view->cluster)
+        return ordinary_failover_max_ns(view, true);
+    return unexcused_ns(view, outage) < healthy_request_limit_ns(view->cluster)
                ? 0
                : wait_limit_ns(view, outage->wait);
 }
@@ -110,10 +110,12 @@ static void check_outage(struct search *search, const struct outage *outage)
                                    .limit_ns = limit_for(search->view, outage)};
     if (!sign.limit_ns)
         return;
-    search->longest_ns = max_u64(search->longest_ns, outage_length_ns(outage));
+    if (outage_length_ns(outage) >= LONG_WAIT_NS)
+        search->longest_ns = max_u64(search->longest_ns, outage_length_ns(outage));
     record_wait_if_too_long(
-        search, &search->series[outage->who.number][kind],
-        (struct interval){outage->from_ns, outage->from_ns + unexcused_ns(outage)}, sign);
+        search, outage->cold_start ? NULL : &search->series[outage->who.number][kind],
+        (struct interval){outage->from_ns, outage->from_ns + unexcused_ns(search->view, outage)},
+        sign);
 }
 
 /* Checks whether each consumer group's waits for its coordinator are too long or too frequent, and
@@ -127,8 +129,10 @@ static void check_coordinator_waits(struct search *search, const struct service 
         const struct coordinator_wait *wait = &service->coordinators[id.number - 1];
         struct harm_sign outage = {.subject = encode_client_or_partition(id),
                                    .limit_ns = failover_wait_limit_ns(search->view, id)};
-        struct outage_series alone = {0}, repeated = {0};
-        record_wait_if_too_long(search, &alone, wait->longest, outage);
+        struct outage_series repeated = {0};
+        search->longest_ns =
+            max_u64(search->longest_ns, wait->longest.to_ns - wait->longest.from_ns);
+        record_wait_if_too_long(search, NULL, wait->longest, outage);
         for (size_t i = 0; i < wait->answered.count; i++)
             record_wait_if_too_long(search, &repeated, wait->answered.items[i], outage);
     }
@@ -142,15 +146,20 @@ static struct harm_sign detect_client_outage(const struct harm_view *view)
     const struct service *service = measures_service(view->measures);
     if (!view->cluster->brokers && !service->wait_count)
         return (struct harm_sign){0};
-    struct search search = {view, merged_long_outages(view), short_outages_add_up(view), NULL, {0},
-                            0};
+    const struct scenario *scenario = view->cluster->scenario;
+    struct search search = {.view = view};
+    search.leaderless = allocate(scenario->layout.topic_count + 1U, sizeof *search.leaderless);
+    for (uint32_t i = 0; i <= scenario->layout.topic_count; i++)
+        search.leaderless[i] = merged_long_outages(view, i ? &scenario->topics[i - 1] : NULL);
     search.series = allocate(flow_array_size(service), sizeof *search.series);
     for (struct outage one = {0};
          outage_next(view->measures, OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT), &one);)
         check_outage(&search, &one);
     check_coordinator_waits(&search, service);
     free(search.series);
-    intervals_close(&search.leaderless);
+    for (uint32_t i = 0; i <= scenario->layout.topic_count; i++)
+        intervals_close(&search.leaderless[i]);
+    free(search.leaderless);
     search.worst.size_ns = search.longest_ns;
     return search.worst;
 }

@@ -1,4 +1,5 @@
 #include "sim/observe/harms/outages.h"
+#include "sim/observe/harms/series.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
@@ -7,6 +8,8 @@
 static struct harm_sign detect_long_outage(const struct harm_view *view)
 {
     struct harm_sign result = {0};
+    struct outage_series series = {0}; /* a partition's series is judged as client-outage */
+    bool too_frequent = false;
     uint64_t longest_of_partition_ns = 0; /* a sum would grow with the number of partitions */
     for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_LEADERS, &one);) {
         uint64_t length_ns = long_downtime_ns(view, &one);
@@ -19,15 +22,19 @@ static struct harm_sign detect_long_outage(const struct harm_view *view)
         result.count += length_ns > 0;
         if (one.subject == OUTAGE_OF_LEADER)
             result.cost_ns += length_ns;
+        if (one.subject == OUTAGE_OF_LEADER && !one.cold_start)
+            too_frequent |= outage_series_add(&series, view, outage_downtime(view, &one));
         if (length_ns > result.length_ns) {
             result.length_ns = length_ns;
             result.subject = one.subject == OUTAGE_OF_LEADER ? 0 : 1 + one.who.number;
         }
     }
     result.size_ns += longest_of_partition_ns;
-    if (!result.count && short_outages_add_up(view))
-        result = (struct harm_sign){
-            .count = 1, .length_ns = harm_leaderless_ns(view), .size_ns = result.size_ns};
+    if (!result.count && too_frequent)
+        result = (struct harm_sign){.count = 1,
+                                    .length_ns = harm_leaderless_ns(view),
+                                    .size_ns = result.size_ns,
+                                    .repeated = true};
     result.cost_ns = max_u64(result.cost_ns, result.length_ns);
     result.limit_ns = ordinary_failover_max_ns(view, result.subject != 0);
     return result;
@@ -49,7 +56,7 @@ const struct harm harm_long_outage = {
     .title = "long time without a leader",
     .predicate = "went a long time without a leader",
     .help = "the cluster or a partition had no leader for longer than an ordinary failover, or "
-            "many short outages added up to a large part of the run",
+            "shorter outages took more than a tenth of the time",
     .metric = "outage.longest_ms",
     .kind = HARM_EXCESS,
     .implies = CLIENT_TROUBLE,

@@ -150,8 +150,7 @@ static void check_leader_outage(const struct harm_view *view, const struct outag
     bool has_fault = election->item || fault_find(cluster, so_far);
     /* No fault caused the wait until a quorum had started. */
     if (outage->cold_start)
-        without_ns -=
-            has_fault ? min_u64(without_ns, quorum_start_ns(cluster->scenario)) : without_ns;
+        without_ns -= has_fault ? min_u64(without_ns, quorum_start_ns(view)) : without_ns;
     /* If the quorum was missing for no longer than the limit, check instead whether its voters
      * were unable to work, for example because their disks hung. Before the run's first fault,
      * the limit is IMPAIRED_MAX_NS, because a slow disk write can look like a lost node. */
@@ -195,7 +194,7 @@ static void check_client_stall(const struct harm_view *view, const struct outage
                                struct harm_sign *result)
 {
     const struct interval time = {outage->from_ns, outage->to_ns};
-    uint64_t limit_ns = time_to_notice_ns(view, view->cluster->brokers);
+    uint64_t limit_ns = time_to_notice_ns(view, flow_topic(view, outage->who));
     uint64_t faulty_ns = ended_fault_overlap_ns(view->cluster, time, 0);
     if (faulty_ns > limit_ns && faulty_ns > limit_ns + wait_explained_ns(view, outage->wait))
         keep_longest_over_limit(result, REQUESTS_STUCK, encode_client_or_partition(outage->who),

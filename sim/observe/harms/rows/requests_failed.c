@@ -8,7 +8,9 @@ static struct harm_sign detect_failed_requests(const struct harm_view *view)
     for (uint32_t number = 1; number <= view->cluster->scenario->client_count; number++) {
         for (struct flow_id id = {number, 0}; id.kind < FLOW_PARTITION; id.kind++) {
             const struct client_flow *client = client_flow_at(service, id);
-            uint64_t length_ns = client->worst_failing.to_ns - client->worst_failing.from_ns;
+            const struct stretch *worst =
+                view->as_client ? &client->all_bursts.worst : &client->bursts.worst;
+            uint64_t length_ns = worst->to_ns - worst->from_ns;
             if (length_ns > result.length_ns && length_ns > failover_wait_limit_ns(view, id))
                 result = (struct harm_sign){.count = client->failed,
                                             .length_ns = length_ns,

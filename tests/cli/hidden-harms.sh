@@ -1,0 +1,79 @@
+# Tests that nothing unrelated hides a harm, and that a client which keeps asking a faulty node causes a warning.
+. tests/cli/lib/claims.sh
+
+lan='"network": {"transport": "tcp", "latency": "1ms"}, "disk": {"fsync": "2ms"}'
+plan etcd '{"duration": "60s", '"$lan"', "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
+    "clients": [{"propose": {"every": "250ms"}, "timeout": "2s"}]}'
+plan kafka '{"duration": "100s", '"$lan"', "cluster": {"nodes": ["b1", "b2", "b3", "c1", "c2", "c3"],
+    "controllers": ["c1", "c2", "c3"], "raft": {"preset": "kraft-4.3"}},
+    "topics": [{"name": "t", "partitions": 1, "replication_factor": 3}]}'
+
+# Checks that a run has exactly the given harms. Arguments: test name, space-separated harms, scenario name, flags.
+check_harms()
+{
+    "$program" run "$folder/$3.json" --format json "${@:4}" >"$folder/out"
+    holds "$1" diff <(echo "$2") <(jq -r '[.harms[].name] | join(" ")' "$folder/out")
+}
+# Prints a setting that repeats a fault. Arguments: action, node, interval, length, end.
+repeat() { echo 'chaos=[{"do": "'"$1"'", "node": "'"$2"'", "every": "'"$3"'", "for": "'"$4"'", "from": "10s", "until": "'"$5"'"}]'; }
+
+# ---- frequent outages ----
+check_harms "topics do not hide a controller that keeps crashing" long-outage kafka --set "$(repeat crash leader 8s 4s 100s)"
+freezes=(--set "$(repeat pause leader 2s 800ms 60s)")
+check_harms "neither a client nor quiet time hides frequent freezes" long-outage etcd "${freezes[@]}" --set duration=200s
+check_harms "a partition's leader has the same budget" client-outage kafka --set "$(repeat pause partition-leader:t/0 2s 800ms 60s)"
+check_harms "short timeouts have a smaller budget" long-outage etcd --set cluster.raft.preset=paper --set clients=null \
+    --set "$(repeat crash leader 500ms 100ms 25s)"
+thrice=(--set cluster.raft.preset=consul --set duration=100s --set "$(repeat crash leader 20s 5s 75s)")
+check_harms "three ordinary failovers are no harm" "" etcd "${thrice[@]}"
+check_harms "  even with a blip after them" "" etcd "${thrice[@]}" \
+    --set 'timeline=[{"at": "88s", "do": "pause", "node": "leader", "for": "20ms"}]'
+rolling=(--set cluster.raft.preset=consul --set cluster.nodes=5 --set duration=190s --set clients=null --seed 193)
+# Prints a timeline that takes five nodes down in turn. Argument: the action.
+in_turn() { jq -nc --arg action "$1" '[range(1; 6) | {at: "\(30 * .)s", do: $action, node: "n\(.)", for: "5s"}]'; }
+check_harms "a rolling restart that keeps hitting the leader is no harm" "" etcd "${rolling[@]}" --set "timeline=$(in_turn stop)"
+check_harms "  but as many crashes are" long-outage etcd "${rolling[@]}" --set "timeline=$(in_turn crash)"
+check_harms "  and so are endless stops" long-outage etcd "${rolling[@]}" --set "$(repeat stop leader 20s 5s 190s)"
+expect "expecting frequent waits allows the failovers behind them" 0 "$program" run "$folder/etcd.json" --strict \
+    --set "$(repeat crash leader 3s 1s 60s)" --set expected_harms=client-outage
+
+# ---- idle topics and objectives ----
+check_harms "a topic does not raise the limit of a Raft client" client-outage etcd \
+    --set 'topics=[{"name": "idle", "partitions": 1, "replication_factor": 3}]' --set elector.rules=kraft \
+    --set 'clients[0].at=n1' --set 'clients[0].timeout=9s' --set 'timeline=[{"at": "20s", "do": "hold", "kinds": ["call"], "for": "9s"}]'
+slow=(--set 'timeline=[{"at": "19s", "do": "clock-drift", "node": "all", "ppm": -900000}, {"at": "20s", "do": "crash", "node": "leader"}]')
+check_harms "a percentile excuses a run within its limit" "" etcd "${slow[@]}" --objective 'client.wait_ms.p50<=40s'
+check_harms "  but no run beyond it" long-outage etcd "${slow[@]}" --objective 'client.wait_ms.p50<=1s'
+
+# ---- the cold start ----
+check_harms "processes that start slowly harm no client" "" etcd --set cluster.startup=30s
+check_harms "  and no producer" "" kafka --set cluster.startup=60s --set 'clients=[{"produce": {"topic": "t", "every": "1s"}}]'
+check_harms "  but they excuse no later fault" "long-outage not-survived" etcd --set cluster.startup=8s \
+    --set 'timeline=[{"at": "1s", "do": "isolate", "node": "n1", "for": "20s"}, {"at": "1s", "do": "isolate", "node": "n2", "for": "20s"}]'
+
+# ---- a client that keeps asking a faulty node ----
+# Checks that a command succeeds, with a warning about that client. Arguments: test name, command.
+warns()
+{
+    expect "$1" 0 "$program" "${@:2}"
+    holds "  and says why" grep -qE 'WARN .*a client kept asking a faulty node' <(cat "$folder/out" "$folder/err" | tr -s '\n ' ' ')
+}
+stuck=$folder/stuck.json
+jq '.clients[0].endpoints = "n1" | .timeline = [{at: "20s", do: "crash", node: "n1"}]' "$folder/etcd.json" >"$stuck"
+warns "run warns of a client whose only endpoint is down" run "$stuck" --strict
+warns "  also if the node returns" run "$stuck" --strict --set 'timeline[0].for=20s'
+warns "  and of a rotating client's failures" run "$stuck" --strict --set 'clients[0].endpoints=null' --set 'clients[0].propose.ask=any'
+warns "  and of a slow node's replies" run "$stuck" --strict --set 'clients[0].timeout=9s' \
+    --set 'timeline=[{"at": "20s", "do": "delay", "from": "n1", "to": "others", "add": "1500ms"}]'
+warns "sweep warns" sweep "$stuck" --strict --runs 2 --store "$folder/stuck.db"
+warns "a report of stored runs warns" report "$folder/stuck.db" --out "$folder/report"
+warns "test warns" test "$stuck" --strict
+warns "compare warns" compare "$stuck" --strict --runs 20 --both 'timeline[0].node=follower' --set disk.fsync=1ms
+"$program" baseline save "$stuck" --runs 20 >/dev/null
+warns "a baseline warns" baseline check "$stuck"
+expect "a client that is never served still fails" 1 "$program" run "$stuck" --strict --set 'timeline[0].at=1ms'
+
+if at_full_speed; then
+    holds "idle topics, quiet time and percentiles remove no harm of a random scenario" \
+        python3 -B tests/drawn/unrelated_changes.py "$program" "$folder" 1 40
+fi
