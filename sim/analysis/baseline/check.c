@@ -372,6 +372,10 @@ static void choose_reference(struct baseline_check *check)
 {
     const struct runs *runs = check->runs;
     uint32_t rerun = runs->side_count > SAVED_AGAIN ? SAVED_AGAIN : NOW;
+    for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+        if (!check->baseline.measures_partition_churn &&
+            runs->sides[rerun].facts[job].account.partition_churn)
+            check->runs->sides[SAVED_VALUES].lacks |= HARM_BIT(term_churn);
     bool same = reproduces_baseline(check, rerun);
     check->before = rerun; /* an unchanged scenario is compared with itself */
     check->same_runs = rerun == SAVED_AGAIN

@@ -92,6 +92,8 @@ static void print_head(const struct baseline *baseline, const struct runs *runs,
     cJSON *harms = cJSON_AddArrayToObject(head, "harms");
     for (uint32_t row = 0; row < HARM_ROWS; row++)
         cJSON_AddItemToArray(harms, cJSON_CreateString(harm_row_name(row)));
+    if (runs->sides[0].plan->layout.partition_count)
+        cJSON_AddTrueToObject(head, "measures_partition_churn");
     tree_add_count(head, "size", baseline->size);
     tree_add_count(head, "packed", baseline->packed);
     cJSON_AddRawToObject(head, "scenario", runs->sides[0].plan->text);
@@ -190,6 +192,8 @@ static bool read_head(struct baseline *baseline, const cJSON *head)
     if (!seeds || !program || !seeds_parse(seeds, &baseline->first, &baseline->last))
         return false;
     baseline->program = copy_text(program);
+    baseline->measures_partition_churn =
+        cJSON_IsTrue(json_member(head, "measures_partition_churn"));
     if (cJSON_IsObject(json_member(head, "scenario")))
         baseline->text = json_text(json_member(head, "scenario"));
     return rows_of(json_member(head, "harms"), baseline) &&

@@ -9,6 +9,7 @@
 #include "sim/analysis/batch/checks.h"
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/batch/needless.h"
+#include "sim/observe/harms/churn.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/judge/stall.h"
 #include "sim/observe/measure/metric.h"
@@ -152,6 +153,12 @@ static void measure_harms(const struct runs *runs, const struct run *run,
         amount->metric = amount_of(run, own);
         amount->size = (float)value_ms(run->account.signs[id].size_ns).number;
         amount->limit = (float)value_ms(run->account.signs[id].limit_ns).number;
+    }
+    if (is_partition_churn(HARM_term_churn, &run->account.signs[HARM_term_churn])) {
+        /* Extra time differs from side to side, so its elections count only up to the limit. */
+        const struct harm_view view = harm_view_of(run->cluster, run->measures);
+        account->partition_churn = (uint32_t)max_u64(
+            partition_churn_until(&view, run->duration_ns).elections, UNPLANNED_LIMIT);
     }
 }
 

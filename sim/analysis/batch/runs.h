@@ -48,6 +48,7 @@ struct run_account {
     uint32_t ack_risk;             /* the highest enum ack_risk of any producer */
     uint8_t ack_risks[RISK_SLOTS]; /* [client % RISK_SLOTS]: the sum of these clients' risks */
     struct harm_amount amounts[HARM_COUNT];
+    uint32_t partition_churn; /* the worst partition's unplanned elections; 0 if none has churn */
 };
 
 /* Returns the harms that never ended in either run, if the runs may have waited unequally long. */

@@ -9,6 +9,7 @@
 #include "sim/analysis/batch/silence.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
+#include "sim/observe/harms/churn.h"
 #include "sim/observe/run/run.h"
 #include "sim/scenario/preset.h"
 
@@ -413,6 +414,9 @@ static struct long_run run_without_crashes(const struct scenario *scenario,
         outcome.harms = run->account.harms & ~HARMS_OF_SCENARIO;
         for (enum harm_id id = 0; id < HARM_COUNT; id++)
             outcome.amounts[id] = run_metric(run, harm_at(id)->metric);
+        const struct harm_sign *churn = &run->account.signs[HARM_term_churn];
+        if (is_partition_churn(HARM_term_churn, churn))
+            outcome.amounts[HARM_term_churn] += (double)churn->count;
         run_free(run);
     }
     scenario_close(&crash_free);

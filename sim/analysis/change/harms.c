@@ -6,6 +6,7 @@
 #include "sim/analysis/batch/checks.h"
 #include "sim/analysis/change/clients.h"
 #include "sim/analysis/change/criteria.h"
+#include "sim/observe/harms/churn.h"
 #include "sim/observe/measure/service.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
@@ -31,6 +32,7 @@ struct pair {
      * harms a run had, but not how much of each. */
     const struct scenario *scenarios[2];
     const struct run_account *accounts[2];
+    uint32_t unplanned[2]; /* Raft's unplanned elections */
     bool undecided[2];
     bool stopped_early[2]; /* undecided and ended before its duration */
     double tolerance;
@@ -124,6 +126,32 @@ static int worse_run_in_ended_outages(const struct pair *pair, enum harm_id id)
             return side;
     }
     return NEITHER;
+}
+
+/* Returns true if this side's run has new churn of the Raft leader, or new or more churn of a
+ * partition's. The limit on elections does not depend on timeouts, and a shorter outage does not
+ * make up for exceeding it. But a run that alone stopped working cannot show its churn. */
+static bool has_more_leader_churn(const struct pair *pair, int side)
+{
+    const uint32_t stopped = HARM_BIT(safety) | HARM_BIT(no_leader) | HARM_BIT(partitions_down);
+    const struct run_account *own = pair->accounts[side], *other = pair->accounts[!side];
+    if (!pair->scenarios[0] || other->harms & ~own->harms & stopped)
+        return false;
+    bool is_new = harms_have(own->harms & ~other->harms, HARM_term_churn);
+    return (is_new && pair->unplanned[side] >= UNPLANNED_LIMIT &&
+            pair->unplanned[side] > pair->unplanned[!side]) ||
+           exceeds_by_fraction((float)own->partition_churn, (float)other->partition_churn,
+                               pair->tolerance);
+}
+
+/* Returns which run has more term churn, given the run that is worse by Raft's terms alone. */
+static int worse_run_in_churn(const struct pair *pair, int by_terms)
+{
+    if (has_more_leader_churn(pair, 1))
+        return 1;
+    /* Fewer partition elections do not make up for more of Raft's churn. */
+    bool raft_is_worse = by_terms == 1 && harms_have(pair->accounts[1]->harms, HARM_term_churn);
+    return !raft_is_worse && has_more_leader_churn(pair, 0) ? 0 : by_terms;
 }
 
 /* Returns which run did worse on the checks that both scenarios have: 0 for the original scenario,
@@ -222,6 +250,8 @@ static void count_harms_of_seed(struct harm_comparison *comparison, const struct
         if (excused[worse] &&
             (id != HARM_records_dropped || harms_have(first->harms | second->harms, HARM_safety)))
             worse = NEITHER;
+        if (id == HARM_term_churn)
+            worse = worse_run_in_churn(pair, worse);
         if (worse != NEITHER && undecided == !worse && pair->stopped_early[undecided]) {
             /* The run that looks better stopped early, and might have had the harm too. */
             comparison->rows[id].unseen += worse == 1;
@@ -325,6 +355,8 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
             continue;
         pair.accounts[0] = &first->facts[job].account;
         pair.accounts[1] = &second->facts[job].account;
+        pair.unplanned[0] = first->facts[job].unplanned;
+        pair.unplanned[1] = second->facts[job].unplanned;
         pair.undecided[0] = first->facts[job].verdict == VERDICT_UNDECIDED;
         pair.undecided[1] = second->facts[job].verdict == VERDICT_UNDECIDED;
         pair.stopped_early[0] = stopped_early(first, job);
@@ -443,6 +475,17 @@ void describe_vanished_symptom(const struct harm_comparison *comparison, struct 
              format_runs_out_of_total(comparison->gone_runs, comparison->seeds).text);
 }
 
+/* Returns the metric that shows the harm in the run that the report gives as an example. */
+static const char *metric_showing_harm(const struct harm_comparison *comparison, enum harm_id id)
+{
+    const struct side *side = &comparison->runs->sides[comparison->sides[1]];
+    const struct harm_change *change = &comparison->rows[id];
+    uint64_t job = change->seed - side->shift - comparison->runs->first;
+    return id == HARM_term_churn && change->runs[1] && side->facts[job].account.partition_churn
+               ? "partition.spurious"
+               : harm_at(id)->metric;
+}
+
 void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
                       struct text *text)
 {
@@ -474,7 +517,7 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
     text_add(text, ", but %s got %s", short_counted(change->against[worse], "run").text,
              worse ? "worse" : "better");
     if (row != ROW_MISSED)
-        text_add(text, " (see --metric %s)", harm_at(row)->metric);
+        text_add(text, " (see --metric %s)", metric_showing_harm(comparison, row));
 }
 
 cJSON *harm_change_to_json(const struct harm_comparison *comparison, uint32_t row)

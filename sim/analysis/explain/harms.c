@@ -4,6 +4,7 @@
 #include "sim/analysis/explain/snapshots.h"
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
+#include "sim/observe/harms/churn.h"
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/account.h"
@@ -346,7 +347,8 @@ static bool is_harm_explained_elsewhere(const struct explain *explain, enum harm
     if (id == HARM_followers_behind)
         return catch_up && catch_up->end == CATCH_UP_OPEN;
     if (id == HARM_term_churn)
-        return most_terms_began_in_outages(explain->run);
+        return is_partition_churn(id, &explain->run->account.signs[id]) ||
+               most_terms_began_in_outages(explain->run);
     return harms_have(always, id);
 }
 

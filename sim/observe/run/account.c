@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/observe/harms/churn.h"
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/run/expectation.h"
 
@@ -179,6 +180,8 @@ static uint32_t expected_harms_among(const struct run *run, uint32_t harms)
     uint32_t expected = harms & harms_expected_by_name(run->scenario);
     for (uint32_t left = harms; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
+        if (is_partition_churn(id, &run->account.signs[id]))
+            continue; /* checks on Raft's terms say nothing about partitions */
         for (uint32_t i = 0; i < run->finding_count; i++) {
             const struct expectation_result *finding = &run->findings[i];
             if (finding->held && (expectation_requires_harm(run, id, finding) ||

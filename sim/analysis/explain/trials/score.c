@@ -5,6 +5,7 @@
 #include "sim/analysis/explain/long_wait.h"
 #include "sim/analysis/explain/trials/trial.h"
 #include "sim/cluster/faults.h"
+#include "sim/observe/harms/churn.h"
 #include "sim/observe/harms/outages.h"
 
 /* How advice measures each harm. A harm that lasts to the end of the run is counted, because its
@@ -29,7 +30,7 @@ static const struct {
     [HARM_records_dropped] = {GAUGE_COUNT, .name = "the number of dropped records"},
     [HARM_replica_out_of_sync] = {GAUGE_COUNT, .name = "the number of replicas out of sync"},
     [HARM_step_unfinished] = {GAUGE_COUNT, .name = "the number of unfinished operations"},
-    [HARM_term_churn] = {.gauge = GAUGE_TERMS},
+    [HARM_term_churn] = {GAUGE_TERMS, .name = "the number of unplanned elections"},
 };
 
 /* Returns the run's metric `name`, converted from ms to ns. */
@@ -323,6 +324,8 @@ struct goal goal_of(const struct run *run, enum gauge harmless)
     goal.gauge = goal.harm == HARM_COUNT ? harmless : harm_gauges[goal.harm].gauge;
     if (goal.harm == HARM_long_outage && run->account.signs[goal.harm].subject)
         goal.gauge = GAUGE_PARTITION;
+    if (is_partition_churn(goal.harm, &run->account.signs[HARM_term_churn]))
+        goal.gauge = GAUGE_COUNT;
     if (goal.gauge == GAUGE_LATENCY && goal.finding == UINT32_MAX)
         goal.gauge = GAUGE_NOTHING;
     goal.with_start &= goal.gauge != GAUGE_TERMS && goal.gauge != GAUGE_PARTITION;

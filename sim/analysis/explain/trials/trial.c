@@ -242,7 +242,9 @@ static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
     if (number == 0)
         return trials->seed;
     if (!trials->moved_ns) {
-        add_writing_client(scenario, &more);
+        /* Writes would hide the churn of partitions that are re-elected for being idle. */
+        if (trials->goal.harm != HARM_term_churn || !trials->goal.of_partitions)
+            add_writing_client(scenario, &more);
         apply_changes_if_valid(scenario, &more);
         if (trials->first_leader && !trial_has_random_first_leader(number))
             variant_add_override(

@@ -1,13 +1,10 @@
-#include "sim/observe/harms/harm.h"
+#include "sim/observe/harms/churn.h"
+#include "sim/observe/judge/promise.h"
 #include "sim/scenario/epochs.h"
 
 /* Report churn if 10 terms begin within 30 election timeouts. Ten split votes in a row are
  * practically impossible, but a node that keeps losing elections begins a term at every timeout. */
 enum { TERMS_LIMIT = 10, WITHIN_TIMEOUTS = 30 };
-
-/* An operator would investigate a cluster that has this many unplanned elections in an hour. */
-enum { UNPLANNED_LIMIT = 4 };
-#define UNPLANNED_WITHIN_NS (3600 * NS_PER_S)
 
 /* Returns true for the first term after startup, or after a fault that removed the leader. */
 static bool is_necessary_term(const struct term_begun *terms, uint32_t at,
@@ -41,40 +38,33 @@ static struct harm_sign find_excess_terms(const struct harm_view *view)
     return (struct harm_sign){.count = churns ? unnecessary : 0, .limit_count = TERMS_LIMIT};
 }
 
-/* Checks whether UNPLANNED_LIMIT unplanned elections began within one hour. If so, the result's
- * count is the number of unplanned elections in the whole run. Otherwise it is 0. The result's
- * `subject` serves as a flag: 1 tells describe_term_churn that elections were counted, not
- * terms. */
-static struct harm_sign find_unplanned_elections(const struct harm_view *view)
+static struct harm_sign find_raft_churn(const struct harm_view *view)
 {
-    const struct episode *outages;
-    uint32_t count = measures_episodes(view->measures, &outages), unplanned = 0;
-    uint64_t recent_ns[UNPLANNED_LIMIT];
-    bool churns = false;
-    for (uint32_t i = 0; i < count; i++) {
-        if (!is_unplanned_election(&outages[i]))
-            continue;
-        recent_ns[unplanned++ % UNPLANNED_LIMIT] = outages[i].begin_ns;
-        churns |=
-            unplanned >= UNPLANNED_LIMIT &&
-            outages[i].begin_ns - recent_ns[unplanned % UNPLANNED_LIMIT] <= UNPLANNED_WITHIN_NS;
-    }
-    return (struct harm_sign){
-        .count = churns ? unplanned : 0, .subject = 1, .limit_count = UNPLANNED_LIMIT};
+    struct harm_sign terms = find_excess_terms(view);
+    if (terms.count)
+        return terms;
+    return (struct harm_sign){.count = raft_leader_churn(view),
+                              .subject = CHURN_OF_RAFT_LEADER,
+                              .limit_count = UNPLANNED_LIMIT};
 }
 
+/* Partitions come first, so that a check that allows Raft's churn cannot hide theirs. */
 static struct harm_sign detect_term_churn(const struct harm_view *view)
 {
-    struct harm_sign result = find_excess_terms(view);
-    return result.count ? result : find_unplanned_elections(view);
+    const struct partition_churn churn = partition_churn_until(view, NS_MAX);
+    if (!churn.elections)
+        return find_raft_churn(view);
+    return (struct harm_sign){.count = churn.elections,
+                              .subject = CHURN_OF_PARTITION + churn.worst,
+                              .limit_count = UNPLANNED_LIMIT};
 }
 
-static void describe_term_churn(const struct harm_view *view, const struct harm_sign *result,
+static void describe_raft_churn(const struct harm_view *view, const struct harm_sign *result,
                                 struct text *text)
 {
     const struct term_begun *terms;
     uint32_t count = measures_terms(view->measures, &terms), failed = 0;
-    if (result->subject) {
+    if (result->subject == CHURN_OF_RAFT_LEADER) {
         text_add(text, "there was term churn (%s unplanned elections in %s)",
                  short_count(result->count).text, short_span(view->cluster->now_ns).text);
         return;
@@ -88,12 +78,30 @@ static void describe_term_churn(const struct harm_view *view, const struct harm_
     text_add(text, ")");
 }
 
+static void describe_term_churn(const struct harm_view *view, const struct harm_sign *result,
+                                struct text *text)
+{
+    const struct harm_sign raft = find_raft_churn(view);
+    if (raft.count)
+        describe_raft_churn(view, &raft, text);
+    if (!is_partition_churn(HARM_term_churn, result))
+        return;
+    const struct partition_churn churn = partition_churn_until(view, NS_MAX);
+    text_add(text, "%s%s had term churn (%s unplanned elections in %s)", raft.count ? "; " : "",
+             partition_name(view->cluster->scenario, churn.worst).text,
+             short_count(churn.elections).text, short_span(view->cluster->now_ns).text);
+    if (churn.partitions > 1)
+        text_add(text, ", as did %s other partition%s", short_count(churn.partitions - 1).text,
+                 churn.partitions > 2 ? "s" : "");
+}
+
 const struct harm harm_term_churn = {
     .name = "term-churn",
     .title = "term churn",
     .predicate = "had term churn",
-    .help = "4 unplanned elections happened within an hour, or 10 terms began within 30 election "
-            "timeouts. The first term after startup or after a leader fault does not count",
+    .help =
+        "Raft or one partition had 4 unplanned elections within an hour, or 10 terms began within "
+        "30 election timeouts. The first term after startup or after a leader fault does not count",
     .metric = "terms.begun",
     .kind = HARM_EXCESS,
     .counts_in = "terms.begun term.last elections.unplanned",

@@ -1,0 +1,49 @@
+# Tests that a partition's leader is judged for term churn like Raft's.
+. tests/cli/lib/claims.sh
+
+plan idle '{"duration": "90s", "cluster": {"nodes": 3, "raft": {"preset": "chronik-2.2.3"}},
+    "topics": [{"name": "t", "partitions": 5}], "elector": {"rules": "chronik-2.2.3"}}'
+plan kafka '{"duration": "200s", "topics": [{"name": "t", "partitions": 3}], "elector": {"rules": "kraft"},
+    "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}}}'
+idle=$folder/idle.json kafka=$folder/kafka.json
+churn='any(.harms[]; .name == "term-churn" and (.text | contains("had term churn")))'
+
+# Succeeds if a run meets a jq condition. Arguments: condition, scenario, flags.
+run_has() { "$program" run "${@:2}" --format json | jq -en "input | $1"; }
+
+expect "re-electing idle partition leaders fails --strict" 1 "$program" run "$idle" --strict
+holds "  and the verdict names a partition" judged FAIL "t/0 had term churn" "as did 4 other partitions"
+holds "three elections of each of five partitions are not churn" \
+    run_has ".metrics[\"partition.spurious\"] == 15 and ($churn | not)" "$idle" --set duration=33s
+holds "four elections of each are" run_has ".metrics[\"partition.spurious\"] == 20 and $churn" "$idle" --set duration=45s
+if at_full_speed; then
+    holds "four elections in more than an hour are not" run_has ".metrics[\"partition.spurious\"] >= 20 and ($churn | not)" \
+        "$idle" --set duration=90m --set elector.timeout=21m
+fi
+holds "fencing healthy brokers is churn" run_has "$churn" "$kafka" --set elector.timeout=2050ms \
+    --set 'network.latency={"uniform": ["1ms", "300ms"]}'
+for fault in crash pause isolate stop heartbeat-stop; do
+    holds "elections forced by a repeated $fault, or requested by an operator, are not churn" \
+        run_has ".metrics[\"partition.leader_changes\"] >= 8 and ($churn | not)" "$kafka" --set "chaos=[
+        {\"every\": \"35s\", \"do\": \"$fault\", \"node\": \"b1\", \"for\": \"14s\"}, {\"every\": \"11s\", \"do\": \"elect\", \"topic\": \"t\"}]"
+done
+expect "a limit on Raft's terms does not excuse a partition's churn" 1 "$program" run "$idle" --strict --set 'expect={"terms.begun": "<= 50"}'
+expect "naming the harm does" 0 "$program" run "$idle" --strict --set 'expected_harms=["term-churn"]'
+expect "explain handles partition churn" 0 "$program" explain "$idle"
+holds "  and does not blame Raft's campaigns" lacks "campaigned most often"
+holds "  and confirms the fix on other seeds" advised 1 elector.rules=fixed "was confirmed"
+
+expect "compare fails on more churn, although a timeout changed" 1 "$program" compare "$idle" --runs 12 --strict --set elector.timeout=5s
+tells "  and names the metric that shows it" "partition.spurious"
+expect "compare passes the fix" 0 "$program" compare "$idle" --runs 12 --strict --set elector.rules=fixed
+holds "a gate never passes new term churn" python3 -B tests/drawn/churn_law.py "$program" "$folder" 1 10
+
+cp tests/cli/schedules/idle-partitions.baseline "$folder/idle.baseline"
+expect "churn that raftsim 0.7.0 did not measure does not fail its baseline" 0 "$program" baseline check "$idle"
+expect "  but more churn does" 1 "$program" baseline check "$idle" --set elector.timeout=5s
+
+for fixed in scenarios/incidents/*-fixed.json; do
+    grep -q '"topics"' "$fixed" || continue
+    holds "$fixed has no partition churn" run_has "$churn | not" "$fixed"
+    holds "  and the incident expects its harms" run_has 'all(.harms[]; .expected)' "${fixed%-fixed.json}.json"
+done
