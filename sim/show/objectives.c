@@ -37,6 +37,8 @@ void objective_notes_text(const struct objective_answer *answer, struct text *te
 {
     if (*answer->reason)
         text_add(text, " (%s)", answer->reason);
+    if (answer->without_cold_start)
+        text_add(text, " (the cold start is left out)");
     if (answer->caution)
         text_add(text, " (%s; use %s)", answer->caution, answer->suggested_metric);
 }

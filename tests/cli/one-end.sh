@@ -53,7 +53,6 @@ holds "a larger limit changes no share" \
 
 holds "a quick partition failover does not hide the controller's" query \
     '.metrics | .failover_ms == .["failover.outage_ms"].max and .["partition.failover_ms"].max < 1000' run "$kafka"
-expect "the cold start misses no limit on convergence" 0 "$program" run "$etcd" --set 'timeline=[]' --objective 'convergence_ms<=1ms'
 holds "a leader that commits but cannot apply has an outage" query '.metrics.failover_ms > 39000' run "$etcd" \
     --set cluster.raft.preset=tikv --set duration=80s --set 'timeline=[{"at": "30s", "do": "disk-stall", "node": "leader", "for": "40s"}]'
 pauses=("$etcd" --runs 30 --both 'timeline[0].do=crash' --both 'chaos=[{"do": "pause", "node": "leader", "every": "4s", "for": "20ms"}]')

@@ -110,7 +110,7 @@ def charted_values(case: Case, names: list[str]) -> Json:
 
 def one_value(case: Case) -> Iterator[str]:
     """A name has the same value in objectives, checks, JSON, CSV, stores and charts. `failover_ms` also equals the
-    longest outage of a leader in the run's list.
+    longest outage of a leader in the run's list. An objective may differ only by saying that it left out the cold start.
 
     All commands get the same limits, because a larger limit lets a wait that never ends grow for longer."""
     scenario = random_scenario(case.seed, ALL_FAULTS)
@@ -129,6 +129,9 @@ def one_value(case: Case) -> Iterator[str]:
     checks = {one["metric"]: one["got"] for one in result["expectations"]}
     values = {name: {"JSON": result["metrics"][name], "objective": objectives[name], "check": checks[name],
                      "CSV": float(cells[name]) if cells[name] else None, "store": stored[name]} for name in names}
+    if any(one.get("without_cold_start") for one in result["objectives"]):
+        del values["convergence_ms"]["objective"]
+        values["convergence_ms"]["cold start"] = result["metrics"]["cold_start_ms"]
     longest = max(map(length_ms, leader_outages(result)), default=math.inf)
     values["failover_ms"]["outages"] = longest if longest < math.inf else None
     if case.chance.random() < CHART_SHARE:

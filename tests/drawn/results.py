@@ -82,7 +82,7 @@ def printed_and_measured(scenario, run):
     if metrics["fault.until_repaired_ms"] is None and not any(kind[0]["convergence"]["not_converged"] for kind in kinds):
         times = [leaders["convergence"]["longest_ms"] for leaders, _, scope, _ in kinds
                  if metric_statistic(metrics, f"{scope}.convergence_ms", "count")]
-        yield "convergence", max(times, default=None), metrics["convergence_ms"]
+        yield "convergence", max(times, default=metrics["cold_start_ms"]), metrics["convergence_ms"]
 
 
 def result_times(run):

@@ -172,12 +172,23 @@ static bool backfill_client_waits(struct store *store)
                scenario->layout.partition_count ? "produce.stall_ms" : "client.outage_ms");
 }
 
+/* 0.7.0 stored no convergence_ms for a run in which no leader was replaced. */
+static bool backfill_cold_start_convergence(struct store *store)
+{
+    return store_exec(
+        store,
+        "UPDATE main.run SET convergence_ms = cold_start_ms "
+        "WHERE convergence_ms IS NULL AND not_converged = 0 AND %s = 0 AND %s IS NULL",
+        lacks_metric(store, "partition.not_converged") ? "0" : "\"partition.not_converged\"",
+        lacks_metric(store, "fault.until_repaired_ms") ? "NULL" : "\"fault.until_repaired_ms\"");
+}
+
 bool store_backfill_columns(struct store *store)
 {
     return backfill_raft_outages(store) && backfill_partition_outages(store) &&
            backfill_end_state(store) && backfill_election_metrics(store) &&
            backfill_run_results(store) && backfill_partition_results(store) &&
-           backfill_client_waits(store);
+           backfill_client_waits(store) && backfill_cold_start_convergence(store);
 }
 
 /* Returns true if a value above 0 in this metric proves that the run had the harm. Harms of kind

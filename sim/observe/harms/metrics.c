@@ -49,8 +49,8 @@ static struct value harm_metric_value(const void *state, const struct measures *
                                            [UNFIRED] = HARM_fault_not_fired,
                                            [STEPS] = HARM_step_unfinished,
                                            [TOPICS] = HARM_wrong_model};
-    struct harm_view view = *(const struct harm_view *)state;
-    view.measures = measures;
+    const struct harm_view view = harm_view_of(measures_cluster(measures), measures);
+    (void)state;
     if (period->window > 0 || harms_have(harms_not_checked(view.cluster), ids[row]))
         return (struct value){0};
     struct harm_sign result = harm_detect(ids[row], &view);
@@ -59,17 +59,10 @@ static struct value harm_metric_value(const void *state, const struct measures *
     return value_of(harm_is_present(&result) ? (double)result.count : 0);
 }
 
-/* Saves the final cluster state, from which harm_metric_value later detects the harms. */
-static void save_final_cluster_state(void *state, const struct cluster_state *cluster)
-{
-    *(struct harm_view *)state = harm_view_of(cluster, NULL);
-}
-
 const struct family family_harms = {
     .metrics = metrics,
     .count = ROWS,
     .row_needs = row_needs,
-    .state_size = sizeof(struct harm_view),
-    .finish = save_final_cluster_state,
+    .rows_at_end = 1U << RULES | 1U << DATA | 1U << CLIENTS,
     .value = harm_metric_value,
 };

@@ -30,6 +30,7 @@ struct measures {
     struct period to_duration, to_end; /* the whole run without and with its extra time */
     double *items;                     /* samples lent out */
     size_t item_room;
+    struct value *held; /* by metric_ref.index; NULL unless the counts are held */
 };
 
 struct measures *measures_new(void)
@@ -54,6 +55,7 @@ void measures_free(struct measures *measures)
     free(measures->states);
     free(measures->edges);
     free(measures->items);
+    free(measures->held);
     free(measures);
 }
 
@@ -129,7 +131,7 @@ static struct period whole_run_until_now(const struct measures *measures, uint32
     return (struct period){.to_ns = measures->cluster->now_ns, .to_mark = to_mark};
 }
 
-static struct period period_of(const struct measures *measures, uint32_t window)
+struct period measures_period(const struct measures *measures, uint32_t window)
 {
     if (window == 0)
         return measures->to_end;
@@ -149,6 +151,7 @@ void measures_open(struct measures *measures, const struct cluster_state *cluste
 {
     measures->cluster = cluster;
     measures->to_duration = measures->to_end = (struct period){0};
+    measures_release_counts(measures);
     open_windows(measures);
     campaigns_open(&measures->campaigns, cluster);
     episodes_open(&measures->episodes, &measures->campaigns, cluster);
@@ -362,7 +365,7 @@ static inline struct value run_value(struct measures *measures, const struct met
 
 struct value measure_value(struct measures *measures, const struct metric_ref *ref, uint32_t window)
 {
-    struct period period = period_of(measures, window);
+    struct period period = measures_period(measures, window);
     if (ref->metric->kind != METRIC_RUN) {
         struct samples samples = measure_samples(measures, ref, window);
         return sample_statistic(&samples, NULL);
@@ -375,8 +378,41 @@ struct value measure_value(struct measures *measures, const struct metric_ref *r
     return run_value(measures, ref, &period);
 }
 
+static bool can_be_held(const struct metric_ref *ref)
+{
+    return ref->metric->kind == METRIC_RUN && ref->metric->unit != UNIT_MS && !ref->at_duration &&
+           !(family_at(ref->family)->rows_at_end >> ref->row & 1);
+}
+
+void measures_hold_counts(struct measures *measures)
+{
+    must(!measures->held);
+    /* This borrows the mark of the run's end, which measures_finish sets again. */
+    const struct period so_far = whole_run_until_now(measures, measures->edge_count + 1);
+    mark(measures, so_far.to_mark);
+    measures->held = allocate(metric_count(), sizeof *measures->held);
+    for (size_t i = 0; i < metric_count(); i++) {
+        const struct metric_ref ref = metric_ref_at(i);
+        if (can_be_held(&ref))
+            measures->held[i] = run_value(measures, &ref, &so_far);
+    }
+}
+
+void measures_release_counts(struct measures *measures)
+{
+    free(measures->held);
+    measures->held = NULL;
+}
+
+bool measures_counts_are_held(const struct measures *measures)
+{
+    return measures->held != NULL;
+}
+
 struct value measure_whole_run(struct measures *measures, const struct metric_ref *ref)
 {
+    if (measures->held && can_be_held(ref))
+        return measures->held[ref->index];
     return run_value(measures, ref, ref->at_duration ? &measures->to_duration : &measures->to_end);
 }
 
@@ -439,7 +475,7 @@ struct samples measure_samples(struct measures *measures, const struct metric_re
                                uint32_t window)
 {
     struct samples samples = {0};
-    struct period period = period_of(measures, window);
+    struct period period = measures_period(measures, window);
     if (!measure_is_seen(measures, ref))
         return samples;
     if (ref->metric->kind == METRIC_REQUEST)

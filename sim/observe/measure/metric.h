@@ -27,6 +27,9 @@ struct family {
     /* Rows that leave out the extra time, a bit each, or ALL_ROWS. These are the counts of traffic,
      * the rates and the shares of time, which must not depend on how long a run took to settle. */
     uint32_t rows_at_duration;
+    /* Counts that measures_hold_counts does not hold, in the same form. They describe the final
+     * state, or a loss of safety or data, which must be reported whenever it happens. */
+    uint32_t rows_at_end;
     size_t state_size;
     /* `state` is zeroed memory the first time, and what the last run left in it later. */
     void (*open)(void *state, const struct cluster_state *cluster);
@@ -66,6 +69,18 @@ struct value tally_value(const struct tally *tally, uint32_t which, const struct
 /* What `which` was at the end of the period. */
 struct value tally_at_end(const struct tally *tally, uint32_t which, const struct period *period);
 void tally_close(struct tally *tally);
+
+/* Keeps the whole run's counts and shares at their present values, until they are released. */
+void measures_hold_counts(struct measures *measures);
+void measures_release_counts(struct measures *measures);
+bool measures_counts_are_held(const struct measures *measures);
+
+/* Returns true for convergence_ms, the longest convergence of a run. */
+bool metric_is_convergence(const struct metric_ref *ref);
+/* Returns true if convergence_ms has nothing but the cold start to measure in the period. */
+bool convergence_is_cold_start(const struct measures *measures, const struct period *period);
+/* `window` is as for measure_value. */
+struct period measures_period(const struct measures *measures, uint32_t window);
 
 /* What a family has kept of the run. */
 const void *measures_state(const struct measures *measures, const struct family *family);

@@ -109,6 +109,7 @@ const struct family family_calls = {
     .of_calls = true,
     .kinds = KINDS(RECORD_ANSWERED),
     .rows_at_duration = 1U << READS | 1U << COMMANDS,
+    .rows_at_end = 1U << READS_STALE,
     .state_size = sizeof(struct totals),
     .open = open,
     .observe = observe,

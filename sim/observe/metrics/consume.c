@@ -44,6 +44,7 @@ const struct family family_consume = {
     .of_consumers = true,
     .kinds = KINDS(RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,
                    RECORD_PARTITION_LEFT, PARTITION_HEALTH_RECORDS),
+    .rows_at_end = ALL_ROWS,
     .state_size = sizeof(struct partition_episodes),
     .open = start_tracking_offsets_leaders,
     .observe = partition_episodes_observe,

@@ -50,6 +50,7 @@ const struct family family_produce = {
     .of_topics = true,
     .kinds = KINDS(RECORD_APPENDED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP, RECORD_PARTITION_LED),
     .rows_at_duration = 1U << ACKED,
+    .rows_at_end = 1U << LOST | 1U << CONFLICTING,
     .state_size = sizeof(struct partition_logs),
     .open = partition_logs_open,
     .observe = partition_logs_observe,

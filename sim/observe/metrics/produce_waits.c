@@ -120,6 +120,7 @@ const struct family family_produce_waits = {
     .count = ROWS,
     .of_topics = true,
     .kinds = KINDS(RECORD_PRODUCED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP),
+    .rows_at_end = ALL_ROWS,
     .state_size = sizeof(struct produce_waits),
     .open = reset_produce_latencies,
     .observe = track_produce_latency,

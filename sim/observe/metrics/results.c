@@ -16,7 +16,8 @@ enum row {
 static const struct metric metrics[] = {
     [CONVERGENCE] = {"convergence_ms",
                      "longest time from losing any leader, of Raft or a partition, until all "
-                     "reachable nodes follow a new one; null if no leader was replaced",
+                     "reachable nodes follow a new one; the cold start if no leader was "
+                     "replaced",
                      UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [COLD_START] = {"cold_start_ms", "convergence time of the first election", UNIT_MS, METRIC_RUN,
                     WORSE_HIGHER},
@@ -94,6 +95,26 @@ static struct longest longest_outage(const struct measures *measures, enum row r
     return longest;
 }
 
+bool metric_is_convergence(const struct metric_ref *ref)
+{
+    return ref->metric == &metrics[CONVERGENCE];
+}
+
+bool convergence_is_cold_start(const struct measures *measures, const struct period *period)
+{
+    return !longest_outage(measures, CONVERGENCE, period).count;
+}
+
+static struct longest longest_or_cold_start(const struct measures *measures, enum row row,
+                                            const struct period *period)
+{
+    struct longest longest = longest_outage(measures, row, period);
+    if (row == CONVERGENCE && !longest.count &&
+        cluster_knows(measures_cluster(measures), KNOWS_START))
+        return longest_outage(measures, COLD_START, period);
+    return longest;
+}
+
 /* Returns the metric leader_changes or first_term_share, as `row` selects. */
 static struct value leader_changes_or_first_term_share(const struct measures *measures,
                                                        enum row row, const struct period *period)
@@ -121,7 +142,7 @@ static struct value result_metric_value(const void *state, const struct measures
     (void)state;
     if (row == FIRST_TERM_SHARE || row == LEADER_CHANGES)
         return leader_changes_or_first_term_share(measures, row, period);
-    struct longest longest = longest_outage(measures, row, period);
+    struct longest longest = longest_or_cold_start(measures, row, period);
     if (row == NOT_CONVERGED)
         return value_of(longest.unended);
     return longest.count && !longest.unended ? value_ms(longest.ns) : (struct value){0};
@@ -132,7 +153,7 @@ static struct value result_metric_value(const void *state, const struct measures
 static bool is_metric_of_unended_election(const struct measures *measures, uint32_t row,
                                           const struct period *period)
 {
-    return metrics[row].unit == UNIT_MS && longest_outage(measures, row, period).unended > 0;
+    return metrics[row].unit == UNIT_MS && longest_or_cold_start(measures, row, period).unended > 0;
 }
 
 static const uint32_t row_needs[ROWS] = {[COLD_START] = KNOWS_START};

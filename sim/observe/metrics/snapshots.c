@@ -104,6 +104,7 @@ const struct family family_snapshots = {
     .needs = KNOWS_SNAPSHOTS,
     .row_needs = row_needs,
     .kinds = KINDS(RECORD_SNAPSHOT_SENT),
+    .rows_at_end = 1U << BEHIND,
     .state_size = sizeof(struct catch_ups),
     .open = reset_snapshot_metrics,
     .observe = catch_ups_observe_sent,

@@ -79,8 +79,7 @@ static bool metric_times_all_leaders(const struct metric_ref *ref)
 
 /* Returns true if an older raftsim stored this run and its value cannot be used. Older versions
  * counted lost data differently, and did not record which random faults fired. Up to 0.6.0,
- * failover times also left out stuck partition leaders, and convergence_ms could be the cold start.
- */
+ * failover times also left out stuck partition leaders. */
 static bool is_stored_value_outdated(const struct sampling *at)
 {
     const struct scenario *scenario = at->tally->scenario;
@@ -88,11 +87,46 @@ static bool is_stored_value_outdated(const struct sampling *at)
     bool of_partitions =
         scenario->layout.partition_count &&
         (at->ref.metric->kind == METRIC_PARTITION || metric_times_all_leaders(&at->ref));
-    bool of_convergence =
-        at->ref.metric->kind == METRIC_RUN && strcmp(at->ref.metric->name, "convergence_ms") == 0;
-    if (!at->run->settled && (of_partitions || of_convergence) && !at->ref.one_cause)
+    if (!at->run->settled && of_partitions && !at->ref.one_cause)
         return true;
     return at->run->older && (chaos || !at->run->harms_known || at->ref.metric->unit != UNIT_MS);
+}
+
+static bool is_growing_count(const struct sampling *at)
+{
+    return count_may_keep_growing(at->tally->scenario, at->ref.metric, at->run->open,
+                                  at->run->harms);
+}
+
+static bool was_any_leader_replaced(const struct result *run)
+{
+    for (const struct episode_result *one = run->outages; one < run->outages_end; one++)
+        if (one->kind == METRIC_EPISODE
+                ? one->cause != CAUSE_START && one->outcome == OUTCOME_ELECTED
+                : one->cause != PARTITION_LOST_START && one->outcome == PARTITION_ELECTED)
+            return true;
+    return false;
+}
+
+/* The cold start counts unless a fault fired. A file records only faults that have a duration. */
+static void add_cold_start_sample(const struct sampling *at)
+{
+    const struct scenario *scenario = at->tally->scenario;
+    const struct metric_ref after_fault = metric_named("fault.new_terms");
+    const struct metric_ref cold_start = metric_named("cold_start_ms");
+    uint32_t column = columns_find(at->columns, &after_fault);
+    bool recorded = column != NO_COLUMN && at->run->settled;
+    if (recorded && !isnan(at->run->values[column]))
+        return;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct action *action = scenario->items[i].action;
+        if (action_disturbs(action) && !(recorded && action->ends_by)) {
+            add_sample(at, SAMPLE_NOT_STORED, 0);
+            return;
+        }
+    }
+    double value = at->run->values[columns_find(at->columns, &cold_start)];
+    add_duration_sample(at, isnan(value) ? (double)INFINITY : value);
 }
 
 /* Adds the value of a per-run metric as a sample. NaN is ambiguous: what the metric times, such as
@@ -101,8 +135,10 @@ static bool is_stored_value_outdated(const struct sampling *at)
 static void add_run_metric_sample(const struct sampling *at, uint32_t column, bool any_open)
 {
     double value = at->run->values[column];
-    bool growing = at->columns->run[column].grows_in & at->run->open;
-    if (!isnan(value))
+    bool growing = at->columns->run[column].grows_in & at->run->open || is_growing_count(at);
+    if (metric_is_convergence(&at->ref) && !any_open && !was_any_leader_replaced(at->run))
+        add_cold_start_sample(at);
+    else if (!isnan(value))
         add_sample(at, growing ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, value);
     else if (at->run->settled && any_open && metric_times_all_leaders(&at->ref))
         add_duration_sample(at, INFINITY);
@@ -145,7 +181,13 @@ static void collect_run_samples(const struct sampling *at, bool counts_faults)
     const struct scenario *scenario = at->tally->scenario;
     const struct expectation *objective = &scenario->objectives.items[at->position];
     uint32_t stored;
-    bool sampled = find_stored_objective(&at->columns->stored->objectives, objective, &stored);
+    const struct scenario *then = at->columns->stored ? at->columns->stored : scenario;
+    /* The samples of 0.7.0 lack the cold start, and do not mark a count that keeps growing. */
+    bool older = at->run->older && !objective->window;
+    bool lacks_cold_start = older && at->run->settled && metric_is_convergence(&at->ref) &&
+                            !scenario_is_disturbed(scenario);
+    bool sampled =
+        find_stored_objective(&then->objectives, objective, &stored) && !lacks_cold_start;
     if (why_objective_is_unmeasurable(scenario, objective, &at->ref)) {
         add_sample(at, SAMPLE_UNMEASURED, 0);
         if (objective_must_be_decided(scenario, objective))
@@ -162,6 +204,8 @@ static void collect_run_samples(const struct sampling *at, bool counts_faults)
         struct expectation_sample sample = at->run->asked[i];
         bool own = sampled && sample.expectation == scenario->sweep_expect.count + stored;
         sample.expectation = at->position;
+        if (own && older && sample.kind == SAMPLE_MEASURED && is_growing_count(at))
+            sample.kind = SAMPLE_AT_LEAST;
         if (sample.kind == SAMPLE_NOT_FIRED ? counts_faults : own)
             objectives_add_sample(at->tally, at->run->seed, sample);
     }
@@ -181,14 +225,15 @@ void objectives_add_result(struct objective_tally *tally, const struct columns *
          one < run->outages_end && !tally->partitions_failed; one++)
         tally->partitions_failed = partition_episode_is_outage(&(struct partition_episode){
             .cause = (uint8_t)one->cause, .outcome = (uint8_t)one->outcome});
-    for (uint32_t i = 0; !columns->stored && i < run->asked_count; i++) {
+    bool rejudged = columns->stored || run->older;
+    for (uint32_t i = 0; !rejudged && i < run->asked_count; i++) {
         struct expectation_sample sample = run->asked[i];
         if (sample.expectation < scenario->sweep_expect.count)
             continue;
         sample.expectation -= scenario->sweep_expect.count;
         objectives_add_sample(tally, run->seed, sample);
     }
-    for (uint32_t i = 0, done = 0; columns->stored && i < scenario->objectives.count; i++) {
+    for (uint32_t i = 0, done = 0; rejudged && i < scenario->objectives.count; i++) {
         struct sampling at = {tally, i, .columns = columns, .run = run,
                               .cut_off = run->broken || run->verdict == VERDICT_UNDECIDED};
         const char *statistic;

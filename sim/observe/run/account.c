@@ -136,43 +136,6 @@ static uint32_t harms_expected_by_name(const struct scenario *scenario)
     return named | (harms_implied(named) & OUTAGE_DETAILS);
 }
 
-/* Returns true for a check such as "leaders.count": "== 0" or "startup.total_ms": "== null". */
-static bool requires_absence(const struct implicit_expectations *by,
-                             const struct expectation *check)
-{
-    if (check->bounds->op == BOUND_NULL)
-        return is_expectation_metric_in(by->null, check);
-    return is_expectation_metric_in(by->zero, check) && bound_holds(check->bounds, value_of(0)) &&
-           !bound_holds(check->bounds, value_of(1));
-}
-
-bool ends_in_expected_outage(const struct run *run, const struct harm_view *view)
-{
-    if (!run->scenario->expected_harms.count && !run->scenario->expect.count)
-        return false;
-    uint32_t named = harms_expected_by_name(run->scenario);
-    if (harms_have(named, HARM_partitions_down)) {
-        const struct harm_sign down = harm_detect(HARM_partitions_down, view);
-        if (down.length_ns > down.limit_ns && !run->scenario->elector->build)
-            return true;
-    }
-    if (harms_have(named, HARM_no_leader)) {
-        const struct harm_sign outage = harm_detect(HARM_no_leader, view);
-        if (outage.permanent || outage.length_ns > outage.limit_ns)
-            return true;
-    }
-    if (health_of(run->cluster)->serving || run->cluster->now_ns > run->duration_ns)
-        return false;
-    const struct implicit_expectations *by = &harm_at(HARM_no_leader)->expected_through;
-    for (uint32_t i = 0; i < run->scenario->expect.count; i++) {
-        const struct expectation *check = &run->scenario->expect.items[i];
-        if (check->word ? run->liveness.absent && matches_key_and_value_prefix(by->word, check)
-                        : !check->window && requires_absence(by, check))
-            return true;
-    }
-    return false;
-}
-
 /* Returns the subset of `harms` that the scenario expects, including those that an expected harm
  * implies. */
 static uint32_t expected_harms_among(const struct run *run, uint32_t harms)

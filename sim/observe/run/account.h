@@ -18,11 +18,6 @@ void account_find_expected(struct run *run);
 bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
                             const struct bound *bound);
 
-/* Returns true if a leader is missing now, and the scenario says that it ends so: it lists
- * no-leader or has a check that asks for it, or lists partitions-down for an outage beyond its
- * limit. */
-bool ends_in_expected_outage(const struct run *run, const struct harm_view *view);
-
 /* Returns the set of the run's harms that the scenario does not expect. With "strict" set, any such
  * harm fails the run. */
 static inline uint32_t account_unexpected(const struct account *account)

@@ -259,7 +259,8 @@ static void compare_samples_with_limit(struct objective_answer *result,
     if (until_repaired)
         snprintf(result->value_text, sizeof result->value_text, UNTIL_REPAIRED_TEXT);
     if (!result->beyond && !is_lower_bound(limit) && !bound_holds(limit, range.most))
-        leave_undecided(result, "it had not ended");
+        leave_undecided(result,
+                        metric->unit != UNIT_MS ? "the outage never ended" : "it had not ended");
 }
 
 static const char *sample_unit_of(const struct metric_ref *ref)
@@ -368,6 +369,9 @@ static void judge_objective_limit(struct objective_answer *result,
             !pool->cut_off && !expectation_is_measured(tally->scenario, result->objective, &ref);
         return;
     }
+    result->without_cold_start = metric_is_convergence(&ref) && count < tally->runs &&
+                                 !pool->cut_off && !result->objective->window &&
+                                 scenario_is_disturbed(tally->scenario);
     if (empty && is_lower_bound(result->limit) && ref.metric->unit == UNIT_MS) {
         leave_undecided(result, "no failover happened");
     } else if (empty) {
@@ -380,6 +384,9 @@ static void judge_objective_limit(struct objective_answer *result,
             (tally->leader_failed || tally->partitions_failed)) {
             result->caution = "there were outages with other causes";
             result->suggested_metric = "failover_ms";
+        } else if (!result->caution && !scenario_is_disturbed(tally->scenario)) {
+            result->caution = "tests nothing without a fault";
+            result->suggested_metric = "cold_start_ms";
         }
     } else {
         compare_samples_with_limit(result, pool, ref.metric, statistic,

@@ -20,8 +20,9 @@ struct objective_answer {
     /* The objective cannot be decided from these runs, but needs a sweep: many runs, each simulated
      * to its end. Such a result does not affect the verdict. */
     bool needs_sweep;
-    bool untested;  /* undecided, because a random fault fired in no run */
-    bool too_close; /* met or missed, but the interval of its percentile spans the limit */
+    bool untested;           /* undecided, because a random fault fired in no run */
+    bool too_close;          /* met or missed, but the interval of its percentile spans the limit */
+    bool without_cold_start; /* a fault replaced no leader, so that run has no convergence time */
     bool has_seed;
     uint64_t seed;        /* the seed of the run with the worst value */
     uint64_t runs_needed; /* runs needed to judge the percentile, if there were too few; or 0 */

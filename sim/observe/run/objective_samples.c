@@ -4,6 +4,7 @@
 
 #include "sim/base/paths.h"
 #include "sim/observe/measure/outage.h"
+#include "sim/observe/measure/repair.h"
 #include "sim/observe/measure/requests.h"
 #include "sim/observe/metrics/items.h"
 #include "sim/observe/run/account.h"
@@ -106,6 +107,64 @@ static bool is_needed_failover_missing(const struct run *run, const struct metri
     return false;
 }
 
+bool action_disturbs(const struct action *action)
+{
+    return !action_does(action, EFFECT(PROPOSES) | EFFECT(HEALS));
+}
+
+bool scenario_is_disturbed(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (action_disturbs(scenario->items[i].action))
+            return true;
+    return false;
+}
+
+/* Once a fault has fired, an objective on convergence is about that fault. */
+static bool leaves_out_cold_start(const struct run *run, const struct expectation *objective)
+{
+    const struct period period = measures_period(run->measures, objective->window);
+    for (uint32_t i = 0; i < run->cluster->deed_count; i++)
+        if (action_disturbs(run->cluster->deeds[i].action))
+            return convergence_is_cold_start(run->measures, &period);
+    return false;
+}
+
+#define COUNTS_OF_TERMS "term.last terms.begun terms.failed* split_votes fault.new_terms"
+#define COUNTS_OF_FAILED_REQUESTS                                                                  \
+    "client.failed_share produce.unknown command.refused command.unknown read.refused "            \
+    "read.unknown"
+
+bool count_may_keep_growing(const struct scenario *scenario, const struct metric *metric,
+                            uint32_t open, uint32_t harms)
+{
+    if (!open || metric->kind != METRIC_RUN)
+        return false;
+    uint32_t unended = scenario_has_repairs(scenario) ? open & harms : open;
+    return (harms_have(unended, HARM_no_leader) &&
+            metric_list_contains(COUNTS_OF_TERMS " campaigns", metric->name)) ||
+           (harms_have(unended, HARM_clients_unserved) &&
+            metric_list_contains(COUNTS_OF_FAILED_REQUESTS, metric->name));
+}
+
+/* An outage begins no terms if pre-vote prevents them, and no campaigns if all voters are down. */
+static bool count_keeps_growing(const struct run *run, const struct metric *metric)
+{
+    if (!count_may_keep_growing(run->scenario, metric, run->account.open, run->account.harms))
+        return false;
+    if (metric_list_contains(COUNTS_OF_FAILED_REQUESTS, metric->name))
+        return true;
+    const struct episode *outages;
+    const struct campaign *campaigns;
+    uint32_t last = measures_episodes(run->measures, &outages) - 1;
+    bool of_terms = metric_list_contains(COUNTS_OF_TERMS, metric->name);
+    for (uint32_t i = measures_campaigns(run->measures, &campaigns);
+         i-- > 0 && campaigns[i].at_ns >= outages[last].begin_ns;)
+        if (!of_terms || !campaigns[i].prevote)
+            return true;
+    return false;
+}
+
 /* Adds this run's values for the objective at `position` to run->objective_samples, with markers if
  * it was unmeasurable or cut off. */
 static void collect_objective_samples(struct run *run, uint32_t position,
@@ -130,7 +189,10 @@ static void collect_objective_samples(struct run *run, uint32_t position,
                 append_sample(run, sample);
         return;
     }
-    bool at_least = run_has_lower_bound(run, objective, ref);
+    if (metric_is_convergence(ref) && leaves_out_cold_start(run, objective))
+        samples = (struct samples){0};
+    bool at_least = run_has_lower_bound(run, objective, ref) ||
+                    (!objective->window && count_keeps_growing(run, ref->metric));
     for (uint32_t i = 0; i < samples.count; i++)
         add_sample(run, position, at_least ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, samples.items[i]);
     if (!samples.count && !samples.unended && metric_is_of_failovers(ref))

@@ -8,6 +8,7 @@ void run_judge(struct run *run)
     run_finish(run);
     run_check_linearizable(run);
     account_detect_harms(run);
+    run->account.harms &= ~run->uncounted_harms;
     verdict_judge_expectations(run);
     account_find_expected(run);
     verdict_find(run);

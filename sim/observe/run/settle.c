@@ -101,45 +101,61 @@ struct unfinished {
     enum harm_id harm; /* HARM_COUNT for a leader's outage or an election */
 };
 
+/* Why a run goes on or ends, from the weakest reason to go on to the strongest. */
+enum waiting {
+    WAITING_FOR_NOTHING, /* the cluster has settled */
+    WAITING_GIVEN_UP,    /* something counts as never ending */
+    WAITING_FOR_LIMIT,   /* it would count so, but a check or an objective allows it more time */
+    WAITING_TO_SETTLE
+};
+
+static enum waiting stronger(enum waiting a, enum waiting b)
+{
+    return a > b ? a : b;
+}
+
 /* It is awaited beyond its own limit and every limit of the user's, so that an outage which counts
  * as never ending has really missed them all. */
-static bool is_awaited(const struct run *run, const struct harm_view *view, struct unfinished what)
+static enum waiting waiting_for(const struct run *run, const struct harm_view *view,
+                                struct unfinished what)
 {
     if (run->cluster->now_ns <= min_u64(what.since_ns, run->duration_ns) + what.limit_ns)
-        return true; /* the usual case, which needs none of the work below */
+        return WAITING_TO_SETTLE; /* the usual case, which needs none of the work below */
     const struct horizon horizon = horizon_of(run);
     uint64_t now_ns = run->cluster->now_ns, wait_ns = patience_ns(view);
     /* Outages that keep following each other must not prolong the run for ever. */
     uint64_t since_ns =
         min_u64(what.since_ns, max_u64(horizon.reconnected_ns, run->duration_ns) + wait_ns);
     if (now_ns <= max_u64(since_ns + what.limit_ns, horizon.changed_ns))
-        return true;
+        return WAITING_TO_SETTLE;
     if (now_ns <= max_u64(since_ns, horizon.reconnected_ns) + wait_ns &&
         !needs_repair(run->cluster))
-        return true;
-    return now_ns <= since_ns + largest_limit_ns(run->scenario, what.harm);
+        return WAITING_TO_SETTLE;
+    return now_ns <= since_ns + largest_limit_ns(run->scenario, what.harm) ? WAITING_FOR_LIMIT
+                                                                           : WAITING_GIVEN_UP;
 }
 
-static bool awaits_raft_leader(const struct run *run, const struct harm_view *view)
+static enum waiting waiting_for_raft_leader(const struct run *run, const struct harm_view *view)
 {
     if (!measures_awaits_leader(run->measures))
-        return false;
+        return WAITING_FOR_NOTHING;
     const struct episode *all;
     uint32_t last = measures_episodes(run->measures, &all) - 1;
     bool open = all[last].outcome == OUTCOME_OPEN;
     uint64_t since_ns = open ? all[last].begin_ns : all[last].end_ns;
-    if (is_awaited(
-            run, view,
-            (struct unfinished){since_ns, ordinary_failover_max_ns(view, false), HARM_COUNT}))
-        return true;
+    enum waiting waiting = waiting_for(
+        run, view,
+        (struct unfinished){since_ns, ordinary_failover_max_ns(view, false), HARM_COUNT});
+    if (waiting == WAITING_TO_SETTLE || !open || run->liveness.absent)
+        return waiting;
     /* While a leader is required, wait until liveness can be judged. */
     uint64_t judged_ns;
-    return open && !run->liveness.absent &&
-           !liveness_needs(&run->liveness, run->cluster, &judged_ns) &&
-           run->cluster->now_ns <= judged_ns;
+    bool required = !liveness_needs(&run->liveness, run->cluster, &judged_ns);
+    return required && run->cluster->now_ns <= judged_ns ? WAITING_TO_SETTLE : waiting;
 }
 
-static bool awaits_partition_leader(const struct run *run, const struct harm_view *view)
+static enum waiting waiting_for_partition_leader(const struct run *run,
+                                                 const struct harm_view *view)
 {
     bool any = false;
     uint64_t latest_ns = 0;
@@ -148,24 +164,27 @@ static bool awaits_partition_leader(const struct run *run, const struct harm_vie
             any = true;
             latest_ns = max_u64(latest_ns, one.from_ns);
         }
-    return any && is_awaited(run, view, (struct unfinished){latest_ns, 0, HARM_COUNT});
+    return any ? waiting_for(run, view, (struct unfinished){latest_ns, 0, HARM_COUNT})
+               : WAITING_FOR_NOTHING;
 }
 
 /* Covers waiting clients, lagging replicas and an operator's unfinished steps. */
-static bool awaits_end_of_harm(const struct run *run, const struct harm_view *view)
+static enum waiting waiting_for_end_of_harm(const struct run *run, const struct harm_view *view)
 {
+    enum waiting waiting = WAITING_FOR_NOTHING;
 #pragma GCC unroll 32
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         if (harm_at(id)->kind != HARM_STATE)
             continue;
         const struct harm_sign sign = harm_detect(id, view);
-        if (harm_is_present(&sign) && !sign.permanent &&
-            is_awaited(
-                run, view,
-                (struct unfinished){run->cluster->now_ns - sign.length_ns, sign.limit_ns, id}))
-            return true;
+        if (!harm_is_present(&sign) || sign.permanent)
+            continue;
+        const struct unfinished harm = {run->cluster->now_ns - sign.length_ns, sign.limit_ns, id};
+        waiting = stronger(waiting, waiting_for(run, view, harm));
+        if (waiting == WAITING_TO_SETTLE)
+            break;
     }
-    return false;
+    return waiting;
 }
 
 /* A fault such as a hung disk shows only when a timeout expires, and so may a repair. A scenario
@@ -180,18 +199,46 @@ static bool awaits_effect_of_fault(const struct run *run, const struct harm_view
                horizon.changed_ns + ordinary_failover_max_ns(view, view->cluster->brokers);
 }
 
-uint64_t settle_next_check_ns(const struct run *run)
+static enum waiting why_waiting(const struct run *run, const struct harm_view *view)
+{
+    if (run->cluster->now_ns - run->duration_ns >= EXTRA_TIME_MAX_NS ||
+        run->cluster->events - run->events >= EXTRA_EVENTS_MAX)
+        return WAITING_GIVEN_UP;
+    if (awaits_effect_of_fault(run, view))
+        return WAITING_TO_SETTLE;
+    enum waiting waiting = waiting_for_raft_leader(run, view);
+    if (waiting != WAITING_TO_SETTLE && run->cluster->brokers)
+        waiting = stronger(waiting, waiting_for_partition_leader(run, view));
+    if (waiting != WAITING_TO_SETTLE && !run_stops_at_failover(run))
+        waiting = stronger(waiting, waiting_for_end_of_harm(run, view));
+    return waiting;
+}
+
+/* Without the user's limits, the run would end now. The harms that are a count stop with it. */
+static void stop_counting(struct run *run, const struct harm_view *view)
+{
+    static const enum harm_id counted[] = {HARM_term_churn, HARM_records_dropped,
+                                           HARM_requests_failed, HARM_followers_behind};
+    measures_hold_counts(run->measures);
+    for (size_t i = 0; i < countof(counted); i++) {
+        const struct harm_sign sign = harm_detect(counted[i], view);
+        run->uncounted_harms |= (uint32_t)!harm_is_present(&sign) << counted[i];
+    }
+}
+
+uint64_t settle_next_check_ns(struct run *run)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
     uint64_t now_ns = run->cluster->now_ns, extra_ns = now_ns - run->duration_ns;
-    if (extra_ns >= EXTRA_TIME_MAX_NS || run->cluster->events - run->events >= EXTRA_EVENTS_MAX)
-        return now_ns;
-    if (ends_in_expected_outage(run, &view))
-        return now_ns;
-    bool unsettled = awaits_effect_of_fault(run, &view) || awaits_raft_leader(run, &view) ||
-                     (run->cluster->brokers && awaits_partition_leader(run, &view)) ||
-                     (!run_stops_at_failover(run) && awaits_end_of_harm(run, &view));
+    enum waiting waiting = why_waiting(run, &view);
+    if (waiting == WAITING_FOR_LIMIT && !measures_counts_are_held(run->measures))
+        stop_counting(run, &view);
+    if (waiting == WAITING_FOR_NOTHING) {
+        /* A recovery is reported, so the elections and failed requests that it took must count. */
+        measures_release_counts(run->measures);
+        run->uncounted_harms = 0;
+    }
     /* The checks become rarer, so that a long extra time needs only a few hundred. */
     uint64_t step_ns = min_u64(view.timeout_ns / 20 + 1, NS_PER_S);
-    return unsettled ? now_ns + max_u64(step_ns, extra_ns / 50) : now_ns;
+    return waiting > WAITING_GIVEN_UP ? now_ns + max_u64(step_ns, extra_ns / 50) : now_ns;
 }

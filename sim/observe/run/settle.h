@@ -6,7 +6,8 @@
 #include "sim/observe/run/state.h"
 
 /* For a run that has reached its `duration` or `until`: returns the time at which to ask again, or
- * the present time if the run is over. */
-uint64_t settle_next_check_ns(const struct run *run);
+ * the present time if the run is over. Holds the counts while only a limit of the user's prolongs
+ * the run. */
+uint64_t settle_next_check_ns(struct run *run);
 
 #endif

@@ -153,7 +153,9 @@ struct run {
      * extra time (settle.h). `end` becomes the same, unless a violation or a limit ends the extra
      * time. */
     enum run_end planned_end;
-    bool ends_with_election; /* check whether it has settled as soon as Raft has converged */
+    bool absent_by_duration;  /* liveness was violated before the extra time */
+    uint32_t uncounted_harms; /* harms that the run did not have when its counts stopped */
+    bool ends_with_election;  /* check whether it has settled as soon as Raft has converged */
     uint64_t trace_hash, events, duration_ns; /* without the extra time */
     uint64_t simulated_ns;                    /* with it */
     uint64_t edge_ns;                         /* the next time at which a window begins or ends */

@@ -76,6 +76,7 @@ static void subscribe_observers(struct run *run, struct cluster_state *cluster, 
     run->why[0] = run->last_output.text[0] = '\0';
     run->planned_end = RUN_GOES_ON;
     run->ends_with_election = false;
+    run->uncounted_harms = 0;
     run->pace = (struct pace){0};
     run->pace_due = PACE_EVERY;
     chains_open(cluster);
@@ -189,6 +190,7 @@ static void reach_duration(struct run *run)
 {
     run->planned_end = run->end;
     run->duration_ns = run->cluster->now_ns;
+    run->absent_by_duration = run->liveness.absent;
     run->events = run->cluster->events;
     run->trace_hash = trace_hash_value(&run->cluster->stream->hash);
     measures_reach_duration(run->measures);

@@ -263,6 +263,14 @@ static bool is_expected(const struct run *run, const char *metric)
     return false;
 }
 
+/* A scenario that expects to end without a leader needs none in the extra time either. */
+static bool is_absence_expected(const struct run *run)
+{
+    if (expectation_find(run->scenario, "liveness"))
+        return is_expected(run, "liveness");
+    return !run->absent_by_duration && harms_have(run->account.expected, HARM_no_leader);
+}
+
 /* ---- no leader in the whole run ---- */
 
 /* Such a run shows nothing of elections, unless its scenario says that there is none, or was
@@ -390,7 +398,7 @@ void verdict_find(struct run *run)
     bool undecided = is_undecided(run), in_doubt = !undecided && is_in_doubt(run);
     if (run->cluster->stream->judge.broken && !is_expected(run, "safety"))
         run->verdict = VERDICT_SAFETY;
-    else if (run->liveness_absent && !is_expected(run, "liveness"))
+    else if (run->liveness_absent && !is_absence_expected(run))
         run->verdict = VERDICT_LIVENESS;
     else if (run->end == RUN_MISSED_TARGET ||
              strcmp(run->linearizable, "unknown") ==

@@ -23,6 +23,8 @@ void objectives_add_json(cJSON *object, const struct objective_answers *answers)
         }
         if (answer->too_close)
             cJSON_AddTrueToObject(item, "too_close");
+        if (answer->without_cold_start)
+            cJSON_AddTrueToObject(item, "without_cold_start");
         if (answer->caution) {
             tree_add_text(item, "caution", answer->caution);
             tree_add_text(item, "suggested_metric", answer->suggested_metric);

@@ -1,0 +1,85 @@
+"""Checks on random scenarios that an objective, a check or an expected harm does not change what is measured.
+
+usage: judging_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
+Even seeds have topics. Prints each violation, keeps its files in FOLDER, and counts the situations that occurred."""
+import os
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+from outage_laws import LAWS, Case, cut_short, law_holds, outage_metrics, wait_metrics
+from outage_scenarios import ALL_FAULTS, ordinary_failover, random_scenario
+from outside_judge import Json, format_ms
+
+HARMS = ["no-leader", "partitions-down", "clients-unserved", "not-survived"]
+DAMAGE = ["data.lost", "produce.lost", "produce.conflicting"]
+CHECKS = [("leaders.count", "== 0"), ("failover.total_ms", "== null"), ("liveness", "absent"), ("terms.begun", "<= 3")]
+
+
+def counts(result: Json) -> Json:
+    """Returns the counts and shares of the whole run."""
+    return {name: value for name, value in result["metrics"].items()
+            if not name.endswith("_ms") and not name.startswith(("failover", "startup", "partition["))}
+
+
+def differences(before: Json, after: Json) -> Json:
+    return {name: (value, after.get(name)) for name, value in before.items() if value != after.get(name)}
+
+
+def judging_changes_nothing(case: Case) -> Iterator[str]:
+    """Expected harms, and checks and objectives that limit no time, change no metric and no outage. A limit on a time
+    changes no finished outage. Nor does it change a count, unless the cluster recovers while the limit is awaited.
+
+    Counterexample without the proviso: under heavy packet loss, a leader is elected after raftsim would have stopped
+    waiting, but within the limit. That failover is reported, so its election must count.
+
+    Counts of damaged data may rise, because a loss that was seen is never hidden. For example, an isolated leader goes
+    on acknowledging records with acks=1."""
+    chance = case.chance
+    scenario = random_scenario(case.seed, ALL_FAULTS)
+    if chance.random() < 0.6:
+        for fault in scenario["timeline"]:
+            fault.pop("for", None)
+    if chance.random() < 0.7:
+        scenario = cut_short(chance, scenario)
+    plain = case.run("scenario", scenario)
+    expecting = case.run("expecting", scenario | {"expected_harms": chance.sample(HARMS, 2),
+                                                  "expect": dict([chance.choice(CHECKS)]),
+                                                  "objectives": {"campaigns": "<= 5"}})
+    if changed := differences(plain["metrics"], expecting["metrics"]):
+        yield f"expecting.json changes {changed}"
+    if plain["outages"] != expecting["outages"]:
+        yield "expecting.json changes the outages"
+
+    name = chance.choice([*outage_metrics(scenario), *wait_metrics(scenario), "cold_start_ms", "convergence_ms"])
+    limit = {name: f"<= {format_ms(ordinary_failover(scenario) * chance.uniform(8, 20))}"}
+    limited = case.run("limited", scenario | {chance.choice(["objectives", "expect"]): limit})
+    for row in plain["outages"]:
+        if row["ended"] != "never" and row not in limited["outages"]:
+            yield f"{limit} changes {row}"
+    if plain["trace_hash"] != limited["trace_hash"]:
+        yield f"{limit} changes the trace hash"
+    if is_unsettled(plain) and not is_unsettled(limited):
+        case.count("recovered within the limit", scenario)
+        return
+    case.count("same end" if plain.get("ran_on_ms") == limited.get("ran_on_ms") else "waited longer", scenario)
+    changed = differences(counts(plain), counts(limited))
+    if any(name not in DAMAGE or after < before for name, (before, after) in changed.items()):
+        yield f"{limit} changes {changed}"
+
+
+def is_unsettled(result: Json) -> bool:
+    return any(result["metrics"].get(name) for name in
+               ("not_converged", "partition.not_converged", "partition.leaderless", "clients.unserved"))
+
+
+def main() -> int:
+    if len(sys.argv) != 5:
+        sys.exit(__doc__)
+    LAWS["judging"] = (judging_changes_nothing, ["same end", "waited longer"])
+    seeds = range(int(sys.argv[3]), int(sys.argv[4]) + 1)
+    return 0 if law_holds("judging", os.path.abspath(sys.argv[1]), Path(sys.argv[2]), seeds) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
