@@ -179,8 +179,8 @@ expect "two outages, the second without an end" 0 "$program" sweep "$plan" --run
     --set 'sweep={}' --set 'expect={}' --set "$(lost 100ms)"
 holds "the worst is the longer one, whose length is not known" said "^WORST   seed 1  at least [56][.0-9]* s$"
 expect "two outages, the first longer" 0 "$program" sweep "$plan" --runs 1 \
-    --set 'sweep={}' --set 'expect={}' --set "$(lost 4s)" --set expected_harms=no-leader
-holds "the worst is that one, with its terms" said "^WORST   seed 1  [45][.0-9]* s, 1 term$"
+    --set 'sweep={}' --set 'expect={}' --set "$(lost 5s)"
+holds "the worst is that one, with its terms" said "^WORST   seed 1  [56][.0-9]* s, 1 term$"
 
 plan mute '{"duration": "8m", "cluster": {"nodes": 3, "raft": {"preset": "nats"}}, "network": {"rtt": "20s"}}'
 expect "runs in which nobody ever led are undecided" 6 "$program" sweep "$folder/mute.json" --runs 3

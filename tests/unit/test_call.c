@@ -55,7 +55,7 @@ TEST(who_knows_no_leader_refuses)
     stage_open(&stage,
                "'duration': '900ms', 'cluster': {'nodes': 3, 'raft': {'election_timeout': "
                "['1s', '2s'], 'heartbeat': '50ms'}}, 'clients': [{'propose': {'every': "
-               "'200ms'}, 'read': {'every': '200ms'}}], 'expect': {'leaders.count': '== 0'}");
+               "'200ms', 'until': '900ms'}, 'read': {'every': '200ms', 'until': '900ms'}}]");
     expect_of(&stage, known);
 }
 
