@@ -118,7 +118,8 @@ plan lossy '{"duration": "30s", '"$cluster"', "disk": {"fsync": {"lognormal": ["
   "timeline": [{"when": {"record": "serving"}, "after": {"uniform": ["1s", "2s"]}, "do": "crash", "node": "leader"}]}'
 lossy=(sweep "$folder/lossy.json" --strict --seeds 521..560)
 expect "one slow run fails a strict sweep" 1 "$program" "${lossy[@]}"
-expect "but not one that meets its percentile" 0 "$program" "${lossy[@]}" --objective 'client.wait_ms.p90<=5s'
+expect "  even if the sweep meets a percentile that this run exceeds" 1 "$program" "${lossy[@]}" --objective 'client.wait_ms.p90<=5s'
+expect "  but not if the run is within that limit" 0 "$program" "${lossy[@]}" --objective 'client.wait_ms.p90<=7s'
 
 jq '.cluster = {nodes: 3, raft: {preset: "etcd-3.6"}}' tests/cli/schedules/released-starter.json >"$folder/starter.json"
 expect "a wait that until cuts off is simulated to its end" 0 \
