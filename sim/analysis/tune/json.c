@@ -158,10 +158,11 @@ cJSON *tune_tree(const struct tune_report *report)
     text_add(&text, "%" PRIu64 "..%" PRIu64, tune->first, tune->last);
     add_words(object, "seeds", &text);
     cJSON_AddStringToObject(object, "verdict",
-                            chosen->flaw == FLAW_UNDECIDED ? "undecided"
-                            : chosen->flaw != FLAW_NONE    ? "missed"
-                            : chosen->present              ? "keep"
-                                                           : "change");
+                            tune->broken                     ? "missed"
+                            : chosen->flaw == FLAW_UNDECIDED ? "undecided"
+                            : chosen->flaw != FLAW_NONE      ? "missed"
+                            : chosen->present                ? "keep"
+                                                             : "change");
     objectives_add_json(object, &chosen->objectives);
     add_conflict(tune, &text);
     if (text.count)
@@ -173,7 +174,10 @@ cJSON *tune_tree(const struct tune_report *report)
     tree_add_ms(object, "stall_ms", tune->demands.stall_ns);
     tree_add_count(object, "safety_broken", tune->broken);
     tree_add_count(object, "lost", tune->lost);
-    add_recommended(object, tune);
+    if (tune->broken)
+        cJSON_AddNullToObject(object, "recommended");
+    else
+        add_recommended(object, tune);
     cJSON *candidates = cJSON_AddArrayToObject(object, "candidates");
     for (uint32_t i = 0; i < tune->count; i++)
         cJSON_AddItemToArray(candidates, tree_of_candidate(tune, &tune->candidates[i]));

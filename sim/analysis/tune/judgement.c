@@ -70,10 +70,6 @@ static void add_drawback(const struct tune *tune, struct text *text)
         text_add(text, " With it, ");
         objective_reason_text(deciding_objective(&chosen->objectives), text);
         text_add(text, ".");
-    } else if (harm == HARM_safety && *tune->harm_rule) {
-        text_add(text, " This does not fix the scenario's harm: ");
-        broken_rule_text(tune->scenario, tune->harm_rule, text);
-        text_add(text, ".");
     } else if (harm != HARM_COUNT) {
         text_add(text, " This does not fix the scenario's harm: %s.", harm_at(harm)->title);
     } else if (is_partly_checked(chosen)) {
@@ -89,8 +85,12 @@ struct judgement tune_judgement(const struct tune *tune)
                     ? JUDGED_FAIL
                     : judgement_word_for(verdict_status(tune_verdict(tune)), tune_light(tune))};
     struct text *text = &judgement.reason;
-    if (tune->broken || tune->lost) {
-        add_failed_runs(tune, text);
+    add_failed_runs(tune, text);
+    if (tune->broken) {
+        text_add(text, " No timeout is recommended.");
+        return judgement;
+    }
+    if (tune->lost) {
         text_add(text, " The nearest setting is ");
     } else if (chosen->flaw == FLAW_NONE) {
         text_add(text, "%s%s ", tune->placeholders ? "on assumed delays, " : "",

@@ -81,6 +81,8 @@ void tune_print_advice(const struct tune *tune, struct doc *doc)
     struct judgement judgement = tune_judgement(tune);
     judgement_print(&judgement, doc);
     judgement_close(&judgement);
+    if (tune->broken)
+        return;
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "This setting ");
     needless_text(&chosen->needless, false, text);
@@ -350,6 +352,10 @@ void tune_page(const struct tune_report *report, FILE *out)
     doc.colour = report->colour;
     const struct tune *tune = report->tune;
     tune_print_advice(tune, &doc);
+    if (tune->broken) {
+        doc_write(&doc, out);
+        return;
+    }
     tune_objectives(tune, &doc);
     notes_print(tune->scenario, NULL, &doc);
     tune_options(tune, report->verbose, &doc);

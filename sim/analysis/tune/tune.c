@@ -46,18 +46,22 @@ static double longest_ns(const struct raft_options *timers)
 
 enum { TOTAL, SPLIT }; /* metrics, in the order in which they are asked for */
 
+static void count_broken_runs(struct tune *tune, const struct runs *runs, const struct side *side)
+{
+    if (!*tune->rule && strcmp(side->rule, LIBRARY_FAILED) != 0)
+        snprintf(tune->rule, sizeof tune->rule, "%s", side->rule);
+    tune->library_failures += side->library_failures;
+    for (uint64_t i = 0; i <= runs->last - runs->first; i++)
+        tune->broken += side->facts[i].broken;
+}
+
 static void execute(struct tune *tune, struct runs *runs, const char *what)
 {
     runs->metrics_only = true;
     runs_execute(runs, tune->jobs, what);
     tune->lost += runs->lost;
-    for (uint32_t side = 0; side < runs->side_count; side++) {
-        if (!*tune->rule && strcmp(runs->sides[side].rule, LIBRARY_FAILED) != 0)
-            snprintf(tune->rule, sizeof tune->rule, "%s", runs->sides[side].rule);
-        tune->library_failures += runs->sides[side].library_failures;
-        for (uint64_t i = 0; i <= runs->last - runs->first; i++)
-            tune->broken += runs->sides[side].facts[i].broken;
-    }
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        count_broken_runs(tune, runs, &runs->sides[side]);
 }
 
 /* ---- crashes ---- */
@@ -209,6 +213,8 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
         tune->scenario; /* the answers must outlive the plan */
     candidate->objectives = runs_objectives(&runs, 0);
     tune->lost += runs.lost;
+    if (candidate->present && !tune->broken && runs_verdict(&runs, 0) == VERDICT_SAFETY)
+        count_broken_runs(tune, &runs, runs.sides);
     runs_close(&runs);
     if (is_partly_checked(candidate))
         leave_objectives_to_test(candidate);
@@ -241,7 +247,8 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     if (candidate->present) {
         tune->whole_runs = harms->seeds;
         tune->outweighed = harms->outweighed;
-        snprintf(tune->harm_rule, sizeof tune->harm_rule, "%s", trial->runs.sides[0].rule);
+        if (runs_verdict(&trial->runs, 0) == VERDICT_SAFETY)
+            count_broken_runs(tune, &trial->runs, trial->runs.sides);
         memcpy(tune->harms, harms->rows, sizeof tune->harms);
     } else if (shortens_timeouts(tune->scenario, &plan) && !candidate->adds) {
         veto_deposing(&trial->runs, candidate);

@@ -141,7 +141,6 @@ struct tune {
     uint64_t whole_runs;
     struct harm_change harms[HARM_COUNT]; /* in which A and B are the same side */
     uint32_t outweighed;                  /* of those: see harms_ranked_below_long_outage */
-    char harm_rule[64];                   /* the safety rule behind those harms, or "" */
     uint64_t broken;                      /* runs that broke safety */
     char rule[64];                        /* the first safety rule that was violated, or "" */
     uint64_t library_failures;            /* those of them in which only the user's code failed */

@@ -95,6 +95,35 @@ static struct charted_configurations candidates_with_objectives(const struct tun
     return settings;
 }
 
+/* Adds everything below the verdict. Returns false if a chart could not be drawn. */
+static bool add_recommendation(const struct tune_report *report, const char *folder,
+                               const char *prefix, struct doc *doc, struct error *error)
+{
+    const struct tune *tune = report->tune;
+    tune_objectives(tune, doc);
+    notes_print(tune->scenario, NULL, doc);
+    add_tiles(tune, doc);
+    tune_warnings(tune, doc);
+    const struct charted_configurations judged = candidates_with_objectives(tune);
+    bool drawn = draw_objective_charts(&judged, folder, prefix, doc, error);
+    add_charts(folder, prefix, doc);
+    if (!tune->candidates[tune->chosen].present)
+        web_section(doc, "options", "How to set it");
+    tune_options(tune, true, doc);
+    web_section(doc, "settings", "The settings that were tried");
+    tune_table(tune, true, doc);
+    web_section(doc, "why", "Why not shorter or longer");
+    add_why_not_shorter(tune, doc_paragraph(doc, "", 0));
+    add_why_not_longer(tune, doc_paragraph(doc, "", 0));
+    web_section(doc, "basis", "What was simulated");
+    tune_scenario_words(tune, true, doc);
+    add_basis(tune, doc_paragraph(doc, "", 0));
+    add_again(report, doc_command(doc, "", 0));
+    add_check(report, doc_command(doc, "", 0));
+    add_replay(report, doc_command(doc, "", 0));
+    return drawn;
+}
+
 /* Writes the recommendation to index.html in `folder`. Also draws the objectives' charts there. */
 static bool write_page(const struct tune_report *report, const char *folder, const char *prefix,
                        struct error *error)
@@ -103,27 +132,7 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     struct doc doc = {.format = DOC_HTML};
     struct text words = {0};
     tune_print_advice(tune, &doc);
-    tune_objectives(tune, &doc);
-    notes_print(tune->scenario, NULL, &doc);
-    add_tiles(tune, &doc);
-    tune_warnings(tune, &doc);
-    const struct charted_configurations judged = candidates_with_objectives(tune);
-    bool drawn = draw_objective_charts(&judged, folder, prefix, &doc, error);
-    add_charts(folder, prefix, &doc);
-    if (!tune->candidates[tune->chosen].present)
-        web_section(&doc, "options", "How to set it");
-    tune_options(tune, true, &doc);
-    web_section(&doc, "settings", "The settings that were tried");
-    tune_table(tune, true, &doc);
-    web_section(&doc, "why", "Why not shorter or longer");
-    add_why_not_shorter(tune, doc_paragraph(&doc, "", 0));
-    add_why_not_longer(tune, doc_paragraph(&doc, "", 0));
-    web_section(&doc, "basis", "What was simulated");
-    tune_scenario_words(tune, true, &doc);
-    add_basis(tune, doc_paragraph(&doc, "", 0));
-    add_again(report, doc_command(&doc, "", 0));
-    add_check(report, doc_command(&doc, "", 0));
-    add_replay(report, doc_command(&doc, "", 0));
+    bool drawn = tune->broken || add_recommendation(report, folder, prefix, &doc, error);
     text_add(&words, "%s/index.html", folder);
     bool ok = web_write(&(struct web_page){.path = text_of(&words),
                                            .kind = "tune",
@@ -136,6 +145,7 @@ static bool write_page(const struct tune_report *report, const char *folder, con
 
 enum drawn tune_web(const void *report, const char *folder, const char *prefix, struct error *error)
 {
-    enum drawn drawn = tune_draw(report, folder, prefix, error);
+    const struct tune *tune = ((const struct tune_report *)report)->tune;
+    enum drawn drawn = tune->broken ? DRAWN : tune_draw(report, folder, prefix, error);
     return write_page(report, folder, prefix, error) ? drawn : DRAWN_FAILED;
 }
