@@ -1,9 +1,11 @@
+#include <ctype.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/change/clients.h"
 #include "sim/base/json.h"
 
 bool baseline_exists(const char *scenario)
@@ -16,75 +18,58 @@ bool baseline_exists(const char *scenario)
 
 /* ---- the saved scenario ---- */
 
-/* Prepares a scenario's JSON for comparison with the saved scenario. Keeps only the first `count`
- * clients, and removes the keys below from them. Settings such as "acks" and "timeout" may differ,
- * because they are changes to judge. The request rate is checked separately, by has_less_load. */
-static void strip_clients_for_comparison(cJSON *root, uint32_t count)
+/* Returns the length of `word` if the text begins with it as a whole word, or else 0. */
+static size_t leading_word_length(const char *text, const char *word)
 {
-    static const char *const keys[] = {"acks", "timeout", "give_up", "buffer",
-                                       "ask",  "every",   "from",    "until"};
-    if (count == 0)
-        cJSON_DeleteItemFromObjectCaseSensitive(root, "clients");
-    cJSON *clients = cJSON_GetObjectItemCaseSensitive(root, "clients");
-    while (cJSON_GetArraySize(clients) > (int)count)
-        cJSON_DeleteItemFromArray(clients, (int)count);
-    for (cJSON *client = clients ? clients->child : NULL; client; client = client->next)
-        for (size_t i = 0; i < countof(keys); i++) {
-            cJSON_DeleteItemFromObjectCaseSensitive(client, keys[i]);
-            for (cJSON *part = client->child; part; part = part->next)
-                cJSON_DeleteItemFromObjectCaseSensitive(part, keys[i]);
+    size_t size = strlen(word);
+    return strncmp(text, word, size) == 0 && !isalnum((unsigned char)text[size]) ? size : 0;
+}
+
+/* Returns true if two JSON texts are equal but for the names of renamed topics. */
+static bool is_same_but_for_topic_names(const struct scenario *saved, const char *old,
+                                        const struct scenario *now, const char *own)
+{
+    while (*old && *old == *own) {
+        bool begins_name = *old == '"' || *old == ':';
+        size_t skipped[2] = {0};
+        for (uint32_t i = 0; begins_name && i < saved->layout.topic_count; i++) {
+            size_t size = leading_word_length(old + 1, saved->topic_names[i]);
+            if (size > skipped[0] && matching_topic(saved, i, now) == i &&
+                leading_word_length(own + 1, now->topic_names[i])) {
+                skipped[0] = size;
+                skipped[1] = strlen(now->topic_names[i]);
+            }
         }
-}
-
-/* Returns true if the interval between requests, `every`, has a higher median or high end than the
- * saved interval. */
-static bool sends_less_often(const struct distribution *every, const struct distribution *saved)
-{
-    return distribution_median(every) > distribution_median(saved) ||
-           distribution_high(every) > distribution_high(saved);
-}
-
-/* Returns true if a client now sends less often, or for a shorter time. Fewer requests may hide
- * a regression, so such a scenario cannot be checked against the baseline. */
-static bool has_less_load(const struct scenario *saved, const struct scenario *now)
-{
-    for (uint32_t i = 0; i < saved->client_count && i < now->client_count; i++) {
-        const struct client_plan *old = &saved->clients[i], *own = &now->clients[i];
-        if (sends_less_often(&own->every, &old->every) || own->from_ns > old->from_ns ||
-            own->until_ns < old->until_ns || sends_less_often(&own->read.every, &old->read.every) ||
-            own->read.from_ns > old->read.from_ns || own->read.until_ns < old->read.until_ns)
-            return true;
+        old += 1 + skipped[0];
+        own += 1 + skipped[1];
     }
-    return false;
+    return *old == *own;
 }
 
-/* Returns the first workload or fault key, such as "timeline", that differs between the two
- * scenarios, or NULL. If such a key differs, comparing the runs cannot show whether the cluster
- * became worse. */
-static const char *changed_workload_or_fault_key(const struct scenario *saved,
-                                                 const struct scenario *now)
+/* Returns the first key about faults or the length of a run, such as "timeline", that differs
+ * between the two scenarios, or NULL. If such a key differs, comparing the runs cannot show whether
+ * the cluster became worse. */
+static const char *changed_fault_key(const struct scenario *saved, const struct scenario *now)
 {
-    static const char *const keys[] = {"duration", "clients", "timeline", "chaos", "until"};
+    static const char *const keys[] = {"duration", "timeline", "chaos", "until"};
     const char *differs = NULL;
     struct error ignored;
     struct json trees[2];
     bool read[2] = {json_open(&trees[0], "", saved->text, strlen(saved->text), &ignored),
                     json_open(&trees[1], "", now->text, strlen(now->text), &ignored)};
     must(read[0] && read[1]);
-    strip_clients_for_comparison(trees[0].root, saved->client_count);
-    strip_clients_for_comparison(trees[1].root, saved->client_count);
     for (size_t i = 0; i < countof(keys) && !differs; i++) {
         const cJSON *a = json_member(trees[0].root, keys[i]);
         const cJSON *b = json_member(trees[1].root, keys[i]);
         char *old = a ? json_text(a) : NULL, *new = b ? json_text(b) : NULL;
-        if (!old != !new || (old && strcmp(old, new) != 0))
+        if (!old != !new || (old && !is_same_but_for_topic_names(saved, old, now, new)))
             differs = keys[i];
         free(old);
         free(new);
     }
     json_close(&trees[0]);
     json_close(&trees[1]);
-    return !differs && has_less_load(saved, now) ? "clients" : differs;
+    return differs;
 }
 
 /* Reads the scenario again without the keys that only control how harms are judged. */
@@ -124,7 +109,13 @@ static bool read_saved_scenario(struct baseline_check *check, struct error *erro
     if (check->saved.digest != baseline->plan)
         return refuse(error, "%s was saved for another version of %s; save the baseline again",
                       check->path, file);
-    const char *other = changed_workload_or_fault_key(&check->saved, now);
+    const char *other = changed_fault_key(&check->saved, now);
+    if (!other && has_less_load(&check->saved, now))
+        return refuse(
+            error,
+            "%s was saved with a different \"clients\": less load could hide a regression. Test "
+            "other changes with the old load before you save the baseline again",
+            check->path);
     return !other ||
            refuse(
                error,

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/change/clients.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
@@ -191,15 +192,15 @@ static struct differences find_untested_keys(const struct runs *runs, uint32_t b
 
 /* ---- producers that give up sooner ---- */
 
-/* Returns true if a producer gives up on a record sooner in scenario `second` than in `first`, and
+/* Returns true if a producer gives up on a record sooner in scenario `second` than `old` did, and
  * so soon that it may drop records during a broker failover. Retrying for twice the failure
  * detection time counts as safe, because that leaves room for the election and a retry. */
-static bool gives_up_too_soon(const struct scenario *first, const struct scenario *second,
+static bool gives_up_too_soon(const struct client_plan *old, const struct scenario *second,
                               uint32_t client)
 {
     const struct client_plan *plan = &second->clients[client];
     return plan->kind == CLIENT_PRODUCES && plan->acks != ACKS_NONE &&
-           plan->give_up_ns < first->clients[client].give_up_ns &&
+           plan->give_up_ns < old->give_up_ns &&
            plan->give_up_ns / 2 < second->elector_options.timeout_ns;
 }
 
@@ -213,8 +214,10 @@ static void add_untested_give_ups(const struct runs *runs, uint32_t before, uint
     static const struct field give_up = {.name = "give_up", .exercise = &broker_loss};
     const struct scenario *first = runs->sides[before].plan;
     const struct scenario *second = runs->sides[after].plan;
-    for (uint32_t i = 0; i < first->client_count && i < second->client_count; i++) {
-        if (!gives_up_too_soon(first, second, i))
+    uint32_t *partners = match_clients_across_scenarios(second, first);
+    for (uint32_t i = 0; i < second->client_count; i++) {
+        if (partners[i] == NO_PARTNER ||
+            !gives_up_too_soon(&first->clients[partners[i]], second, i))
             continue;
         uint64_t limit_ns = second->clients[i].give_up_ns;
         uint64_t needed_ns = min_u64(limit_ns, second->elector_options.timeout_ns / 2);
@@ -235,6 +238,7 @@ static void add_untested_give_ups(const struct runs *runs, uint32_t before, uint
         }
         free(identity);
     }
+    free(partners);
 }
 
 /* ---- what two settings files change outside the simulation ---- */
