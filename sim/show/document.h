@@ -14,7 +14,7 @@
 
 enum doc_format { DOC_TEXT, DOC_MARKDOWN, DOC_HTML, DOC_JSON };
 enum paint { PAINT_NONE, PAINT_GOOD, PAINT_WARN, PAINT_BAD, PAINT_TITLE, PAINT_DIM };
-enum { DOC_COLUMNS_MAX = 14, DOC_HIDDEN = -1 };
+enum { DOC_COLUMNS_MAX = 15, DOC_HIDDEN = -1 };
 
 /* A table column. The positions `at` and `narrow` apply only to plain-text output. In that output,
  * a cell is shifted right if it would overlap the previous cell, and left if it would run off the

@@ -43,6 +43,14 @@ static struct short_text percent_text(double share)
     return share < 0.1 ? mean_text(100 * share) : short_number(100 * share, share > 0.99);
 }
 
+struct short_text result_share_text(struct value share)
+{
+    struct short_text text = {"-"};
+    if (share.known)
+        snprintf(text.text, sizeof text.text, "%.28s %%", percent_text(share.number).text);
+    return text;
+}
+
 static const char *term_word(const struct results *results)
 {
     return results->epochs ? "epoch" : "term";
@@ -283,6 +291,13 @@ static void add_cause_lines(const struct results *results, const struct leader_r
                  short_count(others.count).text);
 }
 
+static void add_failed_share(const struct results *results, struct text *text)
+{
+    if (results->failed_share.number > 0)
+        text_add(text, "; %s of %s failed", result_share_text(results->failed_share).text,
+                 results->producers ? "records" : "requests");
+}
+
 static void add_client_wait_summary(const struct results *results, struct text *text)
 {
     const char *who = results->producers ? "producer" : "client";
@@ -310,8 +325,10 @@ static void add_failover_lines(const struct results *results, struct lines *line
         text_add(begin_line(lines, leader_prefix(results, first)), "none (%s)",
                  why_no_failover(results));
     struct text *text = NULL;
-    if (results->waits.count)
+    if (results->waits.count) {
         add_client_wait_summary(results, text = begin_line(lines, ""));
+        add_failed_share(results, text);
+    }
     if (results->topics)
         add_cause_lines(results, &results->raft, 1, lines);
     else if (results->leaderless_share.known && results->leaderless_share.number > 0)
@@ -525,6 +542,7 @@ void results_wait_caption(const struct results *results, struct text *text)
     text_add(text, "p50 of the longest wait in each of %s; ",
              short_counted(results->waits.count, "run").text);
     add_p99_and_longest(&results->waits, text);
+    add_failed_share(results, text);
 }
 
 /* Appends the caption of the HTML report's summary box for convergence, term churn or failover. */

@@ -96,6 +96,7 @@ struct results {
     struct value terms_per_minute, leaderless_share;
     struct result_times waits;      /* each run's longest wait of a client or producer */
     struct result_times cold_waits; /* each run's longest wait during the cold start */
+    struct value failed_share;      /* the mean of client.failed_share over the runs */
     struct change_rates rates;
 };
 
@@ -104,6 +105,8 @@ const char *result_name(enum result_kind kind);
 /* Formats a time with three significant digits, such as "182 ms", "at least 30 s" or "until
  * repaired". Returns "-" if the time is unknown. */
 struct short_text result_time_text(struct result_time time);
+/* Formats a share, such as "14 %" or "<0.01 %". Returns "-" if it is unknown. */
+struct short_text result_share_text(struct value share);
 /* Returns the slowest cause of any leader's outages, which headlines and charts lead with, or NULL.
  */
 const struct result_cause *results_main_failover(const struct results *results);

@@ -81,6 +81,7 @@ struct table_row *table_add(struct results_table *table, const struct results *r
     table->rows = make_room(table->rows, &table->room, table->count + 1, sizeof *table->rows);
     struct table_row *row = &table->rows[table->count++];
     *row = (struct table_row){.runs = results->runs,
+                              .failed_share = results->failed_share,
                               .of_producers = results->producers,
                               .of_partitions = results->topics};
     if (!results->runs)
@@ -178,7 +179,7 @@ void table_add_statistic_cell(struct table_statistic statistic, bool is_time, st
  * are. */
 struct layout {
     bool statistics[countof(shown)];
-    bool change, details, command;
+    bool failed, change, details, command;
     size_t key_width, verdict_width; /* used only for terminal output */
 };
 
@@ -213,6 +214,7 @@ static struct layout compute_layout(const struct results_table *table, size_t fi
         for (size_t i = 0; i < countof(shown); i++)
             layout.statistics[i] |= row->figures[shown[i].quantity][shown[i].statistic].known &&
                                     !(shown[i].optional && doc_is_narrow(doc));
+        layout.failed |= row->failed_share.number > 0;
         layout.change |= row->change.count && doc->format != DOC_TEXT;
         layout.details |= (row->details.count || row->unconverged) && doc->format != DOC_TEXT;
         layout.command |= row->command.count && doc->format == DOC_MARKDOWN;
@@ -232,11 +234,11 @@ static struct layout compute_layout(const struct results_table *table, size_t fi
 static void begin_table(const struct results_table *table, const struct layout *layout,
                         struct doc *doc)
 {
-    enum { STATISTIC_WIDTH = 11, GAP = 2 };
+    enum { STATISTIC_WIDTH = 11, SHARE_WIDTH = 8, GAP = 2 };
     struct doc_column columns[DOC_COLUMNS_MAX] = {{0}};
     struct doc_column *next = columns;
     bool is_text = doc->format == DOC_TEXT;
-    size_t rest = layout->verdict_width + 1;
+    size_t rest = layout->verdict_width + 1 + (layout->failed ? SHARE_WIDTH : 0);
     for (size_t i = 0; i < countof(shown); i++)
         rest += layout->statistics[i] ? STATISTIC_WIDTH : 0;
     int at = (int)min_u64(layout->key_width + GAP,
@@ -251,6 +253,8 @@ static void begin_table(const struct results_table *table, const struct layout *
         if (layout->statistics[i])
             *next++ =
                 (struct doc_column){shown[i].title, .at = at += STATISTIC_WIDTH, .right = true};
+    if (layout->failed)
+        *next++ = (struct doc_column){"failed", .at = at + SHARE_WIDTH, .right = true};
     if (layout->details)
         *next++ = (struct doc_column){.title = "details"};
     if (layout->command)
@@ -280,6 +284,8 @@ static void print_row(const struct results_table *table, const struct layout *la
         if (layout->statistics[i])
             table_add_statistic_cell(row->figures[shown[i].quantity][shown[i].statistic],
                                      shown[i].quantity != QUANTITY_CHURN, doc);
+    if (layout->failed)
+        doc_cell(doc, result_share_text(row->failed_share).text);
     struct text *details = layout->details ? doc_cell(doc, text_of(&row->details)) : NULL;
     if (details && row->unconverged)
         text_add(details, "%s%s did not converge", details->count ? "; " : "",
@@ -305,7 +311,7 @@ void table_print(const struct results_table *table, size_t first, size_t end, st
 /* Says which columns and symbols appear in the table, so that the legend explains only those. */
 struct marks {
     bool has[QUANTITIES][TABLE_STATISTICS];
-    bool interval, lower_bound, lacks_tail;
+    bool interval, lower_bound, lacks_tail, failed;
     size_t of_partitions; /* number of rows about partitions */
 };
 
@@ -313,7 +319,7 @@ static struct marks find_what_legend_must_explain(const struct results_table *ta
                                                   const struct doc *doc)
 {
     struct layout layout = compute_layout(table, 0, table->count, doc);
-    struct marks marks = {.interval = false};
+    struct marks marks = {.failed = layout.failed};
     for (size_t at = 0; at < table->count; at++) {
         const struct table_row *row = &table->rows[at];
         marks.of_partitions += row->of_partitions;
@@ -368,6 +374,8 @@ void table_legend(const struct results_table *table, struct doc *doc)
                      : "");
     if (marks.has[QUANTITY_WAIT][STATISTIC_TYPICAL])
         text_add(begin_sentence(text), "Wait is the longest client wait in a run.");
+    if (marks.failed)
+        text_add(begin_sentence(text), "Failed is the mean share of failed requests.");
 }
 
 /* ---- CSV ---- */
@@ -424,6 +432,10 @@ static void write_row(const struct results_table *table, const struct table_row 
             csv_write_number(csv, row->extras[i].known ? row->extras[i].number : (double)NAN);
         else
             csv_write_text(csv, table->extras[i]);
+    if (row)
+        csv_write_number(csv, row->failed_share.known ? row->failed_share.number : (double)NAN);
+    else
+        csv_write_text(csv, "failed_share.mean");
     csv_end_row(csv);
 }
 

@@ -301,6 +301,18 @@ static void summarise_churn(const struct pool *pool, struct results *results)
 
 /* ---- all results ---- */
 
+static struct value mean_failed_share(const struct pool *pool)
+{
+    const struct metric_ref ref = metric_named("client.failed_share");
+    struct pooled shares = pool_samples(pool, &ref);
+    double sum = 0;
+    statistics_sort(shares.items, shares.all); /* rounding must not depend on the order of runs */
+    for (size_t i = 0; i < shares.all; i++)
+        sum += shares.items[i];
+    free(shares.items);
+    return shares.all ? value_of(sum / (double)shares.all) : (struct value){0};
+}
+
 struct results results_of_pool(const struct pool *pool, struct result_curves *curves)
 {
     const struct scenario *scenario = pool->columns->scenario;
@@ -327,6 +339,7 @@ struct results results_of_pool(const struct pool *pool, struct result_curves *cu
     if (results.only_cold_starts)
         results.raft.convergence = results.cold_starts;
     results.waits = summarise_times(pool, metric_named(RESULTS_WAIT), true, NULL);
+    results.failed_share = mean_failed_share(pool);
     return results;
 }
 

@@ -11,6 +11,8 @@ if at_full_speed; then
         python3 -B tests/drawn/one_account.py "$program" "$folder/account" 1 60
     holds "both gates judge a drawn change alike, and no advice is worse" \
         python3 -B tests/drawn/one_judge.py "$program" "$folder/judge" 1 10
+    holds "no gate passes a share of failed requests that rose beyond the tolerance" \
+        python3 -B tests/drawn/failed_requests.py "$program" "$folder/failures" 1 24
     holds "all commands give the same answer for an objective" \
         python3 -B tests/drawn/one_objective.py "$program" "$folder/objective" 1 36
     holds "every judgement begins with a verdict and its reason, which agree with the exit status and all formats" \

@@ -134,7 +134,8 @@ void baseline_name_worst_regression(const struct baseline_check *check, struct t
     if (check->change.reason > REASON_TRADED_HARMS) {
         static const char *const names[] = {[REASON_OBJECTIVE] = "objectives",
                                             [REASON_NEEDLESS] = "needless elections",
-                                            [REASON_COPIES] = "acknowledgements"};
+                                            [REASON_COPIES] = "acknowledgements",
+                                            [REASON_FAILED_REQUESTS] = "client.failed_share"};
         text_add(text, "%s", names[check->change.reason]);
         return;
     }

@@ -17,6 +17,54 @@ static uint32_t first_printed_criterion(const struct criteria *criteria)
     return 0;
 }
 
+static bool exceeds_tolerance_in_points(const struct comparison *failures)
+{
+    return fabs(failures->changes[CHANGE_MEAN].gap.number) > compare_margin(failures);
+}
+
+bool change_fails_far_more_requests(const struct change_verdict *verdict)
+{
+    const struct comparison *c = verdict->failures;
+    return c && (c->verdict == RATING_WORSE || c->verdict == RATING_UNSURE) &&
+           exceeds_tolerance_in_points(c);
+}
+
+static bool are_opposite(enum rating one, enum rating other)
+{
+    return (one == RATING_BETTER && other == RATING_WORSE) ||
+           (one == RATING_WORSE && other == RATING_BETTER);
+}
+
+/* Combines the times with the share of failed requests, which is the last criterion. A request that
+ * fails stops waiting, so a large change in that share overrules an opposite change in the waits.
+ */
+static struct ranked rank_with_failures(const struct comparison *failures,
+                                        const struct criteria *criteria,
+                                        struct criterion_change *changes)
+{
+    const int last = (int)criteria->count - 1;
+    const enum rating own = failures->verdict;
+    int overruled = NO_METRIC_INDEX;
+    must(criteria->items[last].metric == failures->metric);
+    for (int i = last; i-- > 0 && exceeds_tolerance_in_points(failures);) {
+        const struct criterion *row = criteria->items[i].row;
+        if (row && row->needs_acks && are_opposite(own, changes[i].rating)) {
+            changes[i].rating = RATING_SAME;
+            overruled = i;
+        }
+    }
+    struct ranked ranked = combine_metric_ratings(changes, last);
+    if (own == RATING_SAME || ranked.rating == RATING_UNSAFE)
+        return ranked;
+    if (are_opposite(own, ranked.rating) && !changes[ranked.deciding].named)
+        return (struct ranked){RATING_MIXED, ranked.deciding, last};
+    if (rating_rank(own) < rating_rank(ranked.rating) && ranked.rating != RATING_MIXED)
+        ranked = (struct ranked){own, last, NO_METRIC_INDEX};
+    if (ranked.rating == RATING_BETTER && ranked.against == NO_METRIC_INDEX)
+        ranked.against = overruled;
+    return ranked;
+}
+
 /* Compares both scenarios on each metric. Stores in `verdict` the comparisons, their combined
  * rating, the deciding metric, and any metric that moved the opposite way. */
 static void compare_all_metrics(struct change_verdict *verdict, const struct criteria *criteria,
@@ -36,10 +84,16 @@ static void compare_all_metrics(struct change_verdict *verdict, const struct cri
                 fmax(allowed.least_ms, criteria_sampling_error_ms(criteria, runs, sides));
         if (criteria->ignores_start_times && allowed.of_cold_start)
             allowed.least_ms = INFINITY;
+        if (allowed.of_failures) {
+            allowed.least_ms /= value_ms(runs->sides[sides[1]].plan->duration_ns).number;
+            verdict->failures = c;
+        }
         compare_sides(c, runs, chosen->metric, sides, allowed);
         changes[i] = (struct criterion_change){c->verdict, c->gain, c->loss, .named = !chosen->row};
     }
-    struct ranked ranked = combine_metric_ratings(changes, (int)criteria->count);
+    struct ranked ranked = verdict->failures
+                               ? rank_with_failures(verdict->failures, criteria, changes)
+                               : combine_metric_ratings(changes, (int)criteria->count);
     verdict->of_criteria = ranked.rating;
     verdict->deciding = ranked.deciding == NO_METRIC_INDEX
                             ? &verdict->comparisons[first_printed_criterion(criteria)]
@@ -177,12 +231,32 @@ static enum rating rate_change(struct change_verdict *verdict, const struct chan
                : rating;
 }
 
+/* Stops a change that would pass although more requests fail. Failures that come with a slower
+ * failover are accepted along with it, up to the tolerance in percentage points: otherwise no gate
+ * could accept raising a timeout that is too short. */
+static void stop_more_failures(struct change_verdict *verdict)
+{
+    const struct comparison *c = verdict->failures;
+    bool is_slower = verdict->of_criteria == RATING_WORSE && verdict->deciding != c;
+    if (!c || change_gate(verdict) != VERDICT_PASS ||
+        !(change_fails_far_more_requests(verdict) || (c->verdict == RATING_WORSE && !is_slower)))
+        return;
+    verdict->rating = c->verdict == RATING_WORSE ? RATING_MIXED : RATING_UNSURE;
+    verdict->reason = REASON_FAILED_REQUESTS;
+    verdict->deciding = c;
+    verdict->against = NULL;
+    text_clear(&verdict->reason_words);
+    text_add(&verdict->reason_words, "despite other gains, ");
+    compare_text(c, &verdict->reason_words);
+}
+
 struct change_verdict judge_change(const struct change_request *request)
 {
     struct change_verdict verdict = {
         .harms = harms_compare(request->runs, request->before, request->after, request->tolerance)};
     compare_all_metrics(&verdict, request->criteria, request->tolerance);
     verdict.rating = rate_change(&verdict, request);
+    stop_more_failures(&verdict);
     return verdict;
 }
 

@@ -17,7 +17,8 @@ enum change_reason {
     /* B changes the risk that healthy leaders are replaced; see weigh_timeout_risk. */
     REASON_NEEDLESS,
     /* One of A and B stores a write on fewer replicas than the other before acknowledging it. */
-    REASON_COPIES
+    REASON_COPIES,
+    REASON_FAILED_REQUESTS /* B would pass, but more of its requests fail */
 };
 
 struct change_verdict {
@@ -36,7 +37,8 @@ struct change_verdict {
     /* The comparison of the metric that decided `of_criteria`. If no metric changed, it is the
      * comparison of the first printed metric. */
     const struct comparison *deciding;
-    const struct comparison *against; /* a metric that moved the other way, or NULL */
+    const struct comparison *against;  /* a metric that moved the other way, or NULL */
+    const struct comparison *failures; /* the share of failed requests, or NULL */
     /* Two reasons why a slower scenario is rated MIXED rather than WORSE. `avoided` is the bit set
      * of the harms that the slower one avoids. `too_short` explains why the faster one's timeouts
      * are too short. */
@@ -84,6 +86,9 @@ enum verdict change_gate(const struct change_verdict *verdict);
  * A (the original scenario), and is also slower. A run that breaks safety ends early, so a faster B
  * would prove nothing, but a slower B must not pass. */
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict);
+/* Returns true if the share of failed requests rose by more than the tolerance in percentage
+ * points. No gain outweighs that. */
+bool change_fails_far_more_requests(const struct change_verdict *verdict);
 /* Returns true if a change deserves a warning even if it passes. That is so if the changed scenario
  * has a harm, fails a check, has a risky shorter timeout, or has a regression that a gain
  * outweighs. */

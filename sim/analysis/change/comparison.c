@@ -429,11 +429,36 @@ static void judge_rates(struct comparison *c)
     note_size(c, c->rates[RATE_UNENDED].sure, INFINITY);
 }
 
+/* Percentiles of the failed share move in steps of a whole request, so only the mean is judged. A
+ * rise beyond the tolerance that may be chance needs more seeds. Runs that break safety end early,
+ * so their shares are not comparable with those of complete runs. */
+static void judge_failed_share(struct comparison *c)
+{
+    const struct change *mean = &c->changes[CHANGE_MEAN];
+    for (int row = 0; row < CHANGES; row++)
+        if (row != CHANGE_MEAN)
+            c->changes[row].judged = RATING_SAME;
+    if (!mean->gap.known || c->rates[RATE_BROKEN].sure != RATING_SAME)
+        return;
+    c->verdict = mean->judged;
+    note_size(c, c->verdict, fabs(mean->gap.number));
+    if (c->verdict == RATING_SAME &&
+        mean->gap.number > fmax(compare_margin(c) * mean->a.number, c->tolerance.least_ms)) {
+        c->verdict = RATING_UNSURE;
+        c->unsettled = *mean;
+        c->seeds_needed = rounded_up(seeds_to_settle(c, mean));
+    }
+}
+
 void compare_changes(struct comparison *c)
 {
     find_quantiles(c);
     find_mean(c);
     find_seed_change(c);
+    if (c->tolerance.of_failures) {
+        judge_failed_share(c);
+        return;
+    }
     judge_rates(c);
     for (int i = 0; i < CHANGES; i++)
         note_size(c, c->changes[i].judged, fabs(c->changes[i].gap.number));

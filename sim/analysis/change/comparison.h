@@ -33,6 +33,9 @@ struct tolerance {
     /* A significant change counts, but the runs need not prove that there is none, unless it is
      * `of_failover` and most seeds have one. */
     bool secondary, of_failover;
+    /* The metric is the share of failed requests. Only its mean is judged, and `least_ms` is
+     * converted to a share of the run before the comparison. */
+    bool of_failures;
 };
 
 /* A statistic under A and under B. The change of a quantile (of all) is not the quantile of the
@@ -149,6 +152,8 @@ bool compare_outages(struct comparison *outages, const struct comparison *compar
 struct short_text metric_number(const struct metric *metric, double number);
 /* The same in a sentence: "806 ms", "1.2 s", "0.25". */
 struct short_text metric_amount(const struct metric *metric, double amount);
+/* The same for the compared metric, with failed requests as a percentage. */
+struct short_text compared_amount(const struct comparison *comparison, double amount);
 /* "[-21.1, -14.7]", rounded outwards. */
 struct short_text metric_bounds(const struct metric *metric, struct confidence bounds);
 /* The same after the cell of a change: in the next cell, or in HTML below it, to fit a phone. */

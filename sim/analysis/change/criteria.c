@@ -121,6 +121,9 @@ static bool clients_are_comparable(const struct criterion *row, const struct sce
      * producer, which would look like a regression. */
     if (row->counts_consumers && !one->consumer_count != !other->consumer_count)
         return false;
+    /* The same failures are a larger share of a shorter run. */
+    if (row->of_failures && one->duration_ns != other->duration_ns)
+        return false;
     bool same_waits = any_sends_without_acks(one) == any_sends_without_acks(other);
     bool same_partitions = true;
     uint32_t *partners = match_clients_across_scenarios(one, other);
@@ -193,7 +196,7 @@ static void add_secondary(struct criteria *criteria, struct runs *runs, const st
 {
     for (uint32_t cause = 0; cause < CAUSES_MAX; cause++) {
         bool applies = row->episodes == OUTAGES_NONE
-                           ? row->secondary && !cause
+                           ? row->secondary && !cause && is_criterion_comparable(row, runs)
                            : cause && (row->secondary || cause != leading) &&
                                  can_compare_cause(row, runs, cause);
         if (applies)
@@ -312,6 +315,7 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
         tolerance.least_ms *= data_partition_count(scenario);
     tolerance.of_failover = row->listed && row->episodes != OUTAGES_NONE;
     tolerance.of_cold_start = row->episodes == OUTAGES_OF_START;
+    tolerance.of_failures = row->of_failures;
     tolerance.without_churn = !row->with_churn || chosen->secondary;
     if (tolerance.of_cold_start)
         tolerance.least_ms = fmax(row->least_ms, cold_start_threshold_ms(criteria, runs));

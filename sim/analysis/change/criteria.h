@@ -8,7 +8,7 @@
 /* Relative changes below this fraction are ignored, whatever the tolerance. */
 #define MIN_RELATIVE_CHANGE .01
 
-enum { CRITERIA_MAX = 12 + 5 * CAUSES_MAX, CRITERIA_LISTED_MAX = 5 };
+enum { CRITERIA_MAX = 13 + 5 * CAUSES_MAX, CRITERIA_LISTED_MAX = 5 };
 
 /* The outages that a metric is measured over: none in particular (it has one value per run),
  * partition failovers, Raft failovers, or the first election after startup. */
@@ -33,7 +33,7 @@ struct criterion {
      * `listed` is 0, the table is printed only if the metric affects the verdict. */
     uint32_t listed;
     double usual_ms;
-    bool secondary; /* as in struct tolerance */
+    bool secondary, of_failures; /* as in struct tolerance */
 };
 
 struct criteria {

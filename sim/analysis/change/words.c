@@ -78,6 +78,19 @@ static const struct metric *metric_of(const struct comparison *c)
     return c->runs->metrics[c->metric].ref.metric;
 }
 
+struct short_text compared_amount(const struct comparison *c, double amount)
+{
+    if (!c->tolerance.of_failures)
+        return metric_amount(metric_of(c), amount);
+    struct short_text text;
+    snprintf(text.text, sizeof text.text, "%.28s %%",
+             short_number(100 * amount, amount < .001 ? 4
+                                        : amount < .1 ? 2
+                                                      : 1)
+                 .text);
+    return text;
+}
+
 const char *plain_name(const struct comparison *c)
 {
     const char *name = c->runs->metrics[c->metric].name;
@@ -274,8 +287,25 @@ static uint32_t add_changes(struct text *text, const struct comparison *c, enum 
     return named;
 }
 
+static void add_failures(struct text *text, const struct comparison *c)
+{
+    const struct change *mean = &c->changes[CHANGE_MEAN];
+    text_add(text, "the share of failed requests %s from %s to %s",
+             c->verdict == RATING_WORSE    ? "rises"
+             : c->verdict == RATING_BETTER ? "falls"
+                                           : "goes",
+             compared_amount(c, mean->a.number).text, compared_amount(c, mean->b.number).text);
+    if (c->seeds_needed)
+        text_add(text, "; about %s seeds are needed to rule out chance",
+                 short_count(c->seeds_needed).text);
+}
+
 void compare_text(const struct comparison *c, struct text *text)
 {
+    if (c->tolerance.of_failures && c->verdict != RATING_SAME) {
+        add_failures(text, c);
+        return;
+    }
     if (c->by_outages) {
         add_outages(text, c);
         return;
@@ -373,7 +403,7 @@ void change_reason_text(const struct change_verdict *verdict, const char *before
     else
         text_add(text, "%s", text_of(&verdict->reason_words));
     bool weaker = verdict->reason == REASON_COPIES && harms->acks.rating != RATING_BETTER;
-    if (weaker && verdict->rating != RATING_MIXED)
+    if ((weaker && verdict->rating != RATING_MIXED) || verdict->reason == REASON_FAILED_REQUESTS)
         return;
     bool by_harm = verdict->rating == RATING_MIXED && harms->verdict != RATING_SAME;
     /* A time says more than the name of a failed check. */

@@ -90,7 +90,7 @@ static struct result_summary summarise_statistic(const struct comparison *c,
                  change->name);
     for (int side = 0; side < 2; side++)
         summary.texts[side] = summary.values[side].known
-                                  ? metric_amount(metric, summary.values[side].number)
+                                  ? compared_amount(c, summary.values[side].number)
                               : c->unended[side] ? (struct short_text){"unfinished"}
                                                  : (struct short_text){"none"};
     return summary;

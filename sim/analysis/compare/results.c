@@ -214,6 +214,11 @@ static void print_side_by_side(const struct compare_report *report, struct doc *
                                                                              : "clients waited");
     for (int side = 0; side < 2; side++)
         add_times_cell(&table.sides[side]->waits, doc);
+    if (table.sides[0]->failed_share.number + table.sides[1]->failed_share.number == 0)
+        return;
+    begin_row(&table, "requests failed");
+    for (int side = 0; side < 2; side++)
+        doc_cell(doc, result_share_text(table.sides[side]->failed_share).text);
 }
 
 /* ---- a narrow terminal: one row each for A and B ---- */

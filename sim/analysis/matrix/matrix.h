@@ -34,6 +34,7 @@ struct row_outcome {
 enum judged_by {
     JUDGED_BY_NOTHING,
     JUDGED_BY_CRITERION,
+    JUDGED_BY_FAILURES,
     JUDGED_BY_OUTAGES,
     JUDGED_BY_CHURN,
     JUDGED_BY_HARM

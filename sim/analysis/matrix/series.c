@@ -70,7 +70,7 @@ static void fill_and_keep_series(struct matrix *matrix, struct metric_series *me
 {
     const struct compare_report *report = matrix->report;
     const struct asked_metric *recorded = &report->runs->metrics[position];
-    bool by_mean = metric->source == JUDGED_BY_OUTAGES;
+    bool by_mean = metric->source == JUDGED_BY_OUTAGES || metric->source == JUDGED_BY_FAILURES;
     metric->key = recorded->name;
     metric->names[STATISTIC_TYPICAL] = by_mean ? "mean" : "p50";
     metric->names[STATISTIC_TAIL] = by_mean ? NULL : "p99";
@@ -179,6 +179,19 @@ static void add_all_criterion_series(struct matrix *matrix)
         }
 }
 
+/* Adds the share of failed requests, if it is compared and any request failed. */
+static void add_failure_series(struct matrix *matrix)
+{
+    const struct criteria *criteria = &matrix->report->criteria;
+    for (uint32_t i = 0; i < criteria->count; i++) {
+        const struct criterion *row = criteria->items[i].row;
+        if (row && row->of_failures && runs_largest(matrix->report->runs, row->metric) > 0)
+            fill_and_keep_series(
+                matrix, begin_series(matrix, "share of failed requests", JUDGED_BY_FAILURES, i),
+                criteria->items[i].metric);
+    }
+}
+
 /* Adds a series for each harm that occurs, with the number of affected runs. If `irreversible` is
  * true, adds only the damage that time cannot undo: lost data and broken safety rules. Otherwise
  * adds only the other harms. */
@@ -214,6 +227,7 @@ void matrix_add_series(struct matrix *matrix)
     if (!matrix->has_named)
         add_harm_series(matrix, true);
     add_all_criterion_series(matrix);
+    add_failure_series(matrix);
     if (matrix->has_named)
         add_harm_series(matrix, true);
     add_harm_series(matrix, false);

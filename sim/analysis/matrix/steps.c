@@ -77,6 +77,10 @@ static void store_changes_of_metric(struct metric_delta *deltas, struct metric_d
     case JUDGED_BY_CRITERION:
         store_percentile_and_mean_changes(deltas, delta, &verdict->comparisons[at]);
         break;
+    case JUDGED_BY_FAILURES:
+        store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL,
+                                    verdict->comparisons[at].verdict);
+        break;
     case JUDGED_BY_OUTAGES:
         store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL,
                                     verdict->comparisons[at].outage.judged);

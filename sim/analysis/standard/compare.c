@@ -183,7 +183,8 @@ static void rate_runs(const struct fault_comparison *all, struct compared_fault 
     if (fault->b->fault.exceeds_redundancy || both_must_churn(all, fault))
         return;
     fault->has_times = !stays_down(fault->a);
-    if ((!fault->has_times && !harms_added(&change->harms)) ||
+    if ((!fault->has_times && !harms_added(&change->harms) &&
+         !change_fails_far_more_requests(change)) ||
         (change->rating == RATING_UNSURE && enough_seeds && !looks_worse(change)))
         return;
     fault->rating = change->rating;
@@ -238,10 +239,11 @@ static bool has_longer_timeouts(const struct scenario *one, const struct scenari
 static bool is_only_slower(const struct fault_comparison *all, const struct compared_fault *fault)
 {
     const struct change_verdict *change = &fault->report.variants[1].change;
-    bool has_other_reason = change->reason && !(change->reason == REASON_COPIES &&
-                                                change->harms.acks.rating == RATING_BETTER);
+    bool has_other_reason =
+        change->reason && change->reason != REASON_FAILED_REQUESTS &&
+        !(change->reason == REASON_COPIES && change->harms.acks.rating == RATING_BETTER);
     return fault->gate != VERDICT_PASS && standard_row_gate(fault->b) == VERDICT_PASS &&
-           !has_other_reason && !change->undecided &&
+           !has_other_reason && !change->undecided && !change_fails_far_more_requests(change) &&
            (fault->b->verdict == STANDARD_SURVIVED || differs_only_in_size(all) ||
             !harms_added(&change->harms)) &&
            !has_longer_timeouts(&fault->b->scenario, &fault->a->scenario);

@@ -123,6 +123,7 @@ void tree_add_results(cJSON *parent, const struct results *results)
     object = cJSON_GetObjectItemCaseSensitive(all, "failover");
     tree_add_value(object, "leaderless_share", results->leaderless_share);
     tree_add_count(object, "skipped_by_total_ms", results->unchecked_failovers);
+    tree_add_value(object, "failed_share", results->failed_share);
     object = cJSON_AddObjectToObject(object, "client_wait");
     add_time_statistics(object, &results->waits);
     tree_add_count(object, "not_ended", results->waits.unended);

@@ -50,5 +50,6 @@ cJSON *table_row_to_json(const struct results_table *table, const struct table_r
                                quantity == QUANTITY_CHURN ? "" : "_ms",
                                row->figures[quantity][statistic]);
     }
+    tree_add_value(object, "failed_share", row->failed_share);
     return object;
 }

@@ -10,7 +10,8 @@ from pathlib import Path
 def result_names(results, path=""):
     """Yields the dotted name of each top-level result, and of each nested object that holds timing statistics."""
     for key, value in results.items():
-        if key != "partitions" and (path in ("", "partitions.") or isinstance(value, dict) and "p50_ms" in value):
+        if key != "partitions" and (path in ("", "partitions.") or key == "failed_share" or
+                                    isinstance(value, dict) and "p50_ms" in value):
             yield path + key
         if isinstance(value, dict):
             yield from result_names(value, f"{path}{key}.")

@@ -1,0 +1,51 @@
+# Tests that failed requests are printed and judged, and that a baseline judges edits of clients and topics.
+. tests/cli/lib/claims.sh
+
+plan retrying '{"duration": "16s", "cluster": {"nodes": 3, "raft": {"preset": "nomad"}}, "sweep": {"seeds": "1..30"},
+ "network": {"transport": "tcp", "latency": "1ms"}, "timeline": [{"at": "7s", "do": "crash", "node": "leader"}],
+ "clients": [{"propose": {"every": "200ms"}, "timeout": "9s", "reconnect": "0s", "retry_after": "100ms"}]}'
+raft=$folder/retrying.json hasty='clients[0].retry_after=null'
+
+for command in run sweep; do
+    expect "$command serves a client that retries" 0 "$program" "$command" "$raft"
+    holds "  and prints no share of 0" lacks "of requests failed"
+    expect "$command runs a client without retries" 0 "$program" "$command" "$raft" --set "$hasty"
+    holds "  and prints its failures beside the wait" says_like 'wait[^;]*; [0-9.]+ % of requests failed'
+done
+expect "a run gives JSON" 0 "$program" run "$raft" --set "$hasty" --format json
+holds "  whose result is the metric" \
+    jq -e '.results.failover.failed_share == (.metrics["client.failed_share"] | select(. > 0))' "$folder/out"
+expect "a study varies the timeout" 0 "$program" compare "$raft" --matrix 'clients[0].timeout=300ms,9s'
+tells "  and shows the failures" "wait failed" "share of failed requests"
+holds "  in 80 columns" fits
+
+expect "a baseline is saved" 0 "$program" baseline save "$raft"
+for change in "$hasty" 'clients[0].timeout=300ms'; do
+    for command in compare test; do
+        expect "$command stops $change" 1 "$program" "$command" "$raft" --strict --set "$change"
+        holds "  because requests fail" judged FAIL "share of failed requests rises from 0 %"
+    done
+done
+expect "adding retries passes, although requests then wait longer" 0 "$program" compare "$raft" --strict \
+    --both "$hasty" --set 'clients[0].retry_after=100ms'
+expect "an objective that is met by failing sooner does not pass" 6 "$program" compare "$raft" --strict \
+    --set 'clients[0].timeout=300ms' --objective 'client.slowest_ms<=400ms'
+holds "  because requests fail" judged UNDECIDED "share of failed requests rises"
+expect "a harmless edit of a client passes" 0 "$program" test "$raft" --set 'clients[0].retries=50'
+refused "waiting for each reply is less load" "less load" baseline check "$raft" --set 'clients[0].propose.one_at_a_time=true'
+
+plan shop '{"duration": "16s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.3"}}, "sweep": {"seeds": "1..20"},
+ "network": {"latency": "1ms"}, "timeline": [{"at": "7s", "do": "pause", "node": "partition-leader:orders/0", "for": "1500ms"}],
+ "topics": [{"name": "orders", "partitions": 1, "replication_factor": 3}, {"name": "logs", "partitions": 1, "replication_factor": 3}],
+ "clients": [{"produce": {"topic": "orders", "every": "200ms", "from": "5s", "timeout": "300ms", "give_up": "8s"}},
+             {"produce": {"topic": "logs", "every": "500ms", "from": "5s"}}]}'
+shop=$folder/shop.json
+expect "a producer gives up early" 0 "$program" run "$shop" --set 'clients[0].produce.give_up=400ms'
+tells "  and its failures are printed" "% of records failed"
+expect "a baseline with topics is saved" 0 "$program" baseline save "$shop"
+expect "  and stops that producer" 1 "$program" test "$shop" --set 'clients[0].produce.give_up=400ms'
+expect "reordered clients pass" 0 "$program" test "$shop" --set "clients=$(jq -c '.clients | reverse' "$shop")"
+refused "a topic that loses its producer has less load" "less load" baseline check "$shop" --set 'clients[0].produce.topic=logs'
+sed -i s/orders/sales/g "$shop"
+expect "a renamed topic passes, also if a fault names it" 0 "$program" test "$shop"
+refused "a fault on another topic is another experiment" '"timeline"' baseline check "$shop" --set 'timeline[0].node=partition-leader:logs/0'
