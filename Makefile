@@ -2,6 +2,9 @@
 PREFIX   ?= /usr/local
 SCENARIO ?= split-vote.json
 SERVERS  ?= build/servers
+# The commit of the last release, for `make compatible`.
+released := 02afd3db06c9f9d2dad6c4741736dccf857d4de5
+OLD      ?= build/released/$(released)/build/raftsim
 # Searching the built-in rules would take most of the time of a make that has nothing to do.
 .SUFFIXES:
 .SECONDARY:
@@ -49,13 +52,13 @@ programs  = $(addprefix $(BUILD)/,raftsim unit replay conformance)
 tested    = $(or $(PROGRAMS),$(BUILD))/$(1)
 variants := build/same/gcc-O0 build/same/clang-O3
 # Tests of scripts and the Makefile, where the sanitizers have nothing to see.
-scripted := $(patsubst %,tests/cli/%.sh,build install lint make servers tidy)
+scripted := $(patsubst %,tests/cli/%.sh,build compare-builds install lint make servers tidy)
 # Tests that repeat or search many runs, score recorded logs, or build and install: the stage cli-long.
 long     := $(patsubst %,tests/cli/%.sh,advice advice-holds explain-brief folders gates objectives-judged study tune \
                 adapters-match-presets build calm-routes connections-drawn drawn field_reports flag-pairs install \
                 library-swarm lint live-members needless own-elector real-logs storms \
                 compare-preset-verdicts elector-contract standard-faults-all outage-laws advice-checked \
-                action width help-examples)
+                action width help-examples compare-builds)
 # Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
 # not sanitized; units, goldens and all other tests get one that is sanitized throughout.
 repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose examples explain field_reports \
@@ -121,8 +124,10 @@ ci: ## check and ci-extra together, a line for each stage
 	@scripts/checks/check $(static) $(programs) $(variants) build/asan $(beyond) $(dynamic)
 ci-extra: ## lint, cli-long, asan-units, asan-commands, mutants and same
 	@scripts/checks/check lint $(BUILD)/raftsim $(variants) build/asan $(beyond)
-release-check: ## the slow repeats that CI leaves out: asan-cli and regress
-	@scripts/checks/check $(BUILD)/raftsim build/asan/fast $(repeats)
+release-check: ## what CI leaves out: asan-cli, regress and compatible
+	@scripts/checks/check $(BUILD)/raftsim build/asan/fast $(repeats) compatible
+compatible: $(call tested,raftsim) $(OLD) ## statuses, JSON and CSV match the last release's: [OLD=PROGRAM]
+	@scripts/checks/compare-builds $(OLD) $< --intended tests/builds/intended.ini
 quick: build/quick ## units, tidy, goldens and transcripts: run it after each change
 	@PROGRAMS=$< scripts/checks/check test tidy golden transcripts
 tidy: ## layers, include cycles, banned words, tables and files
@@ -232,6 +237,9 @@ build/same/clang-O3: $(rest)
 # Without LTO, so that an edit costs one compilation and a fast link.
 build/quick: $(rest) $(unit) $(replay)
 	@$(MAKE) --no-print-directory BUILD=$@ REST=$(BUILD) OPTIMIZE=quick $@/raftsim $@/unit $@/replay
+build/released/$(released)/build/raftsim:
+	@mkdir -p $(@D) && git archive -o $(@D)/sources.tar $(released) && tar -xf $(@D)/sources.tar -C $(@D)/..
+	@$(MAKE) --no-print-directory -C $(@D)/.. BUILD=build OPTIMIZE=quick WERROR= build/raftsim
 build/full:
 	@$(MAKE) --no-print-directory BUILD=$@ OPTIMIZE=full $@/raftsim
 

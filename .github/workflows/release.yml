@@ -17,6 +17,8 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates etcd-server
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # release-check builds the last release
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: make setup release-check
   package:

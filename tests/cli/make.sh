@@ -41,8 +41,8 @@ holds "ci runs check, lint, the planted bugs and the sanitizers" ci_runs lint cl
 holds "ci-extra runs the stages that check lacks, and no other" \
     grep -qE 'check lint( build/\S+)+ cli-long asan-units asan-commands mutants same$' \
     <(make --no-print-directory --dry-run ci-extra)
-holds "release-check runs the repeats" \
-    grep -qE 'check( build/\S+)+ asan-cli regress$' <(make --no-print-directory --dry-run release-check)
+holds "release-check runs the repeats, and compares with the last release" \
+    grep -qE 'check( build/\S+)+ asan-cli regress compatible$' <(make --no-print-directory --dry-run release-check)
 holds "the compilation database gives a source file its flags" jq -e \
     'any(.file == "raft/core.c" and .arguments == ["cc", "-DNAME=a b", "-c", .file])' \
     <(scripts/compile/database cc '-DNAME=a b')
