@@ -47,6 +47,8 @@ TABLES = {
 BOUNDARY = """raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/ledger.h raft/log.h
     raft/varint.h raft/electors/elector.h raft/electors/metadata.h"""
 PRODUCT = "raft/* sim/*"
+# The one file with a mutable global; it says why.
+STRING_ALLOCATOR = "sim/base/str.c"
 # What moves the world: nothing in here may be a floating-point number.
 EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/scenario/action.*
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
@@ -321,7 +323,7 @@ def main():
         product = not path.startswith("tests/")
         heads(path, lines, found)
         includes(path, text, graph, found)
-        if product:
+        if product and path != STRING_ALLOCATOR:
             globals_in(path, code, found)
         if file.suffix == ".h":
             guard(path, text, found)

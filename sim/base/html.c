@@ -44,3 +44,16 @@ void html_lines(struct text *html, const char *lines)
     }
     text_close(&line);
 }
+
+const char *str_html(const char *words)
+{
+    struct text text = {0};
+    html_add_escaped(&text, words);
+    return str_take(&text);
+}
+
+const char *html_link(const char *address, const char *words)
+{
+    return address && *address ? str("<a href=\"%s\">%s</a>", str_html(address), str_html(words))
+                               : str_html(words);
+}

@@ -30,3 +30,10 @@ void markdown_escape_inline(struct text *text, const char *words)
             text_bytes(text, words, 1);
     text_close(&safe);
 }
+
+const char *str_markdown(const char *words)
+{
+    struct text text = {0};
+    markdown_escape_inline(&text, words);
+    return str_take(&text);
+}

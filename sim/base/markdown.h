@@ -2,11 +2,12 @@
 #ifndef SIM_BASE_MARKDOWN_H
 #define SIM_BASE_MARKDOWN_H
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 
 /* Appends text to a line or table cell, replacing Markdown's special characters with HTML
  * entities. */
 void markdown_escape_inline(struct text *text, const char *words);
+const char *str_markdown(const char *words);
 /* Appends escaped text for a <pre> element, keeping its newlines. */
 void markdown_escape_pre(struct text *text, const char *lines);
 

@@ -106,7 +106,9 @@ static void do_jobs(const struct workers *plan, int from, int to)
             send_all(to, &out);
         size_t at = out.size;
         bytes_add(&out, &(struct frame){.job = job}, sizeof(struct frame));
+        struct str_scope scope = str_scope_begin();
         plan->work(plan->context, state, job, &out);
+        str_scope_end(scope);
         struct frame frame = {job, out.size - at - sizeof frame};
         memcpy(out.data + at, &frame, sizeof frame);
         if (out.size >= FLUSH_SIZE || !more_waits(&orders))
@@ -206,7 +208,9 @@ static void take_frame(struct crew *crew, struct worker *worker, const struct fr
 {
     must(worker->count > 0 && worker->given[0] == frame->job);
     struct bytes result = {.data = data, .size = (size_t)frame->size};
+    struct str_scope scope = str_scope_begin();
     crew->plan->take(crew->plan->context, frame->job, &result);
+    str_scope_end(scope);
     worker->fresh = false;
     memmove(worker->given, worker->given + 1, --worker->count * sizeof *worker->given);
     crew->ended++;
@@ -297,8 +301,10 @@ static void look_around(struct crew *crew)
     if (now_ns - crew->tick_ns >= TICK_NS) {
         crew->tick_ns = now_ns;
         crew->ticks_since_stop += crew->stopped;
+        struct str_scope scope = str_scope_begin();
         if (crew->plan->tick && crew->plan->tick(crew->plan->context) == WORKERS_ENOUGH)
             crew->stopped = true;
+        str_scope_end(scope);
     }
     if (interrupt_signal())
         crew->stopped = true;

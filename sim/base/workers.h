@@ -1,11 +1,12 @@
 /* Jobs done by forked workers. A worker does many, in one memory that it keeps; one that dies costs
  * only the job that it died at. Results come in no particular order, so whoever takes them must not
- * depend on it. */
+ * depend on it. Each call of `work`, `take` and `tick` is a scope for the strings of str.h. */
 #ifndef SIM_BASE_WORKERS_H
 #define SIM_BASE_WORKERS_H
 
 #include "sim/base/base.h"
 #include "sim/base/bytes.h"
+#include "sim/base/str.h"
 
 /* Why the next job is not begun. */
 enum workers_stop { WORKERS_GO_ON, WORKERS_ENOUGH };

@@ -94,14 +94,9 @@ static void add_unless_empty(cJSON *object, const char *name, const struct text 
 
 static void add_words_and_paint(cJSON *object, const struct doc_piece *piece)
 {
-    static const char *const paints[] = {[PAINT_GOOD] = "good",
-                                         [PAINT_WARN] = "warn",
-                                         [PAINT_BAD] = "bad",
-                                         [PAINT_TITLE] = "total",
-                                         [PAINT_DIM] = "dim"};
     add_unless_empty(object, "text", &piece->words);
     if (piece->paint)
-        cJSON_AddStringToObject(object, "paint", paints[piece->paint]);
+        cJSON_AddStringToObject(object, "paint", paint_name(piece->paint));
 }
 
 static void begin_section(struct doc *doc, const struct text *title)
@@ -440,6 +435,64 @@ struct text *doc_command(struct doc *doc, const char *label, size_t column)
     struct text *words = doc_paragraph(doc, label, column);
     doc->piece.command = true;
     return words;
+}
+
+const char *doc_painted(const struct doc *doc, enum paint paint, const char *words)
+{
+    return paint && doc->colour
+               ? str("%s%s%s", doc_colour(doc, paint), words, doc_colour(doc, PAINT_NONE))
+               : words;
+}
+
+static const struct {
+    const char *name, *css_class;
+} paints[] = {[PAINT_GOOD] = {"good", "held"},
+              [PAINT_WARN] = {"warn", "warned"},
+              [PAINT_BAD] = {"bad", "missed"},
+              [PAINT_TITLE] = {"total", NULL},
+              [PAINT_DIM] = {"dim", NULL}};
+
+const char *paint_name(enum paint paint)
+{
+    return paints[paint].name;
+}
+
+const char *paint_class(enum paint paint)
+{
+    return paints[paint].css_class;
+}
+
+cJSON *doc_json_words(const char *words)
+{
+    words += strspn(words, " ,\n");
+    return *words ? cJSON_CreateString(words) : NULL;
+}
+
+void doc_add_paragraph(struct doc *doc, struct paragraph paragraph)
+{
+    if (!paragraph.words || !*paragraph.words)
+        return;
+    text_add(doc_paragraph(doc, paragraph.gap ? "\n" : "", paragraph.indent), "%s",
+             paragraph.words);
+    text_add(&doc->piece.label, "%s", paragraph.label ? paragraph.label : "");
+    doc->piece.paint = paragraph.paint;
+    doc->piece.command = paragraph.command;
+    doc_text(doc);
+}
+
+void doc_add_heading(struct doc *doc, struct heading heading)
+{
+    const char *note = heading.note ? heading.note : "";
+    if (doc->format == DOC_HTML) {
+        doc_print(doc, "<h2%s>%s%s</h2>\n", IF(heading.anchor, " id=\"%s\"", heading.anchor),
+                  str_html(heading.title), str_html(note));
+    } else if (doc->format == DOC_MARKDOWN) {
+        doc_print(doc, "\n### %s%s\n", str_markdown(heading.title), str_markdown(note));
+    } else {
+        doc_heading(doc, heading.title);
+        doc_print(doc, "%s\n", note);
+        doc_text(doc);
+    }
 }
 
 /* ---- the whole document ---- */

@@ -9,8 +9,8 @@
 #include <cjson/cJSON.h>
 #include <stdio.h>
 
+#include "sim/base/str.h"
 #include "sim/base/terminal.h"
-#include "sim/base/text.h"
 
 enum doc_format { DOC_TEXT, DOC_MARKDOWN, DOC_HTML, DOC_JSON };
 enum paint { PAINT_NONE, PAINT_GOOD, PAINT_WARN, PAINT_BAD, PAINT_TITLE, PAINT_DIM };
@@ -87,6 +87,35 @@ void doc_heading(struct doc *doc, const char *title);
 /* Adds `words`, `gap` spaces after the previous text. If they do not fit on the line, they go to
  * `column` of the next line. JSON separates them with a comma instead. */
 void doc_item(struct doc *doc, size_t column, size_t gap, const char *words);
+
+/* Returns the words in that colour, if the document has colour. */
+const char *doc_painted(const struct doc *doc, enum paint paint, const char *words);
+/* Return a paint's name in JSON, and its CSS class; NULL if it has none. */
+const char *paint_name(enum paint paint);
+const char *paint_class(enum paint paint);
+/* Returns the words without what only separates them from others in a terminal; NULL if empty. */
+cJSON *doc_json_words(const char *words);
+
+struct paragraph {
+    const char *words; /* if NULL or empty, nothing is printed, not even the label */
+    const char *label; /* stands in a terminal's margin; HTML and Markdown omit it */
+    size_t indent;     /* where the words begin in a terminal, unless the label is longer */
+    enum paint paint;
+    bool gap;     /* a terminal gets an empty line first */
+    bool command; /* a shell command, whose long lines are continued with backslashes */
+};
+void doc_add_paragraph(struct doc *doc, struct paragraph paragraph);
+/* DOC_SAY(doc, words, .label = "HARM", .indent = 8) */
+#define DOC_SAY(doc, ...) doc_add_paragraph(doc, (struct paragraph){.words = __VA_ARGS__})
+#define DOC_COMMAND(doc, ...) DOC_SAY(doc, __VA_ARGS__, .command = true)
+
+struct heading {
+    const char *title;
+    const char *note;   /* continues the title's line, as in ", times in ms" */
+    const char *anchor; /* for HTML */
+};
+void doc_add_heading(struct doc *doc, struct heading heading);
+#define DOC_SECTION(doc, ...) doc_add_heading(doc, (struct heading){.title = __VA_ARGS__})
 
 /* Opens a paragraph. DOC_TEXT prints the label, then the paragraph wrapped from `column` on; HTML
  * and Markdown omit the label. An empty paragraph prints nothing, not even its label. */

@@ -16,16 +16,18 @@ uint64_t workers_run(const struct workers *workers)
     struct bytes result = {0};
     uint64_t job = 0, tick_ns = wall_ns() + TICK_NS;
     for (; job < workers->jobs; job++) {
+        struct str_scope scope = str_scope_begin();
         if (workers->tick && wall_ns() >= tick_ns) {
             if (workers->tick(workers->context) == WORKERS_ENOUGH)
                 break;
             tick_ns = wall_ns() + TICK_NS;
         }
-        if (workers->skips && workers->skips(workers->context, job))
-            continue;
-        result.size = 0;
-        workers->work(workers->context, state, job, &result);
-        workers->take(workers->context, job, &result);
+        if (!workers->skips || !workers->skips(workers->context, job)) {
+            result.size = 0;
+            workers->work(workers->context, state, job, &result);
+            workers->take(workers->context, job, &result);
+        }
+        str_scope_end(scope);
     }
     free(result.data);
     return job;

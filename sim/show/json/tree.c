@@ -10,13 +10,9 @@
 #include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
 
-enum { DECIMALS = 6 };
-
 cJSON *tree_of_value(struct value value)
 {
-    if (value.known && isfinite(value.number) && fabs(value.number) < 1e18)
-        return cJSON_CreateRaw(short_number(value.number, DECIMALS).text);
-    return cJSON_CreateNull();
+    return value.known ? tree_of_number(value.number) : cJSON_CreateNull();
 }
 
 void tree_add_value(cJSON *object, const char *name, struct value value)
@@ -36,22 +32,12 @@ void tree_add_between(cJSON *object, const char *name, uint64_t from_ns, uint64_
 
 void tree_add_ms(cJSON *object, const char *name, uint64_t ns)
 {
-    struct text number = {0};
-    text_add(&number, "%" PRIu64 ".%06" PRIu64, ns / NS_PER_MS, ns % NS_PER_MS);
-    while (number.data[number.count - 1] == '0')
-        number.data[--number.count] = '\0';
-    if (number.data[number.count - 1] == '.')
-        number.data[--number.count] = '\0';
-    cJSON_AddRawToObject(object, name, number.data);
-    text_close(&number);
+    ADD_KEYS(object, KEY(name, tree_of_ms(ns)));
 }
 
 void tree_add_count(cJSON *object, const char *name, uint64_t count)
 {
-    struct text number = {0};
-    text_add(&number, "%" PRIu64, count);
-    cJSON_AddRawToObject(object, name, number.data);
-    text_close(&number);
+    ADD_KEYS(object, KEY(name, count));
 }
 
 void tree_add_text(cJSON *object, const char *name, const char *text)
@@ -61,10 +47,7 @@ void tree_add_text(cJSON *object, const char *name, const char *text)
 
 void tree_add_hash(cJSON *object, const char *name, uint64_t hash)
 {
-    struct text digits = {0};
-    text_add(&digits, "%016" PRIx64, hash);
-    cJSON_AddStringToObject(object, name, digits.data);
-    text_close(&digits);
+    ADD_KEYS(object, KEY(name, tree_of_hash(hash)));
 }
 
 cJSON *tree_of_samples(const struct samples *samples)

@@ -5,7 +5,7 @@
 #include <cjson/cJSON.h>
 #include <stdio.h>
 
-#include "sim/base/text.h"
+#include "sim/base/object.h"
 #include "sim/observe/run/run.h"
 #include "sim/show/table.h"
 
