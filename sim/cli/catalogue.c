@@ -223,7 +223,7 @@ static cJSON *connection_row(size_t index)
     const struct connection_style *style = connection_style_at(index);
     cJSON *row = new_row(style->name, style->help);
     struct text systems = {0};
-    preset_add_family(style->systems, &systems);
+    text_add(&systems, "%s", preset_family_text(style->systems));
     add(row, "systems", text_of(&systems));
     text_close(&systems);
     add_channels(row, style->channels, STYLE_CHANNELS_MAX);
@@ -236,7 +236,7 @@ static cJSON *option_row(size_t index)
 {
     struct field field = *option_at(index);
     struct text help = {0};
-    option_describe(index, &help);
+    text_add(&help, "%s", option_describe(index));
     field.help = text_of(&help);
     cJSON *row = parameter_row(&field), *flavors = cJSON_AddArrayToObject(row, "flavors");
     for (enum flavor flavor = 0; flavor < FLAVOR_COUNT; flavor++)

@@ -132,7 +132,7 @@ static bool check_count_in_range(const struct spec_origin *origin, uint64_t coun
     if (count >= 1 && count <= most)
         return true;
     struct text place = {0};
-    append_spec_origin(&place, origin);
+    text_add(&place, "%s", spec_origin_text(origin));
     refuse(error, "%.300s: expected at %s %" PRIu64 "%s, got %" PRIu64, text_of(&place),
            count ? "most" : "least", count ? most : 1, what, count);
     text_close(&place);
@@ -163,7 +163,7 @@ static void note_contradiction(struct resolved_cluster *cluster, struct spec_ori
     struct text *text = &cluster->contradiction;
     if (text->count)
         return;
-    append_spec_origin(text, &origin);
+    text_add(text, "%s", spec_origin_text(&origin));
     text_add(text, ": ");
     text_escape(text, subject);
     text_add(text, " %s", problem);
@@ -489,7 +489,7 @@ static bool resolve_objectives(struct resolved_cluster *cluster, const struct se
     if (!settings_apply(&cluster->objectives, &objectives, error))
         return false;
     cluster->cluster_spec.objectives = json_member(cluster->objectives.root, "objectives");
-    settings_add_flags(&objectives, &cluster->flags);
+    text_add(&cluster->flags, "%s", settings_flags(&objectives));
     return true;
 }
 

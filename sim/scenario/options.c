@@ -585,19 +585,21 @@ static enum flavor flavor_with(const struct option *option)
     return flavor;
 }
 
-void option_describe(size_t index, struct text *text)
+const char *option_describe(size_t index)
 {
+    struct text *text = &(struct text){0};
     const struct option *option = &options_table[index];
     text_add(text, "%s", option->field.help);
     if (option->lack.response == REFUSED && option->lack.flavors) {
         text_add(text, ". Only in %s", flavor_name(flavor_with(option)));
-        return;
+        return str_take(text);
     }
     for (enum flavor flavor = 0; flavor < FLAVOR_COUNT; flavor++)
         if (!flavor_has_option(flavor, index))
             text_add(text, ". %s %s",
                      option->lack.response == IGNORED ? "Ignored by" : "Not configurable in",
                      flavor_name(flavor));
+    return str_take(text);
 }
 
 void ignored_options_add(struct ignored_options *ignored, size_t index)
@@ -611,15 +613,16 @@ bool ignored_options_have(const struct ignored_options *ignored, size_t index)
     return ignored->bits[index / 64] >> index % 64 & 1;
 }
 
-void ignored_options_text(const struct ignored_options *ignored, const char *before,
-                          struct text *text)
+const char *ignored_options_text(const struct ignored_options *ignored, const char *before)
 {
+    struct text *text = &(struct text){0};
     for (size_t i = 0; i < countof(options_table); i++) {
         if (!ignored_options_have(ignored, i))
             continue;
         text_add(text, "%s%s", before, options_table[i].field.name);
         before = ", ";
     }
+    return str_take(text);
 }
 
 static const struct option *option_of(const struct option_change *change)

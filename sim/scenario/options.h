@@ -5,7 +5,7 @@
 #include "raft/raft.h"
 #include "sim/base/base.h"
 #include "sim/base/field.h"
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/scenario/preset.h"
 
 /* Faults of the loop that drives a node: what a host does wrong around a correct core. X(id, key,
@@ -158,7 +158,7 @@ enum flavor {
 const char *flavor_name(enum flavor flavor);
 bool flavor_has_option(enum flavor flavor, size_t index);
 /* Adds the option's help, followed by the flavors that lack it. */
-void option_describe(size_t index, struct text *text);
+const char *option_describe(size_t index);
 /* Returns the key of the first of these options that KRaft cannot run with, or NULL. */
 const char *option_kraft_lacks(const struct node_options *options);
 
@@ -172,8 +172,7 @@ void ignored_options_find(struct ignored_options *ignored, const struct node_opt
                           enum flavor flavor);
 bool ignored_options_have(const struct ignored_options *ignored, size_t index);
 /* Adds their names after `before`, with commas between them; nothing if there are none. */
-void ignored_options_text(const struct ignored_options *ignored, const char *before,
-                          struct text *text);
+const char *ignored_options_text(const struct ignored_options *ignored, const char *before);
 
 /* Applies changes to a node's options. Giving timers in the other way (ticks, or ranges of time)
  * drops all timers that were given in the first. */

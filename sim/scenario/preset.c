@@ -90,12 +90,14 @@ bool preset_has_row(const char *systems, const char *preset, enum inheritance ro
     return preset_is_of(systems, preset) || preset_is_of(systems, preset_base(preset, rows));
 }
 
-void preset_add_family(const char *systems, struct text *text)
+const char *preset_family_text(const char *systems)
 {
+    struct text *text = &(struct text){0};
     text_add(text, "%s", systems);
     for (size_t i = 0; i < countof(built_on); i++)
         if (preset_is_of(systems, built_on[i].base))
             text_add(text, " %s", built_on[i].systems);
+    return str_take(text);
 }
 
 const void *preset_row_search(const void *array, size_t count, size_t size, const char *preset,

@@ -3,8 +3,8 @@
 #ifndef SIM_SCENARIO_PRESET_H
 #define SIM_SCENARIO_PRESET_H
 
+#include "sim/base/str.h"
 #include "sim/base/suggest.h"
-#include "sim/base/text.h"
 
 struct preset {
     const char *name, *help;
@@ -90,7 +90,7 @@ const char *preset_base(const char *preset, enum inheritance rows);
 /* Does a row for these systems name the preset, or the base from which it inherits such rows? */
 bool preset_has_row(const char *systems, const char *preset, enum inheritance rows);
 /* Adds these systems and all that are built on them: "raft-rs tikv chronik". */
-void preset_add_family(const char *systems, struct text *text);
+const char *preset_family_text(const char *systems);
 
 /* The first row of an array that names the preset, or else the first that it inherits; NULL: none.
  * Each row must begin with `const char *systems`. */

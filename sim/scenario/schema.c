@@ -368,7 +368,7 @@ static cJSON *options(const struct field *others)
     for (size_t i = 0; i < option_count(); i++) {
         struct field field = *option_at(i);
         struct text help = {0};
-        option_describe(i, &help);
+        text_add(&help, "%s", option_describe(i));
         field.help = text_of(&help);
         add_property(properties, &field);
         text_close(&help);

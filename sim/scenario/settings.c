@@ -640,26 +640,32 @@ const char *settings_elector(const struct settings *settings)
     return NULL;
 }
 
-void settings_add_backends(const struct settings *settings, struct text *text)
+const char *settings_backend_flags(const struct settings *settings)
 {
+    struct text *text = &(struct text){0};
     for (uint32_t i = 0; i < settings->count; i++)
         if (setting_loads_code(settings->items[i]))
             add_flag(settings->items[i], "--set", text);
+    return str_take(text);
 }
 
-void settings_add_flags(const struct settings *settings, struct text *text)
+const char *settings_flags(const struct settings *settings)
 {
+    struct text *text = &(struct text){0};
     for (uint32_t i = 0; i < settings->count; i++)
         if (strcmp(settings->items[i], SETTING_STRICT) == 0)
             text_add(text, " --strict");
         else
             add_flag(settings->items[i], "--set", text);
+    return str_take(text);
 }
 
-void settings_add_as(const struct settings *settings, const char *flag, struct text *text)
+const char *settings_flags_as(const struct settings *settings, const char *flag)
 {
+    struct text *text = &(struct text){0};
     for (uint32_t i = 0; i < settings->count; i++)
         add_flag(settings->items[i], flag, text);
+    return str_take(text);
 }
 
 /* The other commands have no --strict, or one with another meaning. */
@@ -673,14 +679,16 @@ static bool has_strict_flag(const char *command)
     return false;
 }
 
-void settings_add_command(const struct settings *settings, const char *program, const char *command,
-                          const char *file, struct text *text)
+const char *settings_command(const struct settings *settings, const char *program,
+                             const char *command, const char *file)
 {
+    struct text *text = &(struct text){0};
     text_shell(text, program);
     text_add(text, " %s %s", command, *file == '-' && file[1] ? "./" : ""); /* or it is a flag */
     text_shell(text, file);
     if (has_strict_flag(command))
-        settings_add_flags(settings, text);
+        text_add(text, "%s", settings_flags(settings));
     else
-        settings_add_as(settings, "--set", text);
+        text_add(text, "%s", settings_flags_as(settings, "--set"));
+    return str_take(text);
 }

@@ -3,7 +3,7 @@
 #define SIM_SCENARIO_SETTINGS_H
 
 #include "sim/base/json.h"
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/scenario.h"
 
@@ -75,14 +75,14 @@ bool settings_have_backend(const struct settings *settings);
 const char *settings_elector(const struct settings *settings);
 /* Adds " --backend FILE" or " --elector FILE" for each of these changes, as a shell takes it: a
  * scenario that was written with all changes made needs these flags still. */
-void settings_add_backends(const struct settings *settings, struct text *text);
+const char *settings_backend_flags(const struct settings *settings);
 /* Adds " --backend FILE" and " --set PATH=VALUE" for each, as a shell takes them. */
-void settings_add_flags(const struct settings *settings, struct text *text);
+const char *settings_flags(const struct settings *settings);
 /* The same for a command whose --strict is missing or means something else. `flag` is "--set" or
  * "--both". */
-void settings_add_as(const struct settings *settings, const char *flag, struct text *text);
+const char *settings_flags_as(const struct settings *settings, const char *flag);
 /* Adds "PROGRAM COMMAND FILE --set PATH=VALUE ..", as a shell takes it. */
-void settings_add_command(const struct settings *settings, const char *program, const char *command,
-                          const char *file, struct text *text);
+const char *settings_command(const struct settings *settings, const char *program,
+                             const char *command, const char *file);
 
 #endif

@@ -284,29 +284,34 @@ static void append_setting_changes(const char *preset, const struct node_options
     }
 }
 
-void system_describe_changes(const char *preset, const struct node_options *from,
-                             const struct node_options *to, struct text *text)
+const char *system_describe_changes(const char *preset, const struct node_options *from,
+                                    const struct node_options *to)
 {
+    struct text *text = &(struct text){0};
     append_setting_changes(preset, from, to, false, text);
+    return str_take(text);
 }
 
-void system_timers_as_config_text(const char *preset, const struct raft_options *timers,
-                                  struct text *text)
+const char *system_timers_as_config_text(const char *preset, const struct raft_options *timers)
 {
+    struct text *text = &(struct text){0};
     if (system_allows_any_option(preset))
-        return;
+        return str_take(text);
     const struct node_options options = preset_with_raft_options(preset, timers);
     append_setting_changes(preset, NULL, &options, true, text);
+    return str_take(text);
 }
 
 /* Appends the real system's settings that change the Raft options `from` into `to`. If `from` is
  * NULL, appends all timer settings. */
-void system_describe_raft_changes(const char *preset, const struct raft_options *from,
-                                  const struct raft_options *to, struct text *text)
+const char *system_describe_raft_changes(const char *preset, const struct raft_options *from,
+                                         const struct raft_options *to)
 {
+    struct text *text = &(struct text){0};
     if (system_allows_any_option(preset))
-        return;
+        return str_take(text);
     const struct node_options before = preset_with_raft_options(preset, from ? from : to);
     const struct node_options after = preset_with_raft_options(preset, to);
-    system_describe_changes(preset, from ? &before : NULL, &after, text);
+    text_add(text, "%s", system_describe_changes(preset, from ? &before : NULL, &after));
+    return str_take(text);
 }

@@ -4,7 +4,7 @@
 #ifndef SIM_SCENARIO_SYSTEM_SETTINGS_H
 #define SIM_SCENARIO_SYSTEM_SETTINGS_H
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/scenario/options.h"
 
 /* ---- would it start? (system_rules.c) ---- */
@@ -34,18 +34,17 @@ bool system_can_change(const char *preset, const struct node_options *from,
 /* Appends the settings that change `from` into `to`, and any others that the system needs to start,
  * such as "raft-election-timeout-ticks = 5, raft-store-max-leader-lease = 4000 ms". If `from` is
  * NULL, appends all timers. Omits changes that no setting can express. */
-void system_describe_changes(const char *preset, const struct node_options *from,
-                             const struct node_options *to, struct text *text);
+const char *system_describe_changes(const char *preset, const struct node_options *from,
+                                    const struct node_options *to);
 
 /* Variants of the two functions above that take only the Raft core's options. All other node
  * options are the preset's. */
 bool system_can_change_raft_options(const char *preset, const struct raft_options *from,
                                     const struct raft_options *to);
-void system_describe_raft_changes(const char *preset, const struct raft_options *from,
-                                  const struct raft_options *to, struct text *text);
+const char *system_describe_raft_changes(const char *preset, const struct raft_options *from,
+                                         const struct raft_options *to);
 /* Appends all timer settings, with values in the notation of the system's configuration file. */
-void system_timers_as_config_text(const char *preset, const struct raft_options *timers,
-                                  struct text *text);
+const char *system_timers_as_config_text(const char *preset, const struct raft_options *timers);
 
 /* Multiplies the election timeouts, and the timers tied to them, by numerator / denominator, as
  * closely as the real system's setting allows. Returns false if the system has no such setting, or

@@ -41,7 +41,7 @@ void pr_comment_add_list(struct doc *doc, const char *title, struct text *lines)
 void pr_comment_add_objective(const struct objective_answer *answer,
                               const struct objective_answer *before, struct text *lines)
 {
-    objective_name_text(answer, lines);
+    text_add(lines, "%s", objective_name_text(answer));
     text_add(lines, ": %s, ", objective_answer_word(answer));
     objective_value_text(answer, lines);
     objective_notes_text(answer, lines);

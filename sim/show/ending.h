@@ -48,13 +48,13 @@ uint32_t ways_leader_process_can_end(const struct scenario *scenario, bool of_pa
 struct short_text process_end_label(uint32_t endings);
 /* Appends a phrase such as "crashed or was wiped" to `text`. `endings` is a bit set of the ways in
  * which processes ended. */
-void describe_how_processes_ended(uint32_t endings, struct text *text);
+const char *describe_how_processes_ended(uint32_t endings);
 /* Returns a bit set of the ways in which Raft leaders' processes ended during the run. */
 uint32_t ways_leader_processes_ended(const struct run *run);
 /* Returns how the processes of the run's partition leaders ended, such as "crash or wipe". */
 struct short_text broker_process_end_label(const struct run *run);
 /* Adds the reason why a partition lost its leader, such as "its leader's broker was wiped". */
-void partition_loss_text(const struct cluster_state *cluster,
-                         const struct partition_episode *outage, struct text *text);
+const char *partition_loss_text(const struct cluster_state *cluster,
+                                const struct partition_episode *outage);
 
 #endif

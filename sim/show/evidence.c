@@ -2,13 +2,15 @@
 
 #include "sim/scenario/behaviour.h"
 
-void preset_describe_evidence(const struct preset *preset, struct text *text)
+const char *preset_describe_evidence(const struct preset *preset)
 {
+    struct text *text = &(struct text){0};
     const char *basis = !preset->measured  ? "only read from source, not measured"
                         : preset->stand_in ? "measured against a close substitute"
                                            : "measured against the real system";
     text_add(text, "The preset %s %s.", preset->approximation ? "is an approximation," : "was",
              basis);
+    return str_take(text);
 }
 
 static void add_unknown(cJSON *object, const char *name, const char *why)
@@ -27,7 +29,7 @@ void preset_evidence_add_json(cJSON *object, const struct preset *preset)
 {
     const struct preset_gap *gap = preset_gap_of(preset->name);
     struct text sentence = {0};
-    preset_describe_evidence(preset, &sentence);
+    text_add(&sentence, "%s", preset_describe_evidence(preset));
     cJSON_AddStringToObject(object, "evidence", text_of(&sentence));
     text_close(&sentence);
     if (preset->measured)

@@ -8,7 +8,7 @@
 #include "sim/scenario/preset.h"
 
 /* Appends one sentence: whether the preset was measured, and whether it is an approximation. */
-void preset_describe_evidence(const struct preset *preset, struct text *text);
+const char *preset_describe_evidence(const struct preset *preset);
 /* Adds that sentence as "evidence". Where they apply, also adds "measured_against",
  * "measured_on_stand_in", "approximation", "leaves_out", and "not_known", a list of lines
  * such as "disk: the preset has no source for ...". */

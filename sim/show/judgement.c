@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "sim/base/html.h"
-#include "sim/base/json.h"
 #include "sim/base/markdown.h"
+#include "sim/base/object.h"
 #include "sim/observe/run/run.h"
 
 #define GAP "  "
@@ -67,9 +67,11 @@ void judgement_print(const struct judgement *judgement, struct doc *doc)
     }
 }
 
-void judgement_append(const struct judgement *judgement, struct text *text)
+const char *judgement_line(const struct judgement *judgement)
 {
+    struct text *text = &(struct text){0};
     text_add(text, "%s" GAP "%s", words[judgement->word].name, text_of(&judgement->reason));
+    return str_take(text);
 }
 
 void judgement_add_json(const struct judgement *judgement, cJSON *object)
@@ -81,5 +83,23 @@ void judgement_add_json(const struct judgement *judgement, cJSON *object)
 
 void judgement_close(struct judgement *judgement)
 {
-    text_close(&judgement->reason);
+    str_take(&judgement->reason);
+}
+
+struct judgement judgement_of(enum judgement_word word, const char *reason)
+{
+    struct judgement judgement = {.word = word};
+    text_add(&judgement.reason, "%s", reason);
+    return judgement;
+}
+
+const char *judgement_reason(const struct judgement *judgement)
+{
+    return text_of(&judgement->reason);
+}
+
+cJSON *tree_of_judgement(struct judgement judgement)
+{
+    return OBJECT(KEY("word", words[judgement.word].name),
+                  KEY("reason", judgement_reason(&judgement)));
 }

@@ -23,6 +23,12 @@ struct judgement {
     struct text reason;
 };
 
+/* The reason is not copied. */
+struct judgement judgement_of(enum judgement_word word, const char *reason);
+const char *judgement_reason(const struct judgement *judgement);
+/* {word, reason} */
+struct cJSON *tree_of_judgement(struct judgement judgement);
+
 /* Returns the word for a command's exit status. `light` only tells PASS from WARN. */
 enum judgement_word judgement_word_for(int exit_status, enum light light);
 const char *judgement_word_name(enum judgement_word word);
@@ -31,7 +37,7 @@ enum light judgement_word_light(enum judgement_word word);
 /* Adds the judgement as a terminal's first line, a bold line of Markdown or a page's banner. */
 void judgement_print(const struct judgement *judgement, struct doc *doc);
 /* Appends it as one unwrapped line, as for a JUnit message. */
-void judgement_append(const struct judgement *judgement, struct text *text);
+const char *judgement_line(const struct judgement *judgement);
 /* Adds the member "judgement", with "word" and "reason". */
 void judgement_add_json(const struct judgement *judgement, struct cJSON *object);
 void judgement_close(struct judgement *judgement);

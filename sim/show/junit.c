@@ -78,7 +78,7 @@ void junit_add_objectives(struct junit *junit, const char *whose,
         struct text name = {0}, value = {0};
         text_add(&name, "objective.%s", objective_state_name(answers->items[i].state));
         text_add(&value, "%s: ", whose);
-        describe_objective_value(&answers->items[i], &value);
+        text_add(&value, "%s", describe_objective_value(&answers->items[i]));
         junit_add_property(junit, text_of(&name), text_of(&value));
         text_close(&name);
         text_close(&value);

@@ -72,8 +72,9 @@ static const char *more_samples_advice(const struct change_rates *rates)
                      : "Measure the real cluster for longer.";
 }
 
-void rates_text(const struct change_rates *rates, struct text *text)
+const char *rates_text(const struct change_rates *rates)
 {
+    struct text *text = &(struct text){0};
     const char *causes = rates->has_faults ? "the scenario's faults, disks and network"
                                            : "the disks and network in the metrics";
     switch (compare_rates(rates)) {
@@ -114,6 +115,7 @@ void rates_text(const struct change_rates *rates, struct text *text)
                        "most of the time.");
         break;
     }
+    return str_take(text);
 }
 
 static struct short_text daily_rate_text(double rate)
@@ -149,5 +151,5 @@ void rates_print(const struct change_rates *rates, size_t column, struct doc *do
     doc_print(doc, "\n");
     print_rate("Measured", rates->measured, column, doc);
     print_rate("Simulated", rates->simulated, column, doc);
-    rates_text(rates, doc_paragraph(doc, "", column));
+    text_add(doc_paragraph(doc, "", column), "%s", rates_text(rates));
 }

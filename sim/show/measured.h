@@ -29,7 +29,7 @@ struct confidence rate_bounds(struct change_rate rate);
  * "too-few", "time-unknown" or "no-leader". */
 const char *rates_verdict(const struct change_rates *rates);
 /* Adds sentences that explain the verdict and say what to do next. */
-void rates_text(const struct change_rates *rates, struct text *text);
+const char *rates_text(const struct change_rates *rates);
 /* Prints both rates and the explanation, indented to `column`. Prints nothing unless the scenario
  * has the key "measured". */
 void rates_print(const struct change_rates *rates, size_t column, struct doc *doc);

@@ -124,7 +124,7 @@ static void describe_what_flavor_lacks(const struct scenario *scenario, struct t
                  scenario->kraft_lacks);
     for (enum flavor flavor = 0; flavor < FLAVOR_COUNT; flavor++) {
         struct text names = {0};
-        ignored_options_text(&scenario->ignored_by[flavor], "", &names);
+        text_add(&names, "%s", ignored_options_text(&scenario->ignored_by[flavor], ""));
         if (names.count)
             text_add(text, "%sThese options were not tested, because %s ignores them: %s.",
                      text->count ? " " : "", flavor_name(flavor), text_of(&names));

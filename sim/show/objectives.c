@@ -20,9 +20,11 @@ enum paint objective_result_colour(const struct objective_answer *answer)
     return answer->needs_sweep && !answer->beyond ? PAINT_NONE : PAINT_WARN;
 }
 
-void objective_name_text(const struct objective_answer *answer, struct text *text)
+const char *objective_name_text(const struct objective_answer *answer)
 {
+    struct text *text = &(struct text){0};
     text_add(text, "%s %s", answer->objective->text, answer->limit->text);
+    return str_take(text);
 }
 
 void objective_value_text(const struct objective_answer *answer, struct text *text)
@@ -43,20 +45,24 @@ void objective_notes_text(const struct objective_answer *answer, struct text *te
         text_add(text, " (%s; use %s)", answer->caution, answer->suggested_metric);
 }
 
-void describe_objective_value(const struct objective_answer *answer, struct text *text)
+const char *describe_objective_value(const struct objective_answer *answer)
 {
+    struct text *text = &(struct text){0};
     text_add(text, "%s: ", answer->objective->text);
     objective_value_text(answer, text);
     text_add(text, ", limit %s", answer->limit->text);
     objective_notes_text(answer, text);
+    return str_take(text);
 }
 
-void objective_reason_text(const struct objective_answer *answer, struct text *text)
+const char *objective_reason_text(const struct objective_answer *answer)
 {
+    struct text *text = &(struct text){0};
     text_add(text, "%s%s", answer->objective->text, answer->value.known ? " was " : ": ");
     objective_value_text(answer, text);
     text_add(text, "; the objective is %s", answer->limit->text);
     objective_notes_text(answer, text);
+    return str_take(text);
 }
 
 const struct objective_answer *deciding_objective(const struct objective_answers *answers)
@@ -93,8 +99,8 @@ static void print_objective_line(const struct objective_answer *answer, const ch
     struct text label = {0};
     text_add(&label, "  %s%s%s", scenario_label ? scenario_label : "", scenario_label ? " " : "",
              objective_answer_word(answer));
-    describe_objective_value(answer,
-                             doc_paragraph(doc, text_of(&label), max_u64(15, label.count + 1)));
+    text_add(doc_paragraph(doc, text_of(&label), max_u64(15, label.count + 1)), "%s",
+             describe_objective_value(answer));
     doc_paint(doc, objective_result_colour(answer));
     text_close(&label);
 }

@@ -14,16 +14,16 @@ const char *objective_state_name(enum objective_state state);
 const char *objective_answer_word(const struct objective_answer *answer);
 enum paint objective_result_colour(const struct objective_answer *answer);
 /* Adds the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
-void objective_name_text(const struct objective_answer *answer, struct text *text);
+const char *objective_name_text(const struct objective_answer *answer);
 /* Adds the value and what it counted, such as "9.19 s (p99 of 400 runs)". */
 void objective_value_text(const struct objective_answer *answer, struct text *text);
 /* Adds, in parentheses, why the objective is undecided or its metric misleading, if so. */
 void objective_notes_text(const struct objective_answer *answer, struct text *text);
 /* Adds the name, value, limit and notes, such as "client.wait_ms: 9.19 s, limit <= 5s". */
-void describe_objective_value(const struct objective_answer *answer, struct text *text);
+const char *describe_objective_value(const struct objective_answer *answer);
 /* Adds the reason for a verdict that this objective decided, such as "failover_ms was 8.4 s; the
  * objective is <= 5s". */
-void objective_reason_text(const struct objective_answer *answer, struct text *text);
+const char *objective_reason_text(const struct objective_answer *answer);
 /* Returns the objective that a verdict should name: the first that is missed, else the first that
  * is undecided or has a warning, else the first. Returns NULL if there is none. */
 const struct objective_answer *deciding_objective(const struct objective_answers *answers);

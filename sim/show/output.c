@@ -21,16 +21,21 @@ const struct output *output_find(const char *name)
     return NULL;
 }
 
-void report_command(const struct report *report, const char *command, struct text *text)
+const char *report_command(const struct report *report, const char *command)
 {
-    settings_add_command(report->settings, report->program, command, report->run->scenario->file,
-                         text);
+    struct text *text = &(struct text){0};
+    text_add(
+        text, "%s",
+        settings_command(report->settings, report->program, command, report->run->scenario->file));
+    return str_take(text);
 }
 
-void report_replay(const struct report *report, struct text *text)
+const char *report_replay(const struct report *report)
 {
-    report_command(report, report->live ? "live" : "run", text);
+    struct text *text = &(struct text){0};
+    text_add(text, "%s", report_command(report, report->live ? "live" : "run"));
     text_add(text, " --seed %" PRIu64 "%s", report->run->seed, report->flags);
+    return str_take(text);
 }
 
 char *golden_path(const struct scenario *scenario)

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/observe/run/run.h"
 #include "sim/observe/timeline/strip.h"
 
@@ -50,9 +50,9 @@ struct output {
 const struct output *output_find(const char *name);
 
 /* Adds "PROGRAM COMMAND FILE", then the changes made by --set: what every replay begins with. */
-void report_command(const struct report *report, const char *command, struct text *text);
+const char *report_command(const struct report *report, const char *command);
 /* Adds the whole command that gives this run again; of a live run, one like it. */
-void report_replay(const struct report *report, struct text *text);
+const char *report_replay(const struct report *report);
 
 /* Where the accepted run of this plan is kept: tests/golden/NAME.txt; the caller frees it. */
 char *golden_path(const struct scenario *scenario);

@@ -352,13 +352,15 @@ static struct lines build_result_lines(const struct results *results, enum resul
     return lines;
 }
 
-void results_text(const struct results *results, enum result_kind kind, struct text *text)
+const char *results_text(const struct results *results, enum result_kind kind)
 {
+    struct text *text = &(struct text){0};
     struct lines lines = build_result_lines(results, kind);
     for (size_t i = 0; i < lines.count; i++) {
         text_add(text, "%s%s", i ? "; " : "", text_of(&lines.items[i]));
         text_close(&lines.items[i]);
     }
+    return str_take(text);
 }
 
 /* Prints a result line. A line that is too wide breaks after a semicolon or before "(n = ..)", so
@@ -386,7 +388,7 @@ void results_print(const struct results *results, struct doc *doc)
         if (doc->format != DOC_TEXT) {
             struct text *text = doc_paragraph(doc, "", 0);
             text_add(text, "%s: ", result_name(kind));
-            results_text(results, kind, text);
+            text_add(text, "%s", results_text(results, kind));
             continue;
         }
         struct lines lines = build_result_lines(results, kind);
@@ -537,17 +539,20 @@ const char *results_wait_name(const struct results *results)
 }
 
 /* Appends the caption of the HTML report's summary box for client waits. */
-void results_wait_caption(const struct results *results, struct text *text)
+const char *results_wait_caption(const struct results *results)
 {
+    struct text *text = &(struct text){0};
     text_add(text, "p50 of the longest wait in each of %s; ",
              short_counted(results->waits.count, "run").text);
     add_p99_and_longest(&results->waits, text);
     add_failed_share(results, text);
+    return str_take(text);
 }
 
 /* Appends the caption of the HTML report's summary box for convergence, term churn or failover. */
-void results_caption(const struct results *results, enum result_kind kind, struct text *text)
+const char *results_caption(const struct results *results, enum result_kind kind)
 {
+    struct text *text = &(struct text){0};
     static void (*const writers[RESULT_KINDS])(const struct results *, struct text *) = {
         add_convergence_caption, add_churn_caption, add_failover_caption};
     struct text caption = {0};
@@ -555,6 +560,7 @@ void results_caption(const struct results *results, enum result_kind kind, struc
         writers[kind](results, &caption);
     text_add(text, "%s", results->runs ? text_of(&caption) : "no runs");
     text_close(&caption);
+    return str_take(text);
 }
 
 /* A median would hide the one outage of a run that never ended, so its box has the longest time. */
@@ -597,8 +603,8 @@ void results_add_boxes_json(const struct results *results, cJSON *object)
         if (results->runs == 1 && kind != RESULT_CHURN && results_main_failover(results))
             value = longest_of_run(results, kind, &caption);
         else
-            results_caption(results, kind, &caption);
-        results_text(results, kind, &text);
+            text_add(&caption, "%s", results_caption(results, kind));
+        text_add(&text, "%s", results_text(results, kind));
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "what", result_name(kind));
         cJSON_AddStringToObject(item, "value", value.text);

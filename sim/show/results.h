@@ -129,17 +129,17 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
 void results_print(const struct results *results, struct doc *doc);
 /* Adds the summary of one result (convergence, term churn or failover) as a single line, without
  * its heading. */
-void results_text(const struct results *results, enum result_kind kind, struct text *text);
+const char *results_text(const struct results *results, enum result_kind kind);
 /* These give the two parts of a summary box in the HTML report: the main value, such as "1.13 s"
  * or "2.1 terms", and the caption below it, such as "p50 of 1,000 failovers (crash); p99 2.4 s,
  * longest 3.1 s". */
 struct short_text results_main_value(const struct results *results, enum result_kind kind);
-void results_caption(const struct results *results, enum result_kind kind, struct text *text);
+const char *results_caption(const struct results *results, enum result_kind kind);
 /* Adds the list "results", with {what, value, caption, text} for the box of each result. */
 void results_add_boxes_json(const struct results *results, cJSON *object);
 /* These give the title and caption of the report's summary box for client waits. results->waits
  * must not be empty. */
 const char *results_wait_name(const struct results *results);
-void results_wait_caption(const struct results *results, struct text *text);
+const char *results_wait_caption(const struct results *results);
 
 #endif

@@ -45,32 +45,38 @@ void run_checks_text(const struct run *run, struct text *text)
         text_add(text, "no other checks");
 }
 
-void broken_rule_text(const struct scenario *scenario, const char *rule, struct text *text)
+const char *broken_rule_text(const struct scenario *scenario, const char *rule)
 {
+    struct text *text = &(struct text){0};
     if (strcmp(rule, LIBRARY_FAILED) != 0)
         text_add(text, "the safety rule %s was violated", rule);
     else
         text_add(text, "the %s failed",
                  scenario && only_elector_is_user_code(scenario) ? "elector" : "library");
+    return str_take(text);
 }
 
-void check_with_limits_text(const struct expectation *check, struct text *text)
+const char *check_with_limits_text(const struct expectation *check)
 {
+    struct text *text = &(struct text){0};
     text_escape(text, check->text);
     for (uint32_t i = 0; i < check->bound_count; i++)
         text_add(text, "%s%s", i ? " and " : " ", check->bounds[i].text);
     if (!check->bound_count && check->word && !expectation_is_strict(check))
         text_add(text, " == %s", check->word);
+    return str_take(text);
 }
 
-void unjudged_objective_text(const struct objective_answers *answers, struct text *text)
+const char *unjudged_objective_text(const struct objective_answers *answers)
 {
+    struct text *text = &(struct text){0};
     for (uint32_t i = 0; i < answers->count; i++) {
         if (answers->items[i].needs_sweep) {
             text_add(text, "; only a full sweep can judge %s", answers->items[i].objective->text);
-            return;
+            return str_take(text);
         }
     }
+    return str_take(text);
 }
 
 /* Each function below adds a reason. If it returns a set of harms, the reason describes them. */
@@ -78,7 +84,7 @@ void unjudged_objective_text(const struct objective_answers *answers, struct tex
 static uint32_t add_violation(const struct run *run, struct text *text)
 {
     const struct judge *judge = &run->cluster->stream->judge;
-    broken_rule_text(run->scenario, judge->rule, text);
+    text_add(text, "%s", broken_rule_text(run->scenario, judge->rule));
     text_add(text, " at %s", short_at(judge->at_ns).text);
     if (judge_library_failed(judge))
         text_add(text, ": %s", judge->detail);
@@ -88,7 +94,7 @@ static uint32_t add_violation(const struct run *run, struct text *text)
 static uint32_t add_worst_harm(const struct run *run, uint32_t harms, struct text *text)
 {
     enum harm_id id = harms_most_serious(harms & ~harms_implied(harms), run->account.outweighed);
-    account_harm_text(run, id, text);
+    text_add(text, "%s", account_harm_text(run, id));
     return 1u << id;
 }
 
@@ -96,7 +102,7 @@ static uint32_t add_failure(const struct run *run, const struct objective_answer
                             struct text *text)
 {
     if (objectives_find(answers, OBJECTIVE_MISSED)) {
-        objective_reason_text(deciding_objective(answers), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(answers)));
         return 0;
     }
     for (uint32_t i = 0; i < run->finding_count; i++) {
@@ -127,7 +133,7 @@ static uint32_t add_warning(const struct run *run, const struct objective_answer
     if (run->why[0])
         return 0;
     if (objectives_amber_reason(answers)) {
-        objective_reason_text(deciding_objective(answers), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(answers)));
         return 0;
     }
     if (!run->account.harms)
@@ -142,12 +148,12 @@ static void add_what_was_met(const struct run *run, const struct objective_answe
     const struct results results = results_of_run(run);
     const struct result_time failover = results_longest_failover(&results);
     if (objectives_find(answers, OBJECTIVE_MET))
-        objective_reason_text(deciding_objective(answers), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(answers)));
     else if (failover.known)
         text_add(text, "the longest failover took %s", result_time_text(failover).text);
     text_add(text, "%s", text->count ? "; " : "");
     run_checks_text(run, text);
-    unjudged_objective_text(answers, text);
+    text_add(text, "%s", unjudged_objective_text(answers));
 }
 
 static uint32_t add_reason(const struct run *run, struct text *text)
@@ -167,7 +173,7 @@ static uint32_t add_reason(const struct run *run, struct text *text)
     else if (run->verdict == VERDICT_UNDECIDED)
         text_add(text, "%s", run->why);
     else if (verdict == VERDICT_UNDECIDED)
-        objective_reason_text(deciding_objective(&answers), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(&answers)));
     else
         add_what_was_met(run, &answers, text);
     return 0;

@@ -15,10 +15,10 @@ uint32_t run_further_harms(const struct run *run);
 void run_checks_text(const struct run *run, struct text *text);
 /* Adds "the safety rule RULE was violated", "the library failed" or "the elector failed". Without
  * a scenario, the user's code is called a library. */
-void broken_rule_text(const struct scenario *scenario, const char *rule, struct text *text);
+const char *broken_rule_text(const struct scenario *scenario, const char *rule);
 /* Adds a check's name and what it expects: "produce.lost == 0". */
-void check_with_limits_text(const struct expectation *check, struct text *text);
+const char *check_with_limits_text(const struct expectation *check);
 /* Ends the reason of a pass with the first objective that these runs cannot judge, if any. */
-void unjudged_objective_text(const struct objective_answers *answers, struct text *text);
+const char *unjudged_objective_text(const struct objective_answers *answers);
 
 #endif

@@ -58,23 +58,27 @@ static bool add_restart_problem(const struct scenario *scenario, const struct it
     return false;
 }
 
-void warn_if_system_would_not_start(const struct scenario *scenario, struct text *text)
+const char *system_start_warning(const struct scenario *scenario)
 {
+    struct text *text = &(struct text){0};
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         if (has_own_timers(&scenario->nodes[id]))
             continue;
         const struct node_options options = node_options_of(&scenario->nodes[id]);
         /* Do not name the first node: its options usually apply to all nodes. */
         if (add_start_problem(scenario, &options, id > 1 ? scenario->nodes[id].name : NULL, text))
-            return;
+            return str_take(text);
     }
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (add_restart_problem(scenario, &scenario->items[i], text))
-            return;
+            return str_take(text);
+    return str_take(text);
 }
 
-void describe_system_caveat(const struct scenario *scenario, struct text *text)
+const char *describe_system_caveat(const struct scenario *scenario)
 {
-    warn_if_system_would_not_start(scenario, text);
+    struct text *text = &(struct text){0};
+    text_add(text, "%s", system_start_warning(scenario));
     notes_describe_model(scenario, text);
+    return str_take(text);
 }

@@ -2,13 +2,13 @@
 #ifndef SIM_SHOW_SYSTEM_H
 #define SIM_SHOW_SYSTEM_H
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/scenario/scenario.h"
 
 /* Appends a warning to `text` if the real system would not start with the options of some node. */
-void warn_if_system_would_not_start(const struct scenario *scenario, struct text *text);
+const char *system_start_warning(const struct scenario *scenario);
 /* Writes the value of the JSON field "system_caveat": that warning, and the notes on what the
  * simulation leaves out. */
-void describe_system_caveat(const struct scenario *scenario, struct text *text);
+const char *describe_system_caveat(const struct scenario *scenario);
 
 #endif

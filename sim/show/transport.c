@@ -157,11 +157,11 @@ static void warn_of_slow_reconnects(const struct scenario *scenario, const char 
     }
 }
 
-void warn_if_transport_is_unrealistic(const struct scenario *scenario, const char *flag,
-                                      struct text *text)
+const char *transport_warning(const struct scenario *scenario, const char *flag)
 {
+    struct text *text = &(struct text){0};
     if (scenario->needs_tcp || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
-        return;
+        return str_take(text);
     const char *fault = scenario->transport_given ? NULL : find_fault_that_differs_on_tcp(scenario);
     if (fault)
         text_add(text,
@@ -170,20 +170,23 @@ void warn_if_transport_is_unrealistic(const struct scenario *scenario, const cha
                  fault, flag ? "use " : "set", flag ? flag : "");
     if (scenario->tcp && !scenario->connections.given)
         warn_of_slow_reconnects(scenario, flag, text);
+    return str_take(text);
 }
 
 void print_transport_warning(const struct scenario *scenario, const char *label, size_t column,
                              struct doc *doc)
 {
-    warn_if_transport_is_unrealistic(scenario, doc->format == DOC_JSON ? NULL : "--set",
-                                     doc_paragraph(doc, label, column));
+    text_add(doc_paragraph(doc, label, column), "%s",
+             transport_warning(scenario, doc->format == DOC_JSON ? NULL : "--set"));
 }
 
-void warn_if_runs_stop_after_failover(const struct scenario *scenario, struct text *text)
+const char *early_stop_warning(const struct scenario *scenario)
 {
+    struct text *text = &(struct text){0};
     if (scenario->until_failover)
         text_add(text,
                  "%sEach run stopped when its failover was over. Later events, such as the old "
                  "leader's return, were not measured or checked.",
                  text->count ? " " : "");
+    return str_take(text);
 }

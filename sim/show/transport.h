@@ -2,7 +2,7 @@
 #ifndef SIM_SHOW_TRANSPORT_H
 #define SIM_SHOW_TRANSPORT_H
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/scenario/scenario.h"
 #include "sim/show/document.h"
 
@@ -15,13 +15,12 @@ uint64_t least_bandwidth(const struct scenario *scenario);
  * chooses no transport, but has a fault that affects TCP differently from connectionless messages.
  * (2) Some versions of the system reconnect more slowly than simulated. `flag` is the command's
  * flag for changing a setting, such as "--set", or NULL to name only the key. */
-void warn_if_transport_is_unrealistic(const struct scenario *scenario, const char *flag,
-                                      struct text *text);
+const char *transport_warning(const struct scenario *scenario, const char *flag);
 /* Prints that warning as a paragraph. */
 void print_transport_warning(const struct scenario *scenario, const char *label, size_t column,
                              struct doc *doc);
 /* If the scenario stops each run as soon as its failover is over, appends a warning that later
  * events were not measured. */
-void warn_if_runs_stop_after_failover(const struct scenario *scenario, struct text *text);
+const char *early_stop_warning(const struct scenario *scenario);
 
 #endif

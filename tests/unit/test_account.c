@@ -267,8 +267,9 @@ TEST_EACH(each_scenario_has_the_listed_harms_and_exit_status, 0, countof(cases))
     struct text harms = {0}, expected = {0}, words = {0};
     read_scenario(&stage, cases[_i].scenario);
     stage_run(&stage);
-    harms_write(stage.run->account.harms, stage.run->account.outweighed, &harms);
-    harms_write(stage.run->account.expected, stage.run->account.outweighed, &expected);
+    text_add(&harms, "%s", harms_text(stage.run->account.harms, stage.run->account.outweighed));
+    text_add(&expected, "%s",
+             harms_text(stage.run->account.expected, stage.run->account.outweighed));
     account_text(stage.run, &words);
     int status = verdict_status(stage.run->verdict);
     ck_assert_msg(strcmp(text_of(&harms), cases[_i].harms) == 0 &&

@@ -229,7 +229,7 @@ static bool check_recording(const char *path, bool in_full)
     if (in_full || !ok) {
         struct doc doc = doc_terminal();
         doc_print(&doc, "%s%s\n", path, differs ? " (marked as a known difference)" : "");
-        outcome_describe(&comparison, doc_paragraph(&doc, "", 2));
+        text_add(doc_paragraph(&doc, "", 2), "%s", outcome_describe(&comparison));
         if (!comparison.sharing)
             outcome_print(&comparison, &scenario, &doc);
         doc_write(&doc, stdout);

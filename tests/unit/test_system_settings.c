@@ -49,7 +49,7 @@ TEST(timers_have_the_names_that_a_system_gives_them)
     };
     for (size_t i = 0; i < countof(rows); i++) {
         struct text names = {0};
-        system_describe_raft_changes(rows[i].preset, NULL, &rows[i].timers, &names);
+        text_add(&names, "%s", system_describe_raft_changes(rows[i].preset, NULL, &rows[i].timers));
         ck_assert_str_eq(text_of(&names), rows[i].names);
         text_close(&names);
     }
@@ -106,7 +106,7 @@ TEST(a_change_is_offered_only_if_the_system_has_a_setting_for_it)
             !changes[i].times ||
             system_scale_election_timeouts(changes[i].preset, &to, changes[i].times, changes[i].of);
         can = can && system_can_change_raft_options(changes[i].preset, &from, &to);
-        system_describe_raft_changes(changes[i].preset, &from, &to, &names);
+        text_add(&names, "%s", system_describe_raft_changes(changes[i].preset, &from, &to));
         ck_assert_msg(can == (changes[i].names != NULL), "%s, row %zu", changes[i].preset, i);
         if (can)
             ck_assert_str_eq(text_of(&names), changes[i].names);
@@ -285,7 +285,7 @@ TEST(applying_the_advised_settings_gives_the_advised_timers)
         struct text names = {0};
         struct system_setup setup;
         struct error error = {""};
-        system_describe_raft_changes(preset, &from, &to, &names);
+        text_add(&names, "%s", system_describe_raft_changes(preset, &from, &to));
         ck_assert_msg(apply_settings(preset, text_of(&names), &setup, &error), "%s: %s: %s", preset,
                       text_of(&names), error.text);
         const struct raft_options *got = &setup.options.raft;

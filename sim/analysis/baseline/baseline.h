@@ -124,7 +124,7 @@ void baseline_check_retry_undecided(struct baseline_check *check);
 void baseline_check_objectives(struct baseline_check *check);
 /* If a shortened timeout looks too risky, appends a warning with the reason. The warning does not
  * change the exit status. */
-void baseline_veto_text(const struct baseline_check *check, struct text *text);
+const char *baseline_veto_text(const struct baseline_check *check);
 void baseline_check_close(struct baseline_check *check);
 
 /* ---- upgrade.c ---- */
@@ -157,16 +157,16 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
  * settings that were not judged, and the criteria that decided. */
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
 /* Adds the name of the harm, or the metric and its statistic, that became worse. */
-void baseline_name_worst_regression(const struct baseline_check *check, struct text *text);
+const char *baseline_worst_regression_text(const struct baseline_check *check);
 /* Adds the flags that `baseline save` needs to keep the extra metric and at least as many seeds. */
-void baseline_add_save_flags(const struct baseline_check *check, struct text *command);
+const char *baseline_save_flags(const struct baseline_check *check);
 
 /* ---- judgement.c ---- */
 
 /* Appends why a side's runs violate safety or liveness. */
-void baseline_failed_runs_text(const struct runs *runs, uint32_t side, struct text *text);
+const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side);
 /* Appends the reason for check->verdict, without a verdict's word or the scenario's name. */
-void baseline_reason(const struct baseline_check *check, struct text *text);
+const char *baseline_reason(const struct baseline_check *check);
 /* These two also consider the objectives. */
 enum light baseline_light(const struct baseline_check *check);
 struct judgement baseline_judgement(const struct baseline_check *check);

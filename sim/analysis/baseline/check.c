@@ -447,8 +447,10 @@ void baseline_check_objectives(struct baseline_check *check)
         check->objectives = evaluate_objectives(check->runs, NOW, check->given);
 }
 
-void baseline_veto_text(const struct baseline_check *check, struct text *text)
+const char *baseline_veto_text(const struct baseline_check *check)
 {
+    struct text *text = &(struct text){0};
     if (check->change.veto.count)
         text_add(text, "A shorter timeout is not advised. %s", text_of(&check->change.veto));
+    return str_take(text);
 }

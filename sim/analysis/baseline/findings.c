@@ -32,7 +32,7 @@ static void write_metric_change(const struct change_verdict *verdict, const stru
                                 const char *label, struct doc *doc)
 {
     struct text *text = doc_paragraph(doc, label, LABEL);
-    compare_text(c, text);
+    text_add(text, "%s", compare_text(c));
     text_add(text, ".");
     for (const struct comparison *later = c; later < verdict->comparisons + verdict->count; later++)
         if (later->has_phases && later->verdict == c->verdict) {
@@ -57,10 +57,10 @@ static void write_changes(const struct baseline_check *check, enum rating rating
             continue;
         implied |= row < HARM_COUNT ? harms_implied(1U << row) : 0;
         struct text *text = doc_paragraph(doc, label, LABEL);
-        harm_change_text(harms, row,
-                         check->upgrade.count ? "of the saved scenario in this version"
-                                              : "in the baseline",
-                         text);
+        text_add(text, "%s",
+                 harm_change_text(harms, row,
+                                  check->upgrade.count ? "of the saved scenario in this version"
+                                                       : "in the baseline"));
         if (change->runs[1] || change->against[1])
             text_add(text, "; see seed %" PRIu64, change->seed);
     }
@@ -123,13 +123,14 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
     write_missing_data_note(check, doc);
 }
 
-void baseline_name_worst_regression(const struct baseline_check *check, struct text *text)
+const char *baseline_worst_regression_text(const struct baseline_check *check)
 {
+    struct text *text = &(struct text){0};
     const struct harm_comparison *harms = &check->change.harms;
     const struct comparison *c = check->change.deciding;
     if (harms->verdict == RATING_WORSE) {
         text_add(text, "%s", harm_row_name(harms_headline_row(harms)));
-        return;
+        return str_take(text);
     }
     if (check->change.reason > REASON_TRADED_HARMS) {
         static const char *const names[] = {[REASON_OBJECTIVE] = "objectives",
@@ -137,18 +138,20 @@ void baseline_name_worst_regression(const struct baseline_check *check, struct t
                                             [REASON_COPIES] = "acknowledgements",
                                             [REASON_FAILED_REQUESTS] = "client.failed_share"};
         text_add(text, "%s", names[check->change.reason]);
-        return;
+        return str_take(text);
     }
     text_add(text, "%s", c->runs->metrics[c->by_outages ? c->outages : c->metric].name);
     for (int row = CHANGE_P50; row <= CHANGE_MEAN && !c->by_outages; row++)
         if (c->changes[row].judged == RATING_WORSE) {
             text_add(text, " %s", c->changes[row].name);
-            return;
+            return str_take(text);
         }
+    return str_take(text);
 }
 
-void baseline_add_save_flags(const struct baseline_check *check, struct text *command)
+const char *baseline_save_flags(const struct baseline_check *check)
 {
+    struct text *command = &(struct text){0};
     const struct baseline *saved = &check->baseline;
     const struct scenario *now = check->given;
     uint64_t by_default =
@@ -160,4 +163,5 @@ void baseline_add_save_flags(const struct baseline_check *check, struct text *co
         text_add(command, " --metric ");
         text_shell(command, extra);
     }
+    return str_take(command);
 }

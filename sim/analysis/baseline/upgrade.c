@@ -36,10 +36,11 @@ static void add_main_effect(const struct baseline_check *check, uint32_t side, s
     struct change_verdict effect = judge_change(&(struct change_request){
         check->runs, &saved, SAVED_VALUES, side, check->tolerance, .depth = JUDGE_RUNS});
     if (effect.harms.verdict != RATING_SAME)
-        harm_change_text(&effect.harms, harms_headline_row(&effect.harms), "before", text);
+        text_add(text, "%s",
+                 harm_change_text(&effect.harms, harms_headline_row(&effect.harms), "before"));
     else if (effect.of_criteria != RATING_SAME && effect.of_criteria != RATING_UNSURE &&
              effect.of_criteria != RATING_UNSAFE)
-        compare_text(effect.deciding, text);
+        text_add(text, "%s", compare_text(effect.deciding));
     change_close(&effect);
 }
 

@@ -43,7 +43,7 @@ void needless_evaluate_objective(struct objective_answers *answers, const struct
                                    .events = NEEDLESS_EVENTS, .seed = 1, .jobs = jobs});
     const char *reason = mark_rate_unknown_if_unprovable(&found, scenario) ? found.obstacle : NULL;
     struct text rate_text = {0};
-    needless_rate_text(&found, &rate_text);
+    text_add(&rate_text, "%s", needless_rate_text(&found));
     objectives_judge_election_rate(
         answers, (struct value){needless_is_measured(&found), found.rate * DAYS_A_MONTH},
         (struct confidence){found.bounds.low * DAYS_A_MONTH, found.bounds.high * DAYS_A_MONTH},

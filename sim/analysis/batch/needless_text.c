@@ -39,8 +39,9 @@ static bool should_report_lower_bound(const struct needless *needless)
     return !needless_is_measured(needless) && needless->bounds.low > NEEDLESS_PER_DAY;
 }
 
-void needless_rate_text(const struct needless *needless, struct text *text)
+const char *needless_rate_text(const struct needless *needless)
 {
+    struct text *text = &(struct text){0};
     if (should_report_lower_bound(needless))
         text_add(text, "at least %s", per_month(needless->bounds.low).text);
     else if (needless->method == NEEDLESS_UNKNOWN)
@@ -50,19 +51,21 @@ void needless_rate_text(const struct needless *needless, struct text *text)
     else
         text_add(text, "%s [%s, %s]", per_month(needless->rate).text,
                  per_month(needless->bounds.low).text, upper_bound_text(needless).text);
+    return str_take(text);
 }
 
-void needless_text(const struct needless *needless, bool with_cause, struct text *text)
+const char *needless_text(const struct needless *needless, bool with_cause)
 {
+    struct text *text = &(struct text){0};
     if (should_report_lower_bound(needless)) {
         text_add(text, "causes at least %s needless elections per month.",
                  per_month(needless->bounds.low).text);
-        return;
+        return str_take(text);
     }
     if (needless->method == NEEDLESS_UNKNOWN) {
         text_add(text, "may cause needless elections. Their rate cannot be measured because %s.",
                  needless->obstacle);
-        return;
+        return str_take(text);
     }
     if (!needless_is_measured(needless) || is_rate_negligible(needless)) {
         bool of_loss = needless->method == NEEDLESS_LOSS_BOUND && !is_rate_negligible(needless);
@@ -78,4 +81,5 @@ void needless_text(const struct needless *needless, bool with_cause, struct text
     if (needless->left_out)
         text_add(text, ", not counting the scenario's \"%s\" fault", needless->left_out);
     text_add(text, ".");
+    return str_take(text);
 }

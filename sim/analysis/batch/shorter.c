@@ -46,14 +46,16 @@ bool delays_are_placeholders(const struct scenario *scenario)
            !specifies_network_latency(scenario);
 }
 
-void placeholders_text(const struct scenario *scenario, struct text *text)
+const char *placeholders_text(const struct scenario *scenario)
 {
+    struct text *text = &(struct text){0};
     bool invented = scenario->invented_delays;
     text_add(text,
              "The delays in this scenario are %s. Replace them with measured round trips and disk "
              "times%s.",
              invented ? "invented" : "placeholders",
              invented ? ", and remove \"invented_delays\"" : "");
+    return str_take(text);
 }
 
 /* ---- the timeouts that get shorter ---- */
@@ -199,7 +201,7 @@ static bool explain_rejected_timeout(uint64_t timeout_ns, const struct needless 
 {
     if (why) {
         text_add(why, "A timeout of %s ", short_duration(timeout_ns).text);
-        needless_text(needless, true, why);
+        text_add(why, "%s", needless_text(needless, true));
     }
     return true;
 }
@@ -471,7 +473,7 @@ bool shorter_fails_quick_checks(const struct scenario *before, const struct scen
         return timeout_is_below_recommended(after, reduced.timeout_ns, why) ||
                fault_outlasts_timeout(before, &reduced, why);
     if (why)
-        placeholders_text(before, why);
+        text_add(why, "%s", placeholders_text(before));
     return true;
 }
 

@@ -6,14 +6,14 @@
 #define SIM_ANALYSIS_BATCH_SHORTER_H
 
 #include "sim/analysis/batch/needless.h"
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/scenario/scenario.h"
 
 /* Returns true if the delays were not measured: the scenario sets "invented_delays", still has the
  * default jitter and disk times that `raftsim new` prints, or gives no latency. */
 bool delays_are_placeholders(const struct scenario *scenario);
 /* Appends a warning that the delays were not measured, and how to fix that. */
-void placeholders_text(const struct scenario *scenario, struct text *text);
+const char *placeholders_text(const struct scenario *scenario);
 
 /* Returns true if any node, or the elector, has a shorter timeout in `after` than in `before`. */
 bool shortens_timeouts(const struct scenario *before, const struct scenario *after);

@@ -247,7 +247,7 @@ static void stop_more_failures(struct change_verdict *verdict)
     verdict->against = NULL;
     text_clear(&verdict->reason_words);
     text_add(&verdict->reason_words, "despite other gains, ");
-    compare_text(c, &verdict->reason_words);
+    text_add(&verdict->reason_words, "%s", compare_text(c));
 }
 
 struct change_verdict judge_change(const struct change_request *request)

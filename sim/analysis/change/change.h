@@ -137,10 +137,9 @@ enum verdict pass_if_only_issue_is_timeout(const struct change_verdict *verdict,
 
 /* Appends why a change is WORSE, without a full stop. `before` is the phrase for the old
  * scenario, such as "under A". */
-void change_loss_text(const struct change_verdict *verdict, const char *before, struct text *text);
+const char *change_loss_text(const struct change_verdict *verdict, const char *before);
 /* Appends the verdict's `reason` and any result that points the other way, without a full stop. */
-void change_reason_text(const struct change_verdict *verdict, const char *before,
-                        struct text *text);
+const char *change_reason_text(const struct change_verdict *verdict, const char *before);
 /* Appends what offsets the slower scenario's longer times, and so makes the verdict MIXED: a harm
  * that the slower scenario avoids, or the faster scenario's risky timeout. Appends nothing if
  * neither applies. There is no full stop. */

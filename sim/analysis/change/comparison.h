@@ -161,7 +161,7 @@ void metric_interval(const struct metric *metric, struct confidence bounds, stru
 /* What its metric is called where a reader may not know raftsim: a comment, an axis. */
 const char *plain_name(const struct comparison *comparison);
 /* "failover p99 falls from 2.48 s to 1.67 s": what changed, without a full stop. */
-void compare_text(const struct comparison *comparison, struct text *text);
+const char *compare_text(const struct comparison *comparison);
 /* Adds a sentence that names the first quantile with too few values to judge, if there is one. */
 void compare_unjudged_tail(const struct comparison *comparison, struct text *text);
 /* Adds a sentence for each rate that is significantly worse under B. */

@@ -304,8 +304,9 @@ static const char *name_in_settings_file(const struct key_difference *difference
     return name ? name : difference->path;
 }
 
-void describe_settings_no_fault_tests(const struct differences *unexercised, struct text *text)
+const char *describe_settings_no_fault_tests(const struct differences *unexercised)
 {
+    struct text *text = &(struct text){0};
     const struct key_difference *items = unexercised->items;
     size_t simulated = 0;
     for (const char *last = "";
@@ -318,6 +319,7 @@ void describe_settings_no_fault_tests(const struct differences *unexercised, str
     text_add(text, "%s", simulated ? "." : "");
     if (simulated < unexercised->count)
         describe_unsimulated_settings(&items[simulated], !simulated, text);
+    return str_take(text);
 }
 
 void describe_untested_settings(const struct differences *unexercised, struct text *text)

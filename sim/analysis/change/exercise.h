@@ -29,7 +29,7 @@ bool is_any_setting_tested_elsewhere(const struct runs *runs, uint32_t after,
 void describe_untested_settings(const struct differences *unexercised, struct text *text);
 /* Appends a sentence that names the settings that none of the standard faults tested. It suggests
  * no fault to add, because the user has no scenario file. */
-void describe_settings_no_fault_tests(const struct differences *unexercised, struct text *text);
+const char *describe_settings_no_fault_tests(const struct differences *unexercised);
 /* Adds each untested setting, with the fault needed to test it, to the JSON object's list
  * "not_judged". Creates the list if necessary. `side` is the label of the changed scenario, such as
  * "B", or NULL to omit the label. */

@@ -447,7 +447,8 @@ static void add_check_names(const struct harm_comparison *comparison, uint64_t c
     const struct scenario *scenario = comparison->runs->sides[comparison->sides[1]].plan;
     for (const char *gap = " ("; checks; checks &= checks - 1, gap = ", ") {
         text_add(text, "%s", gap);
-        check_with_limits_text(&scenario->expect.items[__builtin_ctzll(checks)], text);
+        text_add(text, "%s",
+                 check_with_limits_text(&scenario->expect.items[__builtin_ctzll(checks)]));
     }
     text_add(text, ")");
 }
@@ -486,9 +487,10 @@ static const char *metric_showing_harm(const struct harm_comparison *comparison,
                : harm_at(id)->metric;
 }
 
-void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
-                      struct text *text)
+const char *harm_change_text(const struct harm_comparison *comparison, uint32_t row,
+                             const char *before)
 {
+    struct text *text = &(struct text){0};
     const struct harm_change *change = &comparison->rows[row];
     int worse = change->rating != RATING_BETTER;
     const char *predicate = row == ROW_MISSED
@@ -499,7 +501,7 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
         text_add(text, "%s %s %s, and none did after the change",
                  format_runs_out_of_total(change->runs[0], comparison->seeds).text, before,
                  predicate);
-        return;
+        return str_take(text);
     }
     text_add(text, "%s %s", format_runs_out_of_total(change->runs[1], comparison->seeds).text,
              predicate);
@@ -513,11 +515,12 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
              change->runs[0] ? short_count(change->runs[0]).text : "none", before);
     if (change->rating == RATING_SAME ||
         change->runs[worse] >= change->runs[!worse] + change->against[worse] / 2 + 1)
-        return;
+        return str_take(text);
     text_add(text, ", but %s got %s", short_counted(change->against[worse], "run").text,
              worse ? "worse" : "better");
     if (row != ROW_MISSED)
         text_add(text, " (see --metric %s)", metric_showing_harm(comparison, row));
+    return str_take(text);
 }
 
 cJSON *harm_change_to_json(const struct harm_comparison *comparison, uint32_t row)

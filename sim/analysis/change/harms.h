@@ -78,8 +78,8 @@ uint32_t harms_row_by_seriousness(const struct harm_comparison *comparison, uint
 uint32_t harms_headline_row(const struct harm_comparison *comparison);
 /* Appends a clause such as "16 of 200 runs lost acknowledged data, compared with none under A". In
  * this example, `before` is "under A". */
-void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
-                      struct text *text);
+const char *harm_change_text(const struct harm_comparison *comparison, uint32_t row,
+                             const char *before);
 /* Appends a sentence if the changed scenario fails a check only because the problem that the check
  * expects is gone. */
 void describe_vanished_symptom(const struct harm_comparison *comparison, struct text *text);

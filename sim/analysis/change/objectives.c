@@ -27,7 +27,7 @@ static bool describe_flipped_objective(const struct objective_answers *before,
                 now->too_close || old->too_close || !same_limit(now, old))
                 continue;
             text_add(text, "%sthe objective ", text->count ? "; but " : "");
-            objective_name_text(now, text);
+            text_add(text, "%s", objective_name_text(now));
             text_add(text, " is now %s (%s instead of %s)", objective_state_name(state),
                      now->value_text, old->value_text);
             return true;

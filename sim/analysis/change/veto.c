@@ -37,13 +37,13 @@ static enum rating rated_by_needless_elections(struct change_verdict *verdict, e
              rating == RATING_WORSE    ? "rise"
              : rating == RATING_UNSURE ? "may rise"
                                        : "fall");
-    needless_rate_text(before, words);
+    text_add(words, "%s", needless_rate_text(before));
     text_add(words, " to ");
     if (rating == RATING_BETTER && after->method == NEEDLESS_UNKNOWN &&
         isfinite(after->bounds.high))
         text_add(words, "at most %s", per_month(after->bounds.high).text);
     else
-        needless_rate_text(after, words);
+        text_add(words, "%s", needless_rate_text(after));
     text_add(words, " (limit: %s)", per_month(limit).text);
     if (rating == RATING_WORSE && *after->cause)
         text_add(words, ", mostly due to %s", after->cause);

@@ -300,23 +300,24 @@ static void add_failures(struct text *text, const struct comparison *c)
                  short_count(c->seeds_needed).text);
 }
 
-void compare_text(const struct comparison *c, struct text *text)
+const char *compare_text(const struct comparison *c)
 {
+    struct text *text = &(struct text){0};
     if (c->tolerance.of_failures && c->verdict != RATING_SAME) {
         add_failures(text, c);
-        return;
+        return str_take(text);
     }
     if (c->by_outages) {
         add_outages(text, c);
-        return;
+        return str_take(text);
     }
     if (c->rates[RATE_UNENDED].sure != RATING_SAME) {
         add_rate(text, c, RATE_UNENDED);
-        return;
+        return str_take(text);
     }
     if (c->verdict == RATING_SAME || c->verdict == RATING_UNSURE) {
         add_same(text, c);
-        return;
+        return str_take(text);
     }
     uint32_t named = add_changes(text, c, RATING_BETTER);
     if (named && c->verdict == RATING_MIXED)
@@ -330,6 +331,7 @@ void compare_text(const struct comparison *c, struct text *text)
         text_add(text, "%s", text->count > before ? "; " : "");
         add_rate(text, c, RATE_TERMS);
     }
+    return str_take(text);
 }
 
 /* Runs of a side in which the metric is a time that was still growing at their end. */
@@ -378,7 +380,7 @@ void compare_worse_rates(const struct comparison *c, struct text *text)
 static void add_against(const struct change_verdict *verdict, struct text *text)
 {
     text_add(text, verdict->of_criteria == RATING_MIXED ? "; but " : ". However, ");
-    compare_text(verdict->against, text);
+    text_add(text, "%s", compare_text(verdict->against));
 }
 
 /* Adds the first criterion that changed in that direction. Returns false if there is none. */
@@ -389,48 +391,55 @@ static bool add_but(const struct change_verdict *verdict, enum rating rating, st
         if (c->verdict != rating && c->verdict != RATING_MIXED)
             continue;
         text_add(text, verdict->rating == RATING_MIXED ? "; but " : ". However, ");
-        compare_text(c, text);
+        text_add(text, "%s", compare_text(c));
         return true;
     }
     return false;
 }
 
-void change_reason_text(const struct change_verdict *verdict, const char *before, struct text *text)
+const char *change_reason_text(const struct change_verdict *verdict, const char *before)
 {
+    struct text *text = &(struct text){0};
     const struct harm_comparison *harms = &verdict->harms;
     if (verdict->reason == REASON_TRADED_HARMS)
-        harm_change_text(harms, harms_first_in_table(verdict->avoided), before, text);
+        text_add(text, "%s",
+                 harm_change_text(harms, harms_first_in_table(verdict->avoided), before));
     else
         text_add(text, "%s", text_of(&verdict->reason_words));
     bool weaker = verdict->reason == REASON_COPIES && harms->acks.rating != RATING_BETTER;
     if ((weaker && verdict->rating != RATING_MIXED) || verdict->reason == REASON_FAILED_REQUESTS)
-        return;
+        return str_take(text);
     bool by_harm = verdict->rating == RATING_MIXED && harms->verdict != RATING_SAME;
     /* A time says more than the name of a failed check. */
     if ((!by_harm || harms_headline_row(harms) == ROW_MISSED) &&
         add_but(verdict, weaker || verdict->rating == RATING_WORSE ? RATING_BETTER : RATING_WORSE,
                 text))
-        return;
+        return str_take(text);
     if (by_harm) {
         text_add(text, "; but ");
-        harm_change_text(harms, harms_headline_row(harms), before, text);
+        text_add(text, "%s", harm_change_text(harms, harms_headline_row(harms), before));
     }
+    return str_take(text);
 }
 
-void change_loss_text(const struct change_verdict *verdict, const char *before, struct text *text)
+const char *change_loss_text(const struct change_verdict *verdict, const char *before)
 {
+    struct text *text = &(struct text){0};
     if (verdict->reason)
-        change_reason_text(verdict, before, text);
+        text_add(text, "%s", change_reason_text(verdict, before));
     else if (verdict->harms.verdict == RATING_WORSE)
-        harm_change_text(&verdict->harms, harms_headline_row(&verdict->harms), before, text);
+        text_add(text, "%s",
+                 harm_change_text(&verdict->harms, harms_headline_row(&verdict->harms), before));
     else
-        compare_text(verdict->deciding, text);
+        text_add(text, "%s", compare_text(verdict->deciding));
+    return str_take(text);
 }
 
 void change_offset_text(const struct change_verdict *verdict, const char *before, struct text *text)
 {
     if (verdict->avoided)
-        harm_change_text(&verdict->harms, harms_first_in_table(verdict->avoided), before, text);
+        text_add(text, "%s",
+                 harm_change_text(&verdict->harms, harms_first_in_table(verdict->avoided), before));
     else if (verdict->too_short.count)
         text_add(text, "the shorter timeout is risky. %.*s", (int)verdict->too_short.count - 1,
                  text_of(&verdict->too_short));
@@ -453,7 +462,7 @@ void change_finding_text(const struct change_verdict *verdict, const struct comp
                          struct text *text)
 {
     if (c == verdict->deciding && verdict->reason) {
-        change_reason_text(verdict, "under A", text);
+        text_add(text, "%s", change_reason_text(verdict, "under A"));
         text_add(text, ".");
         return;
     }
@@ -466,7 +475,7 @@ void change_finding_text(const struct change_verdict *verdict, const struct comp
     }
     bool decides = c == verdict->deciding;
     bool offset = verdict->avoided || verdict->too_short.count;
-    compare_text(c, text);
+    text_add(text, "%s", compare_text(c));
     if (decides && offset && !verdict->veto.count) {
         text_add(text, "; but ");
         change_offset_text(verdict, "under A", text);

@@ -118,7 +118,7 @@ static void write_run(const struct compare_report *report, const uint32_t *order
     csv_write_count(csv, seed);
     csv_write_text(csv, verdict_name((enum verdict)facts->verdict));
     text_clear(&words);
-    harms_write(facts->account.harms, facts->account.outweighed, &words);
+    text_add(&words, "%s", harms_text(facts->account.harms, facts->account.outweighed));
     csv_write_text(csv, text_of(&words));
     write_metrics(report->runs, order, side, seed, csv);
     for (uint32_t i = 0; i < report->axis_count; i++)

@@ -91,8 +91,8 @@ void compare_print_failures(const struct compare_report *report, enum verdict st
                 text_add(doc_paragraph(doc, "", 0), "Note: %s", text_of(&words));
             if (kinds[i] == VERDICT_SAFETY)
                 side_print_user_failure(&runs->sides[side], doc);
-            add_seed_command(report, side, side_failure(runs, side, kinds[i]).seed,
-                             doc_command(doc, "", 2));
+            text_add(doc_command(doc, "", 2), "%s",
+                     compare_seed_command(report, side, side_failure(runs, side, kinds[i]).seed));
             doc_print(doc, "\n");
         }
         text_close(&words);

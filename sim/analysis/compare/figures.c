@@ -50,7 +50,7 @@ static struct result_summary summarise_needless_elections(const struct change_ve
     for (int side = 0; side < 2; side++) {
         const struct needless *needless = &change->needless[side];
         struct text words = {0};
-        needless_rate_text(needless, &words);
+        text_add(&words, "%s", needless_rate_text(needless));
         const char *interval = strstr(text_of(&words), " [");
         summary.values[side] =
             (struct value){.known = interval != NULL, .number = needless->rate * DAYS_A_MONTH};

@@ -162,7 +162,7 @@ static void add_failed_checks(const struct compare_report *report, uint32_t side
     if (!has_failed_checks(harms))
         return;
     text_add(text, "%s", harms->rows[ROW_MISSED].runs[1] ? " But " : " Also, ");
-    harm_change_text(harms, ROW_MISSED, "under A", text);
+    text_add(text, "%s", harm_change_text(harms, ROW_MISSED, "under A"));
     text_add(text, ".");
 }
 
@@ -191,7 +191,7 @@ static void describe_harms(const struct variant *variant, struct text *text)
         text_add(text, "harm occurred only under A, but that does not show that B is better.");
         return;
     }
-    harm_change_text(harms, row, "under A", text);
+    text_add(text, "%s", harm_change_text(harms, row, "under A"));
     if (harms->verdict == RATING_UNSURE)
         add_why_unsure(&harms->rows[row], text);
     uint32_t other = harms_most_serious(harms->harms[1] & ~(1U << row), harms->outweighed);
@@ -199,12 +199,12 @@ static void describe_harms(const struct variant *variant, struct text *text)
     bool contrasts = harms->verdict == RATING_BETTER;
     if (other != HARM_COUNT && (comes_first || contrasts)) {
         text_add(text, contrasts ? ". However, " : ". Also, ");
-        harm_change_text(harms, other, "under A", text);
+        text_add(text, "%s", harm_change_text(harms, other, "under A"));
         contrasts = false;
     }
     if (row != ROW_MISSED && has_failed_checks(harms)) {
         text_add(text, contrasts && harms->rows[ROW_MISSED].runs[1] ? ". However, " : ". Also, ");
-        harm_change_text(harms, ROW_MISSED, "under A", text);
+        text_add(text, "%s", harm_change_text(harms, ROW_MISSED, "under A"));
     }
     text_add(text, ".");
 }
@@ -219,7 +219,7 @@ static void add_outweighed_regression(const struct change_verdict *change, struc
         (loss->verdict != RATING_WORSE && loss->verdict != RATING_MIXED))
         return;
     text_add(text, " However, ");
-    compare_text(loss, text);
+    text_add(text, "%s", compare_text(loss));
     text_add(text, ".");
 }
 
@@ -288,6 +288,6 @@ bool add_harm_command(const struct compare_report *report, uint32_t side, struct
     uint32_t row = harms_headline_row(harms);
     if (row == HARM_ROWS || (!harms->rows[row].runs[1] && harms->verdict == RATING_BETTER))
         return false;
-    add_seed_command(report, side, harms->rows[row].seed, text);
+    text_add(text, "%s", compare_seed_command(report, side, harms->rows[row].seed));
     return true;
 }

@@ -108,7 +108,7 @@ static void add_extreme(cJSON *list, const struct compare_report *report,
     tree_add_number(one, "b", extreme->b);
     for (int which = 0; which < 2; which++) {
         struct text command = {0};
-        add_seed_command(report, c->sides[which], extreme->seed, &command);
+        text_add(&command, "%s", compare_seed_command(report, c->sides[which], extreme->seed));
         cJSON_AddStringToObject(one, which ? "why_b" : "why_a", text_of(&command));
         text_close(&command);
     }
@@ -182,7 +182,7 @@ static cJSON *tree_of_failures(const struct compare_report *report)
             tree_add_text(one, "rule", verdicts[i] == VERDICT_SAFETY && *rule ? rule : NULL);
             if (verdicts[i] == VERDICT_SAFETY)
                 last_output_add_json(one, runs->sides[side].last_output.text);
-            add_seed_command(report, side, failure.seed, &command);
+            text_add(&command, "%s", compare_seed_command(report, side, failure.seed));
             cJSON_AddStringToObject(one, "why", text_of(&command));
             cJSON_AddItemToArray(list, one);
             text_close(&command);

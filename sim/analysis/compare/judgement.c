@@ -39,7 +39,7 @@ static void add_lead_in(const struct change_verdict *change, const struct compar
     } else if (is_old_harm && change->rating == RATING_SAME) {
         text_add(text, "B is not significantly worse, but ");
     } else if (is_old_harm) {
-        compare_text(change->deciding, text);
+        text_add(text, "%s", compare_text(change->deciding));
         text_add(text, ", but ");
     } else if (change->rating == RATING_DIFFERS) {
         text_add(text, "neither side is better: ");
@@ -60,8 +60,9 @@ static void add_first_finding(const struct compare_report *report, uint32_t side
     free(findings.items);
 }
 
-void compare_side_reason(const struct compare_report *report, uint32_t side, struct text *text)
+const char *compare_side_reason(const struct compare_report *report, uint32_t side)
 {
+    struct text *text = &(struct text){0};
     const struct variant *variant = &report->variants[side];
     const struct change_verdict *change = &variant->change;
     const struct objective_answers *objectives = &variant->objectives;
@@ -70,13 +71,13 @@ void compare_side_reason(const struct compare_report *report, uint32_t side, str
     bool is_finding = change->reason == REASON_OBJECTIVE && change->rating == RATING_WORSE;
     bool leads = is_unmet && !is_finding && report->is_gate && of_objectives <= change_gate(change);
     if (leads) {
-        objective_reason_text(deciding_objective(objectives), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(objectives)));
         text_add(text, ". Apart from that, ");
     }
     add_first_finding(report, side, text);
     if (!leads && !is_finding && (is_unmet || objectives_amber_reason(objectives))) {
         text_add(text, " Under B, ");
-        objective_reason_text(deciding_objective(objectives), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(objectives)));
         text_add(text, ".");
     }
     if (*variant->missed.name && of_objectives != VERDICT_EXPECTATION)
@@ -89,6 +90,7 @@ void compare_side_reason(const struct compare_report *report, uint32_t side, str
         text_add(text, " ");
         describe_risky_timeout(report, side, text);
     }
+    return str_take(text);
 }
 
 bool compare_judge_unfinished(const struct runs *runs, struct judgement *judgement)
@@ -100,14 +102,16 @@ bool compare_judge_unfinished(const struct runs *runs, struct judgement *judgeme
     return true;
 }
 
-void compare_reason(const struct compare_report *report, struct text *text)
+const char *compare_reason(const struct compare_report *report)
 {
+    struct text *text = &(struct text){0};
     enum verdict worst = compare_worst_run(report->runs);
     /* The standard faults judge failed runs themselves: B may repair a failure of A. */
     if (worst == VERDICT_PASS || report->is_part)
-        compare_side_reason(report, 1, text);
+        text_add(text, "%s", compare_side_reason(report, 1));
     else
         describe_failed_runs(report, worst, text);
+    return str_take(text);
 }
 
 void compare_explain_no_gate(const struct compare_report *report, struct judgement *judgement)
@@ -126,7 +130,7 @@ struct judgement compare_judgement(const struct compare_report *report)
     judgement.word = report->is_gate || status
                          ? judgement_word_for(status, comparison_traffic_light(report))
                          : compare_side_word(&report->variants[1]);
-    compare_reason(report, &judgement.reason);
+    text_add(&judgement.reason, "%s", compare_reason(report));
     compare_explain_no_gate(report, &judgement);
     return judgement;
 }
@@ -143,5 +147,5 @@ void compare_print_judgement(const struct compare_report *report, struct doc *do
         return;
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "From A to B: ");
-    compare_side_reason(report, 1, text);
+    text_add(text, "%s", compare_side_reason(report, 1));
 }

@@ -60,7 +60,7 @@ static struct diagram build_objective_chart(const struct charted_configurations 
     struct diagram diagram = {.x = {.label = "value", .time = limit->time, .to = limit->number},
                               .y = {.label = "", .lanes = true, .to = configurations->count * lane},
                               .height = (uint32_t)(configurations->count * lane * LANE_PIXELS)};
-    objective_name_text(wanted, &diagram.title);
+    text_add(&diagram.title, "%s", objective_name_text(wanted));
     text_add(&diagram.note, "%s per setting",
              short_counted(configurations->answers[0]->runs, "run").text);
     text_add(&diagram.y.ticks, "'' 0");

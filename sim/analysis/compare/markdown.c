@@ -44,7 +44,8 @@ static void add_metric_comparison(const struct compare_report *report, const str
     compare_worse_rates(c, doc_paragraph(doc, "", 0));
     if (most->seed != UINT64_MAX) {
         doc_print(doc, "\nThe run that changed most: ");
-        add_seed_command(report, c->sides[1], most->seed, doc_command(doc, "", 0));
+        text_add(doc_command(doc, "", 0), "%s",
+                 compare_seed_command(report, c->sides[1], most->seed));
     }
     text_close(&words);
 }
@@ -154,7 +155,7 @@ static void add_warnings(const struct compare_report *report, struct doc *doc)
             describe_comparison_finding(report, &findings.items[i], doc_paragraph(doc, "", 0));
     if (b->scenario.deployed)
         text_add(doc_paragraph(doc, "", 0), "B uses settings from %s.", b->scenario.deployed);
-    compare_warnings(report, doc_paragraph(doc, "", 0));
+    text_add(doc_paragraph(doc, "", 0), "%s", compare_warnings(report));
     free(findings.items);
 }
 
@@ -179,7 +180,7 @@ void print_comparison_markdown(const struct compare_report *report, FILE *out)
               short_count(runs->done).text,
               short_counted(runs->last - runs->first + 1, "seed").text);
     add_findings(report, &doc);
-    compare_caveat(report, doc_paragraph(&doc, "", 0));
+    text_add(doc_paragraph(&doc, "", 0), "%s", compare_caveat(report));
     compare_limits(report, &doc);
     pr_comment_end_collapsed(&doc);
     doc_write(&doc, out);

@@ -29,7 +29,7 @@ static void add_side(struct text *text, const struct compare_report *report, uin
         text_escape(text, variant->file);
     } else if (side == 0 || other_file) {
         text_add(text, "%s: ", variant->scenario.name);
-        settings_words(&variant->scenario, text);
+        text_add(text, "%s", settings_words(&variant->scenario));
     }
     for (uint32_t i = side ? report->both : 0; i < variant->settings.count; i++) {
         if (is_config_file_setting(variant->items[i]))
@@ -47,7 +47,7 @@ static void add_unstarted(const struct compare_report *report, struct text *text
     uint32_t count = 0;
     for (uint32_t i = 0; i < report->runs->side_count; i++) {
         struct text why = {0};
-        warn_if_system_would_not_start(&report->variants[i].scenario, &why);
+        text_add(&why, "%s", system_start_warning(&report->variants[i].scenario));
         if (why.count && !count++)
             text_add(text, "Under %s, %s", side_name(report, i).text, text_of(&why));
         else if (why.count)
@@ -58,19 +58,21 @@ static void add_unstarted(const struct compare_report *report, struct text *text
     text_add(text, "%s", count > 1 ? "." : "");
 }
 
-void describe_ignored_settings(const struct scenario *scenario, const char *subject,
-                               struct text *text)
+const char *describe_ignored_settings(const struct scenario *scenario, const char *subject)
 {
+    struct text *text = &(struct text){0};
     struct text options = {0};
     const char *lacks = "";
     for (uint32_t id = 1; id <= scenario->node_count && !*lacks; id++)
         lacks = ignored_settings(scenario, id);
-    ignored_options_text(&scenario->ignored, *lacks ? " and ignores " : " ignores ", &options);
+    text_add(&options, "%s",
+             ignored_options_text(&scenario->ignored, *lacks ? " and ignores " : " ignores "));
     if (*lacks || options.count)
         text_add(text, "%s%s%s%s.", subject, *lacks ? " runs without " : "", lacks,
                  text_of(&options));
     text_close(&options);
-    settings_declared_timeouts(scenario, text);
+    text_add(text, "%s", settings_declared_timeouts(scenario));
+    return str_take(text);
 }
 
 /* Adds the sentence unless the text already has it, and empties it. */
@@ -90,7 +92,8 @@ static void add_left_out(const struct compare_report *report, struct text *text)
         const char *subject = !is_pair ? "In at least one row, the library"
                               : i      ? "B's library"
                                        : "A's library";
-        describe_ignored_settings(&report->variants[i].scenario, subject, &sentence);
+        text_add(&sentence, "%s",
+                 describe_ignored_settings(&report->variants[i].scenario, subject));
         add_once(&sentence, text);
         if (strcmp(time_scale_note(report->variants[i].scenario.description),
                    time_scale_note(report->variants[0].scenario.description)) != 0)
@@ -104,25 +107,30 @@ static void add_left_out(const struct compare_report *report, struct text *text)
     text_close(&sentence);
 }
 
-void compare_warnings(const struct compare_report *report, struct text *text)
+const char *compare_warnings(const struct compare_report *report)
 {
+    struct text *text = &(struct text){0};
     add_unstarted(report, text);
     add_left_out(report, text);
+    return str_take(text);
 }
 
-void compare_caveat(const struct compare_report *report, struct text *text)
+const char *compare_caveat(const struct compare_report *report)
 {
+    struct text *text = &(struct text){0};
     struct text transport = {0};
-    compare_warnings(report, text);
-    warn_if_runs_stop_after_failover(&report->variants[0].scenario, text);
+    text_add(text, "%s", compare_warnings(report));
+    text_add(text, "%s", early_stop_warning(&report->variants[0].scenario));
     for (uint32_t i = 0; i < report->runs->side_count; i++)
         if (report->variants[i].scenario.tcp)
-            return;
+            return str_take(text);
     for (uint32_t i = 0; i < report->runs->side_count && !transport.count; i++)
-        warn_if_transport_is_unrealistic(&report->variants[i].scenario,
-                                         report->judged ? "--both" : "--set", &transport);
+        text_add(
+            &transport, "%s",
+            transport_warning(&report->variants[i].scenario, report->judged ? "--both" : "--set"));
     text_add(text, "%s%s", text->count && transport.count ? " " : "", text_of(&transport));
     text_close(&transport);
+    return str_take(text);
 }
 
 void print_other_changes(const struct text *others, struct doc *doc)
@@ -165,7 +173,7 @@ void compare_settings(const struct compare_report *report, struct doc *doc)
              report->runs->added ? "Seeds were added to judge this change: A and B ran the same %s."
                                  : "A and B ran the same %s, so their runs are compared in pairs.",
              short_counted(first->seeds, "seed").text);
-    compare_caveat(report, doc_paragraph(doc, "", 0));
+    text_add(doc_paragraph(doc, "", 0), "%s", compare_caveat(report));
 }
 
 /* ---- what was found ---- */
@@ -419,8 +427,8 @@ static void print_extremes(const struct compare_report *report, const struct com
                      i ? "increase" : "decrease", metric_amount(metric, both[i]->a).text,
                      metric_amount(metric, both[i]->b).text);
     for (int which = brief ? 1 : 0; which < 2; which++)
-        add_seed_command(report, c->sides[which], most->seed,
-                         doc_command(doc, which ? "  under B" : "  under A", 11));
+        text_add(doc_command(doc, which ? "  under B" : "  under A", 11), "%s",
+                 compare_seed_command(report, c->sides[which], most->seed));
 }
 
 /* What a plan may leave out that a setting can break; the scenario that has it. */

@@ -43,10 +43,10 @@ void parameter_set_title(struct parameter *parameter, const struct scenario *sce
 bool parameter_is_boolean(const char *value);
 /* Appends a value without its parameter's name, such as "on" or "150ms-155ms", for a table column.
  * The text is not escaped. */
-void parameter_plain_value_text(const char *value, struct text *text);
+const char *parameter_plain_value_text(const char *value);
 /* Appends a value as a label for a sentence or a legend, such as "pre-vote on", "5 nodes" or "1000
  * ms". */
-void parameter_label_text(const struct parameter *parameter, const char *value, struct text *text);
+const char *parameter_label_text(const struct parameter *parameter, const char *value);
 /* Returns true if the labels already identify the parameter, as "5 nodes" does. */
 bool is_parameter_named_in_labels(const struct parameter *parameter);
 

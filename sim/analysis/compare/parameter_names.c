@@ -107,8 +107,9 @@ static bool is_interval(const char *list)
     return low.unit != AMOUNT_NONE && low.unit == high.unit && low.number <= high.number;
 }
 
-void parameter_plain_value_text(const char *value, struct text *text)
+const char *parameter_plain_value_text(const char *value)
 {
+    struct text *text = &(struct text){0};
     size_t start = text->count;
     bool quoted = false, interval = false;
     for (const char *at = value; strchr("[{\"", *value) && *at; at++) {
@@ -125,12 +126,14 @@ void parameter_plain_value_text(const char *value, struct text *text)
     }
     if (text->count == start)
         text_add(text, "%s", !parameter_is_boolean(value) ? value : *value == 't' ? "on" : "off");
+    return str_take(text);
 }
 
-void parameter_label_text(const struct parameter *parameter, const char *value, struct text *text)
+const char *parameter_label_text(const struct parameter *parameter, const char *value)
 {
+    struct text *text = &(struct text){0};
     struct text plain = {0};
-    parameter_plain_value_text(value, &plain);
+    text_add(&plain, "%s", parameter_plain_value_text(value));
     if (parameter_is_boolean(value))
         text_add(text, "%s ", text_of(&parameter->title));
     text_escape(text, text_of(&plain));
@@ -139,4 +142,5 @@ void parameter_label_text(const struct parameter *parameter, const char *value, 
     else if (parameter->in_ms)
         text_add(text, " ms");
     text_close(&plain);
+    return str_take(text);
 }

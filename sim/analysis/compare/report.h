@@ -93,11 +93,11 @@ uint32_t parameter_value_index(const struct compare_report *report, uint32_t row
 struct short_text side_id(const struct compare_report *report, uint32_t side);
 /* Returns a scenario's label for people: its parameter values in a study, otherwise "A" or "B". */
 struct short_text side_name(const struct compare_report *report, uint32_t side);
-/* The sides under which the system would not start; then the first warn_if_transport_is_unrealistic
+/* The sides under which the system would not start; then the first transport_warning
  * of a side, unless another side runs over TCP. */
-void compare_caveat(const struct compare_report *report, struct text *text);
+const char *compare_caveat(const struct compare_report *report);
 /* The part that a comment never folds: sides that would not start, and ignored options. */
-void compare_warnings(const struct compare_report *report, struct text *text);
+const char *compare_warnings(const struct compare_report *report);
 /* Prints the result of list_other_changes, unless it is empty. */
 void print_other_changes(const struct text *others, struct doc *doc);
 /* The notes of each side, and the other changes between two sides. */
@@ -106,8 +106,7 @@ void compare_notes(const struct compare_report *report, struct doc *doc);
  * --settings does. That file's settings are shown in full (scenario.deployed). */
 bool is_config_file_setting(const char *setting);
 /* Adds the command that explains a seed on one side. */
-void add_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed,
-                      struct text *text);
+const char *compare_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed);
 
 /* ---- failures.c ---- */
 
@@ -142,11 +141,11 @@ enum verdict compare_exit_verdict(const struct compare_report *report);
 /* Returns a side's word outside a gate. A gain from a risky shorter timeout is undecided. */
 enum judgement_word compare_side_word(const struct variant *variant);
 /* Appends what decided the comparison of this side with A, and any warning. */
-void compare_side_reason(const struct compare_report *report, uint32_t side, struct text *text);
+const char *compare_side_reason(const struct compare_report *report, uint32_t side);
 /* If raftsim crashed or was interrupted, fills in the judgement and returns true. */
 bool compare_judge_unfinished(const struct runs *runs, struct judgement *judgement);
 /* Appends the reason for the verdict on two sides, without the verdict's word. */
-void compare_reason(const struct compare_report *report, struct text *text);
+const char *compare_reason(const struct compare_report *report);
 struct judgement compare_judgement(const struct compare_report *report);
 /* Says so in the reason if an UNDECIDED comparison exits with 0. */
 void compare_explain_no_gate(const struct compare_report *report, struct judgement *judgement);
@@ -245,7 +244,6 @@ void compare_table(const struct comparison *c, const char *title, struct doc *do
 void compare_legend(struct doc *doc);
 
 /* Appends a sentence such as "SUBJECT runs without pre-vote." if the user's library does. */
-void describe_ignored_settings(const struct scenario *scenario, const char *subject,
-                               struct text *text);
+const char *describe_ignored_settings(const struct scenario *scenario, const char *subject);
 
 #endif

@@ -280,7 +280,8 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
     struct text values = {0};
     for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
         text_add(&values, "%s", i ? " / " : "");
-        parameter_label_text(&report->axes[i], report->variants[side].values[i], &values);
+        text_add(&values, "%s",
+                 parameter_label_text(&report->axes[i], report->variants[side].values[i]));
     }
     /* If the name is too long, omit the parameter names, because truncating it could drop a
      * value. */
@@ -288,7 +289,7 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
         struct text plain = {0};
         for (uint32_t i = 0; i < report->axis_count; i++) {
             text_add(&plain, "%s", i ? " / " : "");
-            parameter_plain_value_text(report->variants[side].values[i], &plain);
+            text_add(&plain, "%s", parameter_plain_value_text(report->variants[side].values[i]));
         }
         text_clear(&values);
         text_escape(&values, text_of(&plain));
@@ -311,10 +312,12 @@ bool is_config_file_setting(const char *setting)
     return setting_has_key(setting, DEPLOYED_KEY);
 }
 
-void add_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed,
-                      struct text *text)
+const char *compare_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed)
 {
+    struct text *text = &(struct text){0};
     const struct variant *variant = &report->variants[side];
-    settings_add_command(&variant->settings, report->program, "explain", variant->file, text);
+    text_add(text, "%s",
+             settings_command(&variant->settings, report->program, "explain", variant->file));
     text_add(text, " --seed %" PRIu64, seed);
+    return str_take(text);
 }

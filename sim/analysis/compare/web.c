@@ -42,7 +42,7 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
             values[i] = results_main_value(results, kind);
             names[i] = side_name(report, i);
             tile.numbers[i] = (struct web_number){values[i].text, names[i].text};
-            results_caption(results, kind, &captions[i]);
+            text_add(&captions[i], "%s", results_caption(results, kind));
         }
         if (strcmp(text_of(&captions[0]), text_of(&captions[1])) == 0)
             text_add(&note, "A and B: %s.", text_of(&captions[0]));

@@ -76,7 +76,8 @@ static struct simulation simulate_fix(const struct incident *incident, enum lost
     if (fix.count && apply_variant(&fix, &logged, &changed)) {
         const struct raft_options *before = &typical_node(&logged)->options,
                                   *after = &typical_node(&changed)->options;
-        system_describe_raft_changes(logged.preset, before, after, &simulation.setting);
+        text_add(&simulation.setting, "%s",
+                 system_describe_raft_changes(logged.preset, before, after));
         if (system_can_change_raft_options(logged.preset, before, after))
             run_before_and_after(&logged, &fix, seeds, &simulation);
     }

@@ -67,14 +67,16 @@ struct short_text date_range_text(const struct logs *logs)
     return spans_days(logs) ? both : first;
 }
 
-void append_since_and_until(const struct logs *logs, struct text *text)
+const char *since_and_until_flags(const struct logs *logs)
 {
+    struct text *text = &(struct text){0};
     struct time_range since = whole_second_containing(logs->since.at_ns),
                       until = whole_second_containing(logs->until.at_ns);
     if (logs->since.grain_ns)
         text_add(text, " from %s %s", date_text(since).text, clock_text(since).text);
     if (logs->until.grain_ns)
         text_add(text, " until %s %s", date_text(until).text, clock_text(until).text);
+    return str_take(text);
 }
 
 bool update_day_heading(const struct logs *logs, struct time_range at, struct short_text *day)

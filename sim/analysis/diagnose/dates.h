@@ -14,7 +14,7 @@ struct short_text time_text(const struct logs *logs, struct time_range at);
 struct short_text date_range_text(const struct logs *logs);
 /* Appends --since and --until as they were parsed, such as " from 2026-03-04 02:10:00 until
  * ...". */
-void append_since_and_until(const struct logs *logs, struct text *text);
+const char *since_and_until_flags(const struct logs *logs);
 /* Sets `day` to the date of `at`. Returns true if a table needs a date line before this row: the
  * logs span several days and the date has changed. */
 bool update_day_heading(const struct logs *logs, struct time_range at, struct short_text *day);

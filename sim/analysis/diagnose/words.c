@@ -602,7 +602,7 @@ void append_diagnosis_summary(const struct incident *incident, struct text *text
     const struct logs *logs = incident->logs;
     if (spans_days(logs) && (logs->since.grain_ns || logs->until.grain_ns)) {
         text_add(text, "This diagnosis covers the period");
-        append_since_and_until(logs, text);
+        text_add(text, "%s", since_and_until_flags(logs));
         text_add(text, ". ");
     }
     /* Report partition problems first, unless the controller is missing: without one, no partition

@@ -469,7 +469,8 @@ void most_frequent_cause_text(const struct explain *explain, struct text *text)
         text_add(text, "In %s of the outages, ", short_count(counts[most]).text);
     text_add(text, "%s", most == CAUSE_CRASH ? "the leader " : cause_info(most)->clause);
     if (most == CAUSE_CRASH)
-        describe_how_processes_ended(ways_leader_processes_ended(explain->run), text);
+        text_add(text, "%s",
+                 describe_how_processes_ended(ways_leader_processes_ended(explain->run)));
     if (most == CAUSE_DISK)
         text_add(text, ", for up to %s", short_span(longest_ns).text);
     text_add(text, ". ");

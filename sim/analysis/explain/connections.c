@@ -34,7 +34,7 @@ void delay_phrase_text(const struct explain *explain, const struct message_wait 
     if (stall->detail != STALL_NONE) {
         text_add(text, "was held up for %s%s", wait->end == WAIT_OPEN ? "at least " : "",
                  short_span(stall->value).text);
-        stall_reason_text(stall, text);
+        text_add(text, "%s", stall_reason_text(stall));
     }
     const struct fault_query receiver_down = {
         .during = timespan_at(wait_sent_ns(wait)), .node = stall->peer, .effects = EFFECT(KILLS)};
@@ -145,7 +145,7 @@ void delayed_vote_text(const struct explain *explain, uint32_t campaign,
     text_add(text, " Messages from %s to %s had been held up since %s",
              name_of(explain, wait->stall.node), name_of(explain, wait->stall.peer),
              short_at(wait_sent_ns(wait)).text);
-    stall_reason_text(&wait->stall, text);
+    text_add(text, "%s", stall_reason_text(&wait->stall));
     text_add(text, ".");
 }
 

@@ -385,7 +385,7 @@ void lesser_harms_summary(const struct explain *explain, struct text *text)
         if (id == account_most_serious(account) || is_harm_explained_elsewhere(explain, id))
             continue;
         text_add(text, " Also, ");
-        account_harm_text(explain->run, id, text);
+        text_add(text, "%s", account_harm_text(explain->run, id));
         text_add(text, ". ");
         append_harm_details(explain, id, text);
     }

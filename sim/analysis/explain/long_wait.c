@@ -46,7 +46,7 @@ const struct service_wait *longest_unexplained_wait(const struct run *run)
 
 void long_wait_text(const struct run *run, const struct service_wait *wait, struct text *text)
 {
-    client_or_partition_text(run->scenario, wait->flow, text);
+    text_add(text, "%s", client_or_partition_text(run->scenario, wait->flow));
     text_add(text, " %s for %s%s",
              wait->flow.kind == FLOW_READS ? "could not read" : "was not served",
              wait->open ? "at least " : "", short_span(wait->to_ns - wait->from_ns).text);

@@ -116,7 +116,7 @@ static void lost_text(const struct explain *explain, const struct group *group, 
     text_add(text, "%s was affected at %s, when ",
              partition_name(explain->page.scenario, one->partition).text,
              short_at(one->begin_ns).text);
-    partition_loss_text(explain->cluster, one, text);
+    text_add(text, "%s", partition_loss_text(explain->cluster, one));
     text_add(text, ".");
     if (one->lost)
         text_add(text, " The leader was %s.", name_of(explain, one->lost));

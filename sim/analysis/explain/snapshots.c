@@ -137,7 +137,7 @@ void catch_up_summary(const struct explain *explain, struct text *text)
         return;
     const struct snapshot_transfer *outdated = most_outdated_snapshot(catch_ups_of(explain), one);
     text_add(text, " ");
-    catch_up_text(run->cluster, one, text);
+    text_add(text, "%s", catch_up_text(run->cluster, one));
     if (outdated)
         text_add(text,
                  ". %s %s already out of date when restored. During one transfer (%s), %s entries "
@@ -187,7 +187,7 @@ void snapshot_lines(const struct explain *explain, struct lines *lines)
             describe_snapshot_transfer(explain, &all->snapshot_transfers[i],
                                        lines_add(lines, "snapshot"));
     struct text *text = lines_add(lines, "result");
-    catch_up_text(explain->cluster, one, text);
+    text_add(text, "%s", catch_up_text(explain->cluster, one));
     text_add(text, ".%s",
              one->end == CATCH_UP_OPEN && is_voter(explain->cluster, one->node)
                  ? " Until it catches up, the cluster tolerates one failure fewer."

@@ -96,7 +96,7 @@ static enum gauge harmless_headline(const struct explain *explain, struct text *
         return GAUGE_WAIT;
     }
     if (catch_up_is_worst(explain)) {
-        catch_up_text(run->cluster, worst_failing_catch_up(run), text);
+        text_add(text, "%s", catch_up_text(run->cluster, worst_failing_catch_up(run)));
         return GAUGE_CATCH_UP;
     }
     if (partition_headline(explain, raft_harm_ns(explain), text))
@@ -137,7 +137,7 @@ void headline_text(const struct explain *explain, struct text *text)
     const char *gap = run->account.harms ? "; " : "";
     uint32_t latency = find_failed_latency_check(run);
     if (judge->broken) {
-        broken_rule_text(run->scenario, judge->rule, text);
+        text_add(text, "%s", broken_rule_text(run->scenario, judge->rule));
         text_add(text, " at %s", short_instant(judge->at_ns).text);
         return;
     }
@@ -155,14 +155,14 @@ void headline_text(const struct explain *explain, struct text *text)
         return;
     }
     if (run->account.harms)
-        account_harm_text(run, account_most_serious(&run->account), text);
+        text_add(text, "%s", account_harm_text(run, account_most_serious(&run->account)));
     if (run->liveness_absent)
         text_add(text, "%sliveness was violated", gap);
     else if (latency != UINT32_MAX)
         text_add(text, "%s%s was %s", gap, run->findings[latency].expectation->text,
                  run->findings[latency].got_text);
     else if (!run->account.harms && run->account.excused)
-        account_harm_text(run, harms_first_in_table(run->account.excused), text);
+        text_add(text, "%s", account_harm_text(run, harms_first_in_table(run->account.excused)));
     else if (!run->account.harms)
         harmless_headline(explain, text);
     if (run->account.harms && longest_unexplained_wait(run) &&

@@ -101,7 +101,7 @@ static void add_ending(const struct explore_report *report, enum explore_end end
             continue;
         text_add(text, "%s", counts->by_end[end] > 1 ? "; in the first, " : ": ");
         if (end == EXPLORE_SAFETY)
-            broken_rule_text(report->scenario, one->rule, text);
+            text_add(text, "%s", broken_rule_text(report->scenario, one->rule));
         else if (end == EXPLORE_EXPECTATION)
             text_add(text, "the check %s failed", one->rule);
         else
@@ -271,7 +271,7 @@ void explore_page(const struct explore_report *report, FILE *out)
     else
         text_add(words, " on random clusters");
     if (report->scenario)
-        settings_caveat(report->scenario, doc_paragraph(&doc, "", 0));
+        text_add(doc_paragraph(&doc, "", 0), "%s", settings_caveat(report->scenario));
     print_found(report, &doc);
     if (!report->explore->name) { /* else one schedule is shown again */
         print_coverage(report->explore, &doc);

@@ -186,7 +186,7 @@ static void subscribe(void *context, const struct cluster_state *cluster)
 static void add_harms(const struct run *run, uint32_t harms, const char *end, struct text *text)
 {
     for (harms &= run->account.harms; harms; harms &= harms - 1) {
-        account_harm_text(run, harms_first_in_table(harms), text);
+        text_add(text, "%s", account_harm_text(run, harms_first_in_table(harms)));
         text_add(text, "%s", end);
     }
 }

@@ -51,7 +51,7 @@ enum drawn live_study_draw(const void *of, const char *folder, const char *name,
              short_count(simulated.all).text, live_study_metric_verdict(study, at));
     axis_fit(&diagram.x, &real, 0.99);
     axis_fit(&diagram.x, &simulated, 0.99);
-    describe_server(study->plan.server, &key);
+    text_add(&key, "%s", describe_server(study->plan.server));
     series_distribution(diagram_add(&diagram, SERIES_STEPS, BLUE, "simulated"), &simulated,
                         &diagram.x);
     series_distribution(diagram_add(&diagram, SERIES_STEPS, VERMILION, text_of(&key)), &real,

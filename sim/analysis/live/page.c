@@ -142,10 +142,10 @@ void live_study_describe_verdict(const struct live_study *study, struct text *te
         break;
     case AGREEMENT_OBJECTIVE:
         text_add(text, "in the real runs, ");
-        objective_reason_text(deciding_objective(&study->all.objectives), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(&study->all.objectives)));
         break;
     case AGREEMENT_HARM:
-        sweep_harms_text(&study->all, text);
+        text_add(text, "%s", sweep_harms_text(&study->all));
         break;
     case AGREEMENT_OUTCOME:
     case AGREEMENT_OTHER_FAULTS:
@@ -181,7 +181,7 @@ struct judgement live_study_judgement(const struct live_study *study)
     struct judgement judgement = {.word =
                                       judgement_word_for(status, sweep_light(&study->all, status))};
     if (judgement.word == JUDGED_WARN) {
-        sweep_describe_pass_warning(&study->all, &judgement.reason);
+        text_add(&judgement.reason, "%s", sweep_describe_pass_warning(&study->all));
         text_add(&judgement.reason, "; ");
     }
     live_study_describe_verdict(study, &judgement.reason);
@@ -263,14 +263,14 @@ static void add_run_summary(const struct live_study *study, struct text *text)
         text_add(text, ". Up to %u ran in parallel; ", study->most_at_once);
     else
         text_add(text, ". They ran one at a time; ");
-    describe_scheduling_delays(&study->lateness, text);
+    text_add(text, "%s", describe_scheduling_delays(&study->lateness));
     text_add(text, ". Steal time was %.0f %%.", 100 * study->steal_share);
     if (study->spoiled && study->spoiled < study->done)
         text_add(text, " The results exclude %s with even longer scheduling delays.",
                  short_counted(study->spoiled, "run").text);
-    describe_unchecked_harms(study->unchecked_harms, text);
-    describe_live_overrides(&study->plan.changes, text);
-    describe_overridden_defaults(study->plan.server, study->scenario, text);
+    text_add(text, "%s", describe_unchecked_harms(study->unchecked_harms));
+    text_add(text, "%s", describe_live_overrides(&study->plan.changes));
+    text_add(text, "%s", describe_overridden_defaults(study->plan.server, study->scenario));
 }
 
 /* Prints the verdict's caveats. Also reports the harms of the real runs, such as
@@ -279,7 +279,8 @@ static void add_caveats(const struct live_study *study, struct doc *doc)
 {
     enum light light = sweep_light(&study->all, live_verdict_exit_status(study->agreement));
     if (light == LIGHT_RED && study->agreement != AGREEMENT_HARM)
-        sweep_harms_text(&study->all, doc_paragraph(doc, "harms in the real runs: ", 0));
+        text_add(doc_paragraph(doc, "harms in the real runs: ", 0), "%s",
+                 sweep_harms_text(&study->all));
     if (study->unexpected_runs > 0)
         text_add(
             doc_paragraph(doc, "", 0),
@@ -318,16 +319,16 @@ void live_study_write_report(const struct live_study *study, struct doc *doc)
     if (study->done < study->runs)
         text_add(text, " of %s", short_count(study->runs).text);
     text_add(text, " real run%s of ", study->runs == 1 ? "" : "s");
-    describe_server(study->plan.server, text);
+    text_add(text, "%s", describe_server(study->plan.server));
     text_add(text, ", compared with %s simulated runs", short_count(study->simulated_runs).text);
-    settings_words(study->scenario, doc_paragraph(doc, "", 0));
+    text_add(doc_paragraph(doc, "", 0), "%s", settings_words(study->scenario));
     add_caveats(study, doc);
     objectives_write(&study->all.objectives, NULL, doc);
     notes_print(study->scenario, NULL, doc);
     if (study->unshared) {
         text = doc_paragraph(doc, "", 0);
         text_add(text, "Below is the real run of seed %" PRIu64 ". ", study->unshared->real_seed);
-        outcome_describe(study->unshared, text);
+        text_add(text, "%s", outcome_describe(study->unshared));
         outcome_print(study->unshared, study->scenario, doc);
     } else if (study->outcome_count) {
         describe_shares(study, doc_paragraph(doc, "", 0));

@@ -199,8 +199,9 @@ static struct line line_starting_at_row(const struct canvas *canvas, uint32_t fi
             continue;
         text_add(&line.name, "%s", line.name.count ? ", " : "");
         struct text label = {0};
-        parameter_label_text(&report->axes[i], matrix_row_variant(canvas->matrix, first)->values[i],
-                             &label);
+        text_add(&label, "%s",
+                 parameter_label_text(&report->axes[i],
+                                      matrix_row_variant(canvas->matrix, first)->values[i]));
         text_shortened(&line.name, text_of(&label), NAME_COLUMNS);
         text_close(&label);
     }
@@ -474,7 +475,7 @@ static size_t set_up_heat_map_axis(struct axis *axis, const struct parameter *pa
     *axis = (struct axis){.lanes = true, .from = -.5, .to = parameter->count - .5};
     for (uint32_t i = 0; i < parameter->count; i++) {
         struct text name = {0}, value = {0};
-        parameter_plain_value_text(parameter_value(parameter, i), &value);
+        text_add(&value, "%s", parameter_plain_value_text(parameter_value(parameter, i)));
         text_shortened(&name, text_of(&value), columns);
         text_close(&value);
         widest = max_u64(widest, text_width(text_of(&name)));

@@ -25,7 +25,7 @@ static void add_nth_lowest_value_label(const struct matrix *matrix, uint32_t axi
     while (matrix->scales[axis].ranks[index] != rank)
         index++;
     const struct parameter *parameter = &matrix->report->axes[axis];
-    parameter_label_text(parameter, parameter_value(parameter, index), text);
+    text_add(text, "%s", parameter_label_text(parameter, parameter_value(parameter, index)));
 }
 
 /* Returns true if the parameter's name must be written before its value. The name is omitted if the
@@ -139,9 +139,9 @@ static void add_bare_value(const struct matrix *matrix, uint32_t axis, const cha
                            struct text *text)
 {
     if (parameter_is_boolean(value))
-        parameter_plain_value_text(value, text);
+        text_add(text, "%s", parameter_plain_value_text(value));
     else
-        parameter_label_text(&matrix->report->axes[axis], value, text);
+        text_add(text, "%s", parameter_label_text(&matrix->report->axes[axis], value));
 }
 
 /* Appends the values that combination `own` has for all parameters except `axis`, such as

@@ -76,7 +76,7 @@ static void add_row_reason(const struct matrix *matrix, uint32_t row, struct tex
     if (verdict == VERDICT_PASS
             ? !outcome->harms && !outcome->misses && !outcome->excused
             : verdict == objectives_verdict(&variant->objectives, VERDICT_PASS)) {
-        objective_reason_text(deciding_objective(&variant->objectives), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(&variant->objectives)));
     } else if (verdict == VERDICT_SAFETY) {
         text_add(text, "%s %s (%s)", failed.text,
                  harm_summary_phrase(HARM_safety, runs_failed_library(runs)),
@@ -89,8 +89,9 @@ static void add_row_reason(const struct matrix *matrix, uint32_t row, struct tex
     } else if (verdict != VERDICT_PASS && (outcome->missed || !outcome->harms)) {
         text_add(text, "%s failed a check (", failed.text);
         if (outcome->missed)
-            check_with_limits_text(
-                &variant->scenario.expect.items[__builtin_ctzll(outcome->missed)], text);
+            text_add(text, "%s",
+                     check_with_limits_text(
+                         &variant->scenario.expect.items[__builtin_ctzll(outcome->missed)]));
         else
             text_escape(text, matrix_first_failed_check(outcome, &variant->scenario));
         text_add(text, ")");
@@ -160,7 +161,7 @@ static struct judgement judge_against_original(const struct matrix *matrix)
     add_row_count(report->is_gate ? count_rows(matrix, judgement.word) : rows, matrix->table.count,
                   judgement.word, text);
     text_add(text, ". At %s (B), ", side_name(report, worst).text);
-    compare_side_reason(report, worst, text);
+    text_add(text, "%s", compare_side_reason(report, worst));
     compare_explain_no_gate(report, &judgement);
     return judgement;
 }

@@ -81,12 +81,13 @@ static void fill_row_from_outcome(struct table_row *row, const struct row_outcom
                  short_counted(outcome->with_harm[id].runs, "run").text);
     }
     if (!passed || outcome->harms)
-        add_seed_command(
-            report, side,
-            passed
-                ? outcome->with_harm[harms_most_serious(outcome->harms, outcome->outweighed)].seed
-                : outcome->failure.seed,
-            &row->command);
+        text_add(
+            &row->command, "%s",
+            compare_seed_command(
+                report, side,
+                passed ? outcome->with_harm[harms_most_serious(outcome->harms, outcome->outweighed)]
+                             .seed
+                       : outcome->failure.seed));
 }
 
 /* Updates a table row's details, colour, verdict and replay command if an objective or a check in
@@ -102,7 +103,7 @@ static void mark_row_if_requirement_unmet(struct table_row *row, const struct ro
         text_add(table_begin_detail(row), "misses %s (%s)", variant->missed.name,
                  variant->missed.value);
     if (missed && missed->has_seed && !row->command.count)
-        add_seed_command(report, side, missed->seed, &row->command);
+        text_add(&row->command, "%s", compare_seed_command(report, side, missed->seed));
     bool warns = outcome->misses || objectives_amber_reason(&variant->objectives);
     if (!row->runs || !(fails || (warns && row->light == LIGHT_GREEN)))
         return;

@@ -36,7 +36,7 @@ static void print_rows_with_objective_state(const struct matrix *matrix, uint32_
             return;
     struct text *text = doc_paragraph(doc, "", 2);
     uint32_t rows = 0;
-    objective_name_text(answer, text);
+    text_add(text, "%s", objective_name_text(answer));
     bool always_met = answer->state == OBJECTIVE_MET, has_value = false;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         const struct objective_answer *own = matching_objective_result(matrix, row, answer);
@@ -180,8 +180,8 @@ static void print_results_table(const struct matrix *matrix, struct doc *doc)
             table.rows[row].change = undecided;
         for (uint32_t i = 0; i < table.key_count; i++) {
             table.rows[row].keys[i] = (struct text){0};
-            parameter_plain_value_text(matrix_row_variant(matrix, row)->values[i],
-                                       &table.rows[row].keys[i]);
+            text_add(&table.rows[row].keys[i], "%s",
+                     parameter_plain_value_text(matrix_row_variant(matrix, row)->values[i]));
         }
     }
     table_print(&table, 0, table.count, doc);
@@ -220,7 +220,7 @@ static void print_seeds_and_caveats(const struct matrix *matrix, struct doc *doc
         text_add(text,
                  " \"Not advised\" marks a short timeout, which may depose healthy leaders. %s",
                  text_of(&matrix->timeout_warning));
-    compare_caveat(report, doc_paragraph(doc, "", 0));
+    text_add(doc_paragraph(doc, "", 0), "%s", compare_caveat(report));
     if (report->judged)
         compare_limits(report, doc);
 }
@@ -235,7 +235,7 @@ void matrix_print(const struct matrix *matrix, struct doc *doc)
     print_results_section(matrix, doc);
     bool folds = doc->format == DOC_MARKDOWN;
     if (folds) {
-        compare_warnings(matrix->report, doc_paragraph(doc, "", 0));
+        text_add(doc_paragraph(doc, "", 0), "%s", compare_warnings(matrix->report));
         pr_comment_begin_collapsed(doc, "Details");
     }
     table_legend(&matrix->table, doc);
@@ -286,7 +286,7 @@ cJSON *matrix_to_json(const struct matrix *matrix)
     uint64_t worst = matrix->extremes.worst;
     enum harm_id harm = HARM_COUNT;
     uint32_t first_harm = matrix_first_harmed_row(matrix, &harm);
-    judgement_append(&judgement, &headline);
+    text_add(&headline, "%s", judgement_line(&judgement));
     matrix_summary(matrix, &summary);
     tree_add_text(object, "schema", "raftsim-study/1");
     tree_add_text(object, "headline", text_of(&headline));
@@ -365,7 +365,7 @@ enum drawn matrix_write_html_report(const void *of, const char *folder, const ch
     web_section(&doc, "sides", "What was simulated");
     struct text *cluster = doc_paragraph(&doc, "", 0);
     text_add(cluster, "%s%s: ", report->first_row ? "" : "At ", side_name(report, 0).text);
-    settings_words(scenario, cluster);
+    text_add(cluster, "%s", settings_words(scenario));
     print_seeds_and_caveats(matrix, &doc);
     text_add(&words, "%s/index.html", folder);
     struct web_page page = {text_of(&words), "study", scenario->name, scenario->description};

@@ -17,7 +17,7 @@ static void add_setting(void *doc, const char *path, const char *value)
 void part_cluster(const struct report_page *report_page, struct doc *doc)
 {
     struct text words = {0};
-    settings_words(&report_page->study->own.scenario, &words);
+    text_add(&words, "%s", settings_words(&report_page->study->own.scenario));
     doc_print(doc, "<p class=\"lead\" style=\"font-size: .82rem\">");
     html_add_escaped(doc_text(doc), text_of(&words));
     doc_print(doc, "</p>\n");
@@ -27,11 +27,13 @@ void part_cluster(const struct report_page *report_page, struct doc *doc)
 void part_plan(const struct report_page *report_page, struct doc *doc)
 {
     static const struct doc_column columns[] = {{.title = "key"}, {.title = "value"}, {0}};
-    settings_words(&report_page->study->own.scenario, doc_paragraph(doc, "", 0));
-    warn_if_runs_stop_after_failover(&report_page->study->own.scenario, doc_paragraph(doc, "", 0));
-    warn_if_system_would_not_start(&report_page->study->own.scenario, doc_paragraph(doc, "", 0));
-    warn_if_transport_is_unrealistic(&report_page->study->own.scenario, "--set",
-                                     doc_paragraph(doc, "", 0));
+    text_add(doc_paragraph(doc, "", 0), "%s", settings_words(&report_page->study->own.scenario));
+    text_add(doc_paragraph(doc, "", 0), "%s",
+             early_stop_warning(&report_page->study->own.scenario));
+    text_add(doc_paragraph(doc, "", 0), "%s",
+             system_start_warning(&report_page->study->own.scenario));
+    text_add(doc_paragraph(doc, "", 0), "%s",
+             transport_warning(&report_page->study->own.scenario, "--set"));
     doc_print(doc,
               "<details class=\"settings\">\n<summary>All settings of the scenario</summary>\n");
     doc_table(doc, columns);
@@ -50,14 +52,15 @@ void part_again(const struct report_page *report_page, struct doc *doc)
               "</code> (raftsim %s).</p>\n",
               study->sweep.hash, RAFTSIM_VERSION);
     struct text *again = doc_command(doc, "", 0);
-    sweep_command(&study->report, "report", again);
+    text_add(again, "%s", sweep_command(&study->report, "report"));
     text_add(again, "%s", study->again);
     for (uint32_t i = 0; i < study->other_count; i++) {
         const struct source *other = &study->others[i];
         doc_print(doc, "<p>This command produced the runs used for comparison:</p>\n");
         struct text *command = doc_command(doc, "", 0);
-        settings_add_command(&other->plan.settings, study->report.program, "sweep",
-                             other->scenario.file, command);
+        text_add(command, "%s",
+                 settings_command(&other->plan.settings, study->report.program, "sweep",
+                                  other->scenario.file));
         text_add(command, " --seeds %" PRIu64 "..%" PRIu64 " --store ", other->range.first,
                  other->range.last);
         text_shell(command, other->path);

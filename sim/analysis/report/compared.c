@@ -21,7 +21,7 @@ static void add_source(const struct study *study, const struct source *source, s
     else
         plan_difference(&study->own.scenario, &source->scenario, doc_cell(doc, ""));
     bool harmless = !sweep_harms(sweep) && !sweep->harms_unknown;
-    sweep_harms_text(sweep, doc_cell(doc, harmless ? "none" : ""));
+    text_add(doc_cell(doc, harmless ? "none" : ""), "%s", sweep_harms_text(sweep));
     doc_paint(doc, harmless ? PAINT_GOOD : PAINT_WARN);
 }
 

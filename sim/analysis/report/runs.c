@@ -81,8 +81,9 @@ static void add_run_picker(const struct report_page *report_page, const struct s
     add_figures(report_page, PLACE_SCATTER, doc);
     doc_print(doc, "<div class=\"cursor\" hidden></div>\n<div>\n"
                    "<p role=\"status\">This command plots any seed:</p>\n");
-    sweep_seed_command(&report_page->study->report, "plot", report_page->study->worst->seed,
-                       doc_command(doc, "", 0));
+    text_add(
+        doc_command(doc, "", 0), "%s",
+        sweep_seed_command(&report_page->study->report, "plot", report_page->study->worst->seed));
 }
 
 static void add_outage_length(const struct worst *worst, struct doc *doc)
@@ -111,7 +112,8 @@ void part_runs(const struct report_page *report_page, struct doc *doc)
         doc_print(doc, "</li>\n");
     }
     doc_print(doc, "</ul>\n<p>This command explains the %s:</p>\n", study->worst_name);
-    sweep_seed_command(&study->report, "explain", study->worst->seed, doc_command(doc, "", 0));
+    text_add(doc_command(doc, "", 0), "%s",
+             sweep_seed_command(&study->report, "explain", study->worst->seed));
     doc_print(doc, "%s", drawn ? "</div>\n</div>\n" : "");
     add_pictures(report_page, PLACE_WORST, doc);
     free(scatter.dots);

@@ -66,7 +66,7 @@ static const char *ending_words_of(struct study *study, bool partitions, const c
     if (endings == 1U << ENDING_CRASH)
         return crash_words;
     text_add(words, "after the leader%s ", partitions ? "'s broker" : "");
-    describe_how_processes_ended(endings, words);
+    text_add(words, "%s", describe_how_processes_ended(endings));
     return text_of(words);
 }
 

@@ -14,7 +14,7 @@ void part_tiles(const struct report_page *report_page, struct doc *doc)
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
         struct short_text figure = results_main_value(results, kind);
         struct text caption = {0};
-        results_caption(results, kind, &caption);
+        text_add(&caption, "%s", results_caption(results, kind));
         web_tile(doc,
                  &(struct web_tile){result_name(kind), {{figure.text, ""}}, text_of(&caption)});
         text_close(&caption);
@@ -22,7 +22,7 @@ void part_tiles(const struct report_page *report_page, struct doc *doc)
     if (results->waits.count) {
         struct short_text figure = result_time_text(results->waits.p50);
         struct text caption = {0};
-        results_wait_caption(results, &caption);
+        text_add(&caption, "%s", results_wait_caption(results));
         web_tile(doc, &(struct web_tile){
                           results_wait_name(results), {{figure.text, ""}}, text_of(&caption)});
         text_close(&caption);
@@ -35,7 +35,7 @@ static void add_result(const struct study *study, enum result_kind kind, struct 
 {
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "%s: ", result_name(kind));
-    results_text(&study->sweep.results, kind, text);
+    text_add(text, "%s", results_text(&study->sweep.results, kind));
     text_add(text, ".");
 }
 
@@ -166,10 +166,10 @@ void part_terms(const struct report_page *report_page, struct doc *doc)
             add_terms(study, &study->groups[i], doc);
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "Terms with no winner, across all runs: ");
-    sweep_failed_terms_text(&study->sweep, text);
+    text_add(text, "%s", sweep_failed_terms_text(&study->sweep));
     text_add(text, ".");
     text = doc_paragraph(doc, "", 0);
     text_add(text, "Elections that replaced a healthy leader: ");
-    sweep_unplanned(&study->sweep, text);
+    text_add(text, "%s", sweep_unplanned(&study->sweep));
     text_add(text, ".");
 }

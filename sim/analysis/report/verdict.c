@@ -20,14 +20,14 @@ static void add_harm(const struct report_page *report_page, enum harm_id id, str
     if (run->scenario == NULL || run->seed != seed)
         run_execute(run, &study->own.scenario, seed, NULL);
     if (harms_have(run->account.harms, id))
-        account_harm_text(run, id, &words);
+        text_add(&words, "%s", account_harm_text(run, id));
     else
         text_add(&words, "%s", harm_at(id)->title);
     doc_print(doc, "<li>");
     add_seed(report_page, seed, doc);
     doc_print(doc, ": ");
     html_add_escaped(doc_text(doc), text_of(&words));
-    sweep_seed_command(&study->report, "run", seed, doc_command(doc, "", 0));
+    text_add(doc_command(doc, "", 0), "%s", sweep_seed_command(&study->report, "run", seed));
     doc_print(doc, "</li>\n");
     text_close(&words);
 }
@@ -50,10 +50,10 @@ void report_print_verdict(const struct study *study, struct doc *doc)
 {
     struct text lost = {0};
     sweep_print_verdict(&study->report, doc);
-    sweep_describe_lost_records(&study->sweep, &lost);
+    text_add(&lost, "%s", sweep_describe_lost_records(&study->sweep));
     if (lost.count)
         text_add(doc_paragraph(doc, "", 0), "Lost: %s.", text_of(&lost));
-    sweep_describe_liveness_checks(&study->sweep, doc_paragraph(doc, "", 0));
+    text_add(doc_paragraph(doc, "", 0), "%s", sweep_describe_liveness_checks(&study->sweep));
     notes_print(&study->own.scenario, NULL, doc);
     text_close(&lost);
 }
@@ -114,7 +114,7 @@ static void add_failure(const struct report_page *report_page, const struct fail
     bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
     text_add(&words, "%s in %s run%s", own_code ? "Your code failed" : kinds[group->verdict],
              short_count(group->runs).text, group->runs == 1 ? "" : "s");
-    sweep_group_text(group, &words);
+    text_add(&words, "%s", sweep_group_text(group));
     html_element(doc_text(doc), "h3", text_of(&words));
     if (group->verdict == VERDICT_EXPECTATION)
         add_missed(report_page->study, group->seed, doc);
@@ -124,7 +124,8 @@ static void add_failure(const struct report_page *report_page, const struct fail
     doc_print(doc, "<p>The first such run: ");
     add_seed(report_page, group->seed, doc);
     doc_print(doc, "</p>\n");
-    sweep_seed_command(&report_page->study->report, "run", group->seed, doc_command(doc, "", 0));
+    text_add(doc_command(doc, "", 0), "%s",
+             sweep_seed_command(&report_page->study->report, "run", group->seed));
     text_close(&words);
 }
 
@@ -135,7 +136,8 @@ static void add_later_rule(const struct report_page *report_page, const struct l
     text_add(&words, "Also violated later in %s run%s: %s", short_count(later->runs).text,
              later->runs == 1 ? "" : "s", later->rule);
     html_element(doc_text(doc), "h3", text_of(&words));
-    sweep_seed_command(&report_page->study->report, "run", later->seed, doc_command(doc, "", 0));
+    text_add(doc_command(doc, "", 0), "%s",
+             sweep_seed_command(&report_page->study->report, "run", later->seed));
     text_close(&words);
 }
 

@@ -102,7 +102,7 @@ static void note_harms(const struct run *run, struct shrink_trial *outcome)
     outcome->expected = account->expected;
     outcome->outweighed = account->outweighed;
     if (account->harms)
-        account_harm_text(run, shrink_main_harm(outcome), &words);
+        text_add(&words, "%s", account_harm_text(run, shrink_main_harm(outcome)));
     snprintf(outcome->harm_text, sizeof outcome->harm_text, "%s", text_of(&words));
     text_close(&words);
 }

@@ -128,7 +128,7 @@ static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t pos
     const struct bound *limit = first->limit;
     struct diagram diagram = new_fault_diagram(
         standard, (struct axis){.label = "value", .time = limit->time, .to = limit->number});
-    objective_name_text(first, &diagram.title);
+    text_add(&diagram.title, "%s", objective_name_text(first));
     for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         const struct objective_answer *answer = row_answer(row, first);
         if (!answer)

@@ -64,7 +64,7 @@ static void add_case(const struct standard *standard, struct junit_case one, str
                                                                        : JUDGED_UNDECIDED};
     struct text message = {0};
     text_add(&judgement.reason, "%s", one.message);
-    judgement_append(&judgement, &message);
+    text_add(&message, "%s", judgement_line(&judgement));
     one.message = one.outcome == JUNIT_SKIPPED ? one.message : text_of(&message);
     junit_add_case(junit, &one);
     judgement_close(&judgement);

@@ -48,8 +48,8 @@ static void describe_changed_settings(const struct fault_comparison *all, bool a
 static void describe_changed_code(const struct fault_comparison *all, struct text *lines)
 {
     struct text a = {0}, b = {0};
-    settings_add_backends(all->overrides_of_a, &a);
-    settings_add_backends(all->request.settings, &b);
+    text_add(&a, "%s", settings_backend_flags(all->overrides_of_a));
+    text_add(&b, "%s", settings_backend_flags(all->request.settings));
     if (strcmp(text_of(&a), text_of(&b)) != 0)
         text_add(lines, "code:%s →%s\n", a.count ? a.data : " built in", text_of(&b));
     text_close(&a);
@@ -341,7 +341,7 @@ static void describe_unjudged(struct fault_comparison *all)
 {
     struct text *text = &all->unjudged;
     if (all->unexercised.count)
-        describe_settings_no_fault_tests(&all->unexercised, text);
+        text_add(text, "%s", describe_settings_no_fault_tests(&all->unexercised));
     if (all->lost_reserve.count)
         text_add(begin_sentence(text), "%s", text_of(&all->lost_reserve));
     /* Without A's size, it is unknown whether A failed too. */

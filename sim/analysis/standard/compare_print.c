@@ -72,7 +72,7 @@ void describe_fault_result(const struct compared_fault *fault, struct text *text
     if (fault->gate == VERDICT_SAFETY || !fault->report.runs)
         text_add(text, "%s", text_of(&fault->b->reason));
     else if (!fault->by_verdict)
-        compare_reason(&fault->report, text);
+        text_add(text, "%s", compare_reason(&fault->report));
     else if (fault->rating == RATING_BETTER)
         text_add(text, "B survives this fault, and A did not.");
     else
@@ -271,7 +271,7 @@ void fault_comparison_print_findings(const struct fault_comparison *all, struct 
     while (first < all->end && !first->report.runs)
         first++;
     if (first < all->end)
-        compare_warnings(&first->report, doc_paragraph(doc, "", 0));
+        text_add(doc_paragraph(doc, "", 0), "%s", compare_warnings(&first->report));
     standard_faults_print_preset(all->b, doc);
     if (!all->b->doubt.forbids_pass)
         standard_faults_print_doubt(all->b, all->gate == VERDICT_PASS && !deciding_row(all->b),
@@ -333,7 +333,7 @@ cJSON *fault_comparison_to_json(const struct fault_comparison *all)
     struct text text = {0};
     cJSON *object = cJSON_CreateObject();
     struct judgement judgement = fault_comparison_judgement(all);
-    judgement_append(&judgement, &text);
+    text_add(&text, "%s", judgement_line(&judgement));
     cJSON_AddStringToObject(object, "schema", "raftsim-compare-faults/1");
     add_preset_json(object, all->b);
     cJSON_AddStringToObject(object, "verdict", rating_name(all->rating));

@@ -102,7 +102,7 @@ cJSON *standard_faults_results_json(const struct standard *standard)
     tree_add_text(object, "schema", "raftsim-faults/1");
     struct judgement judgement = standard_faults_judgement(standard);
     struct text headline = {0};
-    judgement_append(&judgement, &headline);
+    text_add(&headline, "%s", judgement_line(&judgement));
     describe_cluster_flaws(standard, &headline);
     tree_add_text(object, "headline", text_of(&headline));
     judgement_add_json(&judgement, object);

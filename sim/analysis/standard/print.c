@@ -80,7 +80,7 @@ static void print_objectives(const struct standard *standard, struct doc *doc)
             met += answer->state == OBJECTIVE_MET;
         }
         struct text *text = begin_labelled_paragraph(doc, "Objective");
-        objective_name_text(&first->items[i], text);
+        text_add(text, "%s", objective_name_text(&first->items[i]));
         text_add(text, " is met under %u of %s.", met, short_counted(judged, "fault").text);
         if (close)
             text_add(text, " It is too close to call under %s.",
@@ -113,7 +113,7 @@ void standard_faults_print_preset(const struct standard *standard, struct doc *d
         text_add(text, "Your library ran with the settings and the client of %s.",
                  standard->cluster->preset->name);
     else
-        preset_describe_evidence(standard->cluster->preset, text);
+        text_add(text, "%s", preset_describe_evidence(standard->cluster->preset));
     notes_print(scenario_for_notes(standard), NULL, doc);
 }
 
@@ -121,8 +121,8 @@ void standard_faults_print_findings(const struct standard *standard, struct doc 
 {
     describe_cluster_flaws(standard, doc_paragraph(doc, "", 0));
     standard_faults_print_preset(standard, doc);
-    describe_ignored_settings(scenario_for_notes(standard), "The library",
-                              doc_paragraph(doc, "", 0));
+    text_add(doc_paragraph(doc, "", 0), "%s",
+             describe_ignored_settings(scenario_for_notes(standard), "The library"));
     standard_faults_print_doubt(standard, !deciding_row(standard), doc);
     for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
         print_reasons(standard, verdict, doc);
@@ -158,7 +158,7 @@ static void print_properties_by_origin(const struct standard *standard, unsigned
         if (kind != SPEC_FROM_FILE)
             continue;
         text_add(text, " (");
-        append_spec_origin(text, &properties[i].origin);
+        text_add(text, "%s", spec_origin_text(&properties[i].origin));
         text_add(text, ")");
     }
 }
@@ -177,8 +177,8 @@ void standard_faults_print_untested(const struct standard *standard, struct doc 
         text_add(text, ": %s", first->cause);
     }
     if (standard->untested.count)
-        describe_settings_no_fault_tests(&standard->untested,
-                                         begin_labelled_paragraph(doc, "Not tested"));
+        text_add(begin_labelled_paragraph(doc, "Not tested"), "%s",
+                 describe_settings_no_fault_tests(&standard->untested));
 }
 
 void standard_faults_print_cluster(const struct standard *standard, struct doc *doc)

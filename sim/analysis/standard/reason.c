@@ -27,7 +27,7 @@ static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
     struct text words = {0};
     run_execute(run, &row->scenario, row->seed, NULL);
     if (harms_have(run->account.harms, id))
-        account_harm_text(run, id, &words);
+        text_add(&words, "%s", account_harm_text(run, id));
     else
         text_add(&words, "%s", run->liveness_absent ? run_liveness(run).text : run->why);
     if (id == HARM_safety && harms_have(run->account.harms, id))
@@ -71,7 +71,7 @@ static void explain_unmet_objective(struct standard_row *row, const struct objec
         row->cause = answer->objective->text;
         row->seed = answer->has_seed ? answer->seed : row->seed;
     }
-    objective_reason_text(answer, begin_sentence(&row->reason));
+    text_add(begin_sentence(&row->reason), "%s", objective_reason_text(answer));
     text_add(&row->reason, ".");
 }
 
@@ -92,7 +92,7 @@ static void explain_result(struct standard_row *row, struct side_failure runs, c
 static void add_origin(const struct spec_origin *origin, struct text *text)
 {
     text_add(text, " (");
-    append_spec_origin(text, origin);
+    text_add(text, "%s", spec_origin_text(origin));
     text_add(text, ")");
 }
 

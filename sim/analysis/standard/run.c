@@ -71,7 +71,7 @@ static bool collect_setting_overrides(struct standard *standard, struct error *e
         bool accepts_bug = setting_affects(item, "accept") && settings_load_code(all);
         if (!accepts_bug && !check_setting_allowed(item, error))
             return false;
-        settings_add_flags(&(struct settings){1, &item}, &standard->change_flags);
+        text_add(&standard->change_flags, "%s", settings_flags(&(struct settings){1, &item}));
     }
     return true;
 }
@@ -218,7 +218,7 @@ void add_explain_pipeline(const struct standard *standard, const struct standard
         text_add(text, " --set " OBJECTIVES_KEY "=null");
     for (uint32_t i = 0; i < row->changes.count; i++)
         if (!starts_with(row->changes.items[i], SETTING_OBJECTIVE))
-            settings_add_flags(&(struct settings){1, &row->changes.items[i]}, text);
+            text_add(text, "%s", settings_flags(&(struct settings){1, &row->changes.items[i]}));
 }
 
 static void add_results_table_row(struct results_table *table, const struct standard_row *row)

@@ -50,7 +50,7 @@ static void describe_row_caveat(const struct standard_row *row, struct text *tex
     else if (strands_client(row))
         text_add(text, "the client got no service, because it stayed with the faulty node");
     else
-        objective_reason_text(deciding_objective(&row->outcome.objectives), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(&row->outcome.objectives)));
     text_add(text, ".");
 }
 
@@ -140,7 +140,7 @@ struct judgement standard_faults_judgement(const struct standard *standard)
     const struct objective_answers *objectives = standard_faults_objectives(standard);
     for (uint32_t i = 0; judgement.word == JUDGED_PASS && i < objectives->count; i++) {
         text_add(text, "%s", i ? ", " : " It met ");
-        objective_name_text(&objectives->items[i], text);
+        text_add(text, "%s", objective_name_text(&objectives->items[i]));
         text_add(text, "%s", i + 1 < objectives->count ? "" : ".");
     }
     return judgement;

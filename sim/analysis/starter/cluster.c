@@ -98,7 +98,8 @@ static void describe_round_trip(struct text *text, const struct cluster_spec *gi
 static void describe_timers(struct text *text, const struct cluster_spec *given)
 {
     if (given->origins[SPEC_TIMERS].kind != SPEC_ASSUMED)
-        system_describe_changes(given->preset->name, NULL, &given->setup.options, text);
+        text_add(text, "%s",
+                 system_describe_changes(given->preset->name, NULL, &given->setup.options));
     if (!text->count)
         text_add(text, "the defaults of %s", given->preset->name);
 }
@@ -167,18 +168,20 @@ size_t list_spec_properties(const struct cluster_spec *given,
     return count;
 }
 
-void append_spec_origin(struct text *text, const struct spec_origin *origin)
+const char *spec_origin_text(const struct spec_origin *origin)
 {
+    struct text *text = &(struct text){0};
     text_escape(text, origin->kind == SPEC_ASSUMED ? "assumed" : origin->source);
     if (origin->line)
         text_add(text, ":%u", origin->line);
     const struct shape_count *fact = origin->unclear;
     if (!fact)
-        return;
+        return str_take(text);
     text_add(text, ": ");
     text_escape(text, fact->key);
     text_add(text, " (");
     text_escape(text, fact->file);
     text_add(text, "%s%u) ", *fact->file ? ":" : "line ", fact->line);
     text_escape(text, fact->state == SHAPE_AT_LEAST ? "gives only a lower bound" : fact->why);
+    return str_take(text);
 }

@@ -101,7 +101,7 @@ size_t list_spec_properties(const struct cluster_spec *given,
                             struct spec_value properties[SPEC_PROPERTIES]);
 /* Adds where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". If the settings
  * file gave an unusable value, also adds why. */
-void append_spec_origin(struct text *text, const struct spec_origin *origin);
+const char *spec_origin_text(const struct spec_origin *origin);
 
 /* Returns a cluster of the same system with default settings and the default network. It has enough
  * voters, brokers and replicas to survive the loss of one node or zone. Every fault that applies to

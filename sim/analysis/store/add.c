@@ -52,7 +52,7 @@ enum { HASH_DIGITS = 16 };
 static void bind_harms(sqlite3_stmt *statement, int at, uint32_t harms, uint32_t outweighed)
 {
     struct text names = {0};
-    harms_write(harms, outweighed, &names);
+    text_add(&names, "%s", harms_text(harms, outweighed));
     sqlite3_bind_text(statement, at, text_of(&names), -1, SQLITE_TRANSIENT);
     text_close(&names);
 }

@@ -82,12 +82,13 @@ static void describe_change_from_baseline(struct suite_case *one)
     if (identical || change->rating == RATING_UNSAFE)
         return;
     if (change->reason)
-        change_reason_text(change, "in the baseline", &one->change_words);
+        text_add(&one->change_words, "%s", change_reason_text(change, "in the baseline"));
     else if (change->harms.verdict != RATING_SAME)
-        harm_change_text(&change->harms, harms_headline_row(&change->harms), "in the baseline",
-                         &one->change_words);
+        text_add(&one->change_words, "%s",
+                 harm_change_text(&change->harms, harms_headline_row(&change->harms),
+                                  "in the baseline"));
     else
-        compare_text(change->deciding, &one->change_words);
+        text_add(&one->change_words, "%s", compare_text(change->deciding));
     if (change->harms.gone && check->verdict == VERDICT_PASS)
         text_add(&one->change_words, "; a symptom that the scenario checks for is gone");
 }
@@ -118,7 +119,7 @@ static char *describe_failure(const struct suite *suite, const struct suite_case
         suite_command(suite, one, "baseline check", suite_command_line("again", &doc));
         struct text *accept = suite_command_line("accept", &doc);
         suite_command(suite, one, "baseline save", accept);
-        baseline_add_save_flags(one->baseline, accept);
+        text_add(accept, "%s", baseline_save_flags(one->baseline));
     }
     return doc_take(&doc);
 }
@@ -129,7 +130,7 @@ static void add_failure_key(const struct baseline_check *check, struct text *key
     if (check->why)
         text_add(key, "%s", check->why);
     else if (check->verdict == VERDICT_EXPECTATION)
-        baseline_name_worst_regression(check, key);
+        text_add(key, "%s", baseline_worst_regression_text(check));
 }
 
 bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one)
@@ -153,7 +154,7 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
     baseline_check_retry_undecided(check);
     suite_added_seeds_finish(suite, one);
     describe_change_from_baseline(one);
-    baseline_veto_text(check, &one->veto);
+    text_add(&one->veto, "%s", baseline_veto_text(check));
     text_add(&one->upgrade, "%s", text_of(&check->upgrade));
     if (check->verdict != VERDICT_PASS) {
         struct text key = {0};
@@ -163,7 +164,7 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
         struct suite_failure *failure =
             suite_add_failure(one, kind, SUITE_OF_BASELINE, text_of(&key));
         failure->detail = describe_failure(suite, one);
-        baseline_reason(check, &failure->reason);
+        text_add(&failure->reason, "%s", baseline_reason(check));
         failure->runs = check->runs->done;
         failure->seed = worst_seed(check);
         text_close(&key);

@@ -174,15 +174,15 @@ static void add_roles(const struct page *page, struct text *text)
             raft_set_add(&candidates, id);
     }
     text_add(text, ". At that time, ");
-    page_set(page, &leaders, 30, text);
+    text_add(text, "%s", page_set(page, &leaders, 30));
     text_add(text, "%s was leader", raft_set_count(&leaders) ? "" : "no node");
     if (raft_set_count(&candidates)) {
         text_add(text, ". Candidates: ");
-        page_set(page, &candidates, 30, text);
+        text_add(text, "%s", page_set(page, &candidates, 30));
     }
     if (raft_set_count(&stopped)) {
         text_add(text, ". Down or blocked: ");
-        page_set(page, &stopped, 30, text);
+        text_add(text, "%s", page_set(page, &stopped, 30));
     }
     text_add(text, ".");
 }
@@ -224,14 +224,14 @@ static void write_commands(const struct suite *suite, const struct suite_case *o
     if (one->swarm) {
         suite_seed_command(suite, one, page->report->run->seed, again);
     } else {
-        report_replay(page->report, again);
+        text_add(again, "%s", report_replay(page->report));
         text_add(again, "%s", verdict == VERDICT_NONDETERMINISTIC ? " --verify" : "");
     }
     if (verdict == VERDICT_SAFETY && suite->can_shrink) {
         struct text *small = file_command(suite, one, page, "    shrink");
         const struct stream *stream = page->report->run->cluster->stream;
         const struct judge *loss = stream_find_loss(stream);
-        page_seed_command(page, "shrink", small);
+        text_add(small, "%s", page_seed_command(page, "shrink"));
         if (loss && loss != &stream->judge)
             text_add(small, " --rule %s", loss->rule);
         text_add(small, " --out min.json");
@@ -241,7 +241,7 @@ static void write_commands(const struct suite *suite, const struct suite_case *o
     struct report lenient = *page->report; /* explain judges nothing */
     lenient.settings = &suite->lenient;
     struct text *why = file_command(suite, one, page, "    why");
-    report_command(&lenient, "explain", why);
+    text_add(why, "%s", report_command(&lenient, "explain"));
     text_add(why, " --seed %" PRIu64, lenient.run->seed);
 }
 

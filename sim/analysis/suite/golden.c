@@ -68,7 +68,7 @@ static void write_commands(const struct suite *suite, const struct report *repor
                            struct doc *doc)
 {
     struct text *text = suite_command_line("diff", doc);
-    report_command(report, "run", text);
+    text_add(text, "%s", report_command(report, "run"));
     text_add(text, " --format golden | diff ");
     text_shell(text, path);
     text_add(text, " -");
@@ -77,7 +77,7 @@ static void write_commands(const struct suite *suite, const struct report *repor
         text_add(text, "make bless   (then read its diff)");
         return;
     }
-    report_command(report, "run", text);
+    text_add(text, "%s", report_command(report, "run"));
     text_add(text, " --format golden > ");
     text_shell(text, path);
 }

@@ -32,7 +32,7 @@ static void add_failure(const struct suite_case *one, struct text *text)
     if (failure->reason.count)
         text_add(text, "%s", text_of(&failure->reason));
     else if (failure->kind == SUITE_OBJECTIVE)
-        objective_reason_text(deciding_objective(&one->objectives), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(&one->objectives)));
     else
         text_add(text, "%s%s%s", suite_kind_name(failure->kind), *failure->key ? ": " : "",
                  failure->key);
@@ -55,11 +55,11 @@ static void add_outcome(const struct suite_case *one, struct text *text)
         text_add(text, "the upgrade of raftsim changed the results, so the baseline is outdated");
     else if (objectives_find(&one->objectives, OBJECTIVE_MET) ||
              objectives_amber_reason(&one->objectives))
-        objective_reason_text(deciding_objective(&one->objectives), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(&one->objectives)));
     else
         text_add(text, "no check failed%s", one->swarm ? "" : ", and no harm was found");
     if (one->kind == SUITE_PASSED)
-        unjudged_objective_text(&one->objectives, text);
+        text_add(text, "%s", unjudged_objective_text(&one->objectives));
 }
 
 static void add_case(const struct suite_case *one, struct text *text)
@@ -148,7 +148,7 @@ static void add_pass(const struct suite *suite, struct text *text)
         text_add(text, "all %u scenarios passed their checks, and no harm was found", suite->count);
     size_t length = text->count;
     for (uint32_t i = 0; suite->count > 1 && i < suite->count && text->count == length; i++)
-        unjudged_objective_text(&suite->cases[i].objectives, text);
+        text_add(text, "%s", unjudged_objective_text(&suite->cases[i].objectives));
 }
 
 struct judgement suite_judgement(const struct suite *suite, int status)

@@ -57,7 +57,7 @@ static void add_message(const struct suite *suite, const struct suite_case *one,
         return;
     }
     struct judgement judgement = suite_case_judgement(suite, one);
-    judgement_append(&judgement, line);
+    text_add(line, "%s", judgement_line(&judgement));
     judgement_close(&judgement);
 }
 
@@ -120,7 +120,7 @@ static void add_properties(const struct suite *suite, struct junit *junit)
 static void add_output(const struct suite *suite, struct text *lines)
 {
     uint32_t *order = suite_most_serious_first(suite);
-    suite_describe_scope(suite, "", lines);
+    text_add(lines, "%s", suite_describe_scope(suite, ""));
     text_add(lines, "%s", lines->count ? "\n" : "");
     for (size_t i = 0; i < suite->accepted_count; i++)
         text_add(lines, "The accepted rule %s was violated in %s.\n", suite->accepted[i].rule,

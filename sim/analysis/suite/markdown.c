@@ -28,7 +28,7 @@ static void add_details(const struct suite *suite, const struct suite_case *one,
     text_add(text, "\n<details><summary>");
     struct judgement judgement = suite_case_judgement(suite, one);
     struct text line = {0};
-    judgement_append(&judgement, &line);
+    text_add(&line, "%s", judgement_line(&judgement));
     markdown_escape_pre(text, text_of(&line));
     text_close(&line);
     judgement_close(&judgement);

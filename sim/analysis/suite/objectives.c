@@ -33,7 +33,7 @@ static void add_objective_failure(const struct suite *suite, struct suite_case *
             text_add(again, " --seeds %" PRIu64 "..%" PRIu64, first,
                      first + one->objectives.runs - 1);
     }
-    objective_reason_text(answer, &failure->reason);
+    text_add(&failure->reason, "%s", objective_reason_text(answer));
     failure->runs_needed = answer->runs_needed;
     if (answer->runs_needed)
         snprintf(failure->needs.text, sizeof failure->needs.text, "%.30s", answer->reason);

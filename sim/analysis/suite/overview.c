@@ -118,7 +118,7 @@ void overview_caveats(const struct suite *suite, struct text *text)
     if (unsupported)
         text_add(text, " Skipped because your code lacks a required feature: %u.", unsupported);
     suite_describe_ignored(suite, " ", text);
-    suite_describe_scope(suite, " ", text);
+    text_add(text, "%s", suite_describe_scope(suite, " "));
     for (size_t i = 0; i < suite->accepted_count; i++)
         text_add(text, " The accepted rule %s was violated in %s.", suite->accepted[i].rule,
                  short_counted(suite->accepted[i].runs, "run").text);
@@ -131,7 +131,7 @@ cJSON *overview_to_json(const struct overview *overview)
     const struct suite *suite = overview->suite;
     struct text headline = {0};
     cJSON *object = cJSON_CreateObject();
-    judgement_append(&overview->judgement, &headline);
+    text_add(&headline, "%s", judgement_line(&overview->judgement));
     text_add(&headline, "%s", ends_with(text_of(&headline), ".") ? "" : ".");
     overview_caveats(suite, &headline);
     tree_add_text(object, "schema", "raftsim-test/1");
@@ -225,7 +225,7 @@ static void add_failure_details(const struct overview *overview, struct doc *doc
         const struct suite_case *one = &overview->suite->cases[overview->order[i]];
         struct text words = {0};
         struct judgement judgement = suite_case_judgement(overview->suite, one);
-        judgement_append(&judgement, &words);
+        text_add(&words, "%s", judgement_line(&judgement));
         judgement_close(&judgement);
         doc_print(doc, "<details>");
         html_element(doc_text(doc), "summary", text_of(&words));

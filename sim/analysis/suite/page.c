@@ -84,7 +84,7 @@ static void print_untested(const struct suite *suite, FILE *out)
     struct doc doc = doc_terminal();
     struct text *text = doc_paragraph(&doc, "", 0);
     suite_describe_ignored(suite, "", text);
-    suite_describe_scope(suite, text->count ? " " : "", text);
+    text_add(text, "%s", suite_describe_scope(suite, text->count ? " " : ""));
     doc_write(&doc, out);
 }
 

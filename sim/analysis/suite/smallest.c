@@ -75,7 +75,7 @@ static void print_shrunk_scenario(const struct suite *suite, const struct suite_
     doc_write(&doc, out);
     text_shell(&command, suite->program);
     text_add(&command, " run -");
-    settings_add_backends(suite->settings, &command);
+    text_add(&command, "%s", settings_backend_flags(suite->settings));
     text_add(&command, " <<'EOF'\n");
     text_escape_lines(&command, scenario);
     fprintf(out, "%s%sEOF\n", text_of(&command), ends_with(scenario, "\n") ? "" : "\n");

@@ -20,8 +20,9 @@ void suite_command(const struct suite *suite, const struct suite_case *one, cons
                    struct text *text)
 {
     bool of_baseline = strncmp(command, "baseline", strlen("baseline")) == 0;
-    settings_add_command(of_baseline ? &suite->lenient : suite->settings, suite->program, command,
-                         one->scenario.file, text);
+    text_add(text, "%s",
+             settings_command(of_baseline ? &suite->lenient : suite->settings, suite->program,
+                              command, one->scenario.file));
     if (strcmp(command, "baseline check") == 0 &&
         (suite->tolerance < BASELINE_TOLERANCE || suite->tolerance > BASELINE_TOLERANCE))
         text_add(text, " --tolerance %g%%", 100 * suite->tolerance);
@@ -40,7 +41,7 @@ void suite_seed_command(const struct suite *suite, const struct suite_case *one,
     if (one->swarm) {
         text_shell(text, suite->program);
         text_add(text, " test --schedule %" PRIu64, seed);
-        settings_add_flags(suite->settings, text);
+        text_add(text, "%s", settings_flags(suite->settings));
     } else {
         suite_command(suite, one, "run", text);
         text_add(text, " --seed %" PRIu64, seed);
@@ -112,7 +113,7 @@ static void add_declared_timeouts(const struct suite *suite, const char *before,
 {
     for (uint32_t i = 0; i < suite->count; i++) {
         struct text note = {0};
-        settings_declared_timeouts(&suite->cases[i].scenario, &note);
+        text_add(&note, "%s", settings_declared_timeouts(&suite->cases[i].scenario));
         if (!strstr(text_of(text), text_of(&note)))
             text_add(text, "%s%s", text->count ? " " : before, text_of(&note));
         text_close(&note);
@@ -127,7 +128,7 @@ void suite_describe_ignored(const struct suite *suite, const char *before, struc
         for (size_t option = 0; option < option_count(); option++)
             if (ignored_options_have(&suite->cases[i].scenario.ignored, option))
                 ignored_options_add(&all, option);
-    ignored_options_text(&all, "", &names);
+    text_add(&names, "%s", ignored_options_text(&all, ""));
     if (names.count > 0)
         text_add(text, "%sThese options were not tested, because the library ignores them: %s.",
                  before, text_of(&names));
@@ -153,8 +154,9 @@ static bool add_deselected(const struct suite *suite, const char *before, struct
     return count > 0;
 }
 
-void suite_describe_scope(const struct suite *suite, const char *before, struct text *text)
+const char *suite_describe_scope(const struct suite *suite, const char *before)
 {
+    struct text *text = &(struct text){0};
     uint32_t sweeps = 0, baselines = 0;
     if (add_deselected(suite, before, text))
         before = " ";
@@ -189,6 +191,7 @@ void suite_describe_scope(const struct suite *suite, const char *before, struct 
         text_add(text, "%s%s", short_counted(sweeps, "sweep").text, baselines ? " and " : ".");
     if (baselines)
         text_add(text, "%s.", short_counted(baselines, "baseline").text);
+    return str_take(text);
 }
 
 const char *suite_plain_name(const struct suite_case *one)

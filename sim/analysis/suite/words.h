@@ -36,6 +36,6 @@ void suite_describe_ignored(const struct suite *suite, const char *before, struc
 /* Adds sentences that say what was tested: which files an argument such as "library" stood for, how
  * many extra seeds the baseline checks needed, and what --quick, --only and --skip left out.
  * `before` is the separator to put in front. */
-void suite_describe_scope(const struct suite *suite, const char *before, struct text *text);
+const char *suite_describe_scope(const struct suite *suite, const char *before);
 
 #endif

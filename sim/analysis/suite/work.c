@@ -146,7 +146,7 @@ static void pack_harms(const struct run *run, uint32_t harms, struct bytes *resu
 {
     for (; harms; harms &= harms - 1) {
         struct text words = {0};
-        account_harm_text(run, harms_first_in_table(harms), &words);
+        text_add(&words, "%s", account_harm_text(run, harms_first_in_table(harms)));
         bytes_add(result, text_of(&words), words.count + 1);
         text_close(&words);
     }

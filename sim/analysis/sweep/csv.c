@@ -42,7 +42,7 @@ static void write_header_row(struct csv *csv, const struct columns *columns)
 static void write_harms_cell(struct csv *csv, uint32_t harms, uint32_t outweighed, bool complete)
 {
     struct text names = {0};
-    harms_write(harms, outweighed, &names);
+    text_add(&names, "%s", harms_text(harms, outweighed));
     if (!complete)
         text_add(&names, "%sunknown", names.count ? " " : "");
     csv_write_text(csv, text_of(&names));

@@ -54,7 +54,7 @@ static void add_worst_seeds(cJSON *list, const struct sweep *sweep)
     struct text why = {0};
     if (sweep->group_count) {
         text_add(&why, "did not pass (%s)", store_verdict(sweep->groups[0].verdict));
-        sweep_group_text(&sweep->groups[0], &why);
+        text_add(&why, "%s", sweep_group_text(&sweep->groups[0]));
         add_seed_with_reason(list, sweep->groups[0].seed, &why);
     }
     const struct objective_answer *missed = objectives_find(&sweep->objectives, OBJECTIVE_MISSED);

@@ -117,47 +117,53 @@ void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, struc
         enum harm_id id = describe_next_harm(sweep, &left, text);
         text_add(text, ".");
         if (id != HARM_COUNT && !sweep->news[id].unexpected)
-            account_limit_text(sweep->scenario, id, text);
+            text_add(text, "%s", account_limit_text(sweep->scenario, id));
     }
 }
 
-void sweep_harms_text(const struct sweep *sweep, struct text *text)
+const char *sweep_harms_text(const struct sweep *sweep)
 {
+    struct text *text = &(struct text){0};
     if (sweep->runs == 0)
         text_add(text, "there are no runs");
     for (uint32_t left = with_unknown_harms_bit(sweep, sweep_primary_harms(sweep)); left;) {
         describe_next_harm(sweep, &left, text);
         text_add(text, "%s", left ? "; " : "");
     }
+    return str_take(text);
 }
 
-void sweep_describe_pass_warning(const struct sweep *sweep, struct text *text)
+const char *sweep_describe_pass_warning(const struct sweep *sweep)
 {
+    struct text *text = &(struct text){0};
     if (sweep->runs && !sweep_harms(sweep) && !sweep->harms_unknown) {
         if (objectives_amber_reason(&sweep->objectives))
-            objective_reason_text(deciding_objective(&sweep->objectives), text);
+            text_add(text, "%s", objective_reason_text(deciding_objective(&sweep->objectives)));
         else if (sweep->excused)
             text_add(text, "%s " EXCUSED_PREDICATE,
                      format_runs_out_of_total(sweep->excused, sweep->runs).text);
-        return;
+        return str_take(text);
     }
     text_add(text, "%s", are_all_harms_expected(sweep) ? "as expected, " : "");
-    sweep_harms_text(sweep, text);
+    text_add(text, "%s", sweep_harms_text(sweep));
     struct text limits = {0};
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (sweep->news[id].runs && !sweep->news[id].unexpected)
-            account_limit_text(sweep->scenario, id, &limits);
+            text_add(&limits, "%s", account_limit_text(sweep->scenario, id));
     text_add(text, "%s%s", limits.count ? "." : "", text_of(&limits));
     text_close(&limits);
+    return str_take(text);
 }
 
-void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text)
+const char *sweep_describe_liveness_checks(const struct sweep *sweep)
 {
+    struct text *text = &(struct text){0};
     if (sweep->judged + sweep->verdicts[VERDICT_DIED] == sweep->runs)
-        return;
+        return str_take(text);
     text_add(text, "%sraftsim skipped the liveness check", text->count ? " " : "");
     sweep_runs_text(sweep, sweep->runs - sweep->judged - sweep->verdicts[VERDICT_DIED], text);
     text_add(text, ", which ended in conditions that do not guarantee a leader.");
+    return str_take(text);
 }
 
 void sweep_add_harms_to_json(cJSON *object, const struct sweep *sweep, int status)

@@ -25,7 +25,7 @@ static void add_failed_check(const struct scenario *scenario, const char *name, 
         i++;
     text_add(text, "the check ");
     if (i < scenario->expect.count)
-        check_with_limits_text(&scenario->expect.items[i], text);
+        text_add(text, "%s", check_with_limits_text(&scenario->expect.items[i]));
     else
         text_add(text, "%s", name);
     text_add(text, " failed");
@@ -45,7 +45,7 @@ static void add_group(const struct sweep *sweep, const struct failure_group *gro
     }
     bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
     if (group->verdict == VERDICT_SAFETY)
-        broken_rule_text(sweep->scenario, group->rule, text);
+        text_add(text, "%s", broken_rule_text(sweep->scenario, group->rule));
     else if (group->verdict == VERDICT_EXPECTATION)
         add_failed_check(sweep->scenario, group->detail, text);
     else
@@ -91,7 +91,7 @@ static void add_failure(const struct sweep_report *report, int status, struct te
     bool needs_more_runs =
         check && check->in_doubt && objective && objective->runs_needed > check->runs_needed;
     if (missed || (!group && (!check || needs_more_runs)))
-        objective_reason_text(objective, text);
+        text_add(text, "%s", objective_reason_text(objective));
     else if (group)
         add_group(sweep, group, text);
     else
@@ -102,7 +102,7 @@ static void add_pass(const struct sweep *sweep, struct text *text)
 {
     bool has_checks = sweep->scenario->expect.count || sweep->scenario->sweep_expect.count;
     if (objectives_find(&sweep->objectives, OBJECTIVE_MET))
-        objective_reason_text(deciding_objective(&sweep->objectives), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(&sweep->objectives)));
     else if (sweep->scenario->accept.count)
         text_add(text, "no check failed in %s", short_counted(sweep->runs, "run").text);
     else
@@ -110,7 +110,7 @@ static void add_pass(const struct sweep *sweep, struct text *text)
                  short_counted(sweep->runs, "run").text);
     if (sweep->scenario->accept.count)
         text_add(text, "; accepted rules may have been violated");
-    unjudged_objective_text(&sweep->objectives, text);
+    text_add(text, "%s", unjudged_objective_text(&sweep->objectives));
 }
 
 struct judgement sweep_judgement(const struct sweep_report *report)
@@ -134,7 +134,7 @@ struct judgement sweep_judgement(const struct sweep_report *report)
     if (light == LIGHT_RED)
         add_failure(report, status, reason);
     else if (light == LIGHT_AMBER)
-        sweep_describe_pass_warning(sweep, reason);
+        text_add(reason, "%s", sweep_describe_pass_warning(sweep));
     else
         add_pass(sweep, reason);
     return judgement;

@@ -52,14 +52,16 @@ static void add_distribution(struct text *text, const struct summary *summary)
     add_estimate(text, ", longest", sweep_max(summary));
 }
 
-void sweep_describe_lost_records(const struct sweep *sweep, struct text *text)
+const char *sweep_describe_lost_records(const struct sweep *sweep)
 {
+    struct text *text = &(struct text){0};
     const struct summary *lost = sweep_find(sweep, "produce.lost");
     if (!lost || !(lost->max.number > 0))
-        return;
+        return str_take(text);
     uint64_t records = (uint64_t)(lost->mean.number * (double)lost->count + 0.5);
     text_add(text, "%s acknowledged record%s, up to %s per run", short_count(records).text,
              records == 1 ? "" : "s", short_count((uint64_t)lost->max.number).text);
+    return str_take(text);
 }
 
 static void describe_partition_outages(const struct sweep *sweep, struct text *text)
@@ -105,7 +107,7 @@ static void describe_snapshot_catch_up(const struct sweep *sweep, struct text *t
 static void print_outage_summary(const struct sweep *sweep, bool verbose, struct doc *doc)
 {
     enum { COLUMN = 11 };
-    sweep_describe_lost_records(sweep, doc_paragraph(doc, "LOST", COLUMN));
+    text_add(doc_paragraph(doc, "LOST", COLUMN), "%s", sweep_describe_lost_records(sweep));
     describe_snapshot_catch_up(sweep, doc_paragraph(doc, "SNAPSHOTS", COLUMN));
     if (sweep->partition_outages && (verbose || outage_outlasts_failover(sweep)))
         describe_partition_outages(sweep, doc_paragraph(doc, "OUTAGES", COLUMN));

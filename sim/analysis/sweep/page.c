@@ -12,16 +12,21 @@
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
-void sweep_command(const struct sweep_report *report, const char *command, struct text *text)
+const char *sweep_command(const struct sweep_report *report, const char *command)
 {
-    settings_add_command(report->settings, report->program, command, report->file, text);
+    struct text *text = &(struct text){0};
+    text_add(text, "%s",
+             settings_command(report->settings, report->program, command, report->file));
+    return str_take(text);
 }
 
-void sweep_seed_command(const struct sweep_report *report, const char *command, uint64_t seed,
-                        struct text *text)
+const char *sweep_seed_command(const struct sweep_report *report, const char *command,
+                               uint64_t seed)
 {
-    sweep_command(report, command, text);
+    struct text *text = &(struct text){0};
+    text_add(text, "%s", sweep_command(report, command));
     text_add(text, " --seed %" PRIu64, seed);
+    return str_take(text);
 }
 
 /* ---- what it is about ---- */
@@ -41,14 +46,14 @@ static void print_settings(const struct sweep *sweep, struct doc *doc)
     doc_print(doc, "\n");
     text_add(doc_paragraph(doc, "", 0), "%s", scenario->description);
     struct text *text = doc_paragraph(doc, "", 0);
-    settings_words(scenario, text);
+    text_add(text, "%s", settings_words(scenario));
     text_add(text, ". Tables show times in ms, with 95 %% intervals in brackets.");
 }
 
 static void print_caveats(const struct scenario *scenario, struct doc *doc)
 {
-    warn_if_runs_stop_after_failover(scenario, doc_paragraph(doc, "", 0));
-    warn_if_system_would_not_start(scenario, doc_paragraph(doc, "", 0));
+    text_add(doc_paragraph(doc, "", 0), "%s", early_stop_warning(scenario));
+    text_add(doc_paragraph(doc, "", 0), "%s", system_start_warning(scenario));
     print_transport_warning(scenario, "", 0, doc);
 }
 
@@ -78,8 +83,8 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
         enum harm_id id = harms_pop_most_serious(&left, report->sweep->outweighed);
         struct text label = {0};
         text_add(&label, "  %s", harm_at(id)->name);
-        sweep_seed_command(report, "run", news[id].seed,
-                           doc_command(doc, text_of(&label), widest + 4));
+        text_add(doc_command(doc, text_of(&label), widest + 4), "%s",
+                 sweep_seed_command(report, "run", news[id].seed));
         text_close(&label);
     }
 }
@@ -141,7 +146,7 @@ static void print_counts(const struct sweep *sweep, struct doc *doc)
         text_close(&item);
     }
     doc_print(doc, "\n");
-    sweep_describe_liveness_checks(sweep, doc_paragraph(doc, "", 0));
+    text_add(doc_paragraph(doc, "", 0), "%s", sweep_describe_liveness_checks(sweep));
 }
 
 /* ---- terms ---- */
@@ -175,8 +180,9 @@ uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure)
                : 0;
 }
 
-void sweep_failed_terms_text(const struct sweep *sweep, struct text *text)
+const char *sweep_failed_terms_text(const struct sweep *sweep)
 {
+    struct text *text = &(struct text){0};
     size_t begin = text->count;
     for (enum failure failure = 0; failure < FAILURE_COUNT; failure++) {
         uint64_t count = sweep_failed_terms(sweep, failure);
@@ -186,15 +192,17 @@ void sweep_failed_terms_text(const struct sweep *sweep, struct text *text)
     }
     if (text->count == begin)
         text_add(text, "none");
+    return str_take(text);
 }
 
 /* Also when none was seen: that is what a long quiet sweep is for. */
-void sweep_unplanned(const struct sweep *sweep, struct text *text)
+const char *sweep_unplanned(const struct sweep *sweep)
 {
+    struct text *text = &(struct text){0};
     double days = sweep->simulated_ms / 86400e3;
     if (sweep->scenario->until_failover) {
         text_add(text, "not measured, because each run stopped after its failover");
-        return;
+        return str_take(text);
     }
     text_add(text, "%s in %s of simulated time", short_count(sweep->unplanned.hits).text,
              short_span_ms(sweep->simulated_ms).text);
@@ -207,6 +215,7 @@ void sweep_unplanned(const struct sweep *sweep, struct text *text)
         text_add(text, " [%s,", sweep_rate(interval.low / days).text);
         text_add(text, " %s]", sweep_rate(interval.high / days).text);
     }
+    return str_take(text);
 }
 
 /* ---- what was expected ---- */
@@ -231,12 +240,14 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc)
     suggest_objectives_if_no_failover(report->findings, report->finding_count, doc);
 }
 
-void sweep_group_text(const struct failure_group *group, struct text *text)
+const char *sweep_group_text(const struct failure_group *group)
 {
+    struct text *text = &(struct text){0};
     if (group->rule)
         text_add(text, ": %s", group->rule);
     if (group->harm < HARM_COUNT)
         text_add(text, ": %s (an unexpected harm fails a strict run)", harm_at(group->harm)->title);
+    return str_take(text);
 }
 
 static void print_failures(const struct sweep_report *report, struct doc *doc)
@@ -261,13 +272,15 @@ static void print_failures(const struct sweep_report *report, struct doc *doc)
         if (group->harm == HARM_COUNT)
             text_add(text, ": %s", group->detail);
         else
-            sweep_group_text(group, text);
+            text_add(text, "%s", sweep_group_text(group));
         last_output_print(group->last_output.text, doc);
-        sweep_seed_command(report, "run", group->seed, doc_command(doc, "", 2));
+        text_add(doc_command(doc, "", 2), "%s", sweep_seed_command(report, "run", group->seed));
         if (group->verdict == VERDICT_SAFETY || group->verdict == VERDICT_LIVENESS)
-            sweep_seed_command(report, "explain", group->seed, doc_command(doc, "", 2));
+            text_add(doc_command(doc, "", 2), "%s",
+                     sweep_seed_command(report, "explain", group->seed));
         if (report->verbose && group->verdict != VERDICT_DIED)
-            sweep_seed_command(report, "plot", group->seed, doc_command(doc, "", 2));
+            text_add(doc_command(doc, "", 2), "%s",
+                     sweep_seed_command(report, "plot", group->seed));
     }
 }
 
@@ -278,7 +291,7 @@ static void print_later_rules(const struct sweep_report *report, struct doc *doc
         text_add(doc_paragraph(doc, "\n", 0), "%s also broke %s after the first violation.",
                  short_counted(later->runs, "run").text, later->rule);
         struct text *command = doc_command(doc, "", 2);
-        sweep_seed_command(report, "shrink", later->seed, command);
+        text_add(command, "%s", sweep_seed_command(report, "shrink", later->seed));
         text_add(command, " --rule ");
         text_shell(command, later->rule);
         text_add(command, " --out min.json");
@@ -302,7 +315,7 @@ static void print_worst(const struct sweep_report *report, struct doc *doc)
     if (missed && missed->has_seed) {
         doc_print(doc, "\nWORST   seed %" PRIu64 "  for %s\n", missed->seed,
                   missed->objective->metric);
-        sweep_seed_command(report, "run", missed->seed, doc_command(doc, "", 8));
+        text_add(doc_command(doc, "", 8), "%s", sweep_seed_command(report, "run", missed->seed));
         return;
     }
     if (sweep->worst_count == 0 || (!report->verbose && sweep->group_count))
@@ -316,9 +329,11 @@ static void print_worst(const struct sweep_report *report, struct doc *doc)
     }
     doc_print(doc, "\n");
     if (report->verbose || !sweep_harms(sweep))
-        sweep_seed_command(report, "run", sweep->worst[0].seed, doc_command(doc, "", 8));
+        text_add(doc_command(doc, "", 8), "%s",
+                 sweep_seed_command(report, "run", sweep->worst[0].seed));
     if (report->verbose)
-        sweep_seed_command(report, "plot", sweep->worst[0].seed, doc_command(doc, "", 8));
+        text_add(doc_command(doc, "", 8), "%s",
+                 sweep_seed_command(report, "plot", sweep->worst[0].seed));
 }
 
 static void print_foot(const struct sweep_report *report, struct doc *doc)
@@ -343,7 +358,8 @@ static void print_details(const struct sweep *sweep, struct doc *doc)
     sweep_tables(sweep, doc);
     doc_print(doc, "\n");
     print_terms_per_failover(sweep, doc);
-    sweep_failed_terms_text(sweep, doc_paragraph(doc, "FAILED TERMS", TERMS_COLUMN));
+    text_add(doc_paragraph(doc, "FAILED TERMS", TERMS_COLUMN), "%s",
+             sweep_failed_terms_text(sweep));
 }
 
 static void print_findings(const struct sweep_report *report, struct doc *doc)
@@ -374,9 +390,10 @@ static void print_findings(const struct sweep_report *report, struct doc *doc)
     if (report->verbose)
         print_details(sweep, doc);
     else
-        settings_caveat(sweep->scenario, doc_paragraph(doc, "", 0));
+        text_add(doc_paragraph(doc, "", 0), "%s", settings_caveat(sweep->scenario));
     if (report->verbose || sweep->unplanned.hits || !results_main_failover(&sweep->results))
-        sweep_unplanned(sweep, doc_paragraph(doc, "UNPLANNED ELECTIONS", TERMS_COLUMN));
+        text_add(doc_paragraph(doc, "UNPLANNED ELECTIONS", TERMS_COLUMN), "%s",
+                 sweep_unplanned(sweep));
     if (!report->verbose)
         sweep_main_table(sweep, doc);
     sweep_expected(report, doc);

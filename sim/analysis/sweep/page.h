@@ -30,27 +30,27 @@ cJSON *sweep_tree(const struct sweep_report *report);
 /* Returns "raftsim-curves/1": the sweep's percentiles and worst seeds. The caller owns it. */
 cJSON *sweep_curves_json(const struct sweep *sweep);
 /* "PROGRAM COMMAND FILE --set ..": a seed or more may follow. */
-void sweep_command(const struct sweep_report *report, const char *command, struct text *text);
-void sweep_seed_command(const struct sweep_report *report, const char *command, uint64_t seed,
-                        struct text *text);
+const char *sweep_command(const struct sweep_report *report, const char *command);
+const char *sweep_seed_command(const struct sweep_report *report, const char *command,
+                               uint64_t seed);
 
 /* Prints the judgement, the harms that it does not name, and the objectives. */
 void sweep_print_verdict(const struct sweep_report *report, struct doc *doc);
 /* For each harm that is no mere consequence of another, the command that replays a run with it. */
 void sweep_harm_commands(const struct sweep_report *report, struct doc *doc);
 /* Adds the rule or the harm that the runs of a group share, after ": "; or nothing. */
-void sweep_group_text(const struct failure_group *group, struct text *text);
+const char *sweep_group_text(const struct failure_group *group);
 
 /* "3.1 s, 2 terms" or "at least 25 s". */
 void sweep_worst_text(const struct worst *worst, struct text *text);
 /* Terms of all runs that elected nobody, for that reason. */
 uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure);
 /* "split vote (12), lease (3)", or "none". */
-void sweep_failed_terms_text(const struct sweep *sweep, struct text *text);
+const char *sweep_failed_terms_text(const struct sweep *sweep);
 /* The table of what was expected of all runs together, the missed first. */
 void sweep_expected(const struct sweep_report *report, struct doc *doc);
 /* Elections that nothing called for, as a rate with its interval. */
-void sweep_unplanned(const struct sweep *sweep, struct text *text);
+const char *sweep_unplanned(const struct sweep *sweep);
 
 enum sweep_format { SWEEP_TEXT, SWEEP_JSON, SWEEP_CSV };
 /* Prints the sweep, and returns the exit status. Fills in the sweep and the findings of the report.
@@ -99,7 +99,7 @@ void sweep_print_outages(const struct sweep *sweep, struct doc *doc);
 /* The same without outages that the failover accounts for. */
 void sweep_print_outages_briefly(const struct sweep *sweep, struct doc *doc);
 /* Adds "7,960 acknowledged records, up to 240 per run", if any were lost. */
-void sweep_describe_lost_records(const struct sweep *sweep, struct text *text);
+const char *sweep_describe_lost_records(const struct sweep *sweep);
 void sweep_add_outages_json(const struct sweep *sweep, cJSON *object);
 
 #endif

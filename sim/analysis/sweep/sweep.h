@@ -166,7 +166,7 @@ uint64_t sweep_count_strict_failures(const struct sweep *sweep);
 enum light sweep_light(const struct sweep *sweep, int status);
 /* Appends why the sweep passes only with a warning (amber): its harms, or else an objective that is
  * undecided or has a value outside its limit. */
-void sweep_describe_pass_warning(const struct sweep *sweep, struct text *text);
+const char *sweep_describe_pass_warning(const struct sweep *sweep);
 /* Returns true if the sweep has unsafe runs, and in each of them the user's library failed, such as
  * by crashing, before any safety rule was broken. */
 bool sweep_only_library_failed(const struct sweep *sweep);
@@ -174,12 +174,12 @@ bool sweep_only_library_failed(const struct sweep *sweep);
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text);
 /* Adds sweep_harm_text for each of the sweep's harms, if any, most serious first and separated by
  * semicolons. Also says what an older results file lacks. */
-void sweep_harms_text(const struct sweep *sweep, struct text *text);
+const char *sweep_harms_text(const struct sweep *sweep);
 /* Prints sweep_harm_text for each of `harms`, most serious first, as a sentence on its own line. */
 void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, struct doc *doc);
 /* Adds a sentence on the runs that recovered only after their end, and one on the runs whose
  * liveness check was skipped, if there are such runs. */
-void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text);
+const char *sweep_describe_liveness_checks(const struct sweep *sweep);
 /* Adds " in 3 of 40 runs" or " in all 40 runs". */
 void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text);
 /* Adds "light", "harms", "harms_unknown_runs" and "liveness_judged_runs" to a JSON object. */

@@ -53,7 +53,7 @@ static cJSON *tree_of_group(const struct sweep_report *report, const struct fail
     last_output_add_json(item, group->last_output.text);
     if (group->harm < HARM_COUNT)
         cJSON_AddStringToObject(item, "harm", harm_at(group->harm)->name);
-    sweep_command(report, "run", &replay);
+    text_add(&replay, "%s", sweep_command(report, "run"));
     text_add(&replay, " --seed %" PRIu64, group->seed);
     cJSON_AddStringToObject(item, "replay", text_of(&replay));
     text_close(&replay);
@@ -68,9 +68,10 @@ static void add_harms(cJSON *object, const struct sweep_report *report)
     cJSON *item = cJSON_GetObjectItemCaseSensitive(object, "harms")->child;
     for (uint32_t left = sweep_harms(sweep); left; item = item->next) {
         struct text replay = {0};
-        sweep_seed_command(report, "run",
-                           sweep->harms[harms_pop_most_serious(&left, sweep->outweighed)].seed,
-                           &replay);
+        text_add(&replay, "%s",
+                 sweep_seed_command(
+                     report, "run",
+                     sweep->harms[harms_pop_most_serious(&left, sweep->outweighed)].seed));
         cJSON_AddStringToObject(item, "replay", text_of(&replay));
         text_close(&replay);
     }

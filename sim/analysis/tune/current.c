@@ -64,7 +64,7 @@ static struct judgement judge_rate(const struct tune *tune, const struct needles
     else if (!passes && !may_exceed)
         text_add(text, "the delays were not measured. With the assumed delays, ");
     text_add(text, "a timeout of %s ", timeout_words(&tune->scenario->nodes[1].options).text);
-    needless_text(needless, true, text);
+    text_add(text, "%s", needless_text(needless, true));
     text_add(text, " The limit is %s per month%s.", per_month(limit).text,
              may_exceed && !exceeds ? ", and the true rate may be above or below it" : "");
     return judgement;

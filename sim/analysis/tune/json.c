@@ -115,7 +115,8 @@ static void add_recommended(cJSON *object, const struct tune *tune)
     add_timer_flags(&text, &chosen->timers);
     cJSON_AddStringToObject(one, "flags", text.count ? text_of(&text) + 1 : "");
     text_clear(&text);
-    system_describe_raft_changes(tune->scenario->preset, NULL, &chosen->timers, &text);
+    text_add(&text, "%s",
+             system_describe_raft_changes(tune->scenario->preset, NULL, &chosen->timers));
     tree_add_text(one, "own_names", text.count ? text_of(&text) : NULL);
     text_close(&text);
 }
@@ -193,7 +194,7 @@ cJSON *tune_tree(const struct tune_report *report)
     add_few_samples(tune, &text);
     tree_add_text(object, "few_samples", text.count ? text_of(&text) : NULL);
     text_clear(&text);
-    describe_system_caveat(tune->scenario, &text);
+    text_add(&text, "%s", describe_system_caveat(tune->scenario));
     tree_add_text(object, "system_caveat", text.count ? text_of(&text) : NULL);
     text_clear(&text);
     add_again(report, &text);

@@ -68,7 +68,7 @@ static void add_drawback(const struct tune *tune, struct text *text)
     } else if (first_unmet_objective(&chosen->objectives) ||
                objectives_amber_reason(&chosen->objectives)) {
         text_add(text, " With it, ");
-        objective_reason_text(deciding_objective(&chosen->objectives), text);
+        text_add(text, "%s", objective_reason_text(deciding_objective(&chosen->objectives)));
         text_add(text, ".");
     } else if (harm != HARM_COUNT) {
         text_add(text, " This does not fix the scenario's harm: %s.", harm_at(harm)->title);

@@ -46,7 +46,7 @@ void tune_options(const struct tune *tune, bool all, struct doc *doc)
     char label[64];
     snprintf(label, sizeof label, "  %s",
              short_name(scenario->preset ? scenario->preset : "", 9).text);
-    system_timers_as_config_text(scenario->preset, timers, &setting);
+    text_add(&setting, "%s", system_timers_as_config_text(scenario->preset, timers));
     print_setting(label, "In the system's own settings:", &setting, doc);
 }
 
@@ -85,7 +85,7 @@ void tune_print_advice(const struct tune *tune, struct doc *doc)
         return;
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "This setting ");
-    needless_text(&chosen->needless, false, text);
+    text_add(text, "%s", needless_text(&chosen->needless, false));
     add_p99(chosen, now, text);
     if (now && now != chosen && now->flaw != FLAW_NONE) {
         text_add(text, " ");
@@ -116,7 +116,7 @@ void tune_objectives(const struct tune *tune, struct doc *doc)
 /* Without the interval where that is too wide for the page. */
 static void add_needless(struct text *text, const struct needless *needless, int room)
 {
-    needless_rate_text(needless, text);
+    text_add(text, "%s", needless_rate_text(needless));
     if ((int)text->count <= room || !needless_is_measured(needless))
         return;
     text_clear(text);
@@ -338,12 +338,12 @@ void tune_scenario_words(const struct tune *tune, bool with_settings, struct doc
     struct text *head = doc_paragraph(doc, "\n", 0);
     if (with_settings) {
         text_add(head, "%s: ", tune->scenario->name);
-        settings_words(tune->scenario, head);
+        text_add(head, "%s", settings_words(tune->scenario));
     } else {
-        settings_caveat(tune->scenario, head);
+        text_add(head, "%s", settings_caveat(tune->scenario));
     }
-    warn_if_system_would_not_start(tune->scenario, doc_paragraph(doc, "", 0));
-    warn_if_transport_is_unrealistic(tune->scenario, "--set", doc_paragraph(doc, "", 0));
+    text_add(doc_paragraph(doc, "", 0), "%s", system_start_warning(tune->scenario));
+    text_add(doc_paragraph(doc, "", 0), "%s", transport_warning(tune->scenario, "--set"));
 }
 
 void tune_page(const struct tune_report *report, FILE *out)

@@ -255,7 +255,7 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     }
     if (trial->verdict.rating == RATING_WORSE) {
         struct text loss = {0};
-        change_loss_text(&trial->verdict, "now", &loss);
+        text_add(&loss, "%s", change_loss_text(&trial->verdict, "now"));
         snprintf(candidate->loss, sizeof candidate->loss, "%s", text_of(&loss));
         text_close(&loss);
     }

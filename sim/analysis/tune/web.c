@@ -22,7 +22,7 @@ static struct short_text needless_elections_text(const struct candidate *one)
 {
     struct short_text value = per_month(one->needless.rate);
     struct text text = {0};
-    needless_rate_text(&one->needless, &text);
+    text_add(&text, "%s", needless_rate_text(&one->needless));
     if (!needless_is_measured(&one->needless) || one->needless.rate * DAYS_A_MONTH < 0.01)
         snprintf(value.text, sizeof value.text, "%s", text_of(&text));
     text_close(&text);

@@ -58,7 +58,7 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
     }
     if (one->flaw == FLAW_UNPLANNED || one->flaw == FLAW_UNKNOWN) {
         text_add(text, "A timeout of %s ", timeout_words(&one->timers).text);
-        needless_text(&one->needless, true, text);
+        text_add(text, "%s", needless_text(&one->needless, true));
         return;
     }
     text_add(text, "At %s, ", timeout_words(&one->timers).text);
@@ -75,7 +75,8 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
         text_add(text, "the scenario misses %s (%s)", one->missed.name, one->missed.value);
     } else if (one->flaw == FLAW_UNDECIDED) {
         text_add(text, "raftsim cannot decide ");
-        objective_name_text(objectives_find(&one->objectives, OBJECTIVE_UNDECIDED), text);
+        text_add(text, "%s",
+                 objective_name_text(objectives_find(&one->objectives, OBJECTIVE_UNDECIDED)));
     } else if (one->flaw == FLAW_WORSE) {
         text_add(text, "the results are worse: %s", one->loss);
     } else if (one->flaw == FLAW_REFUSED) {
@@ -285,7 +286,7 @@ void add_placeholders(const struct tune *tune, struct text *text)
 {
     if (!tune->placeholders)
         return;
-    placeholders_text(tune->scenario, text);
+    text_add(text, "%s", placeholders_text(tune->scenario));
     text_add(text, " Until then, these results may not apply to your cluster, and raftsim does not "
                    "recommend shorter timeouts.");
 }
@@ -348,7 +349,7 @@ void add_basis(const struct tune *tune, struct text *text)
 
 void add_again(const struct tune_report *report, struct text *text)
 {
-    settings_add_command(report->settings, report->program, "tune", report->file, text);
+    text_add(text, "%s", settings_command(report->settings, report->program, "tune", report->file));
     text_add(text, "%s", report->flags);
 }
 
@@ -360,7 +361,7 @@ void add_check(const struct tune_report *report, struct text *text)
     text_shell(text, report->program);
     text_add(text, " compare ");
     text_shell(text, report->file);
-    settings_add_as(report->settings, "--both", text);
+    text_add(text, "%s", settings_flags_as(report->settings, "--both"));
     add_timer_flags(text, &chosen_of(tune)->timers);
     text_add(text, " --seeds %" PRIu64 "..%" PRIu64, tune->last + 1, tune->last + 2000);
 }

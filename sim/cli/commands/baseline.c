@@ -190,7 +190,7 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         doc_print(doc, "saved %s: seeds %s, %s\n", text_of(&shown), text_of(&seeds), metric);
         objectives_write(&job->objectives, NULL, doc);
         notes_print(&job->scenario, NULL, doc);
-        settings_caveat(&job->scenario, doc_paragraph(doc, "", 4));
+        text_add(doc_paragraph(doc, "", 4), "%s", settings_caveat(&job->scenario));
         for (uint32_t place = 0; place < HARM_ROWS; place++) {
             uint32_t row = harms_row_by_seriousness(&harms, place);
             if (harms.rows[row].runs[1])
@@ -226,7 +226,7 @@ static void print_not_saved(struct job *job, const struct runs *runs, const char
 {
     struct text why = {0};
     if (status_of(runs) == STATUS_HELD)
-        baseline_failed_runs_text(runs, 0, &why);
+        text_add(&why, "%s", baseline_failed_runs_text(runs, 0));
     else
         text_add(&why, runs->lost ? "raftsim crashed on a seed" : "interrupted");
     refuse(&job->error, "%s: not saved: %s", path, text_of(&why));
@@ -242,7 +242,8 @@ static int judge_saved(const struct job *job, struct baseline_output *output)
     if (status != STATUS_HELD) {
         struct judgement judgement = {.word = judgement_word_for(status, LIGHT_RED)};
         text_add(&judgement.reason, "%s: ", job->scenario.name);
-        objective_reason_text(deciding_objective(&job->objectives), &judgement.reason);
+        text_add(&judgement.reason, "%s",
+                 objective_reason_text(deciding_objective(&job->objectives)));
         keep_if_most_serious(output, judgement, status);
     }
     return status;
@@ -307,17 +308,18 @@ static void print_check(const struct job *job, const struct baseline_check *chec
                   short_counted(check->runs->added, "seed").text);
     objectives_write(&check->objectives, NULL, doc);
     notes_print(&job->scenario, NULL, doc);
-    settings_caveat(&job->scenario, doc_paragraph(doc, "", 4));
-    baseline_veto_text(check, doc_paragraph(doc, "", 4));
+    text_add(doc_paragraph(doc, "", 4), "%s", settings_caveat(&job->scenario));
+    text_add(doc_paragraph(doc, "", 4), "%s", baseline_veto_text(check));
     if (!is_broken(check->verdict))
         baseline_write_changes(check, doc);
     text_add(doc_paragraph(doc, "", 4), "%s", text_of(&check->upgrade));
     if (!is_broken(check->verdict) && !objectives_find(&check->objectives, OBJECTIVE_MISSED) &&
         (check->verdict != VERDICT_PASS || check->change.rating == RATING_BETTER)) {
         struct text command = {0};
-        settings_add_command(&job->given->settings.settings, job->program, "baseline save",
-                             job->file, &command);
-        baseline_add_save_flags(check, &command);
+        text_add(&command, "%s",
+                 settings_command(&job->given->settings.settings, job->program, "baseline save",
+                                  job->file));
+        text_add(&command, "%s", baseline_save_flags(check));
         doc_print(doc, "    %s  %s\n",
                   check->model_changed && check->why ? "save again" : "to accept",
                   text_of(&command));

@@ -179,7 +179,7 @@ static bool has_events_in_window(const struct incident *incident)
 static bool refuse_empty_window(const struct logs *logs, struct error *error)
 {
     struct text window = {0};
-    append_since_and_until(logs, &window);
+    text_add(&window, "%s", since_and_until_flags(logs));
     refuse(error, "no election events were logged%s (--since, --until); the logs cover %s",
            text_of(&window), date_range_text(logs).text);
     text_close(&window);

@@ -143,7 +143,7 @@ static void add_flags(const struct explore_flags *given, struct text *text)
     text_add(text, "%s%s%s%s", given->systematic ? " --systematic" : "",
              given->pairs ? " --pairs" : "", given->hosts ? " --hosts" : "",
              given->strict ? " --strict" : "");
-    settings_add_as(&given->settings.settings, "--set", text);
+    text_add(text, "%s", settings_flags_as(&given->settings.settings, "--set"));
 }
 
 static bool check_flags(const struct explore_flags *given, const char *file, struct error *error)
@@ -307,7 +307,7 @@ static int search(struct explore *explore, const struct explore_flags *given,
             steps_text(explore->steps, searched, sizeof searched);
     }
     add_flags(given, &words);
-    settings_add_backends(&given->settings.settings, &backends);
+    text_add(&backends, "%s", settings_backend_flags(&given->settings.settings));
     report->flags = text_of(&words);
     report->backends = text_of(&backends);
     report->searched = searched;

@@ -54,7 +54,7 @@ static void print_files(const char *folder, const char *name, enum drawn drawn)
         text_add(&lines, "/%s.%s\n", name, endings[i]);
     }
     text_add(&script, "./%s.gp", name);
-    draw_advice(drawn, folder, text_of(&script), &lines);
+    text_add(&lines, "%s", draw_advice(drawn, folder, text_of(&script)));
     fputs(text_of(&lines), stdout);
     text_close(&lines);
     text_close(&script);
@@ -98,7 +98,7 @@ static int run_and_plot(const struct picture_plan *page, struct out_folder *fold
     const struct judge *failure = stream_find_violation(run->cluster->stream, LIBRARY_FAILED);
     if (failure) {
         struct text *warning = doc_paragraph(&doc, "warning: ", 0);
-        broken_rule_text(page->scenario, LIBRARY_FAILED, warning);
+        text_add(warning, "%s", broken_rule_text(page->scenario, LIBRARY_FAILED));
         text_add(warning, ": %s", failure->detail);
     }
     last_output_print(run->last_output.text, &doc);
@@ -106,7 +106,7 @@ static int run_and_plot(const struct picture_plan *page, struct out_folder *fold
     objectives_write(&answers, NULL, &doc);
     notes_print(page->scenario, NULL, &doc);
     action_notes_print(run, &doc);
-    settings_caveat(page->scenario, doc_paragraph(&doc, "", 0));
+    text_add(doc_paragraph(&doc, "", 0), "%s", settings_caveat(page->scenario));
     doc_write(&doc, stderr); /* stdout has the paths of files */
     strip_free(strip);
     run_free(run);

@@ -271,7 +271,7 @@ static void print_verdict(const struct study *study)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
     report_print_verdict(study, &doc);
-    settings_caveat(&study->own.scenario, doc_paragraph(&doc, "", 0));
+    text_add(doc_paragraph(&doc, "", 0), "%s", settings_caveat(&study->own.scenario));
     print_results_briefly(study->sweep.results, sweep_harms(&study->sweep), &doc);
     sweep_harm_commands(&study->report, &doc);
     for (uint32_t i = 0; i < study->report.finding_count; i++) {
@@ -320,7 +320,7 @@ static int write_report(struct request *request, struct error *error)
         return status_with_files(STATUS_HELD, false);
     print_verdict(study);
     print_files(request);
-    draw_advice(drawn, request->folder.path, "*.gp", &advice);
+    text_add(&advice, "%s", draw_advice(drawn, request->folder.path, "*.gp"));
     fputs(text_of(&advice), stderr);
     text_close(&advice);
     return sweep_status(&study->sweep, study->findings, study->report.finding_count);

@@ -117,7 +117,7 @@ static void add_failure(struct doc *doc, const struct shrink *shrink)
         text_add(text, "%s: %s%s", harm_at(shrink->harm)->name, first->harm_text,
                  failure == VERDICT_PASS ? "" : "; ");
     if (failure == VERDICT_SAFETY) {
-        broken_rule_text(&shrink->given, first->rule, text);
+        text_add(text, "%s", broken_rule_text(&shrink->given, first->rule));
         text_add(text, " at %s", short_instant(first->broken_ns).text);
         if (strcmp(first->rule, LIBRARY_FAILED) == 0)
             text_add(text, ": %s", first->why);
@@ -162,7 +162,7 @@ static void command_text(const struct shrink *shrink, const char *name, const ch
     text_shell(text, watch->program);
     text_add(text, " %s ", name);
     text_shell(text, out);
-    settings_add_backends(watch->settings, text);
+    text_add(text, "%s", settings_backend_flags(watch->settings));
 }
 
 static void print_page(const struct shrink *shrink, const char *out)

@@ -458,7 +458,7 @@ bool live_can_run_scenario(const struct live_plan *plan, const char *file,
         uint32_t count;
         const char **items = list_overrides(&(struct settings){.count = 0}, &fit, &count);
         text_add(refusal, ". The scenario would run with");
-        settings_add_flags(&(struct settings){count, items}, refusal);
+        text_add(refusal, "%s", settings_flags(&(struct settings){count, items}));
         free(items);
     }
     text_close(&fit);

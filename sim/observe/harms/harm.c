@@ -117,10 +117,12 @@ uint32_t harms_implied(uint32_t set)
     return implied;
 }
 
-void harms_write(uint32_t set, uint32_t outweighed, struct text *text)
+const char *harms_text(uint32_t set, uint32_t outweighed)
 {
+    struct text *text = &(struct text){0};
     for (const char *gap = ""; set; gap = " ")
         text_add(text, "%s%s", gap, harm_at(harms_pop_most_serious(&set, outweighed))->name);
+    return str_take(text);
 }
 
 /* Parses space-separated harm names into a set. Unknown names are skipped. */

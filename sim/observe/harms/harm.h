@@ -4,7 +4,7 @@
 #ifndef SIM_OBSERVE_HARMS_HARM_H
 #define SIM_OBSERVE_HARMS_HARM_H
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/observe/measure/measure.h"
 
 /* A harm's id is its position in the table. A set of harms is a bit mask with one bit per id. */
@@ -162,9 +162,9 @@ uint32_t harms_implied(uint32_t harms);
 uint32_t harms_that_lengthen(const struct metric *metric);
 /* Convert a set of harms to and from space-separated names, as stored in files. The names are
  * written most serious first. Reading skips unknown names. */
-void harms_write(uint32_t harms, uint32_t outweighed, struct text *text);
+const char *harms_text(uint32_t harms, uint32_t outweighed);
 uint32_t harms_read(const char *names);
-/* Recovers the `outweighed` argument of harms_write from the order of the names that it wrote. */
+/* Recovers the `outweighed` argument of harms_text from the order of the names that it wrote. */
 uint32_t harms_parse_below_long_outage(const char *names);
 
 /* ---- helpers for the harm definitions in rows/ ---- */

@@ -236,8 +236,9 @@ struct flow_id decode_client_or_partition(uint32_t encoded)
     return (struct flow_id){encoded / FLOW_KINDS, encoded % FLOW_KINDS};
 }
 
-void client_or_partition_text(const struct scenario *scenario, struct flow_id id, struct text *text)
+const char *client_or_partition_text(const struct scenario *scenario, struct flow_id id)
 {
+    struct text *text = &(struct text){0};
     if (id.kind == FLOW_PARTITION)
         text_add(text, "%s", partition_name(scenario, id.number).text);
     else if (find_consumer_plan(scenario, id))
@@ -246,4 +247,5 @@ void client_or_partition_text(const struct scenario *scenario, struct flow_id id
         text_add(text, "the client");
     else
         text_add(text, "client %u", id.number);
+    return str_take(text);
 }

@@ -4,6 +4,7 @@
 #ifndef SIM_OBSERVE_HARMS_OUTAGES_H
 #define SIM_OBSERVE_HARMS_OUTAGES_H
 
+#include "sim/base/str.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/service.h"
@@ -53,7 +54,6 @@ struct flow_id decode_client_or_partition(uint32_t encoded);
  * client. For a consumer, FLOW_COMMANDS means its requests to the group coordinator. */
 const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id);
 /* Appends a name for `id`: "the client", "client 2", "group billing" or the partition's name. */
-void client_or_partition_text(const struct scenario *scenario, struct flow_id id,
-                              struct text *text);
+const char *client_or_partition_text(const struct scenario *scenario, struct flow_id id);
 
 #endif

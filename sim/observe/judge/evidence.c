@@ -274,7 +274,7 @@ static const char *const sentences[RECORD_KINDS] = {
 static void add_wait(const struct record *stall, struct text *text)
 {
     text_add(text, "%s", short_span(stall->value).text);
-    stall_reason_text(stall, text);
+    text_add(text, "%s", stall_reason_text(stall));
 }
 
 static void add_field(const struct scenario *scenario, const struct record *record, char field,

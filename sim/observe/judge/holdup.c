@@ -31,8 +31,9 @@ struct short_text message_noun(uint8_t kind)
     return noun;
 }
 
-void stall_reason_text(const struct record *stall, struct text *text)
+const char *stall_reason_text(const struct record *stall)
 {
+    struct text *text = &(struct text){0};
     static const char *const reasons[] = {
         [STALL_NONE] = "",
         [STALL_PACKET] = "a TCP packet was lost",
@@ -48,4 +49,5 @@ void stall_reason_text(const struct record *stall, struct text *text)
     text_add(text, "%s because %s", partly ? ", partly" : "", reasons[stall->detail]);
     if (resent && stall->index > 1)
         text_add(text, " %s", short_times(stall->index).text);
+    return str_take(text);
 }

@@ -2,12 +2,12 @@
 #ifndef SIM_OBSERVE_JUDGE_HOLDUP_H
 #define SIM_OBSERVE_JUDGE_HOLDUP_H
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/record.h"
 
 /* Returns the name of an enum raft_message_kind for use in a sentence, such as "vote request". */
 struct short_text message_noun(uint8_t kind);
 /* Appends the reason for a RECORD_STALLED, such as " because a TCP packet was lost". */
-void stall_reason_text(const struct record *stall, struct text *text);
+const char *stall_reason_text(const struct record *stall);
 
 #endif

@@ -3,7 +3,7 @@
 #ifndef SIM_OBSERVE_MEASURE_CATCH_UP_H
 #define SIM_OBSERVE_MEASURE_CATCH_UP_H
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/observe/measure/measure.h"
 
 /* One snapshot on its way to a follower. */
@@ -62,7 +62,6 @@ const struct catch_ups *measures_catch_ups(const struct measures *measures);
 /* Returns the longest open catch-up, or the longest of all if none is open, or NULL. */
 const struct catch_up *find_worst_catch_up(const struct catch_ups *all);
 /* Appends a clause such as "n3 has not caught up after 20 s and 4 snapshots". */
-void catch_up_text(const struct cluster_state *cluster, const struct catch_up *one,
-                   struct text *text);
+const char *catch_up_text(const struct cluster_state *cluster, const struct catch_up *one);
 
 #endif

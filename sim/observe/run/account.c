@@ -306,8 +306,9 @@ uint32_t run_partition_outages(const struct run *run,
 
 /* ---- text ---- */
 
-void account_harm_text(const struct run *run, enum harm_id id, struct text *text)
+const char *account_harm_text(const struct run *run, enum harm_id id)
 {
+    struct text *text = &(struct text){0};
     struct harm_view view = harm_view_of(run->cluster, run->measures);
     view.as_client = harms_have(run->account.excused, id);
     must(view.as_client || harms_have(run->account.harms, id));
@@ -315,6 +316,7 @@ void account_harm_text(const struct run *run, enum harm_id id, struct text *text
     harm_at(id)->text(&view, &sign, text);
     if (view.as_client)
         text_add(text, ", " EXCUSED_REASON);
+    return str_take(text);
 }
 
 /* Returns true if the expectation is an upper bound on a time that the harm increases, measured
@@ -329,8 +331,9 @@ static bool is_whole_run_bound_on_harm_time(const struct expectation *check, enu
            expectation_resolve(check, &ref, &statistic) && ref.metric->kind == METRIC_RUN;
 }
 
-void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text)
+const char *account_limit_text(const struct scenario *scenario, enum harm_id id)
 {
+    struct text *text = &(struct text){0};
     const struct expectation *limit = NULL;
     uint32_t count = 0;
     for (uint32_t i = 0; i < scenario->expect.count; i++)
@@ -338,6 +341,7 @@ void account_limit_text(const struct scenario *scenario, enum harm_id id, struct
             limit = &scenario->expect.items[i];
     if (count == 1 && !harms_have(harms_expected_by_name(scenario), id))
         text_add(text, " The scenario's limit is %s %s.", limit->text, limit->bounds->text);
+    return str_take(text);
 }
 
 uint32_t account_text(const struct run *run, struct text *text)
@@ -346,7 +350,8 @@ uint32_t account_text(const struct run *run, struct text *text)
     const char *gap = "";
     for (uint32_t left = described; left; gap = "; ") {
         text_add(text, "%s", gap);
-        account_harm_text(run, harms_pop_most_serious(&left, run->account.outweighed), text);
+        text_add(text, "%s",
+                 account_harm_text(run, harms_pop_most_serious(&left, run->account.outweighed)));
     }
     return described;
 }

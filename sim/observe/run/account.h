@@ -4,6 +4,7 @@
 #ifndef SIM_OBSERVE_RUN_ACCOUNT_H
 #define SIM_OBSERVE_RUN_ACCOUNT_H
 
+#include "sim/base/str.h"
 #include "sim/observe/run/state.h"
 
 #include "sim/observe/measure/partition_outage.h"
@@ -40,9 +41,9 @@ uint32_t run_partition_outages(const struct run *run,
  * The scenario's author may not have meant that, so this appends a sentence that quotes the limit.
  * Appends nothing if the scenario expects the harm by name, or does not have exactly one such
  * limit. */
-void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text);
+const char *account_limit_text(const struct scenario *scenario, enum harm_id id);
 /* Appends the description of one harm, which must be in account.harms or account.excused. */
-void account_harm_text(const struct run *run, enum harm_id id, struct text *text);
+const char *account_harm_text(const struct run *run, enum harm_id id);
 /* Appends the descriptions of all harms, most serious first, omitting those that another implies.
  * Returns the set that it described. */
 uint32_t account_text(const struct run *run, struct text *text);

@@ -274,8 +274,9 @@ enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error)
     return has_part(drawing, "svg") && !has_part(drawing, "png") ? DRAWN_NO_PNG : DRAWN;
 }
 
-void draw_advice(enum drawn drawn, const char *folder, const char *script, struct text *text)
+const char *draw_advice(enum drawn drawn, const char *folder, const char *script)
 {
+    struct text *text = &(struct text){0};
     if (drawn == DRAWN_NO_PNG)
         text_add(
             text,
@@ -285,10 +286,11 @@ void draw_advice(enum drawn drawn, const char *folder, const char *script, struc
             text,
             "gnuplot is not installed, so raftsim wrote the data and .gp files but no charts.");
     else
-        return;
+        return str_take(text);
     text_add(text, "\nInstall it (on Debian, apt-get install gnuplot-nox), then run: cd ");
     text_shell(text, folder);
     text_add(text, " && gnuplot %s\n", script);
+    return str_take(text);
 }
 
 enum drawn draw_staged(const struct drawing_wanted *wanted)
@@ -308,7 +310,7 @@ bool draw_wanted(const struct drawing_wanted *wanted)
 {
     struct text advice = {0};
     enum drawn drawn = draw_staged(wanted);
-    draw_advice(drawn, wanted->folder->path, "*.gp", &advice);
+    text_add(&advice, "%s", draw_advice(drawn, wanted->folder->path, "*.gp"));
     fputs(text_of(&advice), stderr);
     text_close(&advice);
     return drawn != DRAWN_FAILED;

@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/show/folder/writer.h"
 
 struct drawing {
@@ -58,7 +58,7 @@ enum drawn draw_staged(const struct drawing_wanted *wanted);
 bool draw_wanted(const struct drawing_wanted *wanted);
 /* Adds which pictures are missing and how to get them, if gnuplot or its cairo is missing. `script`
  * is a name or a pattern such as "*.gp". */
-void draw_advice(enum drawn drawn, const char *folder, const char *script, struct text *text);
+const char *draw_advice(enum drawn drawn, const char *folder, const char *script);
 
 /* Words as a text of gnuplot's language, quoted. */
 void draw_quoted(const char *words, struct text *text);

@@ -9,7 +9,7 @@ static void add_name(cJSON *item, const struct run *run, const struct outage *ou
 {
     struct text name = {0};
     if (outage->subject != OUTAGE_OF_LEADER)
-        client_or_partition_text(run->scenario, outage->who, &name);
+        text_add(&name, "%s", client_or_partition_text(run->scenario, outage->who));
     if (outage->who.kind == FLOW_CONSUMER)
         text_add(&name, " on %s",
                  partition_name(run->scenario,

@@ -90,7 +90,7 @@ static void add_rates(cJSON *parent, const struct change_rates *rates)
     add_rate(object, "measured", rates->measured);
     add_rate(object, "simulated", rates->simulated);
     tree_add_text(object, "verdict", rates_verdict(rates));
-    rates_text(rates, &words);
+    text_add(&words, "%s", rates_text(rates));
     tree_add_text(object, "why", text_of(&words));
     text_close(&words);
 }

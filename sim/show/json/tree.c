@@ -103,7 +103,7 @@ void tree_add_harms(cJSON *object, const struct run *run)
         enum harm_id id = harms_pop_most_serious(&left, account->outweighed);
         struct text words = {0};
         cJSON *item = tree_of_harm(id, harms_have(account->expected, id));
-        account_harm_text(run, id, &words);
+        text_add(&words, "%s", account_harm_text(run, id));
         cJSON_AddStringToObject(item, "text", text_of(&words));
         cJSON_AddItemToArray(list, item);
         text_close(&words);

@@ -180,7 +180,7 @@ static void add_network(cJSON *object, const struct scenario *scenario)
         tree_add_text(network, "connections", scenario->connections.style->name);
     if (least_bandwidth(scenario))
         tree_add_count(network, "least_bits_per_second", least_bandwidth(scenario));
-    warn_if_transport_is_unrealistic(scenario, "--set", &caveat);
+    text_add(&caveat, "%s", transport_warning(scenario, "--set"));
     if (caveat.count)
         tree_add_text(network, "caveat", text_of(&caveat));
     text_close(&caveat);
@@ -189,7 +189,7 @@ static void add_network(cJSON *object, const struct scenario *scenario)
 static void add_system(cJSON *object, const struct scenario *scenario)
 {
     struct text caveat = {0};
-    describe_system_caveat(scenario, &caveat);
+    text_add(&caveat, "%s", describe_system_caveat(scenario));
     if (caveat.count)
         tree_add_text(object, "system_caveat", text_of(&caveat));
     text_close(&caveat);
@@ -224,7 +224,7 @@ static void write_json(const struct report *report, FILE *out)
     tree_add_partitions(object, run);
     if (!report->brief && !report->live)
         page_add_json(report, object);
-    report_replay(report, &replay);
+    text_add(&replay, "%s", report_replay(report));
     cJSON_AddStringToObject(object, "replay", text_of(&replay));
     tree_print(object, out);
     cJSON_Delete(object);

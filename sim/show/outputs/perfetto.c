@@ -183,7 +183,7 @@ static void add_fault_slices(struct trace *trace, struct track *track)
         uint64_t end_ns =
             deed_is_lasting(fault) ? clamp_to_run_end(trace, spans[i].end_ns) : spans[i].begin_ns;
         struct text name = {0};
-        deed_text(&page, fault, &name);
+        text_add(&name, "%s", deed_text(&page, fault));
         add_track_slice(trace, track, text_of(&name),
                         (struct slice){spans[i].begin_ns, end_ns, NULL});
         text_close(&name);
@@ -474,7 +474,7 @@ static void add_partition_tracks(struct trace *trace)
         struct text name = {0};
         add_leader_slice(trace, track, last[outage->partition], outage->begin_ns);
         text_add(&name, "no leader: ");
-        partition_loss_text(trace->report->run->cluster, outage, &name);
+        text_add(&name, "%s", partition_loss_text(trace->report->run->cluster, outage));
         add_track_slice(
             trace, track, text_of(&name),
             (struct slice){outage->begin_ns, clamp_to_run_end(trace, outage->end_ns), NULL});
@@ -504,7 +504,7 @@ static void write_header(const struct trace *trace, FILE *out)
     const struct run *run = trace->report->run;
     struct text replay = {0};
     cJSON *about = cJSON_CreateObject();
-    report_replay(trace->report, &replay);
+    text_add(&replay, "%s", report_replay(trace->report));
     cJSON_AddStringToObject(about, "scenario", trace->scenario->name);
     tree_add_count(about, "seed", run->seed);
     cJSON_AddStringToObject(about, "verdict", verdict_name(run_verdict_with_objectives(run)));

@@ -74,7 +74,7 @@ static size_t add_fault(struct plot *plot, const struct span *spans, size_t coun
     *fault = (struct plot_fault){.begin_ns = spans[0].begin_ns, .end_ns = end_ns};
     if (end_ns > plot->report->run->simulated_ns)
         fault->end_ns = plot->report->run->simulated_ns;
-    deed_text(&page, &joined, &fault->label);
+    text_add(&fault->label, "%s", deed_text(&page, &joined));
     return used;
 }
 

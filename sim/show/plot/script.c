@@ -106,10 +106,11 @@ static struct short_text filling(const struct look_style *style)
 static size_t subtitle_text(const struct run *run, struct text *text)
 {
     struct judgement judgement = run_judgement(run);
-    judgement_append(&judgement, text);
+    text_add(text, "%s", judgement_line(&judgement));
     for (uint32_t left = run_further_harms(run); left;) {
         text_add(text, "; ");
-        account_harm_text(run, harms_pop_most_serious(&left, run->account.outweighed), text);
+        text_add(text, "%s",
+                 account_harm_text(run, harms_pop_most_serious(&left, run->account.outweighed)));
     }
     judgement_close(&judgement);
     size_t end = text_fitting(text_of(text), SUBTITLE_COLUMNS);
@@ -422,7 +423,7 @@ static void foot(const struct sheet *sheet)
 static void arrange(struct sheet *sheet)
 {
     struct text command = {0};
-    report_replay(sheet->plot->report, &command);
+    text_add(&command, "%s", report_replay(sheet->plot->report));
     add_command(&sheet->foot, "again  ", text_of(&command), COMMAND_COLUMNS);
     text_close(&command);
     uint32_t rows = plot_rows(sheet->plot);

@@ -47,7 +47,7 @@ static void add_row(const struct page *page, const struct deed *deed)
     text_add(&label, "%*s", WORDS_COLUMN - 2, short_whole_ms(deed->began_ns).text);
     struct text *text = doc_paragraph(page->doc, text_of(&label), WORDS_COLUMN);
     text_close(&label);
-    deed_text(page, deed, text);
+    text_add(text, "%s", deed_text(page, deed));
     add_role(page, deed, text);
     if (deed_is_lasting(deed)) {
         text_add(text, ", ");

@@ -12,7 +12,7 @@ static void add_nodes(const struct page *page, const struct raft_set *nodes, str
     if (count > 1 && raft_set_count(nodes) == count)
         text_add(text, "all");
     else
-        page_set(page, nodes, WIDTH, text);
+        text_add(text, "%s", page_set(page, nodes, WIDTH));
 }
 
 static void add_sides(const struct page *page, const struct deed *deed, struct text *text)
@@ -43,8 +43,9 @@ const char *dial_obstacle(const struct deed *deed)
     return by->choices[choice];
 }
 
-void deed_text(const struct page *page, const struct deed *deed, struct text *text)
+const char *deed_text(const struct page *page, const struct deed *deed)
 {
+    struct text *text = &(struct text){0};
     text_add(text, "%s", deed->action->name);
     if (deed->side_count) {
         add_sides(page, deed, text);
@@ -65,6 +66,7 @@ void deed_text(const struct page *page, const struct deed *deed, struct text *te
         text_add(text, " with resets");
     if (dial_obstacle(deed))
         text_add(text, " by %s", dial_obstacle(deed));
+    return str_take(text);
 }
 
 struct short_text short_whole_ms(uint64_t at_ns)

@@ -192,7 +192,7 @@ static struct campaign_row row_of(const struct page *page, const struct campaign
                                .failure = campaign->failure,
                                .unsure = campaign->ended ? NULL : "undecided"};
     struct text votes = {0};
-    page_set(page, &campaign->votes, CAMPAIGN_VOTES_WIDTH, &votes);
+    text_add(&votes, "%s", page_set(page, &campaign->votes, CAMPAIGN_VOTES_WIDTH));
     snprintf(row.votes, sizeof row.votes, "%s", text_of(&votes));
     text_close(&votes);
     if (!campaign_is_seen(page->report->run->cluster, campaign)) {

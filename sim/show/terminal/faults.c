@@ -34,7 +34,7 @@ static size_t add_joined(const struct page *page, const struct span *spans, size
 {
     struct deed joined;
     size_t used = deeds_join(page->report->run->cluster, spans, count, &joined);
-    deed_text(page, &joined, text);
+    text_add(text, "%s", deed_text(page, &joined));
     if (deed_is_lasting(&joined)) {
         text_add(text, " (");
         deed_end_text(page, &joined, text);

@@ -29,7 +29,10 @@ static void brief_foot(const struct page *page)
     if (run_verdict_colour(page->report->run) != LIGHT_GREEN)
         return;
     doc_print(page->doc, "\n");
-    (make_can(page) ? add_make : page_seed_command)(page, "plot", page_command(page, "plot"));
+    if (make_can(page))
+        add_make(page, "plot", page_command(page, "plot"));
+    else
+        text_add(page_command(page, "plot"), "%s", page_seed_command(page, "plot"));
 }
 
 static void all_commands(const struct page *page)
@@ -37,16 +40,19 @@ static void all_commands(const struct page *page)
     if (make_can(page))
         add_make(page, "sim", page_command(page, "again"));
     else
-        report_replay(page->report, page_command(page, "again"));
-    page_seed_command(page, "explain", page_command(page, "why"));
+        text_add(page_command(page, "again"), "%s", report_replay(page->report));
+    text_add(page_command(page, "why"), "%s", page_seed_command(page, "explain"));
     struct text *trace = page_command(page, "trace");
-    report_replay(page->report, trace);
+    text_add(trace, "%s", report_replay(page->report));
     text_add(trace, " --trace ");
     text_file_name(trace, page->scenario->given_name);
     text_add(trace, ".jsonl");
-    (make_can(page) ? add_make : page_seed_command)(page, "plot", page_command(page, "plot"));
+    if (make_can(page))
+        add_make(page, "plot", page_command(page, "plot"));
+    else
+        text_add(page_command(page, "plot"), "%s", page_seed_command(page, "plot"));
     struct text *sweep = page_command(page, "how often");
-    report_command(page->report, "sweep", sweep);
+    text_add(sweep, "%s", report_command(page->report, "sweep"));
     text_add(sweep, " --seeds 1..%d", SWEEP_SEEDS);
 }
 

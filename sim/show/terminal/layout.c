@@ -7,10 +7,12 @@ struct text *page_command(const struct page *page, const char *label)
     return doc_command(page->doc, label, 11);
 }
 
-void page_seed_command(const struct page *page, const char *command, struct text *text)
+const char *page_seed_command(const struct page *page, const char *command)
 {
-    report_command(page->report, command, text);
+    struct text *text = &(struct text){0};
+    text_add(text, "%s", report_command(page->report, command));
     text_add(text, " --seed %" PRIu64, page->report->run->seed);
+    return str_take(text);
 }
 
 struct short_text page_node(const struct page *page, uint32_t node)
@@ -19,8 +21,9 @@ struct short_text page_node(const struct page *page, uint32_t node)
                 : (struct short_text){{0}};
 }
 
-void page_set(const struct page *page, const struct raft_set *set, size_t width, struct text *text)
+const char *page_set(const struct page *page, const struct raft_set *set, size_t width)
 {
+    struct text *text = &(struct text){0};
     struct text names = {0};
     uint32_t count = raft_set_count(set);
     for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id)) {
@@ -33,6 +36,7 @@ void page_set(const struct page *page, const struct raft_set *set, size_t width,
     else
         text_add(text, "%u nodes", count);
     text_close(&names);
+    return str_take(text);
 }
 
 bool page_shows(const struct page *page, uint32_t episode)

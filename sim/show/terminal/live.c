@@ -8,28 +8,34 @@
 #include "sim/show/terminal/page.h"
 #include "sim/show/times.h"
 
-void describe_server(const struct server *server, struct text *text)
+const char *describe_server(const struct server *server)
 {
+    struct text *text = &(struct text){0};
     if (server_reports_steps(server)) {
         text_add(text, "the built-in core over TCP and TLS");
-        return;
+        return str_take(text);
     }
     text_add(text, "%s ", server->system->name);
     text_escape(text, server->version);
+    return str_take(text);
 }
 
-void describe_scheduling_delays(const struct lateness *lateness, struct text *text)
+const char *describe_scheduling_delays(const struct lateness *lateness)
 {
+    struct text *text = &(struct text){0};
     text_add(text, "scheduling delays reached %s (p99 %s)", short_span(lateness->max_ns).text,
              short_span(lateness->p99_ns).text);
+    return str_take(text);
 }
 
-void describe_unchecked_harms(uint32_t harms, struct text *text)
+const char *describe_unchecked_harms(uint32_t harms)
 {
+    struct text *text = &(struct text){0};
     const char *gap = " A live run cannot fully check for these harms: ";
     for (uint32_t left = harms; left; left &= left - 1, gap = "; ")
         text_add(text, "%s%s", gap, harm_at(harms_first_in_table(left))->title);
     text_add(text, "%s", harms ? "." : "");
+    return str_take(text);
 }
 
 /* Returns true if a single action of the scenario both removes and adds a member. */
@@ -41,24 +47,28 @@ static bool replaces_members(const struct scenario *scenario)
     return false;
 }
 
-void describe_live_overrides(const struct settings *changes, struct text *text)
+const char *describe_live_overrides(const struct settings *changes)
 {
+    struct text *text = &(struct text){0};
     for (uint32_t i = 0; i < changes->count; i++)
         text_add(text, "%s%s",
                  i ? ", " : " To run real processes, raftsim changed these settings: ",
                  changes->items[i]);
     text_add(text, "%s", changes->count ? "." : "");
+    return str_take(text);
 }
 
-void describe_overridden_defaults(const struct server *server, const struct scenario *scenario,
-                                  struct text *text)
+const char *describe_overridden_defaults(const struct server *server,
+                                         const struct scenario *scenario)
 {
+    struct text *text = &(struct text){0};
     if (!server->system->overridden_defaults)
-        return;
+        return str_take(text);
     struct settings overrides = server->system->overridden_defaults(scenario);
     text_add(text, " Besides the scenario's settings, these override the server's defaults:");
     for (uint32_t i = 0; i < overrides.count; i++)
         text_add(text, " %s%c", overrides.items[i], i + 1 < overrides.count ? ',' : '.');
+    return str_take(text);
 }
 
 void page_print_live_run_details(const struct page *page)
@@ -69,7 +79,7 @@ void page_print_live_run_details(const struct page *page)
         return;
     struct text *text = doc_paragraph(page->doc, "", 0);
     text_add(text, "This run used real processes of ");
-    describe_server(live->server, text);
+    text_add(text, "%s", describe_server(live->server));
     text_add(text, ". The clock started once all were up, which took %s",
              short_span(live->warm_up_ns).text);
     text_add(text,
@@ -84,9 +94,10 @@ void page_print_live_run_details(const struct page *page)
         text_add(
             text,
             " Replacing a member takes two membership changes, a removal and then an addition.");
-    describe_unchecked_harms(outcome_unchecked_harms(page->report->outcome, cluster), text);
-    describe_live_overrides(&live->changes, text);
-    describe_overridden_defaults(live->server, page->scenario, text);
+    text_add(text, "%s",
+             describe_unchecked_harms(outcome_unchecked_harms(page->report->outcome, cluster)));
+    text_add(text, "%s", describe_live_overrides(&live->changes));
+    text_add(text, "%s", describe_overridden_defaults(live->server, page->scenario));
 }
 
 /* Prints a warning if a live run's scheduling delays were too long to trust its times. */
@@ -97,7 +108,7 @@ void page_warn_of_scheduling_delays(const struct page *page)
         return;
     struct text *text = doc_paragraph(page->doc, "", 0);
     text_add(text, "Do not trust these times: ");
-    describe_scheduling_delays(&live->lateness, text);
+    text_add(text, "%s", describe_scheduling_delays(&live->lateness));
     text_add(
         text,
         ", which is too long for an election timeout of %s. Repeat the run on an idle machine.",
@@ -159,12 +170,13 @@ void page_print_live_footer(const struct page *page)
     times_print(&report->live->times, page->doc);
     struct text *text = doc_paragraph(page->doc, "", 0);
     text_add(text, "seed %" PRIu64 "; live runs are not reproducible; ", report->run->seed);
-    describe_scheduling_delays(&report->live->lateness, text);
-    report_replay(report, page_command(page, "again"));
+    text_add(text, "%s", describe_scheduling_delays(&report->live->lateness));
+    text_add(page_command(page, "again"), "%s", report_replay(report));
     text = page_command(page, "simulated");
-    settings_add_command(report->simulated, report->program, "run", page->scenario->file, text);
+    text_add(text, "%s",
+             settings_command(report->simulated, report->program, "run", page->scenario->file));
     text_add(text, " --seed %" PRIu64, report->run->seed);
     text = page_command(page, "both");
-    report_command(report, "live", text);
+    text_add(text, "%s", report_command(report, "live"));
     text_add(text, "%s --runs 30", report->flags);
 }

@@ -45,7 +45,7 @@ static void open_row(const struct page *page, const struct deed *deed)
         raft_set_remove(&left, id);
     bool removes_last = !action_does(deed->action, EFFECT(ADDS_MEMBER)) && !raft_set_next(&left, 0);
     text_add(what, "\"");
-    deed_text(page, deed, what);
+    text_add(what, "%s", deed_text(page, deed));
     text_add(what, removes_last ? "\" was refused because the last voter cannot be removed"
                                 : "\" was not committed by the end of the run");
 }

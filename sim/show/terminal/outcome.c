@@ -7,8 +7,9 @@
 
 enum { PARTITIONS_SHOWN = 6, WORDS_COLUMN = 24 };
 
-void outcome_describe(const struct outcome_comparison *comparison, struct text *text)
+const char *outcome_describe(const struct outcome_comparison *comparison)
 {
+    struct text *text = &(struct text){0};
     text_add(text, "%s of %s simulated seeds share%s this outcome",
              comparison->sharing ? short_count(comparison->sharing).text : "None",
              short_count(comparison->seeds).text, comparison->sharing > 1 ? "" : "s");
@@ -19,6 +20,7 @@ void outcome_describe(const struct outcome_comparison *comparison, struct text *
                  comparison->same_faults);
     text_add(text, ".%s",
              comparison->better == comparison->seeds ? " Every seed ends better." : "");
+    return str_take(text);
 }
 
 static struct raft_set brokers_in(const struct outcome_period *period)

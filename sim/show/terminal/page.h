@@ -29,17 +29,17 @@ struct text *page_event(const struct page *page, uint64_t at_ns);
 /* Opens a line with a label, for a command to copy. */
 struct text *page_command(const struct page *page, const char *label);
 /* Adds the command that gives this run to "explain", "plot" or "shrink". */
-void page_seed_command(const struct page *page, const char *command, struct text *text);
+const char *page_seed_command(const struct page *page, const char *command);
 /* The node's name, cut to the page's width for names; "" for node 0. */
 struct short_text page_node(const struct page *page, uint32_t node);
 /* Names of a set, apart by spaces; or how many when they are wider than `width`. */
-void page_set(const struct page *page, const struct raft_set *set, size_t width, struct text *text);
+const char *page_set(const struct page *page, const struct raft_set *set, size_t width);
 bool page_shows(const struct page *page, uint32_t episode);
 /* How long the episode lasted, an unended one longest of all. */
 uint64_t episode_length(const struct episode *episode);
 
 /* What an item of the plan did: "crash n1", "partition n1 n2 | n3". */
-void deed_text(const struct page *page, const struct deed *deed, struct text *text);
+const char *deed_text(const struct page *page, const struct deed *deed);
 /* When a lasting fault ended: "until 8 s", "to the end". */
 void deed_end_text(const struct page *page, const struct deed *deed, struct text *text);
 /* A time, rounded down to whole milliseconds: "5 s", "5.25 s". */
@@ -56,14 +56,14 @@ size_t deeds_join(const struct cluster_state *cluster, const struct span *spans,
 /* Opens the first line of a page: "leader-crash: 5 nodes, preset etcd-3.5". */
 struct text *scenario_title(const struct scenario *scenario, struct doc *doc);
 /* "5 nodes, preset etcd-3.5 (tick 100 ms, ..), one-way 1-5 ms, .." */
-void settings_words(const struct scenario *scenario, struct text *text);
+const char *settings_words(const struct scenario *scenario);
 /* The part that even a brief page must show: which settings were read, and which were ignored. */
-void settings_caveat(const struct scenario *scenario, struct text *text);
+const char *settings_caveat(const struct scenario *scenario);
 /* Adds a sentence for each library that declares its timeouts. */
-void settings_declared_timeouts(const struct scenario *scenario, struct text *text);
+const char *settings_declared_timeouts(const struct scenario *scenario);
 
 /* Adds what the verdict's reason leaves out: further harms, and why the run is not called live. */
-void verdict_caveats_text(const struct run *run, struct text *text);
+const char *verdict_caveats_text(const struct run *run);
 
 /* A row of four cells: passed or failed, what, wanted, got. Returns the last. */
 struct text *finding_cells(const struct expectation_result *finding, struct doc *doc);
@@ -102,17 +102,17 @@ void page_foot(const struct page *page);
 struct server;
 struct lateness;
 /* Appends the name and version of the server that a live run used, such as "etcd 3.6.18". */
-void describe_server(const struct server *server, struct text *text);
+const char *describe_server(const struct server *server);
 /* "scheduling delays reached 3 ms (p99 0.2 ms)" */
-void describe_scheduling_delays(const struct lateness *lateness, struct text *text);
+const char *describe_scheduling_delays(const struct lateness *lateness);
 /* Appends a space and a sentence that lists the harms in the bit set `harms` as ones that a live
  * run cannot fully check for. Appends nothing for an empty set. */
-void describe_unchecked_harms(uint32_t harms, struct text *text);
+const char *describe_unchecked_harms(uint32_t harms);
 /* Adds a space and a sentence that names each change; nothing if there is none. */
-void describe_live_overrides(const struct settings *changes, struct text *text);
+const char *describe_live_overrides(const struct settings *changes);
 /* Appends a sentence on the server's own defaults that raftsim overrides, if it lists them. */
-void describe_overridden_defaults(const struct server *server, const struct scenario *scenario,
-                                  struct text *text);
+const char *describe_overridden_defaults(const struct server *server,
+                                         const struct scenario *scenario);
 /* These print parts of a live run's report, and nothing for a simulated run. The first prints which
  * servers were used, how long they took to start, what such a run cannot observe, and which
  * settings were changed for it. */

@@ -122,7 +122,7 @@ static void reassignments_row(const struct page *page)
         if (!deed->partition_count)
             continue;
         text_add(text, text->count ? ", " : "Still in progress when the run ended: ");
-        deed_text(page, deed, text);
+        text_add(text, "%s", deed_text(page, deed));
     }
     if (text->count)
         text_add(text, ". A reassignment waits until all new replicas are in the ISR.");

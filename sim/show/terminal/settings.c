@@ -123,7 +123,7 @@ static void add_backends(struct text *text, const struct scenario *scenario)
         }
         build = backend->build;
     }
-    ignored_options_text(&scenario->ignored, ", which IGNORES ", text);
+    text_add(text, "%s", ignored_options_text(&scenario->ignored, ", which IGNORES "));
 }
 
 /* A node that has the cluster's settings; the first if all nodes are overridden. */
@@ -207,8 +207,9 @@ static void add_topics(struct text *text, const struct scenario *scenario)
                  scenario->layout.partition_count);
 }
 
-void settings_words(const struct scenario *scenario, struct text *text)
+const char *settings_words(const struct scenario *scenario)
 {
+    struct text *text = &(struct text){0};
     uint32_t voters = raft_set_count(&scenario->members.voters);
     text_add(text, "%u node%s", scenario->node_count, scenario->node_count == 1 ? "" : "s");
     if (voters != scenario->node_count)
@@ -224,6 +225,7 @@ void settings_words(const struct scenario *scenario, struct text *text)
     }
     if (scenario->deployed)
         text_add(text, ", settings from %s", scenario->deployed);
+    return str_take(text);
 }
 
 struct text *scenario_title(const struct scenario *scenario, struct doc *doc)
@@ -247,7 +249,7 @@ void page_title(const struct page *page)
 static bool ignores_settings(const struct scenario *scenario)
 {
     struct text text = {0};
-    ignored_options_text(&scenario->ignored, "", &text);
+    text_add(&text, "%s", ignored_options_text(&scenario->ignored, ""));
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         text_add(&text, "%s", ignored_settings(scenario, id));
     bool any = text.count > 0;
@@ -255,8 +257,9 @@ static bool ignores_settings(const struct scenario *scenario)
     return any;
 }
 
-void settings_declared_timeouts(const struct scenario *scenario, struct text *text)
+const char *settings_declared_timeouts(const struct scenario *scenario)
 {
+    struct text *text = &(struct text){0};
     uint64_t build = 0;
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         const struct node_plan *node = &scenario->nodes[id];
@@ -269,19 +272,22 @@ void settings_declared_timeouts(const struct scenario *scenario, struct text *te
         add_timers(text, &node->options);
         text_add(text, "), which replace the scenario's.");
     }
+    return str_take(text);
 }
 
-void settings_caveat(const struct scenario *scenario, struct text *text)
+const char *settings_caveat(const struct scenario *scenario)
 {
+    struct text *text = &(struct text){0};
     if (ignores_settings(scenario)) {
-        settings_words(scenario, text);
-        return;
+        text_add(text, "%s", settings_words(scenario));
+        return str_take(text);
     }
     size_t before = text->count;
-    settings_declared_timeouts(scenario, text);
+    text_add(text, "%s", settings_declared_timeouts(scenario));
     if (scenario->deployed)
         text_add(text, "%sUsing settings from %s", text->count > before ? " " : "",
                  scenario->deployed);
+    return str_take(text);
 }
 
 static void print_settings(const struct page *page, struct doc *doc)
@@ -289,8 +295,11 @@ static void print_settings(const struct page *page, struct doc *doc)
     const struct scenario *scenario = page->scenario;
     if (*scenario->description)
         text_add(doc_paragraph(doc, "", 0), "Scenario: %s", scenario->description);
-    (page->report->brief ? settings_caveat : settings_words)(scenario, doc_paragraph(doc, "", 0));
-    warn_if_system_would_not_start(scenario, doc_paragraph(doc, "", 0));
+    if (page->report->brief)
+        text_add(doc_paragraph(doc, "", 0), "%s", settings_caveat(scenario));
+    else
+        text_add(doc_paragraph(doc, "", 0), "%s", settings_words(scenario));
+    text_add(doc_paragraph(doc, "", 0), "%s", system_start_warning(scenario));
     print_transport_warning(scenario, "", 0, doc);
 }
 

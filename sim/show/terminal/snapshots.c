@@ -9,7 +9,7 @@ enum { ROWS_MAX = 6, AT_COLUMN = 8 };
 static void print_catch_up(const struct page *page, const struct catch_up *catch_up)
 {
     struct text *text = page_event(page, catch_up->begin_ns);
-    catch_up_text(page->report->run->cluster, catch_up, text);
+    text_add(text, "%s", catch_up_text(page->report->run->cluster, catch_up));
     if (catch_up->outdated)
         text_add(text, ", %s of them out of date when restored",
                  short_count(catch_up->outdated).text);

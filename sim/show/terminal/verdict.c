@@ -24,8 +24,9 @@ static void add_liveness(const struct run *run, struct text *text)
         text_add(text, " Liveness was not checked at the end, because %s.", reason.text);
 }
 
-void verdict_caveats_text(const struct run *run, struct text *text)
+const char *verdict_caveats_text(const struct run *run)
 {
+    struct text *text = &(struct text){0};
     const struct account *account = &run->account;
     struct text sentences = {0}; /* each begins with a space */
     uint32_t further = run_further_harms(run);
@@ -34,11 +35,11 @@ void verdict_caveats_text(const struct run *run, struct text *text)
         bool expected = harms_have(account->expected, id);
         if (harms_have(further, id)) {
             text_add(&sentences, " %s", expected ? "Also expected: " : "Also, ");
-            account_harm_text(run, id, &sentences);
+            text_add(&sentences, "%s", account_harm_text(run, id));
             text_add(&sentences, ".");
         }
         if (expected)
-            account_limit_text(run->scenario, id, &sentences);
+            text_add(&sentences, "%s", account_limit_text(run->scenario, id));
     }
     add_liveness(run, &sentences);
     if (run->verdict == VERDICT_UNDECIDED && run_verdict_with_objectives(run) != run->verdict)
@@ -46,6 +47,7 @@ void verdict_caveats_text(const struct run *run, struct text *text)
     if (sentences.count)
         text_add(text, "%s", text_of(&sentences) + 1);
     text_close(&sentences);
+    return str_take(text);
 }
 
 static void print_headline(const struct page *page)
@@ -55,8 +57,8 @@ static void print_headline(const struct page *page)
     judgement_print(&judgement, page->doc);
     page_title(page);
     if (page->report->brief && judgement.word != JUDGED_PASS)
-        page_seed_command(page, "explain", page_command(page, "why"));
-    verdict_caveats_text(run, doc_paragraph(page->doc, "", 0));
+        text_add(page_command(page, "why"), "%s", page_seed_command(page, "explain"));
+    text_add(doc_paragraph(page->doc, "", 0), "%s", verdict_caveats_text(run));
     if (!page->report->brief && judgement.word != JUDGED_PASS)
         run_checks_text(run, doc_paragraph(page->doc, "Result: ", 0));
     if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
@@ -76,7 +78,7 @@ static void print_results(const struct results *results, struct doc *doc)
     }
     doc_heading(doc, "RESULTS");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
-        results_text(results, kind, doc_paragraph(doc, result_name(kind), 0));
+        text_add(doc_paragraph(doc, result_name(kind), 0), "%s", results_text(results, kind));
     rates_print(&results->rates, 0, doc);
 }
 

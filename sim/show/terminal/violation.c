@@ -22,7 +22,7 @@ static void rule_lines(const struct page *page, const char *head, const struct j
     struct text *text = doc_paragraph(page->doc, "", 4);
     text_add(text, "%s %s, node%s ", head, judge->rule,
              raft_set_count(&judge->nodes) == 1 ? "" : "s");
-    page_set(page, &judge->nodes, 40, text);
+    text_add(text, "%s", page_set(page, &judge->nodes, 40));
     text_add(text, ", at %s", short_instant(judge->at_ns).text);
     text_add(doc_paragraph(page->doc, "", 4), "%s", judge->sentence);
 }
@@ -77,5 +77,5 @@ void page_violation(const struct page *page)
         page_broken_rules(page);
     page_user_log(page);
     if (broken && !page->report->brief)
-        report_replay(page->report, page_command(page, "    again"));
+        text_add(page_command(page, "    again"), "%s", report_replay(page->report));
 }

@@ -39,7 +39,7 @@ static void describe_ballot(const struct page *page, const struct ballot *ballot
                      page_node(page, ballot->chosen).text);
         if (refuses && (detail > 1 || !ballot->chosen)) {
             text_add(words, ballot->chosen ? ", refuses " : "refuses ");
-            page_set(page, &ballot->refused, NAMES, words);
+            text_add(words, "%s", page_set(page, &ballot->refused, NAMES));
             if (detail == 3 && !ballot->mixed_reasons)
                 text_add(words, ": %s",
                          translate_raft_terms(page->scenario, raft_note_name(ballot->why)).text);

@@ -206,7 +206,7 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
     const struct node_options from = node_options_of(typical_node(before)),
                               to = node_options_of(typical_node(after));
     struct text own = {0};
-    system_describe_changes(after->preset, &from, &to, &own);
+    text_add(&own, "%s", system_describe_changes(after->preset, &from, &to));
     if (!*fix->own)
         fix_format(fix, own, "%s", text_of(&own));
     text_close(&own);

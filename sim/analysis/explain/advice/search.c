@@ -229,7 +229,7 @@ static bool shortens_timeout_too_much(struct advice *advice, const struct fix *f
     struct scenario changed = {0};
     struct text why = {0};
     if (fix->traits & NEEDS_DELAYS && delays_are_placeholders(&advice->scenario))
-        placeholders_text(&advice->scenario, &why);
+        text_add(&why, "%s", placeholders_text(&advice->scenario));
     else if (fix->shortens && apply_variant(&fix->variant, &advice->scenario, &changed))
         (cheaply ? shorter_timeout_is_ruled_out : shorter_is_vetoed)(&advice->scenario, &changed,
                                                                      &why);
@@ -420,7 +420,7 @@ static bool is_worse_across_seeds(const struct advice *advice, struct fix *fix)
     struct change_trial *trial =
         run_change_trial(plans, trials->seed, trials->count, trials->jobs, 0);
     if (trial->verdict.rating == RATING_WORSE)
-        change_loss_text(&trial->verdict, "without it", &loss);
+        text_add(&loss, "%s", change_loss_text(&trial->verdict, "without it"));
     fix_format(fix, loss, "%s", text_of(&loss));
     text_close(&loss);
     change_trial_free(trial);
@@ -446,7 +446,7 @@ static bool misses_objective(const struct search *search, struct fix *fix)
     const struct objective_answers answers = objectives_test(&changed, search->advice->trials.jobs);
     const struct objective_answer *missed = objectives_find(&answers, OBJECTIVE_MISSED);
     if (missed) {
-        objective_name_text(missed, &words);
+        text_add(&words, "%s", objective_name_text(missed));
         fix_format(fix, misses, "%s (%s)", text_of(&words), missed->value_text);
     }
     text_close(&words);

@@ -237,7 +237,7 @@ static void propose_same_timers_everywhere(struct fixes *fixes, const struct raf
         override_changed_timers(&fix->variant, &typical_node(&alike)->options, wanted);
     scenario_close(&alike);
     fix->shortens = shortens;
-    system_describe_raft_changes(scenario->preset, NULL, wanted, &text);
+    text_add(&text, "%s", system_describe_raft_changes(scenario->preset, NULL, wanted));
     fix_format(fix, own, "%s", text_of(&text));
     text_close(&text);
 }

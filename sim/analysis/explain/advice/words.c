@@ -464,7 +464,7 @@ static bool compare_with_real_cluster(const struct run *run, struct lines *lines
         text_add(text, " in %s", short_duration(scenario->measured.over_ns).text);
     text_add(text, ", and this run had %s in %s. ", short_count(rates.simulated.changes.hits).text,
              short_duration(run->duration_ns).text);
-    rates_text(&rates, text);
+    text_add(text, "%s", rates_text(&rates));
     return true;
 }
 

@@ -229,10 +229,10 @@ static void add_run(const struct explain *explain, cJSON *tree)
     stopped_early_text(explain, &text);
     tree_add_text(tree, "cut_off", text.count ? text_of(&text) : NULL);
     text_clear(&text);
-    settings_caveat(explain->page.scenario, &text);
+    text_add(&text, "%s", settings_caveat(explain->page.scenario));
     tree_add_text(tree, "settings", text.count ? text_of(&text) : NULL);
     text_clear(&text);
-    warn_if_transport_is_unrealistic(explain->page.scenario, "--set", &text);
+    text_add(&text, "%s", transport_warning(explain->page.scenario, "--set"));
     tree_add_text(tree, "caveat", text.count ? text_of(&text) : NULL);
     text_close(&text);
     violation_lines(explain, &lines);
@@ -289,7 +289,7 @@ void explain_json(const struct report *report, struct watch *watch,
         advice_close(&advice);
     }
     struct text replay = {0};
-    report_replay(report, &replay);
+    text_add(&replay, "%s", report_replay(report));
     add_text(tree, "replay", &replay);
     text_close(&replay);
     tree_print(tree, out);

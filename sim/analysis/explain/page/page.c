@@ -154,8 +154,8 @@ static void head(const struct explain *explain, const struct advice *advice)
     if (!is_brief(explain)) /* the next mention of the fault adds its times */
         map_clear(explain->named);
     summary_text(explain, doc_paragraph(page->doc, "\n", 2));
-    settings_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));
-    warn_if_system_would_not_start(page->scenario, doc_paragraph(page->doc, "\n", 2));
+    text_add(doc_paragraph(page->doc, "\n", 2), "%s", settings_caveat(page->scenario));
+    text_add(doc_paragraph(page->doc, "\n", 2), "%s", system_start_warning(page->scenario));
     print_transport_warning(page->scenario, "\n", 2, page->doc);
 }
 
@@ -198,11 +198,11 @@ static void foot(const struct explain *explain)
     const struct page *page = &explain->page;
     doc_print(page->doc, "\n");
     if (!is_brief(explain))
-        report_replay(page->report, page_command(page, "again"));
+        text_add(page_command(page, "again"), "%s", report_replay(page->report));
     struct text *instant = page_command(page, "instant");
-    page_seed_command(page, "explain", instant);
+    text_add(instant, "%s", page_seed_command(page, "explain"));
     text_add(instant, " --at %" PRIu64 "ms", worst_instant_ns(explain) / NS_PER_MS);
-    page_seed_command(page, "plot", page_command(page, "plot"));
+    text_add(page_command(page, "plot"), "%s", page_seed_command(page, "plot"));
     if (is_brief(explain))
         text_add(doc_paragraph(page->doc, "", 0),
                  "Add -v for the details of each outage and all the advice.");

@@ -61,7 +61,7 @@ void add_rerun_command_line(const struct explain *explain, const struct trial_va
 {
     struct text *text = lines_add(lines, "");
     lines->items[lines->count - 1].command = true;
-    report_command(explain->page.report, "run", text);
+    text_add(text, "%s", report_command(explain->page.report, "run"));
     text_add(text, " --seed %" PRIu64, explain->run->seed);
     uint32_t count = (uint32_t)(first->count + second->count);
     const char **sets = (const char **)allocate(count + 1U, sizeof *sets);

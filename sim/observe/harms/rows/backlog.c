@@ -37,7 +37,7 @@ static void describe_backlog(const struct harm_view *view, const struct harm_sig
     const struct backlog *backlog = backlog_to_report(view);
     if (backlog->flow.kind == FLOW_CONSUMER) {
         uint32_t partition = flow_partition(measures_service(view->measures), backlog->flow);
-        client_or_partition_text(view->cluster->scenario, backlog->flow, text);
+        text_add(text, "%s", client_or_partition_text(view->cluster->scenario, backlog->flow));
         text_add(text, " lagged behind %s for %s (records arrived up to %s late)",
                  partition_name(view->cluster->scenario, partition).text,
                  short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
@@ -46,7 +46,7 @@ static void describe_backlog(const struct harm_view *view, const struct harm_sig
     }
     text_add(text, "there was a backlog of requests %s ",
              backlog->flow.kind == FLOW_PARTITION ? "to" : "from");
-    client_or_partition_text(view->cluster->scenario, backlog->flow, text);
+    text_add(text, "%s", client_or_partition_text(view->cluster->scenario, backlog->flow));
     text_add(text, " for %s (the slowest request took %s)",
              short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
              short_span(result->length_ns).text);

@@ -172,7 +172,7 @@ static void describe_client_outage(const struct harm_view *view, const struct ha
                                                   [FLOW_PARTITION] = "acknowledged no writes",
                                                   [FLOW_CONSUMER] = "received nothing from "};
     struct flow_id who = decode_client_or_partition(result->subject);
-    client_or_partition_text(view->cluster->scenario, who, text);
+    text_add(text, "%s", client_or_partition_text(view->cluster->scenario, who));
     bool commits =
         is_client_commands_or_reads(who) && find_consumer_plan(view->cluster->scenario, who);
     text_add(text, " %s", commits ? "could not commit offsets" : verbs[who.kind]);

@@ -122,7 +122,7 @@ static void describe_consumer_wait(const struct service *service, struct flow_id
     const struct consumer_flow *consumer = &service->consumers[id.number];
     uint64_t since_ns = consumer_wait_start_ns(service, id.number);
     uint32_t stopped = stopped_groups(service).count;
-    client_or_partition_text(scenario, id, text);
+    text_add(text, "%s", client_or_partition_text(scenario, id));
     if (client_was_served(service, consumer->client))
         text_add(text, " received nothing from %s for the last %s",
                  partition_name(scenario, consumer->lag.partition).text,
@@ -182,7 +182,7 @@ static void describe_unserved_clients(const struct harm_view *view, const struct
         describe_coordinator_wait(view, result, text);
         return;
     }
-    client_or_partition_text(scenario, who, text);
+    text_add(text, "%s", client_or_partition_text(scenario, who));
     if (who.kind == FLOW_PARTITION) {
         text_add(text, " %s writes for the last %s",
                  service->partitions[who.number].flow.pending ? "acknowledged no"

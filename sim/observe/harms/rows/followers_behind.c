@@ -76,7 +76,7 @@ static void describe_followers_behind(const struct harm_view *view, const struct
                                       struct text *text)
 {
     if (find_open_catch_up(view)) {
-        catch_up_text(view->cluster, find_open_catch_up(view), text);
+        text_add(text, "%s", catch_up_text(view->cluster, find_open_catch_up(view)));
         return;
     }
     if (result->permanent) {

@@ -262,7 +262,9 @@ static void describe_outage_without_failover(const struct harm_view *view,
         text_add(text, "part of the offsets topic had too few replicas, so any group stored there "
                        "could not commit");
     } else {
-        client_or_partition_text(view->cluster->scenario, decode_client_or_partition(who), text);
+        text_add(
+            text, "%s",
+            client_or_partition_text(view->cluster->scenario, decode_client_or_partition(who)));
         text_add(text, reason == REQUESTS_STUCK ? " was stalled, without a failover,"
                                                 : " had too few replicas to accept writes");
     }

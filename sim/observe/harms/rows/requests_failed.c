@@ -32,7 +32,7 @@ static void describe_failed_requests(const struct harm_view *view, const struct 
              id.kind == FLOW_READS                                      ? "reads"
              : scenario->clients[id.number - 1].kind == CLIENT_PRODUCES ? "records"
                                                                         : "commands");
-    client_or_partition_text(scenario, id, text);
+    text_add(text, "%s", client_or_partition_text(scenario, id));
     text_add(text, " failed");
 }
 

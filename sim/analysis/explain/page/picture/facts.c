@@ -120,7 +120,7 @@ static cJSON *fault_to_json(const struct page_source *source, const struct span 
                         .name_width = PAGE_NAME_WIDTH_MAX};
     struct text words = {0};
     cJSON *item = cJSON_CreateObject();
-    deed_text(&page, fault, &words);
+    text_add(&words, "%s", deed_text(&page, fault));
     move_text_into_json(item, "words", &words);
     add_time_in_us(item, "at", span->begin_ns);
     add_time_in_us(item, "end", deed_is_lasting(fault) ? span->end_ns : span->begin_ns);
@@ -270,7 +270,7 @@ static void add_verdict(const struct run *run, cJSON *tree)
 {
     struct judgement judgement = run_judgement(run);
     struct text caveats = {0};
-    verdict_caveats_text(run, &caveats);
+    text_add(&caveats, "%s", verdict_caveats_text(run));
     if (caveats.count)
         text_add(&judgement.reason, ". %s", text_of(&caveats));
     cJSON_AddStringToObject(tree, "verdict", judgement_word_name(judgement.word));
@@ -287,7 +287,7 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     struct text settings = {0}, summary = {0}, replay = {0};
     struct explained_run explained = explained_run_of(source);
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
-    settings_words(run->scenario, &settings);
+    text_add(&settings, "%s", settings_words(run->scenario));
     text_add(&settings, ", seed %" PRIu64, run->seed);
     move_text_into_json(tree, "settings", &settings);
     add_verdict(run, tree);
@@ -300,7 +300,7 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     if (scenario_is_kraft(run->scenario))
         cJSON_AddBoolToObject(tree, "kraft", true);
     move_text_into_json(tree, "gist", &summary);
-    report_replay(source->report, &replay);
+    text_add(&replay, "%s", report_replay(source->report));
     move_text_into_json(tree, "replay", &replay);
     add_time_in_us(tree, "end", run->simulated_ns);
     tree_add_count(tree, "count", source->recording->count);
@@ -315,7 +315,7 @@ static void add_objectives_json(const struct run *run, cJSON *tree)
         struct text text = {0};
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "what", objective_answer_word(&answers.items[i]));
-        describe_objective_value(&answers.items[i], &text);
+        text_add(&text, "%s", describe_objective_value(&answers.items[i]));
         move_text_into_json(item, "text", &text);
         cJSON_AddItemToArray(list, item);
     }

@@ -90,7 +90,7 @@ static void add_what_if_command(const struct report *report, cJSON *tree)
 {
     struct text name = {0}, command = {0};
     text_file_name(&name, report->run->scenario->given_name);
-    report_command(report, "plot", &command);
+    text_add(&command, "%s", report_command(report, "plot"));
     text_add(&command, " --seed %" PRIu64, report->run->seed);
     const char *suffix = strstr(text_of(&name), SUFFIX);
     if (suffix) { /* NAME-what-if is followed by NAME-what-if-2, and so on */

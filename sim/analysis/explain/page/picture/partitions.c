@@ -123,7 +123,7 @@ static void append_leader_loss_cause(const struct run *run,
                                      struct text *text)
 {
     struct text cause = {0};
-    partition_loss_text(run->cluster, failover, &cause);
+    text_add(&cause, "%s", partition_loss_text(run->cluster, failover));
     if (several && strncmp(text_of(&cause), "its ", 4) == 0)
         text_add(text, ": their %s", text_of(&cause) + 4);
     else
