@@ -43,8 +43,7 @@ void pr_comment_add_objective(const struct objective_answer *answer,
 {
     text_add(lines, "%s", objective_name_text(answer));
     text_add(lines, ": %s, ", objective_answer_word(answer));
-    objective_value_text(answer, lines);
-    objective_notes_text(answer, lines);
+    text_add(lines, "%s%s", objective_value_text(answer), objective_notes_text(answer));
     if (before)
         text_add(lines, " (A: %s, %s)", objective_answer_word(before), before->value_text);
     text_add(lines, "\n");

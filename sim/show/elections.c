@@ -5,57 +5,57 @@
 
 /* ---- outages ---- */
 
-/* Prints the heading of the ELECTIONS table and sets up its columns. Each row is one outage. */
-void outage_table_begin(struct doc *doc, enum origin origin)
+/* Each row is one outage. A narrow terminal gets two lines: what happened, and its phases. */
+struct grid outage_table_begin(struct doc *doc, enum origin origin)
 {
-    bool logs = origin == ORIGIN_LOGS;
-    const struct doc_column columns[] = {
-        {"#", .at = 3, .right = true},
-        {"at", .at = 5},
-        {"cause", .at = logs ? 19 : 15},
-        {"detect", .at = logs ? 46 : OUTAGES_DETECT_END, .right = true},
-        {"prevote", .at = logs ? 54 : 44, .right = true},
-        {"vote", .at = logs ? 62 : OUTAGES_VOTE_END, .right = true},
-        {"commit", .at = logs ? DOC_HIDDEN : 58, .right = true},
-        {"TOTAL", .at = logs ? 70 : 66, .right = true},
-        {"leader", .at = logs ? 72 : 68},
-        {0}};
-    doc_heading(doc, "ELECTIONS");
-    doc_print(doc, ", times in ms\n");
-    doc_table(doc, columns);
+    DOC_SECTION(doc, "ELECTIONS", .note = ", times in ms");
+    if (doc_is_narrow(doc))
+        return (struct grid){.indent = 2, .columns = {{"", .right = true}, {.title = ""}}};
+    return (struct grid){.indent = 2,
+                         .columns = {{"#", .right = true},
+                                     {.title = "at"},
+                                     {.title = "cause"},
+                                     {"detect", .right = true},
+                                     {"prevote", .right = true},
+                                     {"vote", .right = true},
+                                     {"commit", .right = true, .hidden = origin == ORIGIN_LOGS},
+                                     {"TOTAL", .right = true},
+                                     {.title = "leader"}}};
 }
 
-/* Prints one outage as a row of the ELECTIONS table. */
-void outage_table_add_row(struct doc *doc, const struct outage_row *row)
+static const char *or_dash(const struct short_text *time)
 {
-    const char *leader = *row->leader.text ? row->leader.text : "nobody";
-    const char *total = *row->total.text ? row->total.text : "-", *mark = row->resumed ? " *" : "";
-    if (doc_is_narrow(doc)) { /* two lines instead of a row: what happened, and its phases */
-        doc_print(doc, "%3zu", row->number);
-        text_add(doc_paragraph(doc, "", 5), "%s, %s: %s, %s%s", row->at.text, row->cause, total,
-                 leader, mark);
-        struct text *phases = doc_paragraph(doc, "", 5);
+    return *time->text ? str("%s", time->text) : "-";
+}
+
+void outage_table_add_row(struct grid *grid, const struct doc *doc, const struct outage_row *row)
+{
+    const char *leader =
+        JOIN(" ", *row->leader.text ? row->leader.text : "nobody", IF(row->resumed, "*"));
+    const char *number = str("%zu", row->number), *total = or_dash(&row->total);
+    if (doc_is_narrow(doc)) {
+        struct strs phases = {0};
         for (enum phase phase = PHASE_DETECT; phase < PHASE_COUNT; phase++)
             if (*row->phases[phase].text)
-                text_add(phases, "%s %s ", phase_words(phase), row->phases[phase].text);
+                strs_add(&phases, str("%s %s", phase_words(phase), row->phases[phase].text));
+        GRID_ROW(grid, number, str("%s, %s: %s, %s", row->at.text, row->cause, total, leader));
+        grid_note(grid, OUTAGES_AT, strs_join(phases, " "));
         return;
     }
-    text_add(doc_row(doc, ""), "%zu", row->number);
-    doc_cell(doc, row->at.text);
-    doc_cell(doc, row->cause);
+    GRID_ROW(grid, number, or_dash(&row->at), str("%s", row->cause));
     for (enum phase phase = PHASE_DETECT; phase < PHASE_COUNT; phase++)
-        doc_cell(doc, *row->phases[phase].text ? row->phases[phase].text : "-");
-    doc_cell(doc, total);
-    text_add(doc_cell(doc, leader), "%s", mark);
+        GRID_CELL(grid, or_dash(&row->phases[phase]));
+    GRID_CELL(grid, total);
+    GRID_CELL(grid, leader);
 }
 
 /* ---- campaigns ---- */
 
-enum { AT_COLUMN = 8 };
+enum { AT_COLUMN = 1, CANDIDATE_COLUMN = 2 };
 
-static int candidate_column(const struct campaign_table *table)
+static const char *term_word(const struct campaign_table *table)
 {
-    return table->origin == ORIGIN_LOGS ? 22 : 19;
+    return table->doc->epochs ? "epoch" : "term";
 }
 
 const char *campaign_why(enum trigger trigger)
@@ -84,49 +84,37 @@ static const char *campaign_result_text(const struct campaign_row *row)
 }
 
 /* Begins the TERMS table, which lists the campaigns. */
-void campaign_table_begin(const struct campaign_table *table, int voters)
+void campaign_table_begin(struct campaign_table *table, int voters)
 {
-    struct doc *doc = table->doc;
-    int why = candidate_column(table) + 10;
-    int votes = doc_is_narrow(doc) ? why : table->origin == ORIGIN_LOGS ? 56 : 55;
-    const struct doc_column columns[] = {
-        {doc->epochs ? "epoch " : "term ", .at = AT_COLUMN - 1, .right = true},
-        {"at", .at = AT_COLUMN},
-        {"candidate", .at = candidate_column(table)},
-        {"why it campaigned", .at = why, .narrow = DOC_HIDDEN},
-        {"votes", .at = votes},
-        {"result", .at = 68, .narrow = votes + CAMPAIGN_VOTES_WIDTH + 1},
-        {0}};
-    doc_heading(doc, "TERMS");
-    struct text *needed = doc_paragraph(doc, "", (size_t)votes);
-    if (voters == VOTERS_CHANGED)
-        text_add(needed, "needed: a majority");
-    else if (voters)
-        text_add(needed, "needed to win: %d of %d", voters / 2 + 1, voters);
-    else
-        doc_print(doc, "\n");
-    doc_table(doc, columns);
+    const char *needed = voters == VOTERS_CHANGED
+                             ? ", needed: a majority"
+                             : IF(voters, ", needed to win: %d of %d", voters / 2 + 1, voters);
+    DOC_SECTION(table->doc, "TERMS", .note = needed);
+    table->grid =
+        (struct grid){.indent = 2,
+                      .columns = {{str("%s ", term_word(table)), .right = true},
+                                  {.title = "at"},
+                                  {.title = "candidate"},
+                                  {"why it campaigned", .hidden = doc_is_narrow(table->doc)},
+                                  {.title = "votes"},
+                                  {.title = "result"}}};
 }
 
 /* Prints one campaign as a table row. The term and the time are omitted if they repeat the previous
  * row. In a narrow terminal, so is the reason for campaigning. */
 static void print_campaign(struct campaign_table *table, const struct campaign_row *row)
 {
-    struct doc *doc = table->doc;
     const struct campaign_row *before = table->rows++ ? &table->printed : NULL;
     bool same_term = before && before->term == row->term && before->prevote == row->prevote;
-    struct text *term = doc_row(doc, "");
-    if (!same_term)
-        text_add(term, row->prevote ? "(%" PRIu64 ")" : "%" PRIu64 " ", row->term);
-    doc_cell(doc, same_term && strcmp(before->at.text, row->at.text) == 0 ? "" : row->at.text);
-    doc_cell(doc, row->name.text);
-    doc_cell(doc, row->why);
-    doc_cell(doc, row->votes);
-    doc_cell(doc, campaign_result_text(row));
-    if (row->won && !row->prevote)
-        doc_paint(doc, PAINT_GOOD);
-    if (doc_is_narrow(doc) && !(before && strcmp(before->why, row->why) == 0))
-        doc_print(doc, "%*s%s\n", candidate_column(table), "", row->why);
+    bool same_time = same_term && strcmp(before->at.text, row->at.text) == 0;
+    GRID_ROW(&table->grid,
+             IF(!same_term, row->prevote ? "(%" PRIu64 ")" : "%" PRIu64 " ", row->term),
+             IF(!same_time, "%s", row->at.text), str("%s", row->name.text), row->why,
+             str("%s", row->votes));
+    GRID_CELL(&table->grid, campaign_result_text(row),
+              .paint = row->won && !row->prevote ? PAINT_GOOD : PAINT_NONE);
+    if (doc_is_narrow(table->doc) && !(before && strcmp(before->why, row->why) == 0))
+        grid_note(&table->grid, CANDIDATE_COLUMN, row->why);
     table->printed = *row;
     table->prevotes |= row->prevote;
 }
@@ -140,10 +128,10 @@ static void flush_repeated_campaigns(struct campaign_table *table)
     else if (table->repeats == 1)
         print_campaign(table, &table->repeated);
     else if (table->repeats)
-        text_add(doc_paragraph(table->doc, "", AT_COLUMN),
-                 ".. %s more such campaigns, the last for %s %" PRIu64 " at %s",
-                 short_count(table->repeats).text, table->doc->epochs ? "epoch" : "term",
-                 table->repeated.term, table->repeated.at.text);
+        grid_note(&table->grid, AT_COLUMN,
+                  str(".. %s more such campaigns, the last for %s %" PRIu64 " at %s",
+                      short_count(table->repeats).text, term_word(table), table->repeated.term,
+                      table->repeated.at.text));
     table->repeats = 0;
 }
 
@@ -168,21 +156,20 @@ bool campaign_table_add(struct campaign_table *table, const struct campaign_row 
 void campaign_table_add_day(struct campaign_table *table, const char *day)
 {
     flush_repeated_campaigns(table);
-    if (table->rows < table->rows_max) {
-        doc_row(table->doc, "");
-        doc_cell(table->doc, day);
-    }
+    if (table->rows < table->rows_max)
+        grid_note(&table->grid, AT_COLUMN, str("%s", day));
     table->printed = (struct campaign_row){.why = ""};
 }
 
 void campaign_table_end(struct campaign_table *table, size_t count)
 {
     flush_repeated_campaigns(table);
-    if (table->added < count)
-        text_add(doc_paragraph(table->doc, "", AT_COLUMN), ".. %s more campaigns",
-                 short_count(count - table->added).text);
+    grid_note(&table->grid, AT_COLUMN,
+              IF(table->added < count, ".. %s more campaigns", str_count(count - table->added)));
+    doc_grid(table->doc, &table->grid);
     if (table->prevotes)
-        text_add(doc_paragraph(table->doc, "", 3),
-                 "Parentheses mark a pre-vote, which does not start a new %s.",
-                 table->doc->epochs ? "epoch" : "term");
+        DOC_SAY(
+            table->doc,
+            str("Parentheses mark a pre-vote, which does not start a new %s.", term_word(table)),
+            .indent = 3);
 }

@@ -3,9 +3,9 @@
 #define SIM_SHOW_ELECTIONS_H
 
 #include "sim/observe/measure/measure.h"
-#include "sim/show/document.h"
+#include "sim/show/grid.h"
 
-/* The source of a table's data. Logs need a wider column for times of day, and show no commits. */
+/* The source of a table's data. Logs show no commits. */
 enum origin { ORIGIN_RUN, ORIGIN_LOGS };
 
 struct outage_row {
@@ -16,11 +16,12 @@ struct outage_row {
     bool resumed; /* the same leader again, without an election */
 };
 
-/* The positions where two columns of a run's table end, for aligning notes below them. */
-enum { OUTAGES_DETECT_END = 36, OUTAGES_VOTE_END = 51 };
+/* The columns where a grid_note may begin. A narrow terminal has only the first of them. */
+enum { OUTAGES_AT = 1, OUTAGES_DETECT = 3, OUTAGES_VOTE = 5 };
 
-void outage_table_begin(struct doc *doc, enum origin origin);
-void outage_table_add_row(struct doc *doc, const struct outage_row *row);
+/* Prints the heading, and returns the empty table. Print it with doc_grid. */
+struct grid outage_table_begin(struct doc *doc, enum origin origin);
+void outage_table_add_row(struct grid *grid, const struct doc *doc, const struct outage_row *row);
 
 struct campaign_row {
     uint64_t term, node;
@@ -45,11 +46,12 @@ struct campaign_table {
     size_t rows, added, repeats;
     struct campaign_row printed, repeated; /* the last row printed, and its latest repeat */
     bool prevotes;
+    struct grid grid;
 };
 
 /* Pass as `voters` if the number of voters changed during the run. Pass 0 if it is unknown. */
 enum { VOTERS_CHANGED = -1 };
-void campaign_table_begin(const struct campaign_table *table, int voters);
+void campaign_table_begin(struct campaign_table *table, int voters);
 /* Adds a campaign, or merges it with the previous row if the same node failed again in the same
  * way. Returns false if the table is full. */
 bool campaign_table_add(struct campaign_table *table, const struct campaign_row *row);

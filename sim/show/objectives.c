@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/show/grid.h"
+
 const char *objective_state_name(enum objective_state state)
 {
     static const char *const names[] = {[OBJECTIVE_MET] = "met",
@@ -22,47 +24,36 @@ enum paint objective_result_colour(const struct objective_answer *answer)
 
 const char *objective_name_text(const struct objective_answer *answer)
 {
-    struct text *text = &(struct text){0};
-    text_add(text, "%s %s", answer->objective->text, answer->limit->text);
-    return str_take(text);
+    return str("%s %s", answer->objective->text, answer->limit->text);
 }
 
-void objective_value_text(const struct objective_answer *answer, struct text *text)
+const char *objective_value_text(const struct objective_answer *answer)
 {
-    text_add(text, "%s", answer->value_text);
-    if (answer->sample_unit && strcmp(answer->objective->statistic, "count") != 0)
-        text_add(text, " (%s of %s)", answer->objective->statistic,
-                 short_counted(answer->samples, answer->sample_unit).text);
+    const char *statistic = answer->objective->statistic;
+    bool has_samples = answer->sample_unit && strcmp(statistic, "count") != 0;
+    return str("%s%s", answer->value_text,
+               IF(has_samples, " (%s of %s)", statistic,
+                  str_counted(answer->samples, answer->sample_unit)));
 }
 
-void objective_notes_text(const struct objective_answer *answer, struct text *text)
+const char *objective_notes_text(const struct objective_answer *answer)
 {
-    if (*answer->reason)
-        text_add(text, " (%s)", answer->reason);
-    if (answer->without_cold_start)
-        text_add(text, " (the cold start is left out)");
-    if (answer->caution)
-        text_add(text, " (%s; use %s)", answer->caution, answer->suggested_metric);
+    return JOIN("", IF(*answer->reason, " (%s)", answer->reason),
+                IF(answer->without_cold_start, " (the cold start is left out)"),
+                IF(answer->caution, " (%s; use %s)", answer->caution, answer->suggested_metric));
 }
 
 const char *describe_objective_value(const struct objective_answer *answer)
 {
-    struct text *text = &(struct text){0};
-    text_add(text, "%s: ", answer->objective->text);
-    objective_value_text(answer, text);
-    text_add(text, ", limit %s", answer->limit->text);
-    objective_notes_text(answer, text);
-    return str_take(text);
+    return str("%s: %s, limit %s%s", answer->objective->text, objective_value_text(answer),
+               answer->limit->text, objective_notes_text(answer));
 }
 
 const char *objective_reason_text(const struct objective_answer *answer)
 {
-    struct text *text = &(struct text){0};
-    text_add(text, "%s%s", answer->objective->text, answer->value.known ? " was " : ": ");
-    objective_value_text(answer, text);
-    text_add(text, "; the objective is %s", answer->limit->text);
-    objective_notes_text(answer, text);
-    return str_take(text);
+    return str("%s%s %s; the objective is %s%s", answer->objective->text,
+               answer->value.known ? " was" : ":", objective_value_text(answer),
+               answer->limit->text, objective_notes_text(answer));
 }
 
 const struct objective_answer *deciding_objective(const struct objective_answers *answers)
@@ -93,44 +84,42 @@ const char *objective_answer_word(const struct objective_answer *answer)
     return objective_state_name(answer->state);
 }
 
-static void print_objective_line(const struct objective_answer *answer, const char *scenario_label,
-                                 struct doc *doc)
+void objective_rows_add(struct objective_rows *rows, const struct objective_answers *answers,
+                        const char *scenario_label)
 {
-    struct text label = {0};
-    text_add(&label, "  %s%s%s", scenario_label ? scenario_label : "", scenario_label ? " " : "",
-             objective_answer_word(answer));
-    text_add(doc_paragraph(doc, text_of(&label), max_u64(15, label.count + 1)), "%s",
-             describe_objective_value(answer));
-    doc_paint(doc, objective_result_colour(answer));
-    text_close(&label);
+    for (uint32_t i = 0; i < answers->count; i++) {
+        rows->items = str_scope_grow(rows->items, rows->count, sizeof *rows->items);
+        rows->items[rows->count++] = (struct objective_row){&answers->items[i], scenario_label};
+    }
+}
+
+void objective_rows_print(const struct objective_rows *rows, struct doc *doc)
+{
+    struct grid grid = {
+        .columns = {
+            {.title = "Objective"}, {.title = "Value"}, {.title = "Limit"}, {.title = "Answer"}}};
+    for (size_t i = 0; i < rows->count; i++) {
+        const struct objective_answer *answer = rows->items[i].answer;
+        const char *scenario = rows->items[i].scenario_label, *word = objective_answer_word(answer);
+        enum paint paint = objective_result_colour(answer);
+        if (doc->format == DOC_TEXT) {
+            DOC_SAY(doc, describe_objective_value(answer),
+                    .label = str("  %s", JOIN(" ", scenario, word)), .indent = 15, .paint = paint);
+        } else {
+            GRID_ROW(&grid, JOIN(": ", scenario, answer->objective->text),
+                     objective_value_text(answer), answer->limit->text);
+            GRID_CELL(&grid, str("%s%s", word, objective_notes_text(answer)), .paint = paint);
+        }
+    }
+    doc_grid(doc, &grid);
 }
 
 void objectives_write(const struct objective_answers *answers, const char *scenario_label,
                       struct doc *doc)
 {
-    static const struct doc_column columns[] = {
-        {.title = "Objective"}, {.title = "Value"}, {.title = "Limit"}, {.title = "Answer"}, {0}};
-    if (answers->count && doc->format != DOC_TEXT)
-        doc_table(doc, columns);
-    objectives_append_rows(answers, scenario_label, doc);
-}
-
-void objectives_append_rows(const struct objective_answers *answers, const char *scenario_label,
-                            struct doc *doc)
-{
-    for (uint32_t i = 0; i < answers->count; i++) {
-        const struct objective_answer *answer = &answers->items[i];
-        if (doc->format == DOC_TEXT) {
-            print_objective_line(answer, scenario_label, doc);
-            continue;
-        }
-        text_add(doc_row(doc, scenario_label ? scenario_label : ""), "%s%s",
-                 scenario_label ? ": " : "", answer->objective->text);
-        objective_value_text(answer, doc_cell(doc, ""));
-        doc_cell(doc, answer->limit->text);
-        objective_notes_text(answer, doc_cell(doc, objective_answer_word(answer)));
-        doc_paint(doc, objective_result_colour(answer));
-    }
+    struct objective_rows rows = {0};
+    objective_rows_add(&rows, answers, scenario_label);
+    objective_rows_print(&rows, doc);
 }
 
 const struct objective_answer *first_unmet_objective(const struct objective_answers *answers)

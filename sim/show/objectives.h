@@ -13,15 +13,15 @@ const char *objective_state_name(enum objective_state state);
  * the limit. */
 const char *objective_answer_word(const struct objective_answer *answer);
 enum paint objective_result_colour(const struct objective_answer *answer);
-/* Adds the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
+/* Returns the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
 const char *objective_name_text(const struct objective_answer *answer);
-/* Adds the value and what it counted, such as "9.19 s (p99 of 400 runs)". */
-void objective_value_text(const struct objective_answer *answer, struct text *text);
-/* Adds, in parentheses, why the objective is undecided or its metric misleading, if so. */
-void objective_notes_text(const struct objective_answer *answer, struct text *text);
-/* Adds the name, value, limit and notes, such as "client.wait_ms: 9.19 s, limit <= 5s". */
+/* Returns the value and what it counted, such as "9.19 s (p99 of 400 runs)". */
+const char *objective_value_text(const struct objective_answer *answer);
+/* Returns, in parentheses, why the objective is undecided or its metric misleading, if so. */
+const char *objective_notes_text(const struct objective_answer *answer);
+/* Returns the name, value, limit and notes, such as "client.wait_ms: 9.19 s, limit <= 5s". */
 const char *describe_objective_value(const struct objective_answer *answer);
-/* Adds the reason for a verdict that this objective decided, such as "failover_ms was 8.4 s; the
+/* Returns the reason for a verdict that this objective decided, such as "failover_ms was 8.4 s; the
  * objective is <= 5s". */
 const char *objective_reason_text(const struct objective_answer *answer);
 /* Returns the objective that a verdict should name: the first that is missed, else the first that
@@ -32,9 +32,18 @@ const struct objective_answer *deciding_objective(const struct objective_answers
  * it may be NULL. */
 void objectives_write(const struct objective_answers *answers, const char *scenario_label,
                       struct doc *doc);
-/* Adds more rows to the table that objectives_write began. */
-void objectives_append_rows(const struct objective_answers *answers, const char *scenario_label,
-                            struct doc *doc);
+/* Collects the objectives of several scenarios for one table. {0} is empty. The rows belong to the
+ * scope of str.h, and point to the answers. */
+struct objective_rows {
+    struct objective_row {
+        const struct objective_answer *answer;
+        const char *scenario_label;
+    } * items;
+    size_t count;
+};
+void objective_rows_add(struct objective_rows *rows, const struct objective_answers *answers,
+                        const char *scenario_label);
+void objective_rows_print(const struct objective_rows *rows, struct doc *doc);
 /* Returns the first missed objective, or else the first that makes the verdict undecided, or
  * NULL. */
 const struct objective_answer *first_unmet_objective(const struct objective_answers *answers);

@@ -550,10 +550,11 @@ static void print_harms(const struct compare_report *report, const struct compar
 void compare_objectives(const struct compare_report *report, struct doc *doc)
 {
     const struct objective_answers *first = &report->variants[0].objectives;
+    struct objective_rows rows = {0};
     if (!is_brief(report, doc) || first_unmet_objective(first))
-        objectives_write(first, "A", doc);
-    (first->count ? objectives_append_rows : objectives_write)(&report->variants[1].objectives, "B",
-                                                               doc);
+        objective_rows_add(&rows, first, "A");
+    objective_rows_add(&rows, &report->variants[1].objectives, "B");
+    objective_rows_print(&rows, doc);
 }
 
 void compare_details(const struct compare_report *report, struct doc *doc)

@@ -82,8 +82,9 @@ void append_outage_cause_label(const struct incident *incident, const struct log
 
 /* Prints the row for incident->outages[outage_index]. `day` holds the last date heading; a new
  * heading is printed first if the date has changed. */
-static void print_election_row(struct doc *doc, const struct incident *incident,
-                               size_t outage_index, struct short_text *day)
+static void print_election_row(struct grid *grid, const struct doc *doc,
+                               const struct incident *incident, size_t outage_index,
+                               struct short_text *day)
 {
     const struct logged_outage *outage = &incident->outages[outage_index];
     struct time_range lost = outage->before || incident->begins_cold ? leader_loss_time(outage)
@@ -110,14 +111,9 @@ static void print_election_row(struct doc *doc, const struct incident *incident,
     }
     if (outage->after)
         row.leader = member_name(incident->logs, outage->after->leader);
-    bool is_new_day = update_day_heading(incident->logs, at, day);
-    if (is_new_day && doc_is_narrow(doc)) {
-        doc_print(doc, "     %s\n", day->text);
-    } else if (is_new_day) {
-        doc_row(doc, "");
-        doc_cell(doc, day->text);
-    }
-    outage_table_add_row(doc, &row);
+    if (update_day_heading(incident->logs, at, day))
+        grid_note(grid, OUTAGES_AT, str("%s", day->text));
+    outage_table_add_row(grid, doc, &row);
     text_close(&cause);
 }
 
@@ -129,9 +125,10 @@ void print_election_table(struct doc *doc, const struct incident *incident)
     if (!count)
         return;
     struct short_text day = {""};
-    outage_table_begin(doc, ORIGIN_LOGS);
+    struct grid grid = outage_table_begin(doc, ORIGIN_LOGS);
     for (size_t i = 0; i < count && i < ROWS_MAX; i++)
-        print_election_row(doc, incident, i, &day);
+        print_election_row(&grid, doc, incident, i, &day);
+    doc_grid(doc, &grid);
     if (count > ROWS_MAX)
         doc_print(doc, "     .. %s more\n", short_count(count - ROWS_MAX).text);
     print_member_name_legend(doc, incident->logs);

@@ -89,14 +89,15 @@ void part_expected(const struct report_page *report_page, struct doc *doc)
 /* The store keeps the first that was missed: all of them, and what came instead, the run tells. */
 static void add_missed(const struct study *study, uint64_t seed, struct doc *doc)
 {
-    static const struct doc_column columns[] = {
-        {.title = ""}, {.title = "what"}, {.title = "wanted"}, {.title = "got"}, {0}};
+    struct grid grid = {
+        str("Failed with seed %" PRIu64, seed),
+        .columns = {{.title = ""}, {.title = "what"}, {.title = "wanted"}, {.title = "got"}}};
     struct run *run = run_new();
     run_execute(run, &study->own.scenario, seed, NULL);
-    text_add(doc_table(doc, columns), "Failed with seed %" PRIu64, seed);
     for (uint32_t i = 0; i < run->finding_count; i++)
         if (!run->findings[i].held)
-            finding_cells(&run->findings[i], doc);
+            finding_cells(&run->findings[i], &grid);
+    doc_grid(doc, &grid);
     suggest_objectives_if_no_failover(run->findings, run->finding_count, doc);
     run_free(run);
 }

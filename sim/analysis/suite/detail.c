@@ -208,7 +208,7 @@ static void write_undecided(const struct page *page)
 static struct text *file_command(const struct suite *suite, const struct suite_case *one,
                                  const struct page *page, const char *label)
 {
-    struct text *text = page_command(page, label);
+    struct text *text = doc_command(page->doc, label, 11);
     if (one->swarm) {
         suite_seed_command(suite, one, page->report->run->seed, text);
         text_add(text, " >/dev/null; ");
@@ -220,7 +220,7 @@ static void write_commands(const struct suite *suite, const struct suite_case *o
                            const struct page *page)
 {
     enum verdict verdict = page->report->run->verdict;
-    struct text *again = page_command(page, "    again");
+    struct text *again = doc_command(page->doc, "    again", 11);
     if (one->swarm) {
         suite_seed_command(suite, one, page->report->run->seed, again);
     } else {

@@ -55,10 +55,10 @@ void suite_objectives_finish(const struct suite *suite, struct suite_case *one, 
 void suite_objectives_table(const struct suite *suite, const uint32_t *order, struct doc *doc)
 {
     enum { ROWS_MAX = 600 };
-    uint32_t rows = 0;
-    for (uint32_t i = 0; i < suite->count && rows < ROWS_MAX; i++) {
+    struct objective_rows rows = {0};
+    for (uint32_t i = 0; i < suite->count && rows.count < ROWS_MAX; i++) {
         const struct suite_case *one = &suite->cases[order[i]];
-        (rows ? objectives_append_rows : objectives_write)(&one->objectives, suite_name(one), doc);
-        rows += one->objectives.count;
+        objective_rows_add(&rows, &one->objectives, suite_name(one));
     }
+    objective_rows_print(&rows, doc);
 }

@@ -226,17 +226,16 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc)
     bool with_passed = report->verbose || doc->format != DOC_TEXT;
     if (report->finding_count == 0 || (!with_passed && unmet.missed + unmet.in_doubt == 0))
         return;
-    static const struct doc_column columns[] = {{"SWEEP CHECKS", .at = 2, .heading = true},
-                                                {"", .at = 10},
-                                                {"wanted", .at = 46, .narrow = 40, .breaks = true},
-                                                {"got", .at = 61},
-                                                {0}};
-    doc_print(doc, "\n");
-    doc_table(doc, columns);
+    struct grid grid = {
+        .indent = 2,
+        .headed = true,
+        .columns = {
+            {.title = "SWEEP CHECKS"}, {.title = ""}, {.title = "wanted"}, {.title = "got"}}};
     for (int held = 0; held <= with_passed; held++)
         for (uint32_t i = 0; i < report->finding_count; i++)
             if (report->findings[i].held == (held == 1))
-                finding_cells(&report->findings[i], doc);
+                finding_cells(&report->findings[i], &grid);
+    doc_grid(doc, &grid);
     suggest_objectives_if_no_failover(report->findings, report->finding_count, doc);
 }
 

@@ -98,9 +98,11 @@ void tune_print_advice(const struct tune *tune, struct doc *doc)
 void tune_objectives(const struct tune *tune, struct doc *doc)
 {
     const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
-    objectives_write(&chosen->objectives, now == chosen ? NULL : "new", doc);
+    struct objective_rows rows = {0};
+    objective_rows_add(&rows, &chosen->objectives, now == chosen ? NULL : "new");
     if (now && now != chosen)
-        objectives_append_rows(&now->objectives, "now", doc);
+        objective_rows_add(&rows, &now->objectives, "now");
+    objective_rows_print(&rows, doc);
     if (is_partly_checked(chosen)) {
         text_add(doc_paragraph(doc, "", 0),
                  "Limits were checked on only %s of %s seeds (--budget); run raftsim test.",

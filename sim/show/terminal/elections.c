@@ -50,7 +50,7 @@ static struct phases phases_of(const struct episode *episode)
     return phases;
 }
 
-static void add_lost_by(const struct page *page, const struct episode *episode, struct text *text)
+static const char *lost_by(const struct page *page, const struct episode *episode)
 {
     bool of_another = episode->cause == CAUSE_UNPLANNED || episode->cause == CAUSE_QUORUM;
     uint32_t node = of_another ? episode->by : episode->lost;
@@ -61,23 +61,18 @@ static void add_lost_by(const struct page *page, const struct episode *episode, 
              !(episode->item &&
                action_does(page->scenario->items[episode->item - 1].action, EFFECT(PAUSES))))
         cell = "slowness of";
-    if (episode->cause == CAUSE_START || !node)
-        text_add(text, "%s", cell);
-    else
-        text_add(text, "%s %s", cell, page_node(page, node).text);
+    return episode->cause == CAUSE_START ? cell : JOIN(" ", cell, page_node(page, node).text);
 }
 
-static void election_row(const struct page *page, uint32_t number)
+static void election_row(const struct page *page, uint32_t number, struct grid *grid)
 {
     const struct episode *episode = &page->episodes[number];
     struct phases phases = phases_of(episode);
-    struct text cause = {0};
-    add_lost_by(page, episode, &cause);
     struct outage_row row = {.number = number + 1,
                              .at = short_at(episode->begin_ns),
                              .leader = page_node(page, episode->leader),
                              .total = {"open"},
-                             .cause = text_of(&cause),
+                             .cause = lost_by(page, episode),
                              .resumed = episode->outcome == OUTCOME_RESUMED};
     bool timed = number > 0 || cluster_knows(page->report->run->cluster, KNOWS_START);
     if (episode->outcome != OUTCOME_OPEN)
@@ -90,17 +85,15 @@ static void election_row(const struct page *page, uint32_t number)
         if (phases.tenths[phase] >= 100000 && phase != PHASE_PREVOTE && !doc_is_narrow(page->doc))
             row.phases[phase].text[strcspn(row.phases[phase].text, ".")] = '\0';
     }
-    outage_table_add_row(page->doc, &row);
-    text_close(&cause);
+    outage_table_add_row(grid, page->doc, &row);
 }
 
 /* The first phase is rare, so it has a line of its own, beneath the one that follows it. */
-static void quorum_row(const struct page *page, const struct episode *episode)
+static const char *quorum_note(const struct episode *episode)
 {
-    struct phases phases = phases_of(episode);
-    if (episode->outcome == OUTCOME_ELECTED && phases.tenths[PHASE_NO_QUORUM] > 0)
-        doc_print(page->doc, "%*s without a quorum\n", OUTAGES_DETECT_END,
-                  phase_text(phases.tenths[PHASE_NO_QUORUM]).text);
+    uint64_t tenths = phases_of(episode).tenths[PHASE_NO_QUORUM];
+    return IF(episode->outcome == OUTCOME_ELECTED && tenths, "%s without a quorum",
+              phase_text(tenths).text);
 }
 
 static const struct campaign *winner_of(const struct page *page, const struct episode *episode)
@@ -114,13 +107,13 @@ static const struct campaign *winner_of(const struct page *page, const struct ep
     return NULL;
 }
 
-/* How much of the vote was spent on terms that elected nobody, beneath the vote's column. */
-static void lost_row(const struct page *page, const struct episode *episode)
+/* How much of the vote was spent on terms that elected nobody. */
+static const char *failed_terms_note(const struct page *page, const struct episode *episode)
 {
     const struct campaign *winner = winner_of(page, episode);
     uint64_t first = UINT64_MAX, last = 0;
     if (episode->outcome != OUTCOME_ELECTED || !winner || winner->at_ns <= episode->prevote_ns)
-        return;
+        return "";
     for (uint32_t i = 0; i < episode->campaign_count; i++) {
         const struct campaign *campaign = &page->campaigns[episode->campaign_first + i];
         if (campaign->prevote || campaign->term >= winner->term ||
@@ -130,44 +123,42 @@ static void lost_row(const struct page *page, const struct episode *episode)
         last = campaign->term > last ? campaign->term : last;
     }
     if (!last)
-        return;
+        return "";
     uint64_t lost = tenths_of(episode, winner->at_ns) - tenths_of(episode, episode->prevote_ns);
-    doc_print(page->doc, "%*s in failed %s %" PRIu64, OUTAGES_VOTE_END, phase_text(lost).text,
-              translate_raft_terms(page->scenario, first == last ? "term" : "terms").text, first);
-    if (last > first)
-        doc_print(page->doc, "-%" PRIu64, last);
-    doc_print(page->doc, "\n");
+    return str("%s in failed %s %" PRIu64 "%s", phase_text(lost).text,
+               translate_raft_terms(page->scenario, first == last ? "term" : "terms").text, first,
+               IF(last > first, "-%" PRIu64, last));
 }
 
-static void hidden_row(const struct page *page, uint32_t from, uint32_t to)
+static const char *hidden_note(const struct page *page, uint32_t from, uint32_t to)
 {
     uint32_t elected = 0;
     for (uint32_t i = from; i < to; i++)
         elected += page->episodes[i].outcome == OUTCOME_ELECTED;
-    if (to > from)
-        text_add(doc_paragraph(page->doc, "  ..", 5), "%s not shown (%s ended in an election)",
-                 short_counted(to - from, "outage").text,
-                 elected == to - from && elected > 1 ? "all" : short_count(elected).text);
+    return IF(to > from, ".. %s not shown (%s ended in an election)",
+              str_counted(to - from, "outage"),
+              elected == to - from && elected > 1 ? "all" : str_count(elected));
 }
 
 void page_elections(const struct page *page)
 {
     uint32_t next = 0;
     bool resumed = false;
-    outage_table_begin(page->doc, ORIGIN_RUN);
+    struct grid grid = outage_table_begin(page->doc, ORIGIN_RUN);
     for (uint32_t i = 0; i < page->shown_count; i++) {
-        hidden_row(page, next, page->shown[i]);
-        election_row(page, page->shown[i]);
+        const struct episode *episode = &page->episodes[page->shown[i]];
+        grid_note(&grid, 0, hidden_note(page, next, page->shown[i]));
+        election_row(page, page->shown[i], &grid);
         if (!doc_is_narrow(page->doc)) {
-            quorum_row(page, &page->episodes[page->shown[i]]);
-            lost_row(page, &page->episodes[page->shown[i]]);
+            grid_note(&grid, OUTAGES_DETECT, quorum_note(episode));
+            grid_note(&grid, OUTAGES_VOTE, failed_terms_note(page, episode));
         }
-        resumed |= page->episodes[page->shown[i]].outcome == OUTCOME_RESUMED;
+        resumed |= episode->outcome == OUTCOME_RESUMED;
         next = page->shown[i] + 1;
     }
-    hidden_row(page, next, page->episode_count);
-    if (resumed)
-        doc_print(page->doc, "  * The same leader resumed without an election.\n");
+    grid_note(&grid, 0, hidden_note(page, next, page->episode_count));
+    grid_note(&grid, 0, IF(resumed, "* The same leader resumed without an election."));
+    doc_grid(page->doc, &grid);
 }
 
 static const char *why_of(const struct page *page, enum trigger trigger)
@@ -191,10 +182,8 @@ static struct campaign_row row_of(const struct page *page, const struct campaign
                                .won = campaign->won,
                                .failure = campaign->failure,
                                .unsure = campaign->ended ? NULL : "undecided"};
-    struct text votes = {0};
-    text_add(&votes, "%s", page_set(page, &campaign->votes, CAMPAIGN_VOTES_WIDTH));
-    snprintf(row.votes, sizeof row.votes, "%s", text_of(&votes));
-    text_close(&votes);
+    snprintf(row.votes, sizeof row.votes, "%s",
+             page_set(page, &campaign->votes, CAMPAIGN_VOTES_WIDTH));
     if (!campaign_is_seen(page->report->run->cluster, campaign)) {
         snprintf(row.votes, sizeof row.votes, "?");
         row.unsure = campaign->ended ? "not elected" : row.unsure;

@@ -30,28 +30,28 @@ static void brief_foot(const struct page *page)
         return;
     doc_print(page->doc, "\n");
     if (make_can(page))
-        add_make(page, "plot", page_command(page, "plot"));
+        add_make(page, "plot", doc_command(page->doc, "plot", 11));
     else
-        text_add(page_command(page, "plot"), "%s", page_seed_command(page, "plot"));
+        page_command(page, "plot", page_seed_command(page, "plot"));
 }
 
 static void all_commands(const struct page *page)
 {
     if (make_can(page))
-        add_make(page, "sim", page_command(page, "again"));
+        add_make(page, "sim", doc_command(page->doc, "again", 11));
     else
-        text_add(page_command(page, "again"), "%s", report_replay(page->report));
-    text_add(page_command(page, "why"), "%s", page_seed_command(page, "explain"));
-    struct text *trace = page_command(page, "trace");
+        page_command(page, "again", report_replay(page->report));
+    page_command(page, "why", page_seed_command(page, "explain"));
+    struct text *trace = doc_command(page->doc, "trace", 11);
     text_add(trace, "%s", report_replay(page->report));
     text_add(trace, " --trace ");
     text_file_name(trace, page->scenario->given_name);
     text_add(trace, ".jsonl");
     if (make_can(page))
-        add_make(page, "plot", page_command(page, "plot"));
+        add_make(page, "plot", doc_command(page->doc, "plot", 11));
     else
-        text_add(page_command(page, "plot"), "%s", page_seed_command(page, "plot"));
-    struct text *sweep = page_command(page, "how often");
+        page_command(page, "plot", page_seed_command(page, "plot"));
+    struct text *sweep = doc_command(page->doc, "how often", 11);
     text_add(sweep, "%s", report_command(page->report, "sweep"));
     text_add(sweep, " --seeds 1..%d", SWEEP_SEEDS);
 }

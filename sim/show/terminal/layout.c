@@ -2,17 +2,15 @@
 
 #include "sim/show/terminal/page.h"
 
-struct text *page_command(const struct page *page, const char *label)
+void page_command(const struct page *page, const char *label, const char *command)
 {
-    return doc_command(page->doc, label, 11);
+    DOC_COMMAND(page->doc, command, .label = label, .indent = 11);
 }
 
 const char *page_seed_command(const struct page *page, const char *command)
 {
-    struct text *text = &(struct text){0};
-    text_add(text, "%s", report_command(page->report, command));
-    text_add(text, " --seed %" PRIu64, page->report->run->seed);
-    return str_take(text);
+    return str("%s --seed %" PRIu64, report_command(page->report, command),
+               page->report->run->seed);
 }
 
 struct short_text page_node(const struct page *page, uint32_t node)

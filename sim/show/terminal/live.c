@@ -171,12 +171,12 @@ void page_print_live_footer(const struct page *page)
     struct text *text = doc_paragraph(page->doc, "", 0);
     text_add(text, "seed %" PRIu64 "; live runs are not reproducible; ", report->run->seed);
     text_add(text, "%s", describe_scheduling_delays(&report->live->lateness));
-    text_add(page_command(page, "again"), "%s", report_replay(report));
-    text = page_command(page, "simulated");
+    page_command(page, "again", report_replay(report));
+    text = doc_command(page->doc, "simulated", 11);
     text_add(text, "%s",
              settings_command(report->simulated, report->program, "run", page->scenario->file));
     text_add(text, " --seed %" PRIu64, report->run->seed);
-    text = page_command(page, "both");
+    text = doc_command(page->doc, "both", 11);
     text_add(text, "%s", report_command(report, "live"));
     text_add(text, "%s --runs 30", report->flags);
 }

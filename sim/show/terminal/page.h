@@ -2,7 +2,7 @@
 #ifndef SIM_SHOW_TERMINAL_PAGE_H
 #define SIM_SHOW_TERMINAL_PAGE_H
 
-#include "sim/show/document.h"
+#include "sim/show/grid.h"
 #include "sim/show/light.h"
 #include "sim/show/objectives.h"
 #include "sim/show/output.h"
@@ -26,8 +26,8 @@ struct page {
 
 /* Opens a paragraph beside a time. */
 struct text *page_event(const struct page *page, uint64_t at_ns);
-/* Opens a line with a label, for a command to copy. */
-struct text *page_command(const struct page *page, const char *label);
+/* Prints a command to copy, beside a label. */
+void page_command(const struct page *page, const char *label, const char *command);
 /* Adds the command that gives this run to "explain", "plot" or "shrink". */
 const char *page_seed_command(const struct page *page, const char *command);
 /* The node's name, cut to the page's width for names; "" for node 0. */
@@ -65,8 +65,8 @@ const char *settings_declared_timeouts(const struct scenario *scenario);
 /* Adds what the verdict's reason leaves out: further harms, and why the run is not called live. */
 const char *verdict_caveats_text(const struct run *run);
 
-/* A row of four cells: passed or failed, what, wanted, got. Returns the last. */
-struct text *finding_cells(const struct expectation_result *finding, struct doc *doc);
+/* Adds a row of four cells: passed or failed, what, wanted, got. Returns the last. */
+struct grid_cell *finding_cells(const struct expectation_result *finding, struct grid *grid);
 
 /* Adds the member "page" (sim/show/document.h), without the elections and the pictures. */
 void page_add_json(const struct report *report, cJSON *object);

@@ -57,7 +57,7 @@ static void print_headline(const struct page *page)
     judgement_print(&judgement, page->doc);
     page_title(page);
     if (page->report->brief && judgement.word != JUDGED_PASS)
-        text_add(page_command(page, "why"), "%s", page_seed_command(page, "explain"));
+        page_command(page, "why", page_seed_command(page, "explain"));
     text_add(doc_paragraph(page->doc, "", 0), "%s", verdict_caveats_text(run));
     if (!page->report->brief && judgement.word != JUDGED_PASS)
         run_checks_text(run, doc_paragraph(page->doc, "Result: ", 0));

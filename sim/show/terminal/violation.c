@@ -77,5 +77,5 @@ void page_violation(const struct page *page)
         page_broken_rules(page);
     page_user_log(page);
     if (broken && !page->report->brief)
-        text_add(page_command(page, "    again"), "%s", report_replay(page->report));
+        page_command(page, "    again", report_replay(page->report));
 }

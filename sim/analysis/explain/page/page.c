@@ -198,11 +198,11 @@ static void foot(const struct explain *explain)
     const struct page *page = &explain->page;
     doc_print(page->doc, "\n");
     if (!is_brief(explain))
-        text_add(page_command(page, "again"), "%s", report_replay(page->report));
-    struct text *instant = page_command(page, "instant");
+        page_command(page, "again", report_replay(page->report));
+    struct text *instant = doc_command(page->doc, "instant", 11);
     text_add(instant, "%s", page_seed_command(page, "explain"));
     text_add(instant, " --at %" PRIu64 "ms", worst_instant_ns(explain) / NS_PER_MS);
-    text_add(page_command(page, "plot"), "%s", page_seed_command(page, "plot"));
+    page_command(page, "plot", page_seed_command(page, "plot"));
     if (is_brief(explain))
         text_add(doc_paragraph(page->doc, "", 0),
                  "Add -v for the details of each outage and all the advice.");
