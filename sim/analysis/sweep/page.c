@@ -33,7 +33,8 @@ const char *sweep_seed_command(const struct sweep_report *report, const char *co
 
 static void print_title(const struct sweep *sweep, struct doc *doc)
 {
-    struct text *text = scenario_title(sweep->scenario, doc);
+    struct text *text = doc_paragraph(doc, "", 0);
+    text_add(text, "%s", scenario_title(sweep->scenario));
     text_add(text, ", seeds %" PRIu64 "..%" PRIu64, sweep->range.first, sweep->range.last);
     if (sweep->range.shards > 1)
         text_add(text, ", shard %" PRIu64 " of %" PRIu64, sweep->range.shard + 1,

@@ -53,8 +53,8 @@ bool deed_is_lasting(const struct deed *deed);
 size_t deeds_join(const struct cluster_state *cluster, const struct span *spans, size_t count,
                   struct deed *joined);
 
-/* Opens the first line of a page: "leader-crash: 5 nodes, preset etcd-3.5". */
-struct text *scenario_title(const struct scenario *scenario, struct doc *doc);
+/* Returns the first line of a page: "leader-crash: 5 nodes, preset etcd-3.5". */
+const char *scenario_title(const struct scenario *scenario);
 /* "5 nodes, preset etcd-3.5 (tick 100 ms, ..), one-way 1-5 ms, .." */
 const char *settings_words(const struct scenario *scenario);
 /* The part that even a brief page must show: which settings were read, and which were ignored. */

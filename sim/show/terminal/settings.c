@@ -228,21 +228,18 @@ const char *settings_words(const struct scenario *scenario)
     return str_take(text);
 }
 
-struct text *scenario_title(const struct scenario *scenario, struct doc *doc)
+const char *scenario_title(const struct scenario *scenario)
 {
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "%s: %u node%s", scenario->name, scenario->node_count,
-             scenario->node_count == 1 ? "" : "s");
-    if (scenario->preset)
-        text_add(text, ", preset %s", scenario->preset);
-    return text;
+    return str("%s: %s%s", scenario->name, str_counted(scenario->node_count, "node"),
+               IF(scenario->preset, ", preset %s", scenario->preset));
 }
 
 void page_title(const struct page *page)
 {
-    text_add(scenario_title(page->scenario, page->doc), "%s, seed %" PRIu64 ", %s",
-             page->report->live ? ", live" : "", page->report->run->seed,
-             short_span(page->report->run->duration_ns).text);
+    const struct run *run = page->report->run;
+    DOC_SAY(page->doc,
+            str("%s%s, seed %" PRIu64 ", %s", scenario_title(page->scenario),
+                IF(page->report->live, ", live"), run->seed, str_span(run->duration_ns)));
 }
 
 /* A pass means little if the library ignored the scenario's settings. */
