@@ -21,12 +21,13 @@ LAYERS = """
     sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
     sim/observe/harms sim/observe/harms/rows sim/observe/run sim/observe/pool sim/observe/timeline
     sim/show sim/show/folder sim/show/json sim/show/gnuplot sim/show/terminal sim/show/outputs sim/show/plot sim/show/browser
-    sim/analysis/store sim/analysis/batch sim/analysis/change sim/analysis/remedy
+    sim/analysis/store sim/analysis/batch/[!r]* sim/analysis/sweep sim/analysis/batch/runs.*
+    sim/analysis/change sim/analysis/remedy
     sim/analysis/explain sim/analysis/explain/trials
     sim/analysis/explain/advice sim/analysis/explain/page/picture
     sim/analysis/explain/page sim/analysis/diagnose/infer sim/analysis/diagnose
     sim/analysis/starter
-    sim/analysis/sweep sim/analysis/compare sim/analysis/matrix sim/analysis/tune sim/analysis/baseline
+    sim/analysis/compare sim/analysis/matrix sim/analysis/tune sim/analysis/baseline
     sim/analysis/schedule sim/analysis/shrink sim/analysis/explore sim/analysis/suite
     sim/analysis/standard sim/analysis/report sim/analysis/report/charts
     sim/analysis/live sim/cli sim/cli/commands sim/wasi

@@ -40,7 +40,7 @@ holds "  a percentage can name a tick" grep -q ">10%<" "$folder/grid/crash-map.s
 run_and_check_study presets "$crash" 100 --matrix cluster.raft.preset=etcd-3.6,nomad,raft-rs-0.7
 tells "  names have no direction" "Client wait depends on preset" "Best: etcd-3.6."
 run_and_check_study kafka scenarios/kraft-broker-crash.json 12 --matrix broker.session.timeout.ms=9000,18000
-tells "  a row whose checks fail is not the best" "Best: 9000 ms." "1 of 2 rows fails" "failed a check (partition"
+tells "  a row whose checks fail is not the best" "Best: 9000 ms." "1 of 2 rows fails" "the check partition"
 
 # Runs `report` on the crash scenario, with stderr sent to stdout. Arguments: flags.
 run_report() { "$program" report "$crash" --out "$folder/any" "$@" 2>&1; }

@@ -73,19 +73,15 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
     struct runs *runs = allocate(1, sizeof *runs);
     runs_open(runs, range->first, range->last);
     runs_add_side(runs, &check->saved);
-    struct totals *totals = totals_new(&runs->sides[0].columns, range);
-    runs->sides[0].listener = (struct run_listener){totals_add, totals};
     runs->with_results = true;
     runs_execute(runs, check->jobs, "seeds of the saved scenario");
 
-    struct sweep sweep;
-    totals_finish(totals, &sweep);
     const struct expectations *checks = &check->saved.sweep_expect;
     struct expectation_result *saved =
         allocate(checks->count * countof(checks->items->bounds), sizeof *saved);
-    pass_checks_of_fixed_symptoms(findings, count, saved, sweep_findings(&sweep, saved));
+    pass_checks_of_fixed_symptoms(findings, count, saved,
+                                  sweep_findings(&runs->sides[0].sweep, saved));
     free(saved);
-    sweep_close(&sweep);
     runs_close(runs);
     free(runs);
 }

@@ -42,9 +42,11 @@ void runs_add_side(struct runs *runs, const struct scenario *plan)
     if (!plan)
         return;
     columns_open(&side->columns, plan);
-    side->pool = pool_new(&side->columns);
+    side->totals = totals_new(&side->columns, &(struct seed_range){.shards = 1});
+    totals_omit_startup_elections(side->totals);
+    side->pool = totals_pool(side->totals);
     side->measured = pool_new(&side->columns);
-    side->pool->omits_starts = side->measured->omits_starts = true;
+    side->measured->omits_starts = true;
     side->largest = allocate(side->columns.run_count, sizeof *side->largest);
     if (runs->side_count == 1)
         runs->yardstick = plan;
@@ -381,6 +383,19 @@ static void take_values(struct runs *runs, struct side *side, uint64_t job,
     }
 }
 
+/* Counts the run with the verdict and the harms that judge_side gave it. */
+static void add_to_totals(const struct runs *runs, struct side *side, struct result run,
+                          const struct judged *judged)
+{
+    run.verdict = judged->verdict;
+    run.harms = judged->account.harms;
+    run.expected = judged->account.expected;
+    if (runs->with_results)
+        totals_add(side->totals, &run);
+    else
+        totals_count(side->totals, &run);
+}
+
 static void take_side(struct runs *runs, struct side *side, uint64_t job,
                       const struct bytes *packed)
 {
@@ -393,12 +408,7 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
     const struct bytes again = {.data = packed->data + columns.size, .size = size - columns.size};
     const struct result *run =
         unpack_run(&runs->unpacking, &side->columns, again.size ? &again : &columns);
-    if (runs->with_results)
-        pool_add(side->pool, run);
-    else
-        objectives_add_result(&side->pool->objectives, &side->columns, run);
-    if (side->listener.add)
-        side->listener.add(side->listener.context, run);
+    add_to_totals(runs, side, *run, &judged);
     if (again.size)
         run = unpack_run(&runs->unpacking, &side->columns, &columns);
     side->facts[job] = (struct run_facts){.done = true,
@@ -490,12 +500,16 @@ void runs_finish(struct runs *runs)
     for (uint32_t metric = 0; metric < runs->metric_count; metric++)
         load_values(runs, metric);
     for (struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
-        if (side->plan)
-            side->pool->objectives.look = runs->look;
-        if (!runs->with_results)
+        if (!side->plan)
             continue;
-        side->curves = side->curves ? side->curves : allocate(1, sizeof *side->curves);
-        side->results = results_of_pool(side->pool, side->curves);
+        side->pool->objectives.look = runs->look;
+        if (runs->with_results && !side->curves)
+            side->curves = allocate(1, sizeof *side->curves);
+        sweep_close(&side->sweep);
+        side->sweep = totals_snapshot(side->totals, side->curves);
+        side->sweep.range.first = runs->first + side->shift;
+        side->sweep.range.last = runs->last + side->shift;
+        side->results = side->sweep.results;
     }
 }
 
@@ -546,9 +560,11 @@ void runs_close(struct runs *runs)
         free(side->facts);
         free(side->curves);
         free(side->largest);
-        pool_free(side->pool);
-        if (side->plan)
-            columns_close(&side->columns);
+        if (!side->plan)
+            continue;
+        sweep_close(&side->sweep);
+        totals_free(side->totals);
+        columns_close(&side->columns);
     }
     for (uint32_t i = 0; i < runs->metric_count; i++)
         free(runs->metrics[i].name);
@@ -605,6 +621,7 @@ struct objective_answers runs_objectives(struct runs *runs, uint32_t side)
 {
     struct objective_answers answers = objectives_judge(&runs->sides[side].pool->objectives);
     needless_evaluate_objective(&answers, runs->sides[side].plan, runs->jobs);
+    runs->sides[side].sweep.objectives = answers;
     return answers;
 }
 
@@ -628,13 +645,11 @@ struct objective_answers objectives_test(const struct scenario *plan, uint32_t j
 
 enum verdict runs_verdict(const struct runs *runs, uint32_t side)
 {
-    enum verdict verdict = VERDICT_PASS;
-    for (uint64_t i = 0; i <= runs->last - runs->first; i++) {
-        enum verdict one = (enum verdict)runs->sides[side].facts[i].verdict;
-        if ((one == VERDICT_SAFETY || one == VERDICT_LIVENESS) && one < verdict)
-            verdict = one;
-    }
-    return verdict;
+    const uint64_t *verdicts = runs->sides[side].sweep.verdicts;
+    must(runs->finished || !runs->done || !runs->sides[side].plan);
+    return verdicts[VERDICT_SAFETY]     ? VERDICT_SAFETY
+           : verdicts[VERDICT_LIVENESS] ? VERDICT_LIVENESS
+                                        : VERDICT_PASS;
 }
 
 const struct scenario *runs_failed_library(const struct runs *runs)

@@ -6,6 +6,7 @@
 #define SIM_ANALYSIS_BATCH_RUNS_H
 
 #include "sim/analysis/batch/batch.h"
+#include "sim/analysis/sweep/sweep.h"
 #include "sim/base/paths.h"
 #include "sim/show/document.h"
 #include "sim/show/tally.h"
@@ -70,12 +71,6 @@ struct run_facts {
     struct run_account account;
 };
 
-/* Receives each run of a side, as a sweep would get it. */
-struct run_listener {
-    void (*add)(void *context, const struct result *run);
-    void *context;
-};
-
 struct side {
     const struct scenario *plan; /* NULL: it is not run, its values are given */
     struct columns columns;
@@ -92,10 +87,11 @@ struct side {
     char failure[240];    /* what the user's code did in that run; "" if it did not fail */
     struct last_output last_output; /* of that failure */
     uint64_t library_failures;      /* runs that are `broken` only because the user's code failed */
-    struct pool *pool;              /* has only the objectives, unless `with_results` */
-    struct results results;         /* after runs_execute, `with_results` */
-    struct result_curves *curves;   /* the same */
-    struct run_listener listener;   /* optional; needs `with_results` */
+    struct totals *totals;          /* NULL for a given side */
+    struct sweep sweep;             /* their snapshot at the last runs_finish */
+    struct pool *pool;      /* of the totals; has only the objectives, unless `with_results` */
+    struct results results; /* after runs_execute, `with_results` */
+    struct result_curves *curves; /* the same */
 };
 
 struct runs {
@@ -164,7 +160,8 @@ void runs_finish(struct runs *runs);
 bool runs_objectives_need_seeds(const struct runs *runs, uint32_t side);
 /* Runs the seeds of a single side, and adds seeds for as long as that is so. */
 void runs_decide_objectives(struct runs *runs, uint32_t jobs);
-/* Judges a side's objectives after the runs. This may estimate needless elections. */
+/* Judges a side's objectives after the runs, and updates its sweep. This may estimate needless
+ * elections. */
 struct objective_answers runs_objectives(struct runs *runs, uint32_t side);
 /* The same from runs of its own, as `raftsim test` judges them. */
 struct objective_answers objectives_test(const struct scenario *plan, uint32_t jobs);

@@ -7,17 +7,13 @@
 
 struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict)
 {
-    struct side_failure failure = {0};
-    for (uint64_t i = runs->last - runs->first + 1; i-- > 0;) {
-        const struct run_facts *facts = &runs->sides[side].facts[i];
-        if (verdict == VERDICT_SAFETY ? facts->broken : facts->done && facts->verdict == verdict) {
-            failure.runs++;
-            failure.seed = runs->first + i;
-        }
-    }
-    if (verdict == VERDICT_SAFETY && runs->sides[side].rule[0])
-        failure.seed = runs->sides[side].broken_seed;
-    return failure;
+    const struct sweep *sweep = &runs->sides[side].sweep;
+    struct side_failure failure = {sweep->verdicts[verdict], sweep->first_seeds[verdict]};
+    if (verdict != VERDICT_SAFETY)
+        return failure;
+    /* A violation counts even if the scenario expects it. */
+    return (struct side_failure){sweep->unsafe,
+                                 failure.runs ? failure.seed : sweep->harms[HARM_safety].seed};
 }
 
 enum verdict compare_worst_run(const struct runs *runs)

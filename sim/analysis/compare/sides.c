@@ -238,6 +238,7 @@ void run_compared_scenarios(struct compare_report *report, const struct comparis
             /* An objective marked needs_sweep is left for `raftsim sweep` to decide, and changes no
              * verdict. In a CI gate, an undecided objective must count, so clear the mark. */
             variant->objectives.items[i].needs_sweep = false;
+        runs->sides[side].sweep.objectives = variant->objectives;
         variant->missed = describe_first_missed_objective(&variant->objectives);
         if (!*variant->missed.name)
             variant->missed = checks[side];

@@ -21,44 +21,32 @@ static struct missed_limit describe_missed_limit(const char *kind, const struct 
     return missed;
 }
 
-/* Finishes the totals, and describes the first check of sweep.expect whose value is clearly worse
+/* Describes the first check of sweep.expect whose value is clearly worse
  * than its limit. The name is empty if there is none. */
-static struct missed_limit first_failed_check(struct totals *totals)
+static struct missed_limit first_failed_check(const struct sweep *sweep)
 {
-    struct sweep sweep;
     struct missed_limit missed = {.name = ""};
-    totals_finish(totals, &sweep);
-    const struct expectations *checks = &sweep.scenario->sweep_expect;
+    const struct expectations *checks = &sweep->scenario->sweep_expect;
     struct expectation_result *findings =
         allocate(checks->count * countof(checks->items->bounds), sizeof *findings);
-    for (uint32_t i = sweep_findings(&sweep, findings); i-- > 0;) {
+    for (uint32_t i = sweep_findings(sweep, findings); i-- > 0;) {
         const struct expectation_result *one = &findings[i];
-        bool happened = sweep.answers[one->expectation - checks->items].samples > 0;
+        bool happened = sweep->answers[one->expectation - checks->items].samples > 0;
         if (happened && !one->held && !one->in_doubt && one->bound &&
             check_side(one) == CHECK_WORSE)
             missed = describe_missed_limit("check", one->expectation, one->bound, one->got_text);
     }
     free(findings);
-    sweep_close(&sweep);
     return missed;
 }
 
 void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit *missed)
 {
-    const struct seed_range range = {runs->first, runs->last, .shards = 1};
     must(runs->with_results);
-    for (struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
-        if (!sweep_checks_exist(side->plan))
-            continue;
-        side->listener = (struct run_listener){totals_add, totals_new(&side->columns, &range)};
-        totals_omit_startup_elections(side->listener.context);
-    }
     runs_execute(runs, jobs, "seeds");
-    for (uint32_t i = 0; i < runs->side_count; i++) {
-        if (runs->sides[i].listener.add)
-            missed[i] = first_failed_check(runs->sides[i].listener.context);
-        runs->sides[i].listener = (struct run_listener){0}; /* added seeds do not count */
-    }
+    for (uint32_t i = 0; i < runs->side_count; i++)
+        if (sweep_checks_exist(runs->sides[i].plan))
+            missed[i] = first_failed_check(&runs->sides[i].sweep);
 }
 
 struct missed_limit describe_first_missed_objective(const struct objective_answers *answers)

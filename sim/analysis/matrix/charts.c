@@ -374,9 +374,9 @@ static void fill_lane_chart(struct canvas *canvas, const struct metric_series *m
             series_add_label(names, (double[]){diagram->x.from, rows - row - .14}, text_of(&name));
             text_clear(&name);
         }
-        if (own->light == LIGHT_AMBER && canvas->matrix->outcomes[row].harmed)
+        if (own->light == LIGHT_AMBER && row_sweep(canvas->matrix, row)->harmed)
             text_add(&name, " (harm in %s)",
-                     short_counted(canvas->matrix->outcomes[row].harmed, "run").text);
+                     short_counted(row_sweep(canvas->matrix, row)->harmed, "run").text);
         else if (has_harm_or_failure(canvas, row))
             text_add(&name, " (%s)", text_of(&own->verdict));
         if (name.count)

@@ -15,14 +15,14 @@ static bool is_better_row(const struct matrix *matrix, uint32_t row, uint32_t ot
  * scenario may assert that a problem occurs, and this combination may have fixed it. */
 enum row_obstacle matrix_why_not_recommended(const struct matrix *matrix, uint32_t row)
 {
-    const struct row_outcome *outcome = &matrix->outcomes[row];
-    if (outcome->broken.runs || outcome->verdict <= VERDICT_SAFETY)
+    enum verdict verdict = sweep_worst_run(row_sweep(matrix, row));
+    if (row_sweep(matrix, row)->unsafe || verdict <= VERDICT_SAFETY)
         return OBSTACLE_UNSAFE;
-    if (outcome->verdict != VERDICT_PASS && outcome->verdict != VERDICT_EXPECTATION)
+    if (verdict != VERDICT_PASS && verdict != VERDICT_EXPECTATION)
         return OBSTACLE_UNFINISHED;
-    return outcome->misses              ? OBSTACLE_LIMIT
-           : outcome->timeout_too_short ? OBSTACLE_SHORT_TIMEOUT
-                                        : OBSTACLE_NONE;
+    return row_misses_limit(matrix, row)      ? OBSTACLE_LIMIT
+           : matrix->too_short & row_bit(row) ? OBSTACLE_SHORT_TIMEOUT
+                                              : OBSTACLE_NONE;
 }
 
 /* Returns true if `row` is better than `other` or, with `as_worst`, worse. */
@@ -90,8 +90,8 @@ static uint64_t rankable_rows(const struct matrix *matrix)
 {
     uint64_t rows = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        if (matrix->outcomes[row].harms & ~HARMS_OF_SCENARIO ||
-            matrix->outcomes[row].harmed < matrix->report->runs->done)
+        if (row_harms(matrix, row) & ~HARMS_OF_SCENARIO ||
+            row_sweep(matrix, row)->harmed < matrix->report->runs->done)
             rows |= row_bit(row);
     return rows;
 }

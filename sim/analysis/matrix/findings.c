@@ -199,9 +199,9 @@ static void add_side_effects(const struct matrix *matrix, const struct metric_de
     if (opposing_change(matrix, delta)) {
         text_add(text, ", but ");
         describe_change(opposing_change(matrix, delta), text);
-    } else if (matrix->outcomes[delta->rows[0]].harms && matrix->outcomes[delta->rows[1]].harms) {
+    } else if (row_harms(matrix, delta->rows[0]) && row_harms(matrix, delta->rows[1])) {
         text_add(text, ", with harm in both rows");
-    } else if (matrix->outcomes[better].harms) {
+    } else if (row_harms(matrix, better)) {
         text_add(text, ", but there is harm at ");
         add_nth_lowest_value_label(matrix, axis, matrix_value_rank(matrix, better, axis), text);
     }
@@ -364,8 +364,8 @@ static bool loses_leader(const struct matrix *matrix, uint32_t row)
     for (uint64_t job = 0; job <= runs->last - runs->first; job++)
         if (side->facts[job].leaderless)
             return true;
-    return side->results.partitions.cause_count ||
-           (side->results.raft.cause_count && side->results.raft.elections.most > 1);
+    return side->sweep.results.partitions.cause_count ||
+           (side->sweep.results.raft.cause_count && side->sweep.results.raft.elections.most > 1);
 }
 
 /* Appends sentences such as "The leader survives up to 10%." and "The objectives are met with 5
@@ -379,13 +379,13 @@ static void describe_safe_values(const struct matrix *matrix, struct text *text)
     uint64_t survives = 0, meets = 0;
     uint64_t lost = 0, missed = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
-        const struct results *results = &report->runs->sides[report->first_row + row].results;
+        const struct results *results = &report->runs->sides[report->first_row + row].sweep.results;
         const struct objective_answers *answers = &matrix_row_variant(matrix, row)->objectives;
         bool loses = loses_leader(matrix, row);
         lost |= loses ? row_bit(row) : 0;
         missed |= objectives_find(answers, OBJECTIVE_MISSED) ? row_bit(row) : 0;
         if (matrix_why_not_recommended(matrix, row) >= OBSTACLE_UNFINISHED ||
-            matrix->outcomes[row].harms & HARMS_OF_SCENARIO)
+            row_harms(matrix, row) & HARMS_OF_SCENARIO)
             continue;
         if (!loses && results->raft.elections.least > 0)
             survives |= row_bit(row);
@@ -428,10 +428,10 @@ static void describe_gain_and_loss(const struct matrix *matrix, uint32_t from, u
             return;
     }
     if (!reason && !loss)
-        reason = change->weaker_acks          ? "acknowledgements are weaker"
-                 : change->fails_checks       ? "checks fail"
-                 : matrix->outcomes[to].harms ? "there is more harm"
-                                              : NULL;
+        reason = change->weaker_acks     ? "acknowledgements are weaker"
+                 : change->fails_checks  ? "checks fail"
+                 : row_harms(matrix, to) ? "there is more harm"
+                                         : NULL;
     if (!gain || (!reason && !loss))
         return;
     text_add(text, " From %s to %s, ", matrix_row_name(matrix, from).text,
@@ -487,9 +487,7 @@ static void warn_of_short_timeouts(const struct matrix *matrix, uint64_t rows, s
 static void describe_best_rows(const struct matrix *matrix, struct text *text)
 {
     uint64_t rows = matrix->extremes.best, better_but_risky = matrix->extremes.better_but_risky,
-             too_short = 0;
-    for (uint32_t row = 0; row < matrix->table.count; row++)
-        too_short |= matrix->outcomes[row].timeout_too_short ? row_bit(row) : 0;
+             too_short = matrix->too_short;
     add_best_rows_sentence(matrix, better_but_risky, " Measured best: ", text);
     if (too_short)
         warn_of_short_timeouts(matrix, too_short, text);

@@ -20,16 +20,16 @@ uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm
 {
     uint32_t common = HARMS_ALL;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        common &= matrix->outcomes[row].harms;
+        common &= row_harms(matrix, row);
     uint32_t none = (uint32_t)matrix->table.count;
     uint32_t first = none;
     for (int with_common = 0; with_common < 2 && first == none; with_common++)
         for (uint32_t row = 0; row < none; row++) {
-            const struct row_outcome *outcome = &matrix->outcomes[row];
-            uint32_t harms = with_common ? outcome->harms : outcome->harms & ~common;
+            uint32_t harms =
+                with_common ? row_harms(matrix, row) : row_harms(matrix, row) & ~common;
             if (!harms || (first != none && has_lower_values(matrix, first, row)))
                 continue;
-            *harm = harms_most_serious(harms, outcome->outweighed);
+            *harm = harms_most_serious(harms, row_sweep(matrix, row)->outweighed);
             first = row;
         }
     return first;
@@ -43,7 +43,7 @@ static uint32_t count_rows_with_verdict(const struct matrix *matrix, enum verdic
 {
     uint32_t count = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        if (matrix->outcomes[row].verdict == verdict && count++ == 0)
+        if (sweep_worst_run(row_sweep(matrix, row)) == verdict && count++ == 0)
             *first = row;
     return count;
 }
@@ -55,10 +55,10 @@ static void describe_undecided_rows(const struct matrix *matrix, struct text *te
     uint32_t first = 0, rows = count_rows_with_verdict(matrix, VERDICT_UNDECIDED, &first);
     if (!rows)
         return;
-    text_add(
-        text, "At %s, %s ended undecided", matrix_row_name(matrix, first).text,
-        format_runs_out_of_total(matrix->outcomes[first].failure.runs, matrix->report->runs->done)
-            .text);
+    text_add(text, "At %s, %s ended undecided", matrix_row_name(matrix, first).text,
+             format_runs_out_of_total(row_sweep(matrix, first)->verdicts[VERDICT_UNDECIDED],
+                                      matrix->report->runs->done)
+                 .text);
     if (rows > 1)
         text_add(text, ", as did some runs in %s", short_counted(rows - 1, "other row").text);
     text_add(text, ". ");
@@ -68,7 +68,7 @@ static void describe_failed_sweep_check(const struct matrix *matrix, struct text
 {
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         const struct variant *variant = matrix_row_variant(matrix, row);
-        if (matrix->outcomes[row].misses &&
+        if (row_misses_limit(matrix, row) &&
             !objectives_find(&variant->objectives, OBJECTIVE_MISSED)) {
             text_add(text, " At %s, %s fails (%s).", matrix_row_name(matrix, row).text,
                      variant->missed.name, variant->missed.value);
@@ -82,7 +82,7 @@ static uint64_t max_runs_with_harm(const struct matrix *matrix, enum harm_id har
 {
     uint64_t most = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        most = max_u64(most, matrix->outcomes[row].with_harm[harm].runs);
+        most = max_u64(most, row_sweep(matrix, row)->harms[harm].runs);
     return most;
 }
 
@@ -94,7 +94,7 @@ static void describe_harm(const struct matrix *matrix, enum harm_id harm, struct
     uint64_t most = max_runs_with_harm(matrix, harm), rows = 0;
     bool varies = false;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
-        uint64_t own = matrix->outcomes[row].with_harm[harm].runs;
+        uint64_t own = row_sweep(matrix, row)->harms[harm].runs;
         rows |= own ? row_bit(row) : 0;
         varies |= own && own < most;
     }
@@ -117,8 +117,8 @@ static void describe_harms(const struct matrix *matrix, struct text *text)
 {
     uint32_t harms = 0, outweighed = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
-        harms |= matrix->outcomes[row].harms;
-        outweighed |= matrix->outcomes[row].outweighed;
+        harms |= row_harms(matrix, row);
+        outweighed |= row_sweep(matrix, row)->outweighed;
     }
     if (!harms)
         return;
@@ -144,26 +144,23 @@ static void describe_harms(const struct matrix *matrix, struct text *text)
  * that harm counts as a failed check. */
 static void summarise_failed_checks(const struct matrix *matrix, struct text *text)
 {
-    const struct row_outcome *outcomes = matrix->outcomes;
-    uint32_t first = 0, rows = count_rows_with_verdict(matrix, VERDICT_EXPECTATION, &first);
-    if (!rows)
+    uint32_t first = 0;
+    if (!count_rows_with_verdict(matrix, VERDICT_EXPECTATION, &first))
         return;
-    for (uint32_t row = first; row < matrix->table.count; row++)
-        if (outcomes[row].verdict == VERDICT_EXPECTATION && outcomes[row].has_real_check_failure &&
-            !(outcomes[first].has_real_check_failure && outcomes[first].missed))
+    struct failed_check failed = matrix_failed_check(matrix, first);
+    for (uint32_t row = first; row < matrix->table.count && !(failed.is_real && failed.check);
+         row++)
+        if (sweep_worst_run(row_sweep(matrix, row)) == VERDICT_EXPECTATION &&
+            matrix_failed_check(matrix, row).is_real) {
             first = row;
-    if (!outcomes[first].missed) {
+            failed = matrix_failed_check(matrix, row);
+        }
+    if (!failed.check)
         text_add(text, " Harm counts as a failed check here.");
-        return;
-    }
-    text_add(text, " At %s, the check ", matrix_row_name(matrix, first).text);
-    text_escape(text, matrix_first_failed_check(
-                          &matrix->outcomes[first],
-                          &matrix->report->variants[matrix->report->first_row + first].scenario));
-    text_add(text, " fails%s.",
-             outcomes[first].has_real_check_failure
-                 ? ""
-                 : ", but only in runs where the symptom is gone");
+    else
+        text_add(text, " At %s, the check %s fails%s.", matrix_row_name(matrix, first).text,
+                 str_escaped(failed.check->text),
+                 IF(!failed.is_real, ", but only in runs where the symptom is gone"));
 }
 
 void matrix_summary(const struct matrix *matrix, struct text *text)

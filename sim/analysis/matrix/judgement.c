@@ -1,12 +1,12 @@
 /* Decides the first line of a parameter study: how many rows have its verdict, and why the worst
  * of them does. */
 #include "sim/analysis/matrix/matrix.h"
-#include "sim/show/run_judgement.h"
+#include "sim/analysis/sweep/page.h"
 
 static enum verdict row_verdict(const struct matrix *matrix, uint32_t row)
 {
-    return objectives_verdict(&matrix_row_variant(matrix, row)->objectives,
-                              matrix->outcomes[row].verdict);
+    return objectives_verdict(&row_sweep(matrix, row)->objectives,
+                              sweep_worst_run(row_sweep(matrix, row)));
 }
 
 static enum judgement_word side_word(const struct compare_report *report, uint32_t side)
@@ -66,46 +66,16 @@ static void add_row_count(uint32_t rows, size_t all, enum judgement_word word, s
              predicates[word][rows != 1]);
 }
 
-static void add_row_reason(const struct matrix *matrix, uint32_t row, struct text *text)
+/* Returns the reason that `sweep` gives, except that sweep.expect ranks last. */
+static const char *row_reason(const struct matrix *matrix, uint32_t row)
 {
-    const struct row_outcome *outcome = &matrix->outcomes[row];
-    const struct variant *variant = matrix_row_variant(matrix, row);
-    const struct runs *runs = matrix->report->runs;
-    const struct short_text failed = format_runs_out_of_total(outcome->failure.runs, runs->done);
-    enum verdict verdict = row_verdict(matrix, row);
-    if (verdict == VERDICT_PASS
-            ? !outcome->harms && !outcome->misses && !outcome->excused
-            : verdict == objectives_verdict(&variant->objectives, VERDICT_PASS)) {
-        text_add(text, "%s", objective_reason_text(deciding_objective(&variant->objectives)));
-    } else if (verdict == VERDICT_SAFETY) {
-        text_add(text, "%s %s (%s)", failed.text,
-                 harm_summary_phrase(HARM_safety, runs_failed_library(runs)),
-                 runs->sides[matrix->report->first_row + row].rule);
-    } else if (verdict == VERDICT_LIVENESS) {
-        text_add(text, "%s had no leader although a healthy quorum was connected", failed.text);
-    } else if (verdict == VERDICT_UNDECIDED) {
-        text_add(text, "%s had no leader, reached a limit, or had a fault that hit nothing",
-                 failed.text);
-    } else if (verdict != VERDICT_PASS && (outcome->missed || !outcome->harms)) {
-        text_add(text, "%s failed a check (", failed.text);
-        if (outcome->missed)
-            text_add(text, "%s",
-                     check_with_limits_text(
-                         &variant->scenario.expect.items[__builtin_ctzll(outcome->missed)]));
-        else
-            text_escape(text, matrix_first_failed_check(outcome, &variant->scenario));
-        text_add(text, ")");
-    } else if (outcome->harms) {
-        enum harm_id harm = harms_most_serious(outcome->harms, outcome->outweighed);
-        text_add(text, "%s %s",
-                 format_runs_out_of_total(outcome->with_harm[harm].runs, runs->done).text,
-                 harm_summary_phrase(harm, runs_failed_library(runs)));
-    } else if (!outcome->misses) {
-        text_add(text, "%s " EXCUSED_PREDICATE,
-                 format_runs_out_of_total(outcome->excused, runs->done).text);
-    } else {
-        text_add(text, "%s fails (%s)", variant->missed.name, variant->missed.value);
-    }
+    const struct missed_limit *missed = &matrix_row_variant(matrix, row)->missed;
+    const struct judgement own =
+        sweep_judgement(&(struct sweep_report){.sweep = row_sweep(matrix, row)});
+    const char *reason = judgement_reason(&own);
+    if (own.word == JUDGED_PASS && *missed->name)
+        return str("%s fails (%s).", missed->name, missed->value);
+    return ends_with(reason, ".") ? reason : str("%s.", reason);
 }
 
 static void describe_worst_rows(const struct matrix *matrix, struct text *text)
@@ -122,8 +92,7 @@ static void describe_worst_rows(const struct matrix *matrix, struct text *text)
         return;
     }
     text_add(text, ". At %s, ", matrix_row_name(matrix, worst).text);
-    add_row_reason(matrix, worst, text);
-    text_add(text, ".");
+    text_add(text, "%s", row_reason(matrix, worst));
 }
 
 /* ---- each row against A ---- */

@@ -8,112 +8,86 @@
 
 /* ---- how the runs ended ---- */
 
-static void count_and_keep_first_seed(struct side_failure *runs, uint64_t seed)
+struct failed_check matrix_failed_check(const struct matrix *matrix, uint32_t row)
 {
-    if (runs->runs++ == 0)
-        runs->seed = seed;
-}
-
-/* Returns the worst verdict, failed checks and harms of the runs of one scenario variant,
- * `side`. */
-static struct row_outcome summarise_run_outcomes(const struct runs *runs, uint32_t side)
-{
-    struct row_outcome outcome = {.verdict = VERDICT_PASS};
-    for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
-        const struct run_facts *facts = &runs->sides[side].facts[seed - runs->first];
-        if (!runs_has(runs, seed))
+    const struct runs *runs = matrix->report->runs;
+    const struct side *side = &runs->sides[matrix->report->first_row + row];
+    struct failed_check failed = {0};
+    for (uint64_t job = runs->last - runs->first + 1; job-- > 0;) {
+        uint64_t missed = side->facts[job].account.missed;
+        uint64_t worse = missed & ~side->facts[job].account.gone;
+        if (side->facts[job].verdict != VERDICT_EXPECTATION)
             continue;
-        if (facts->verdict < outcome.verdict) {
-            outcome.verdict = (enum verdict)facts->verdict;
-            outcome.failure.runs = 0;
-            uint64_t worse = facts->account.missed & ~facts->account.gone;
-            outcome.missed = worse ? worse : facts->account.missed;
-        }
-        if (facts->verdict == outcome.verdict)
-            count_and_keep_first_seed(&outcome.failure, seed);
-        outcome.has_real_check_failure |=
-            facts->verdict == VERDICT_EXPECTATION &&
-            (!facts->account.missed || facts->account.missed & ~facts->account.gone);
-        if (facts->broken)
-            count_and_keep_first_seed(&outcome.broken, seed);
-        uint32_t harms = facts->account.harms & ~harms_implied(facts->account.harms);
-        outcome.harms |= harms;
-        outcome.outweighed |= facts->account.outweighed;
-        outcome.excused += facts->account.excused != 0;
-        outcome.harmed += harms != 0;
-        for (harms = facts->account.harms; harms; harms &= harms - 1)
-            count_and_keep_first_seed(&outcome.with_harm[harms_first_in_table(harms)], seed);
+        failed.is_real |= worse || !missed;
+        failed.check =
+            missed ? &side->plan->expect.items[__builtin_ctzll(worse ? worse : missed)] : NULL;
     }
-    return outcome;
+    return failed;
 }
 
-const char *matrix_first_failed_check(const struct row_outcome *outcome,
-                                      const struct scenario *scenario)
+static const char *const verdict_labels[VERDICT_COUNT] = {
+    [VERDICT_NONDETERMINISTIC] = "failed", [VERDICT_SAFETY] = "unsafe",
+    [VERDICT_LIVENESS] = "no leader",      [VERDICT_EXPECTATION] = "check failed",
+    [VERDICT_UNDECIDED] = "undecided",     [VERDICT_PASS] = "ok"};
+
+/* A failed check in sweep.expect does not change the exit status, so it is only a warning. */
+static enum light row_light(const struct matrix *matrix, uint32_t row)
 {
-    return outcome->missed ? scenario->expect.items[__builtin_ctzll(outcome->missed)].text
-                           : "strict";
+    const struct sweep *sweep = row_sweep(matrix, row);
+    enum light light = sweep->runs ? sweep_light(sweep, sweep_status(sweep, NULL, 0)) : LIGHT_RED;
+    return light == LIGHT_GREEN && row_misses_limit(matrix, row) ? LIGHT_AMBER : light;
 }
 
-/* Fills in a table row's colour, verdict, details and replay command from how its runs ended. */
-static void fill_row_from_outcome(struct table_row *row, const struct row_outcome *outcome,
-                                  const struct compare_report *report, uint32_t side)
+/* Returns the row's verdict as JSON and CSV spell it. */
+static const char *row_label(const struct matrix *matrix, uint32_t row)
 {
-    static const char *const words[VERDICT_COUNT] = {
-        [VERDICT_NONDETERMINISTIC] = "failed", [VERDICT_SAFETY] = "unsafe",
-        [VERDICT_LIVENESS] = "no leader",      [VERDICT_EXPECTATION] = "check failed",
-        [VERDICT_UNDECIDED] = "undecided",     [VERDICT_PASS] = "ok"};
-    bool passed = outcome->verdict == VERDICT_PASS;
-    row->light = light_of(passed && row->runs, outcome->harms || outcome->excused);
-    text_add(&row->verdict, "%s",
-             !row->runs                  ? "not run"
-             : outcome->broken.runs      ? words[VERDICT_SAFETY]
-             : row->light == LIGHT_AMBER ? "harm"
-                                         : words[outcome->verdict]);
-    if (!passed)
-        text_add(&row->details, "%s in %s", words[outcome->verdict],
-                 short_counted(outcome->failure.runs, "run").text);
-    if (outcome->verdict == VERDICT_EXPECTATION)
-        text_add(&row->details, " (%s)",
-                 matrix_first_failed_check(outcome, &report->variants[side].scenario));
-    for (uint32_t left = outcome->harms; left;) {
-        enum harm_id id = harms_pop_most_serious(&left, outcome->outweighed);
-        text_add(table_begin_detail(row), "%s in %s", harm_at(id)->title,
-                 short_counted(outcome->with_harm[id].runs, "run").text);
+    const struct sweep *sweep = row_sweep(matrix, row);
+    enum verdict verdict = sweep_worst_run(sweep);
+    if (!sweep->runs)
+        return "not run";
+    if (sweep->unsafe)
+        return verdict_labels[VERDICT_SAFETY];
+    if (objectives_verdict(&sweep->objectives, VERDICT_PASS) < verdict)
+        return objectives_find(&sweep->objectives, OBJECTIVE_MISSED) ? "missed" : "undecided";
+    if (row_light(matrix, row) != LIGHT_AMBER)
+        return verdict_labels[verdict];
+    if (sweep->harmed || sweep->excused)
+        return "harm";
+    return verdict_labels[row_misses_limit(matrix, row) ? VERDICT_EXPECTATION : VERDICT_UNDECIDED];
+}
+
+static const char *row_details(const struct matrix *matrix, uint32_t row)
+{
+    const struct sweep *sweep = row_sweep(matrix, row);
+    const struct missed_limit *missed = &matrix_row_variant(matrix, row)->missed;
+    const struct expectation *check = matrix_failed_check(matrix, row).check;
+    enum verdict verdict = sweep_worst_run(sweep);
+    struct strs details = {0};
+    if (verdict != VERDICT_PASS)
+        strs_add(
+            &details,
+            str("%s in %s%s", verdict_labels[verdict], str_counted(sweep->verdicts[verdict], "run"),
+                IF(verdict == VERDICT_EXPECTATION, " (%s)", check ? check->text : STRICT_KEY)));
+    for (uint32_t left = sweep_primary_harms(sweep); left;) {
+        enum harm_id id = harms_pop_most_serious(&left, sweep->outweighed);
+        strs_add(&details,
+                 str("%s in %s", harm_at(id)->title, str_counted(sweep->harms[id].runs, "run")));
     }
-    if (!passed || outcome->harms)
-        text_add(
-            &row->command, "%s",
-            compare_seed_command(
-                report, side,
-                passed ? outcome->with_harm[harms_most_serious(outcome->harms, outcome->outweighed)]
-                             .seed
-                       : outcome->failure.seed));
+    strs_add(&details, IF(*missed->name, "misses %s (%s)", missed->name, missed->value));
+    return strs_join(details, "; ");
 }
 
-/* Updates a table row's details, colour, verdict and replay command if an objective or a check in
- * sweep.expect is not met. A failed check does not change the exit status, so it makes the row
- * amber (a warning) rather than red. */
-static void mark_row_if_requirement_unmet(struct table_row *row, const struct row_outcome *outcome,
-                                          const struct compare_report *report, uint32_t side)
+/* Returns the command that explains a run with the most serious problem, or "" if there is none. */
+static const char *replay_command(const struct compare_report *report, uint32_t side)
 {
-    const struct variant *variant = &report->variants[side];
-    const struct objective_answer *missed = objectives_find(&variant->objectives, OBJECTIVE_MISSED);
-    bool fails = objectives_verdict(&variant->objectives, VERDICT_PASS) < outcome->verdict;
-    if (outcome->misses)
-        text_add(table_begin_detail(row), "misses %s (%s)", variant->missed.name,
-                 variant->missed.value);
-    if (missed && missed->has_seed && !row->command.count)
-        text_add(&row->command, "%s", compare_seed_command(report, side, missed->seed));
-    bool warns = outcome->misses || objectives_amber_reason(&variant->objectives);
-    if (!row->runs || !(fails || (warns && row->light == LIGHT_GREEN)))
-        return;
-    row->light = fails ? LIGHT_RED : LIGHT_AMBER;
-    if (outcome->broken.runs)
-        return;
-    text_clear(&row->verdict);
-    text_add(&row->verdict, missed                      ? "missed"
-                            : fails || !outcome->misses ? "undecided"
-                                                        : "check failed");
+    const struct sweep *sweep = &report->runs->sides[side].sweep;
+    const struct objective_answer *missed = objectives_find(&sweep->objectives, OBJECTIVE_MISSED);
+    enum harm_id harm = harms_most_serious(sweep_primary_harms(sweep), sweep->outweighed);
+    if (sweep_worst_run(sweep) != VERDICT_PASS)
+        return compare_seed_command(report, side, sweep->first_seeds[sweep_worst_run(sweep)]);
+    if (harm < HARM_COUNT)
+        return compare_seed_command(report, side, sweep->harms[harm].seed);
+    return missed && missed->has_seed ? compare_seed_command(report, side, missed->seed) : "";
 }
 
 /* Returns the table's word for how a combination compares with the reference scenario A. */
@@ -134,13 +108,13 @@ static void name_columns(struct matrix *matrix, const struct runs *runs)
 {
     matrix->of_cold_starts = true;
     for (uint32_t side = 0; side < runs->side_count && matrix->of_cold_starts; side++) {
-        const struct results *results = &runs->sides[side].results;
+        const struct results *results = &runs->sides[side].sweep.results;
         matrix->of_cold_starts = !results_main_failover(results);
         matrix->of_partitions = results_main_failover(results) == results->partitions.failover;
     }
 }
 
-/* Adds the table row of the parameter combination `side`, and stores its outcome and percentile
+/* Adds the table row of the parameter combination `side`, and stores its percentile
  * curve in `matrix`. Also marks it as vetoed if its timeouts are too short. */
 static void add_combination_to_table(struct matrix *matrix, uint32_t side,
                                      const struct scenario *base)
@@ -148,35 +122,33 @@ static void add_combination_to_table(struct matrix *matrix, uint32_t side,
     const struct compare_report *report = matrix->report;
     const struct variant *variant = &report->variants[side];
     const struct side *runs = &report->runs->sides[side];
-    const struct result_cause *cause = results_main_failover(&runs->results);
-    size_t at = matrix->table.count;
-    struct row_outcome *outcome = &matrix->outcomes[at];
-    struct table_row *row = table_add(&matrix->table, &runs->results, cause);
+    const struct result_cause *cause = results_main_failover(&runs->sweep.results);
+    uint32_t at = side - report->first_row;
+    struct table_row *row = table_add(&matrix->table, &runs->sweep.results, cause);
     for (uint32_t i = 0; i < report->axis_count; i++)
         text_add(&row->keys[i], "%s", variant->values[i]);
-    *outcome = summarise_run_outcomes(report->runs, side);
-    matrix->harmed |= outcome->harms ? row_bit(side - report->first_row) : 0;
-    outcome->misses = *variant->missed.name != 0;
-    fill_row_from_outcome(row, outcome, report, side);
-    mark_row_if_requirement_unmet(row, outcome, report, side);
-    outcome->timeout_too_short = base ? shorter_timeout_is_ruled_out(base, &variant->scenario,
-                                                                     matrix->timeout_warning.count
-                                                                         ? NULL
-                                                                         : &matrix->timeout_warning)
-                                      : variant->change.veto.count > 0;
+    row->light = row_light(matrix, at);
+    text_add(&row->verdict, "%s", row_label(matrix, at));
+    text_add(&row->details, "%s", row_details(matrix, at));
+    text_add(&row->command, "%s", replay_command(report, side));
+    struct text *why = matrix->timeout_warning.count ? NULL : &matrix->timeout_warning;
+    bool too_short = base ? shorter_timeout_is_ruled_out(base, &variant->scenario, why)
+                          : variant->change.veto.count > 0;
+    matrix->harmed |= runs->sweep.harmed ? row_bit(at) : 0;
+    matrix->too_short |= too_short ? row_bit(at) : 0;
     if (!base && side > 0)
         text_add(&row->change, "%s", comparison_label_of(&variant->change));
-    else if (outcome->timeout_too_short)
+    else if (too_short)
         text_add(&row->change, "vetoed");
-    if (!base && outcome->timeout_too_short && !matrix->timeout_warning.count)
+    if (!base && too_short && !matrix->timeout_warning.count)
         text_add(&matrix->timeout_warning, "%s", text_of(&variant->change.veto));
-    if (!matrix->of_cold_starts && !report->axes[0].of_files && runs->results.only_cold_starts &&
-        !runs->results.topics)
+    if (!matrix->of_cold_starts && !report->axes[0].of_files &&
+        runs->sweep.results.only_cold_starts && !runs->sweep.results.topics)
         memset(row->figures[QUANTITY_CONVERGENCE], 0, sizeof row->figures[QUANTITY_CONVERGENCE]);
     if (cause)
         matrix->curves[at] =
-            runs->curves->failover[cause == runs->results.partitions.failover][cause->id];
-    else if (matrix->of_cold_starts && runs->results.cold_starts.count)
+            runs->curves->failover[cause == runs->sweep.results.partitions.failover][cause->id];
+    else if (matrix->of_cold_starts && runs->sweep.results.cold_starts.count)
         matrix->curves[at] = runs->curves->cold_start;
 }
 
@@ -220,13 +192,13 @@ static bool reject_best_with_short_timeouts(struct matrix *matrix, uint64_t *che
         struct text why = {0};
         /* The test needs extra runs, so it is done only if some other combination has a longer
          * timeout or was already rejected. */
-        bool varies = false;
+        bool varies = matrix->too_short != 0;
         for (uint32_t other = 0; other < matrix->table.count; other++)
-            varies |= matrix->outcomes[other].timeout_too_short ||
-                      shortens_timeouts(&matrix_row_variant(matrix, other)->scenario, own);
+            varies |= shortens_timeouts(&matrix_row_variant(matrix, other)->scenario, own);
         if (varies && timeouts_are_too_short(
                           own, matrix->timeout_warning.count ? &why : &matrix->timeout_warning)) {
-            any_rejected = matrix->outcomes[row].timeout_too_short = true;
+            any_rejected = true;
+            matrix->too_short |= row_bit(row);
             if (!matrix->report->judged)
                 text_add(&matrix->table.rows[row].change, "vetoed");
         }

@@ -7,28 +7,6 @@
 #include "sim/analysis/compare/report.h"
 #include "sim/show/table.h"
 
-/* How the runs of one parameter combination (a row of the results table) ended. */
-struct row_outcome {
-    enum verdict verdict;        /* the most serious verdict of any run */
-    struct side_failure failure; /* the runs with that verdict */
-    uint64_t missed;             /* bit set of the checks failed by the first such run */
-    struct side_failure broken;  /* runs that broke safety, even if that is expected */
-    /* Bit sets of harms. `harms` omits side effects of other harms, such as unserved clients when
-     * there is no leader. `outweighed` is used to pick the most serious harm: its harms normally
-     * rank above a long outage, but rank below it here because the outage cost more time. */
-    uint32_t harms, outweighed;
-    uint64_t excused; /* runs with a harm in account.excused */
-    struct side_failure with_harm[HARM_COUNT];
-    uint64_t harmed; /* runs with any harm */
-    /* True if some run failed a check for a real reason. A check that expects a problem, such as a
-     * slow failover, also fails when the problem is fixed; that does not count here. */
-    bool has_real_check_failure;
-    bool misses; /* the combination misses an objective or a check in sweep.expect */
-    /* True if the combination's timeouts are so short that healthy leaders may be replaced. The
-     * output then marks the combination as "not advised". */
-    bool timeout_too_short;
-};
-
 /* Which comparison decides whether a metric differs between two parameter combinations. A criterion
  * is one of the metrics by which `compare` judges a change (criteria.h). */
 enum judged_by {
@@ -122,7 +100,6 @@ struct extremes {
 struct matrix {
     const struct compare_report *report;
     struct results_table table;
-    struct row_outcome outcomes[SIDES_MAX];
     struct scale scales[AXES_MAX];
     /* The metrics that have a value in any row, most important first. */
     struct metric_series metrics[METRIC_SERIES_MAX];
@@ -132,12 +109,13 @@ struct matrix {
     struct row_change **changes; /* cache of matrix_compare_rows, at [from * rows + to] */
     struct trend trends[AXES_MAX];
     struct extremes extremes;
-    uint64_t harmed;                 /* bit set of the rows in which any run had a harm */
+    uint64_t harmed;    /* bit set of the rows in which any run had a harm */
+    uint64_t too_short; /* rows whose timeouts may depose healthy leaders: "not advised" */
     const double *curves[SIDES_MAX]; /* each row's failover or cold-start percentiles, or NULL */
     bool of_cold_starts, of_partitions;
     bool has_named;        /* the user gave --metric; `metrics` omits one that has no values */
     bool has_placeholders; /* the original scenario's delays were not measured */
-    /* Explains why the timeouts are too short, for the first row that has timeout_too_short set. */
+    /* Explains why the timeouts are too short, for the first row in `too_short`. */
     struct text timeout_warning;
 };
 
@@ -146,17 +124,34 @@ struct matrix {
  * `report` is then the reference (A) that the others are compared with. */
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base);
 void matrix_free(struct matrix *matrix);
-/* Returns the name of the first check that a parameter combination failed. Returns "strict" if the
- * run failed only because the scenario's "strict" option forbids a harm. The combination's verdict
- * must be VERDICT_EXPECTATION. */
-const char *matrix_first_failed_check(const struct row_outcome *outcome,
-                                      const struct scenario *scenario);
+struct failed_check {
+    const struct expectation
+        *check; /* NULL if the run failed only because "strict" forbids a harm */
+    /* True if some run failed a check for a real reason. A check that expects a problem, such as a
+     * slow failover, also fails when the problem is fixed; that does not count here. */
+    bool is_real;
+};
+/* Returns a check that the row's first run with VERDICT_EXPECTATION failed. */
+struct failed_check matrix_failed_check(const struct matrix *matrix, uint32_t row);
 /* Did all seeds run? */
 bool matrix_is_complete(const struct matrix *matrix);
 /* Returns a parameter combination's variant: its scenario, parameter values and objectives. */
 static inline const struct variant *matrix_row_variant(const struct matrix *matrix, uint32_t row)
 {
     return &matrix->report->variants[matrix->report->first_row + row];
+}
+static inline const struct sweep *row_sweep(const struct matrix *matrix, uint32_t row)
+{
+    return &matrix->report->runs->sides[matrix->report->first_row + row].sweep;
+}
+static inline uint32_t row_harms(const struct matrix *matrix, uint32_t row)
+{
+    return sweep_primary_harms(row_sweep(matrix, row));
+}
+/* Returns true if the row misses an objective or a check in sweep.expect. */
+static inline bool row_misses_limit(const struct matrix *matrix, uint32_t row)
+{
+    return *matrix_row_variant(matrix, row)->missed.name != 0;
 }
 static inline uint64_t matrix_all_rows_mask(const struct matrix *matrix)
 {

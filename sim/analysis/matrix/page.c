@@ -74,7 +74,7 @@ static void print_original(const struct compare_report *report, struct doc *doc)
 {
     if (!report->judged)
         return;
-    const struct results *results = &report->runs->sides[0].results;
+    const struct results *results = &report->runs->sides[0].sweep.results;
     enum result_kind kind = results_main_failover(results) ? RESULT_FAILOVER : RESULT_CONVERGENCE;
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "Rows are compared with A, %s, which has a median %s of %s.",
@@ -124,14 +124,13 @@ static void print_harms(const struct matrix *matrix, struct doc *doc)
         struct text *text = doc_paragraph(doc, title, 2);
         uint32_t rows = 0;
         for (uint32_t row = 0; row < matrix->table.count; row++) {
-            const struct row_outcome *outcome = &matrix->outcomes[row];
-            if (!harms_have(outcome->harms, id) || rows++ >= ROWS_NAMED)
+            if (!harms_have(row_harms(matrix, row), id) || rows++ >= ROWS_NAMED)
                 continue;
             if (!text->count)
                 text_add(text, "%s:", harm_at(id)->title);
             else
                 text_add(text, ",");
-            text_add(text, " %s at %s", short_count(outcome->with_harm[id].runs).text,
+            text_add(text, " %s at %s", short_count(row_sweep(matrix, row)->harms[id].runs).text,
                      matrix_row_name(matrix, row).text);
             title = "";
         }
@@ -146,10 +145,11 @@ static void print_replay_command(const struct matrix *matrix, struct doc *doc)
 {
     uint32_t worst = 0;
     for (uint32_t row = 1; row < matrix->table.count; row++) {
-        const struct row_outcome *one = &matrix->outcomes[row], *other = &matrix->outcomes[worst];
+        const struct sweep *one = row_sweep(matrix, row), *other = row_sweep(matrix, worst);
         if (!matrix->table.rows[worst].command.count ||
-            (one->verdict != other->verdict ? one->verdict < other->verdict
-                                            : one->harmed > other->harmed))
+            (sweep_worst_run(one) != sweep_worst_run(other)
+                 ? sweep_worst_run(one) < sweep_worst_run(other)
+                 : one->harmed > other->harmed))
             worst = row;
     }
     const struct text *command = &matrix->table.rows[worst].command;
@@ -258,13 +258,12 @@ void matrix_print_markdown(const struct matrix *matrix, FILE *out)
 
 static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
 {
-    const struct row_outcome *outcome = &matrix->outcomes[row];
     cJSON *object = table_row_to_json(&matrix->table, &matrix->table.rows[row]);
     objectives_add_json(object, &matrix_row_variant(matrix, row)->objectives);
     cJSON *harms = cJSON_AddObjectToObject(object, "harm_runs");
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        if (outcome->with_harm[id].runs)
-            tree_add_count(harms, harm_at(id)->name, outcome->with_harm[id].runs);
+        if (row_sweep(matrix, row)->harms[id].runs)
+            tree_add_count(harms, harm_at(id)->name, row_sweep(matrix, row)->harms[id].runs);
     cJSON *metrics = cJSON_AddObjectToObject(object, "metrics");
     for (const struct metric_series *metric = matrix->metrics;
          metric < matrix->metrics + matrix->metric_count && metric->named; metric++) {
@@ -321,7 +320,7 @@ static void add_largest_change_tile(const struct matrix *matrix, const struct me
     struct web_tile tile = {.title = delta->metric->title, .note = text_of(&note)};
     for (int end = 0; end < 2; end++) {
         values[end] = table_format_statistic(delta->values[end], delta->metric->is_time);
-        uint64_t harmed = matrix->outcomes[delta->rows[end]].harmed;
+        uint64_t harmed = row_sweep(matrix, delta->rows[end])->harmed;
         text_add(&rows[end], "%s", matrix_row_name(matrix, delta->rows[end]).text);
         if (harmed)
             text_add(&rows[end], " (harm in %s)", short_counted(harmed, "run").text);

@@ -206,8 +206,8 @@ static void add_harm_series(struct matrix *matrix, bool irreversible)
                  harm_summary_phrase(id, runs_failed_library(matrix->report->runs)));
         metric->key = harm_at(id)->name;
         metric->names[STATISTIC_TYPICAL] = "count";
-        for (size_t row = 0; row < matrix->table.count; row++) {
-            uint64_t runs = matrix->outcomes[row].with_harm[id].runs;
+        for (uint32_t row = 0; row < matrix->table.count; row++) {
+            uint64_t runs = row_sweep(matrix, row)->harms[id].runs;
             metric->values[row][STATISTIC_TYPICAL] =
                 (struct table_statistic){true, .value = (double)runs};
             occurs |= runs > 0;

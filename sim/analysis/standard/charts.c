@@ -98,13 +98,13 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
     text_add(&diagram.title, "Longest wait of a client");
     double widest_ms = 1;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
-        if (has_lane(row) && !row->outcome.results.waits.unended)
-            widest_ms = fmax(widest_ms, row->outcome.results.waits.longest.ms);
+        if (has_lane(row) && !row->outcome.sweep.results.waits.unended)
+            widest_ms = fmax(widest_ms, row->outcome.sweep.results.waits.longest.ms);
     for (uint32_t i = 0; i < standard->table.count; i++) {
         const struct standard_row *row = &standard->rows[i];
         if (!has_lane(row))
             continue;
-        struct result_time wait = row->outcome.results.waits.longest;
+        struct result_time wait = row->outcome.sweep.results.waits.longest;
         enum light light = standard->table.rows[i].light;
         add_bar(
             &diagram, standard, row,

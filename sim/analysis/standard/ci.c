@@ -38,13 +38,14 @@ static enum junit_outcome junit_outcome_of(const struct standard_row *row)
 
 static void add_junit_properties(const struct standard_row *row, struct junit *junit)
 {
-    junit_add_objectives(junit, row->fault.name, &row->outcome.objectives);
-    for (uint32_t left = row->outcome.harms; left;) {
-        enum harm_id id = harms_pop_most_serious(&left, row->outcome.outweighed);
+    junit_add_objectives(junit, row->fault.name, &row->outcome.sweep.objectives);
+    for (uint32_t left = row->outcome.sweep.unexpected_news; left;) {
+        enum harm_id id = harms_pop_most_serious(&left, row->outcome.sweep.outweighed);
         struct text name = {0}, value = {0};
         text_add(&name, "harm.%s", harm_at(id)->name);
         text_add(&value, "%s: %s %s", row->fault.name,
-                 short_counted(row->outcome.harm[id].runs, "run").text, harm_at(id)->predicate);
+                 short_counted(row->outcome.sweep.harms[id].unexpected, "run").text,
+                 harm_at(id)->predicate);
         junit_add_property(junit, text_of(&name), text_of(&value));
         text_close(&name);
         text_close(&value);

@@ -155,22 +155,22 @@ static void run_both(const struct fault_comparison *all, struct compared_fault *
     if (may_add_seeds && !seeds.fixed && !fault->b->fault.exceeds_redundancy)
         request.needs_seeds = fault_needs_seeds;
     run_compared_scenarios(report, &request);
-    for (uint32_t side = 0; side < 2; side++) {
+    for (uint32_t side = 0; side < 2; side++)
         rows[side]->outcome = fault_outcome_of(report->runs, side);
-        rows[side]->outcome.objectives = report->variants[side].objectives;
-    }
 }
 
 /* ---- the difference ---- */
 
 static bool stays_down(const struct standard_row *row)
 {
-    return harms_of_cluster(&row->outcome) && row->outcome.results.waits.p50.at_least;
+    return harms_of_cluster(&row->outcome) && row->outcome.sweep.results.waits.p50.at_least;
 }
 
 static bool both_must_churn(const struct fault_comparison *all, const struct compared_fault *fault)
 {
-    return harms_have(fault->a->outcome.harms | fault->b->outcome.harms, HARM_term_churn) &&
+    return harms_have(fault->a->outcome.sweep.unexpected_news |
+                          fault->b->outcome.sweep.unexpected_news,
+                      HARM_term_churn) &&
            fault_must_cause_churn(all->clusters[0], &fault->a->fault) &&
            fault_must_cause_churn(all->clusters[1], &fault->b->fault);
 }
@@ -179,7 +179,7 @@ static bool both_must_churn(const struct fault_comparison *all, const struct com
 static void rate_runs(const struct fault_comparison *all, struct compared_fault *fault)
 {
     const struct change_verdict *change = &fault->report.variants[1].change;
-    bool enough_seeds = fault->b->outcome.runs >= fault->b->fault.seeds;
+    bool enough_seeds = fault->b->outcome.sweep.runs >= fault->b->fault.seeds;
     if (fault->b->fault.exceeds_redundancy || both_must_churn(all, fault))
         return;
     fault->has_times = !stays_down(fault->a);
@@ -380,7 +380,7 @@ static bool has_more_serious_result(const struct compared_fault *one,
 static void combine_verdicts(struct fault_comparison *all)
 {
     for (struct compared_fault *fault = all->faults; fault < all->end; fault++) {
-        fault->gate = objectives_verdict(&fault->b->outcome.objectives, fault->gate);
+        fault->gate = objectives_verdict(&fault->b->outcome.sweep.objectives, fault->gate);
         if (standard_row_gate(fault->b) == VERDICT_SAFETY)
             fault->gate = VERDICT_SAFETY;
         all->rating = rating_worst(all->rating, counted_rating(fault));
@@ -419,14 +419,14 @@ void fault_comparison_run(struct fault_comparison *all)
         }
     }
     for (struct standard_row *row = all->a->rows; row < all->a->end; row++)
-        if (row->fault.topic && is_tested(row) && !row->outcome.runs)
+        if (row->fault.topic && is_tested(row) && !row->outcome.sweep.runs)
             row->outcome = run_fault_scenario(&row->scenario, seeds_for_row(all->a, row));
     standard_faults_judge(all->b);
     if (all->a != all->b)
         standard_faults_judge(all->a);
     for (struct compared_fault *fault = all->faults; fault < all->end; fault++) {
         if (fault->report.runs) {
-            fault->report.variants[1].objectives = fault->b->outcome.objectives;
+            fault->report.variants[1].objectives = fault->b->outcome.sweep.objectives;
             rate_verdicts(fault);
         }
         if (fault->b->fault.variant_of)

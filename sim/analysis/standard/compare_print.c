@@ -20,7 +20,7 @@ const char *fault_result_label(const struct compared_fault *fault)
     if (fault->gate == VERDICT_UNDECIDED)
         return fault->rating == RATING_MIXED ? "mixed" : "unsure";
     if (!fault->report.runs)
-        return fault->b->outcome.harms ? "weakness" : "not tested";
+        return fault->b->outcome.sweep.unexpected_news ? "weakness" : "not tested";
     if (fault->outweighed)
         return "cost";
     if (fault->rating != RATING_SAME)

@@ -54,16 +54,16 @@ static void add_outcome_json(cJSON *object, const struct standard_row *row)
     tree_add_value(object, "new_terms", outcome->new_terms);
     add_median_and_worst(object, "failed_share", &outcome->failed_shares);
     add_median_and_worst(object, "recovery_ms", &outcome->recoveries);
-    objectives_add_json(object, &outcome->objectives);
+    objectives_add_json(object, &outcome->sweep.objectives);
     cJSON *harms = cJSON_AddArrayToObject(object, "harms");
-    for (uint32_t left = outcome->harms; left;) {
-        enum harm_id id = harms_pop_most_serious(&left, outcome->outweighed);
+    for (uint32_t left = outcome->sweep.unexpected_news; left;) {
+        enum harm_id id = harms_pop_most_serious(&left, outcome->sweep.outweighed);
         cJSON *harm = tree_of_harm(id, false);
-        tree_add_count(harm, "runs", outcome->harm[id].runs);
+        tree_add_count(harm, "runs", outcome->sweep.harms[id].unexpected);
         cJSON_AddItemToArray(harms, harm);
     }
     if (outcome->complete)
-        tree_add_results(object, &outcome->results);
+        tree_add_results(object, &outcome->sweep.results);
 }
 
 cJSON *standard_row_to_json(const struct standard *standard, const struct standard_row *row)

@@ -38,10 +38,10 @@ void review_objectives(struct standard *standard)
     /* Packet loss, for example, may cause only two failovers in 400 runs, far too few for a p99.
      * The objective then counts as met, provided that those two failovers are within its limit. */
     for (struct standard_row *row = standard->rows; row < standard->end; row++)
-        for (uint32_t i = 0; i < row->outcome.objectives.count; i++) {
-            struct objective_answer *answer = &row->outcome.objectives.items[i];
+        for (uint32_t i = 0; i < row->outcome.sweep.objectives.count; i++) {
+            struct objective_answer *answer = &row->outcome.sweep.objectives.items[i];
             bool rare = answer->runs_needed &&
-                        row->outcome.runs >= objective_runs_needed(answer->objective);
+                        row->outcome.sweep.runs >= objective_runs_needed(answer->objective);
             bool absent = !answer->value.known && is_decided_under_some_fault(standard, answer);
             if (answer->state == OBJECTIVE_UNDECIDED && (rare || absent) &&
                 !objective_is_needless(answer->objective)) {
@@ -63,7 +63,8 @@ void review_objectives(struct standard *standard)
 static uint64_t count_runs_with_harm(const struct fault_outcome *outcome, enum harm_id id)
 {
     bool is_outage = id == HARM_long_outage || id == HARM_client_outage;
-    return max_u64(outcome->harm[id].runs, is_outage ? outcome->harm[HARM_not_survived].runs : 0);
+    return max_u64(outcome->sweep.harms[id].unexpected,
+                   is_outage ? outcome->sweep.harms[HARM_not_survived].unexpected : 0);
 }
 
 /* Returns true if something that `hits` of the outcome's runs have also occurs, `usual` times, on
@@ -71,8 +72,8 @@ static uint64_t count_runs_with_harm(const struct fault_outcome *outcome, enum h
 static bool is_as_usual(uint64_t hits, const struct fault_outcome *outcome, uint64_t usual,
                         const struct fault_outcome *reference)
 {
-    return !hits || (usual && rate_interval((double)hits, (double)outcome->runs).low <=
-                                  rate_interval((double)usual, (double)reference->runs).high);
+    return !hits || (usual && rate_interval((double)hits, (double)outcome->sweep.runs).low <=
+                                  rate_interval((double)usual, (double)reference->sweep.runs).high);
 }
 
 /* Returns true if each harm also occurs on `reference`, a cluster with default settings. The harms
@@ -83,14 +84,14 @@ static bool is_weakness_of_system(const struct fault_outcome *outcome,
 {
     for (uint32_t left = harms_of_cluster(outcome); left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
-        if (!is_as_usual(outcome->harm[id].runs, outcome, count_runs_with_harm(reference, id),
-                         reference))
+        if (!is_as_usual(outcome->sweep.harms[id].unexpected, outcome,
+                         count_runs_with_harm(reference, id), reference))
             return false;
     }
     return is_as_usual(outcome->recoveries.count, outcome, reference->recoveries.count,
                        reference) &&
-           (!outcome->verdicts[VERDICT_LIVENESS].runs ||
-            reference->verdicts[VERDICT_LIVENESS].runs);
+           (!outcome->sweep.verdicts[VERDICT_LIVENESS] ||
+            reference->sweep.verdicts[VERDICT_LIVENESS]);
 }
 
 /* A known `time` also counts as longer if `usual` is unknown. */
@@ -110,7 +111,7 @@ static struct result_time median_failover(const struct leader_results *leaders)
 static bool is_larger_cluster_much_faster(const struct fault_outcome *outcome,
                                           const struct fault_outcome *larger)
 {
-    const struct results *own = &outcome->results, *other = &larger->results;
+    const struct results *own = &outcome->sweep.results, *other = &larger->sweep.results;
     return is_over_twice_as_long(median_failover(&own->raft), median_failover(&other->raft)) ||
            is_over_twice_as_long(median_failover(&own->partitions),
                                  median_failover(&other->partitions)) ||
@@ -123,8 +124,9 @@ static bool has_usual_outages(const struct fault_outcome *outcome,
                               const struct fault_outcome *reference)
 {
     const uint32_t by_limit = HARM_BIT(long_outage) | HARM_BIT(client_outage) | HARM_BIT(backlog);
-    const struct result_times *own = &outcome->results.waits, *usual = &reference->results.waits;
-    return !(harms_of_cluster(outcome) & ~by_limit) && !outcome->verdicts[VERDICT_LIVENESS].runs &&
+    const struct result_times *own = &outcome->sweep.results.waits,
+                              *usual = &reference->sweep.results.waits;
+    return !(harms_of_cluster(outcome) & ~by_limit) && !outcome->sweep.verdicts[VERDICT_LIVENESS] &&
            !waited_for_repair(outcome) && !is_over_twice_as_long(own->p50, usual->p50) &&
            !is_over_twice_as_long(own->longest, usual->longest);
 }
@@ -136,8 +138,8 @@ static uint64_t reference_seed_count(const struct fault_outcome *outcome)
     enum { WANTED_HITS = 10 };
     uint64_t hits = WANTED_HITS;
     for (uint32_t left = harms_of_cluster(outcome); left; left &= left - 1)
-        hits = min_u64(hits, outcome->harm[harms_first_in_table(left)].runs);
-    return outcome->runs * WANTED_HITS / hits;
+        hits = min_u64(hits, outcome->sweep.harms[harms_first_in_table(left)].unexpected);
+    return outcome->sweep.runs * WANTED_HITS / hits;
 }
 
 /* Runs the row's fault on another cluster, unless that gives the same scenario. */
@@ -145,7 +147,7 @@ static struct fault_outcome run_on_cluster(const struct standard *standard,
                                            const struct standard_row *row,
                                            const struct cluster_spec *cluster)
 {
-    const struct seeds_request seeds = {row->outcome.first_seed,
+    const struct seeds_request seeds = {row->outcome.sweep.range.first,
                                         reference_seed_count(&row->outcome), standard->request.jobs,
                                         .fixed = true};
     const struct cluster_fault fault =
@@ -155,7 +157,7 @@ static struct fault_outcome run_on_cluster(const struct standard *standard,
     if (read_fault_scenario(&scenario, cluster, &fault, NULL))
         outcome = scenario.digest == row->scenario.digest ? row->outcome
                                                           : run_fault_scenario(&scenario, seeds);
-    outcome.objectives.count = 0;
+    outcome.sweep.objectives.count = 0;
     scenario_close(&scenario);
     return outcome;
 }
@@ -173,7 +175,7 @@ static enum standard_verdict judge_harms(const struct standard *standard,
     struct fault_outcome other = run_on_cluster(standard, row, &redundant);
     struct fault_outcome avoidable = row->outcome;
     if (fault_must_cause_churn(standard->cluster, &row->fault))
-        avoidable.harms &= ~HARM_BIT(term_churn);
+        avoidable.sweep.unexpected_news &= ~HARM_BIT(term_churn);
     bool is_weakness =
         is_weakness_of_system(&avoidable, &other) || has_usual_outages(&avoidable, &other);
     if (is_weakness && cluster_lacks_redundancy(standard->cluster)) {
@@ -182,7 +184,7 @@ static enum standard_verdict judge_harms(const struct standard *standard,
         is_weakness = !is_larger_cluster_much_faster(&row->outcome, &other);
     }
     if (is_weakness && settings_load_code(&row->changes) &&
-        harms_have(row->outcome.harms, HARM_term_churn)) {
+        harms_have(row->outcome.sweep.unexpected_news, HARM_term_churn)) {
         other = run_on_cluster(standard, row, standard->cluster);
         is_weakness = row->outcome.new_terms.number <= 2 * other.new_terms.number;
     }
@@ -195,16 +197,17 @@ enum standard_verdict judge_standard_fault(const struct standard *standard,
                                            const struct standard_row *row)
 {
     const struct fault_outcome *outcome = &row->outcome;
-    if (outcome->crashes.runs || outcome->harms & (HARM_BIT(safety) | HARM_BIT(data_lost)) ||
-        objectives_find(&outcome->objectives, OBJECTIVE_MISSED))
+    if (outcome->crashes.runs ||
+        outcome->sweep.unexpected_news & (HARM_BIT(safety) | HARM_BIT(data_lost)) ||
+        objectives_find(&outcome->sweep.objectives, OBJECTIVE_MISSED))
         return STANDARD_FAILED;
     if (!outcome->complete)
         return STANDARD_UNDECIDED;
-    bool harmed = harms_of_cluster(outcome) || outcome->verdicts[VERDICT_LIVENESS].runs;
+    bool harmed = harms_of_cluster(outcome) || outcome->sweep.verdicts[VERDICT_LIVENESS];
     enum standard_verdict verdict = harmed ? judge_harms(standard, row) : STANDARD_SURVIVED;
-    bool in_doubt = outcome->harms & HARMS_OF_SCENARIO ||
-                    outcome->harm[HARM_fault_not_fired].runs ||
-                    outcome->verdicts[VERDICT_UNDECIDED].runs ||
-                    objectives_find(&outcome->objectives, OBJECTIVE_UNDECIDED);
+    bool in_doubt = outcome->sweep.unexpected_news & HARMS_OF_SCENARIO ||
+                    outcome->sweep.harms[HARM_fault_not_fired].unexpected ||
+                    outcome->sweep.verdicts[VERDICT_UNDECIDED] ||
+                    objectives_find(&outcome->sweep.objectives, OBJECTIVE_UNDECIDED);
     return in_doubt && verdict != STANDARD_FAILED ? STANDARD_UNDECIDED : verdict;
 }

@@ -4,23 +4,17 @@
 
 #include "sim/analysis/compare/report.h"
 
-/* It owns no memory, but its objectives point into the scenario that was run. */
+/* It owns no memory, but its sweep points into the scenario that was run. */
 struct fault_outcome {
-    uint64_t first_seed, runs;
-    bool waits_for_snapshots; /* a follower took time to catch up from one */
-    bool complete;            /* every seed ran to its end */
-    /* The harms that the scenario does not expect, without those that only follow from another. */
-    uint32_t harms, outweighed;
-    struct side_failure harm[HARM_COUNT]; /* counted even if they follow from another */
-    struct side_failure verdicts[VERDICT_COUNT];
+    struct sweep sweep;          /* see sweep_without_lists; it has results only if `complete` */
+    bool waits_for_snapshots;    /* a follower took time to catch up from one */
+    bool complete;               /* every seed ran to its end */
     struct side_failure crashes; /* of raftsim itself */
-    struct results results;
-    struct objective_answers objectives;
     struct result_times failed_shares, recoveries; /* client.failed_share and fault.recovery_ms */
     struct value new_terms;                        /* the mean of fault.new_terms */
 };
 
-/* Reads one side of finished runs. The caller fills in the objectives. */
+/* Reads one side of finished runs. Call runs_objectives first. */
 struct fault_outcome fault_outcome_of(const struct runs *runs, uint32_t side);
 
 struct seeds_request {
@@ -35,13 +29,13 @@ struct fault_outcome run_fault_scenario(const struct scenario *scenario,
 /* Returns the harms without those that blame the scenario, such as a fault that never fired. */
 static inline uint32_t harms_of_cluster(const struct fault_outcome *outcome)
 {
-    return outcome->harms & ~HARMS_OF_SCENARIO;
+    return outcome->sweep.unexpected_news & ~HARMS_OF_SCENARIO;
 }
 
 /* Returns true if a leader or a client was still missing or waiting when the fault was repaired. */
 static inline bool waited_for_repair(const struct fault_outcome *outcome)
 {
-    return outcome->recoveries.count > 0 || outcome->results.waits.longest.until_repaired;
+    return outcome->recoveries.count > 0 || outcome->sweep.results.waits.longest.until_repaired;
 }
 
 #endif

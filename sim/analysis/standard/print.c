@@ -205,7 +205,7 @@ static void print_default_failover_limit(const struct standard *standard, struct
     struct default_limits limits = {0};
     struct text skip = {0};
     for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
-        const struct results *results = &row->outcome.results;
+        const struct results *results = &row->outcome.sweep.results;
         if (!is_tested(row) || row->fault.exceeds_redundancy)
             continue;
         if (results->waits.longest.at_least || results_longest_failover(results).at_least)
@@ -227,7 +227,7 @@ void standard_faults_print_details(const struct standard_row *row, struct doc *d
 {
     text_add(begin_labelled_paragraph(doc, standard_row_label(row)), "%s%s%s", row->fault.title,
              row->reason.count ? ": " : "", text_of(&row->reason));
-    objectives_write(&row->outcome.objectives, NULL, doc);
+    objectives_write(&row->outcome.sweep.objectives, NULL, doc);
     doc_print(doc, "%s", doc->format == DOC_MARKDOWN ? "\n" : "");
     print_explain_command(row, doc);
 }

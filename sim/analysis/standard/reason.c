@@ -52,12 +52,13 @@ static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
 static void explain_worst_harm(struct standard_row *row, uint32_t harms)
 {
     const struct fault_outcome *outcome = &row->outcome;
-    enum harm_id id = harms_most_serious(harms, outcome->outweighed);
+    enum harm_id id = harms_most_serious(harms, outcome->sweep.outweighed);
     row->cause = harm_at(id)->name;
-    row->seed = outcome->harm[id].seed;
+    row->seed = outcome->sweep.harms[id].seed;
     bool of_code = id == HARM_safety && settings_load_code(&row->changes);
     text_add(begin_sentence(&row->reason), "In %s of %s, %s %s.",
-             short_count(outcome->harm[id].runs).text, short_counted(outcome->runs, "run").text,
+             short_count(outcome->sweep.harms[id].unexpected).text,
+             short_counted(outcome->sweep.runs, "run").text,
              of_code ? "your code failed or" : "the cluster", harm_at(id)->predicate);
     if (rerun_seed_and_describe(row, id) && !row->fault.exceeds_redundancy)
         text_add(&row->reason, " It recovered only after the repair.");
@@ -73,6 +74,11 @@ static void explain_unmet_objective(struct standard_row *row, const struct objec
     }
     text_add(begin_sentence(&row->reason), "%s", objective_reason_text(answer));
     text_add(&row->reason, ".");
+}
+
+static struct side_failure runs_with_verdict(const struct sweep *sweep, enum verdict verdict)
+{
+    return (struct side_failure){sweep->verdicts[verdict], sweep->first_seeds[verdict]};
 }
 
 /* Explains the fault's verdict by the runs with this result, if there are any. */
@@ -125,12 +131,13 @@ static void describe_deployment_flaw(const struct cluster_spec *cluster,
 void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard_row *row)
 {
     const struct fault_outcome *outcome = &row->outcome;
-    const struct objective_answer *answer = first_unmet_objective(&outcome->objectives)
-                                                ? deciding_objective(&outcome->objectives)
+    const struct objective_answer *answer = first_unmet_objective(&outcome->sweep.objectives)
+                                                ? deciding_objective(&outcome->sweep.objectives)
                                                 : NULL;
     bool undecided = row->verdict == STANDARD_UNDECIDED;
-    uint32_t harms = undecided ? outcome->harms & HARMS_OF_SCENARIO : harms_of_cluster(outcome);
-    row->seed = outcome->first_seed;
+    uint32_t harms =
+        undecided ? outcome->sweep.unexpected_news & HARMS_OF_SCENARIO : harms_of_cluster(outcome);
+    row->seed = outcome->sweep.range.first;
     if (row->verdict == STANDARD_SURVIVED)
         return;
     bool objective_decides = answer && answer->state == OBJECTIVE_MISSED &&
@@ -142,9 +149,10 @@ void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard
     else if (harms)
         explain_worst_harm(row, harms);
     else if (undecided)
-        explain_result(row, outcome->verdicts[VERDICT_UNDECIDED], "undecided");
+        explain_result(row, runs_with_verdict(&outcome->sweep, VERDICT_UNDECIDED), "undecided");
     else
-        explain_result(row, outcome->verdicts[VERDICT_LIVENESS], "liveness absent");
+        explain_result(row, runs_with_verdict(&outcome->sweep, VERDICT_LIVENESS),
+                       "liveness absent");
     if (answer && !objective_decides && (!row->cause || answer->state == OBJECTIVE_MISSED))
         explain_unmet_objective(row, answer);
     if (!row->cause) {
@@ -215,7 +223,7 @@ static void describe_unsuited_client(const struct standard *standard, struct tex
 {
     uint32_t harms = 0;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
-        harms |= row->outcome.harms;
+        harms |= row->outcome.sweep.unexpected_news;
     if (harms_have(harms, HARM_requests_failed) && settings_have_backend(&standard->changes) &&
         client_routing_of(standard->cluster) != ROUTING_LEADER)
         text_add(begin_sentence(text), "If your followers refuse writes, add --client leader.");

@@ -223,7 +223,7 @@ void add_explain_pipeline(const struct standard *standard, const struct standard
 
 static void add_results_table_row(struct results_table *table, const struct standard_row *row)
 {
-    const struct results *results = &row->outcome.results;
+    const struct results *results = &row->outcome.sweep.results;
     struct table_row *line = table_add(table, results, results_main_failover(results));
     if (!line->cause) /* without a failover, convergence would only show the cold start */
         memset(line->figures[QUANTITY_CONVERGENCE], 0, sizeof line->figures[QUANTITY_CONVERGENCE]);

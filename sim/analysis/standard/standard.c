@@ -32,8 +32,8 @@ const struct standard_row *find_row_with_caveat(const struct standard *standard)
 {
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         if (strands_client(row) || is_outcome_unknown(row) ||
-            objectives_find_caution(&row->outcome.objectives) ||
-            objectives_are_too_close(&row->outcome.objectives))
+            objectives_find_caution(&row->outcome.sweep.objectives) ||
+            objectives_are_too_close(&row->outcome.sweep.objectives))
             return row;
     return NULL;
 }
@@ -51,7 +51,7 @@ enum verdict standard_row_gate(const struct standard_row *row)
     if (row->verdict != STANDARD_FAILED)
         return row->verdict == STANDARD_UNDECIDED ? VERDICT_UNDECIDED : VERDICT_PASS;
     enum verdict verdict = 0;
-    while (verdict < VERDICT_EXPECTATION && !row->outcome.verdicts[verdict].runs)
+    while (verdict < VERDICT_EXPECTATION && !row->outcome.sweep.verdicts[verdict])
         verdict++;
     return verdict;
 }
@@ -76,7 +76,7 @@ bool standard_faults_crashed(const struct standard *standard)
 const struct objective_answer *row_answer(const struct standard_row *row,
                                           const struct objective_answer *other)
 {
-    const struct objective_answers *own = &row->outcome.objectives;
+    const struct objective_answers *own = &row->outcome.sweep.objectives;
     for (uint32_t i = 0; i < own->count; i++)
         if (strcmp(own->items[i].objective->text, other->objective->text) == 0)
             return &own->items[i];
@@ -85,10 +85,10 @@ const struct objective_answer *row_answer(const struct standard_row *row,
 
 const struct objective_answers *standard_faults_objectives(const struct standard *standard)
 {
-    const struct objective_answers *most = &standard->rows->outcome.objectives;
+    const struct objective_answers *most = &standard->rows->outcome.sweep.objectives;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
-        if (row->outcome.objectives.count > most->count)
-            most = &row->outcome.objectives;
+        if (row->outcome.sweep.objectives.count > most->count)
+            most = &row->outcome.sweep.objectives;
     return most;
 }
 

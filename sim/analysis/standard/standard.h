@@ -44,7 +44,7 @@ static inline bool is_tested(const struct standard_row *row)
 static inline bool strands_client(const struct standard_row *row)
 {
     return row->verdict == STANDARD_SURVIVED && !row->fault.exceeds_redundancy &&
-           row->outcome.results.waits.unended;
+           row->outcome.sweep.results.waits.unended;
 }
 
 /* What the user asked for, apart from the cluster. */

@@ -8,13 +8,14 @@
 
 enum data_fate fate_of_data(const struct standard_row *row)
 {
-    if (row->outcome.harm[HARM_data_lost].runs)
+    if (row->outcome.sweep.harms[HARM_data_lost].unexpected)
         return DATA_LOST;
     bool unknown = scenario_depends_on(&row->scenario, BEHAVIOUR_DURABILITY) &&
                    scenario_why_unknown(&row->scenario, BEHAVIOUR_DURABILITY);
     /* A run stops at a violation of safety, before the damage shows. */
-    return unknown || !row->outcome.complete || row->outcome.harm[HARM_safety].runs ? DATA_UNKNOWN
-                                                                                    : DATA_KEPT;
+    return unknown || !row->outcome.complete || row->outcome.sweep.harms[HARM_safety].unexpected
+               ? DATA_UNKNOWN
+               : DATA_KEPT;
 }
 
 static bool has_wide_cells(const struct standard *standard)
@@ -60,7 +61,7 @@ static void add_time_cell(struct table_statistic time, struct doc *doc)
 
 static void add_wait_cell(const struct standard_row *row, struct doc *doc)
 {
-    struct result_time wait = row->outcome.results.waits.longest;
+    struct result_time wait = row->outcome.sweep.results.waits.longest;
     bool after_repair = row->fault.exceeds_redundancy && wait.until_repaired;
     if (after_repair)
         wait = row->outcome.recoveries.longest;
@@ -115,8 +116,8 @@ void fault_table_legend(const struct standard *standard, struct doc *doc)
     uint64_t least = UINT64_MAX, most = 0;
     bool any_exceeds = false;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
-        least = is_tested(row) ? min_u64(least, row->outcome.runs) : least;
-        most = max_u64(most, row->outcome.runs);
+        least = is_tested(row) ? min_u64(least, row->outcome.sweep.runs) : least;
+        most = max_u64(most, row->outcome.sweep.runs);
         any_exceeds |= is_tested(row) && row->fault.exceeds_redundancy;
     }
     struct text *text = doc_paragraph(doc, "\n", 0);

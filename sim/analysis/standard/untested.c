@@ -11,7 +11,8 @@ void untested_search_add(struct untested_search *search, struct runs *runs, bool
     const struct scenario *before = runs->sides[0].plan, *after = runs->sides[1].plan;
     if (search->done)
         return;
-    if (!judges_times && fault_outcome_of(runs, 0).harms == fault_outcome_of(runs, 1).harms) {
+    if (!judges_times &&
+        runs->sides[0].sweep.unexpected_news == runs->sides[1].sweep.unexpected_news) {
         if (!search->left.items && !scenarios_have_same_settings(before, after))
             search->left = differences_find(before, after);
         return;
@@ -40,8 +41,8 @@ static void probe_row(struct untested_search *search, const struct scenario *usu
                       const struct standard_row *row, uint32_t jobs)
 {
     struct runs *runs = allocate(1, sizeof *runs);
-    uint64_t first = row->outcome.first_seed;
-    runs_open(runs, first, first + min_u64(PROBE_SEEDS, row->outcome.runs) - 1);
+    uint64_t first = row->outcome.sweep.range.first;
+    runs_open(runs, first, first + min_u64(PROBE_SEEDS, row->outcome.sweep.runs) - 1);
     runs_add_side(runs, usual);
     runs_add_side(runs, &row->scenario);
     runs->yardstick = NULL;

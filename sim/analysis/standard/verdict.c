@@ -23,7 +23,8 @@ static bool is_more_serious(const struct standard_row *row, const struct standar
         return row->verdict < other->verdict;
     if (standard_row_gate(row) != standard_row_gate(other))
         return standard_row_gate(row) < standard_row_gate(other);
-    return row->outcome.harm[HARM_data_lost].runs && !other->outcome.harm[HARM_data_lost].runs;
+    return row->outcome.sweep.harms[HARM_data_lost].unexpected &&
+           !other->outcome.sweep.harms[HARM_data_lost].unexpected;
 }
 
 const struct standard_row *deciding_row(const struct standard *standard)
@@ -50,7 +51,8 @@ static void describe_row_caveat(const struct standard_row *row, struct text *tex
     else if (strands_client(row))
         text_add(text, "the client got no service, because it stayed with the faulty node");
     else
-        text_add(text, "%s", objective_reason_text(deciding_objective(&row->outcome.objectives)));
+        text_add(text, "%s",
+                 objective_reason_text(deciding_objective(&row->outcome.sweep.objectives)));
     text_add(text, ".");
 }
 

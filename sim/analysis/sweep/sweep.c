@@ -47,6 +47,27 @@ void sweep_close(struct sweep *sweep)
     pool_free(sweep->pool);
 }
 
+struct sweep sweep_without_lists(const struct sweep *sweep)
+{
+    struct sweep copy = *sweep;
+    copy.pool = NULL;
+    copy.answers = NULL;
+    copy.summaries = NULL;
+    copy.groups = NULL;
+    copy.later = NULL;
+    copy.summary_count = copy.group_count = copy.later_count = 0;
+    copy.summary_room = copy.group_room = copy.later_room = 0;
+    return copy;
+}
+
+enum verdict sweep_worst_run(const struct sweep *sweep)
+{
+    enum verdict verdict = 0;
+    while (verdict < VERDICT_PASS && !sweep->verdicts[verdict])
+        verdict++;
+    return verdict;
+}
+
 const struct summary *sweep_find(const struct sweep *sweep, const char *name)
 {
     for (size_t i = 0; i < sweep->summary_count; i++)

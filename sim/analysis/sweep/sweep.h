@@ -105,6 +105,7 @@ struct sweep {
     const struct scenario *scenario;
     struct seed_range range; /* that were asked for */
     uint64_t runs, verdicts[VERDICT_DIED + 1];
+    uint64_t first_seeds[VERDICT_DIED + 1]; /* the lowest with each verdict other than a pass */
     uint64_t unsafe, absent;
     uint64_t live;   /* decided, with a leader at the end, and without a lasting harm */
     uint64_t judged; /* runs in which liveness held or was absent */
@@ -115,8 +116,10 @@ struct sweep {
     struct harm_runs harms[HARM_COUNT];
     /* The same without the runs in which the harm follows from a graver one: what pages print. */
     struct harm_runs news[HARM_COUNT];
-    uint32_t outweighed;    /* in any run: see harms_ranked_below_long_outage */
-    uint64_t excused;       /* runs with a harm in account.excused */
+    uint32_t unexpected_news; /* unexpected harms that follow from no other unexpected one */
+    uint64_t harmed;          /* runs with any harm */
+    uint32_t outweighed;      /* in any run: see harms_ranked_below_long_outage */
+    uint64_t excused;         /* runs with a harm in account.excused */
     uint64_t harms_unknown; /* runs of an older store: they may have more harms than are counted */
     bool predates_doubt;    /* the store is from before too few runs made a check undecided */
     uint64_t hash;          /* of all runs, whatever their order */
@@ -142,6 +145,11 @@ struct sweep {
 bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store *store,
                 const struct seed_range *range);
 void sweep_close(struct sweep *sweep);
+
+/* Returns a copy that owns no memory: the counts, results and objectives. */
+struct sweep sweep_without_lists(const struct sweep *sweep);
+/* Returns the most serious verdict of any run that raftsim finished. */
+enum verdict sweep_worst_run(const struct sweep *sweep);
 
 /* The summary of that full name, or NULL. */
 const struct summary *sweep_find(const struct sweep *sweep, const char *name);
@@ -196,9 +204,17 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
 void totals_omit_startup_elections(struct totals *totals);
 /* Adds a run to a struct totals. It can be used as a callback. */
 void totals_add(void *context, const struct result *run);
+/* Like totals_add, but keeps only counts and objectives, and no samples. */
+void totals_count(struct totals *totals, const struct result *run);
 /* Adds the stored runs in the sweep's range of seeds. Returns false on failure; store_error then
  * has the reason. */
 bool totals_read(struct totals *totals, struct store *store);
+/* The pool belongs to the totals. */
+struct pool *totals_pool(const struct totals *totals);
+/* Returns the sweep so far, which the caller closes; more runs may be added afterwards. It has no
+ * pool. Unless `curves` is NULL, it has the three results and the answers to sweep.expect. */
+struct sweep totals_snapshot(const struct totals *totals, struct result_curves *curves);
+void totals_free(struct totals *totals);
 /* Fills the sweep, and frees the totals. */
 void totals_finish(struct totals *totals, struct sweep *sweep);
 

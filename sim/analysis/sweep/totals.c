@@ -198,11 +198,13 @@ static void count_liveness_and_harms(struct sweep *sweep, const struct result *r
     sweep->excused += run->excused != 0;
     if (!run->harms)
         return;
+    uint32_t unexpected = run->harms & ~run->expected;
+    sweep->harmed++;
+    sweep->unexpected_news |= unexpected & ~harms_implied(unexpected);
     sweep->outweighed |= run->outweighed;
     count_harms_and_pick_seeds(sweep->harms, run->harms, run);
     count_harms_and_pick_seeds(sweep->news, run->harms & ~harms_implied(run->harms), run);
-    sweep->liveness_in_doubt +=
-        !run->judged && harms_have(run->harms & ~run->expected, HARM_no_leader);
+    sweep->liveness_in_doubt += !run->judged && harms_have(unexpected, HARM_no_leader);
 }
 
 /* Adds a sample to its check in sweep.expect. Skips a sample that
@@ -229,9 +231,8 @@ static bool predates_metric(const struct totals *totals, const struct result *ru
     return !run->harms_known || (column < totals->columns->run_count && isnan(run->values[column]));
 }
 
-void totals_add(void *context, const struct result *run)
+static void count_run(struct totals *totals, const struct result *run)
 {
-    struct totals *totals = context;
     totals->sweep.runs++;
     totals->sweep.lacking_starts += run->lacks_starts;
     totals->sweep.verdicts[run->verdict]++;
@@ -240,7 +241,6 @@ void totals_add(void *context, const struct result *run)
     if (run->verdict == VERDICT_DIED)
         return;
     add_run_metrics(totals, run);
-    pool_add(totals->sweep.pool, run);
     totals->sweep.predates_doubt |= predates_metric(totals, run, totals->at.steps);
     totals->sweep.harms_unknown += predates_metric(totals, run, totals->at.steps) ||
                                    predates_metric(totals, run, totals->at.wrong_model);
@@ -248,6 +248,22 @@ void totals_add(void *context, const struct result *run)
         count_violations_after_first(&totals->sweep, run);
     rank_by_raft_outage(totals, run);
     count_liveness_and_harms(&totals->sweep, run);
+}
+
+void totals_count(struct totals *totals, const struct result *run)
+{
+    must(run->verdict != VERDICT_DIED);
+    count_run(totals, run);
+    objectives_add_result(&totals->sweep.pool->objectives, totals->columns, run);
+}
+
+void totals_add(void *context, const struct result *run)
+{
+    struct totals *totals = context;
+    count_run(totals, run);
+    if (run->verdict == VERDICT_DIED)
+        return;
+    pool_add(totals->sweep.pool, run);
     for (uint32_t i = 0; i < run->asked_count; i++)
         add_expectation_sample(totals, run, run->asked[i]);
 }
@@ -268,12 +284,11 @@ static int compare_seeds(const void *a, const void *b)
     return (x->seed > y->seed) - (x->seed < y->seed);
 }
 
-/* Returns `raw` escaped for output, because a results file is untrusted input. Frees `raw`. */
-static char *escape_and_free(char *raw)
+/* Returns a copy that is escaped for output, because a results file is untrusted input. */
+static char *copy_escaped(const char *raw)
 {
     struct text words = {0};
     text_escape(&words, raw);
-    free(raw);
     return words.data;
 }
 
@@ -295,25 +310,23 @@ static void resolve_unchecked_liveness(struct sweep *sweep)
         sweep->verdicts[VERDICT_PASS] = 0;
         return;
     }
-    free(group->rule);
-    free(group->detail);
     *group = sweep->groups[--sweep->group_count];
 }
 
-/* Settles the runs whose liveness was not checked, sorts the failure groups by seed, and escapes
- * their texts for output. An empty rule becomes NULL. */
-static void finish_failure_groups(struct sweep *sweep)
+/* Copies the failure groups of `counted`, sorted by seed and escaped for output, and settles the
+ * runs whose liveness was not checked. An empty rule becomes NULL. */
+static void copy_failure_groups(struct sweep *sweep, const struct sweep *counted)
 {
+    sweep->groups = allocate(counted->group_count, sizeof *sweep->groups);
+    for (size_t i = 0; i < counted->group_count; i++)
+        sweep->groups[sweep->group_count++] = counted->groups[i];
     resolve_unchecked_liveness(sweep);
     stable_sort(sweep->groups, sweep->group_count, sizeof *sweep->groups, compare_seeds);
-    for (size_t i = 0; i < sweep->group_count; i++) {
+    for (size_t i = sweep->group_count; i-- > 0;) {
         struct failure_group *group = &sweep->groups[i];
-        group->detail = escape_and_free(group->detail);
-        group->rule = escape_and_free(group->rule);
-        if (!group->rule[0]) {
-            free(group->rule);
-            group->rule = NULL;
-        }
+        group->detail = copy_escaped(group->detail);
+        group->rule = group->rule[0] ? copy_escaped(group->rule) : NULL;
+        sweep->first_seeds[group->verdict] = group->seed;
     }
 }
 
@@ -323,13 +336,16 @@ static int compare_run_counts(const void *a, const void *b)
     return x->runs != y->runs ? compare_numbers(&y->runs, &x->runs) : strcmp(x->rule, y->rule);
 }
 
-/* Sorts the safety rules that runs violated after their first violation, most frequent first. Also
+/* Copies the safety rules that runs violated after their first violation, most frequent first. Also
  * escapes the rules' names for output. */
-static void sort_and_escape_violations(struct sweep *sweep)
+static void copy_later_violations(struct sweep *sweep, const struct sweep *counted)
 {
+    sweep->later = allocate(counted->later_count, sizeof *sweep->later);
+    for (size_t i = 0; i < counted->later_count; i++)
+        sweep->later[sweep->later_count++] = counted->later[i];
     stable_sort(sweep->later, sweep->later_count, sizeof *sweep->later, compare_run_counts);
     for (size_t i = 0; i < sweep->later_count; i++)
-        sweep->later[i].rule = escape_and_free(sweep->later[i].rule);
+        sweep->later[i].rule = copy_escaped(sweep->later[i].rule);
 }
 
 /* Returns the list of worst runs to show, ranked either by partition outages or by controller
@@ -343,7 +359,12 @@ static const struct ranking *choose_worst_runs_ranking(const struct totals *tota
                                                                         : &totals->worst;
 }
 
-static void free_totals(struct totals *totals)
+struct pool *totals_pool(const struct totals *totals)
+{
+    return totals->sweep.pool;
+}
+
+void totals_free(struct totals *totals)
 {
     for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++) {
         free(totals->asked[i].requests.counts);
@@ -351,21 +372,42 @@ static void free_totals(struct totals *totals)
             spool_close(&totals->asked[i].kinds[kind].values);
     }
     spool_file_close(&totals->file);
+    sweep_close(&totals->sweep);
     free(totals->asked);
     free(totals);
 }
 
-void totals_finish(struct totals *totals, struct sweep *sweep)
+/* The result borrows the pool. */
+static struct sweep sweep_of_counts(const struct totals *totals)
 {
     const struct ranking *worst = choose_worst_runs_ranking(totals);
-    *sweep = totals->sweep;
+    struct sweep sweep = sweep_without_lists(&totals->sweep);
+    sweep.pool = totals->sweep.pool;
+    sweep.objectives = objectives_judge(&sweep.pool->objectives);
+    sweep.simulated_ms = (double)totals->whole_ms + value_ms(totals->rest_ns).number;
+    memcpy(sweep.worst, worst->items, sizeof sweep.worst);
+    sweep.worst_count = worst->count;
+    copy_failure_groups(&sweep, &totals->sweep);
+    copy_later_violations(&sweep, &totals->sweep);
+    return sweep;
+}
+
+struct sweep totals_snapshot(const struct totals *totals, struct result_curves *curves)
+{
+    struct sweep sweep = sweep_of_counts(totals);
+    if (curves)
+        sweep.results = results_of_pool(sweep.pool, curves);
+    if (curves && sweep.scenario->sweep_expect.count)
+        sweep_summarise(&sweep, totals);
+    sweep.pool = NULL;
+    return sweep;
+}
+
+void totals_finish(struct totals *totals, struct sweep *sweep)
+{
+    *sweep = sweep_of_counts(totals);
     sweep->results = results_of_pool(sweep->pool, NULL);
-    sweep->objectives = objectives_judge(&sweep->pool->objectives);
-    sweep->simulated_ms = (double)totals->whole_ms + value_ms(totals->rest_ns).number;
-    memcpy(sweep->worst, worst->items, sizeof sweep->worst);
-    sweep->worst_count = worst->count;
-    finish_failure_groups(sweep);
-    sort_and_escape_violations(sweep);
     sweep_summarise(sweep, totals);
-    free_totals(totals);
+    totals->sweep.pool = NULL; /* the caller's sweep keeps it */
+    totals_free(totals);
 }
