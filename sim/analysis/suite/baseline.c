@@ -5,6 +5,7 @@
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/suite/parts.h"
+#include "sim/analysis/sweep/page.h"
 
 /* Finds the seeds that both the sweep and the baseline check need, so that they run only once. */
 static void find_shared_seeds(struct suite_case *one)
@@ -100,7 +101,7 @@ static void print_safety_or_liveness_failure(const struct suite *suite,
 {
     uint64_t seed = worst_seed(one->baseline);
     doc_print(doc, "    %s at seed %" PRIu64 " of the baseline\n",
-              suite_kind_name(suite_kind_of(one->baseline->verdict)), seed);
+              sweep_failure_words(one->baseline->verdict), seed);
     suite_seed_line(suite, one, seed, "again", doc);
 }
 

@@ -17,6 +17,18 @@ void sweep_check_reason(const struct expectation_result *finding, struct text *t
                  finding->got_text, wanted);
 }
 
+const char *sweep_failure_words(uint32_t verdict)
+{
+    static const char *const words[] = {[VERDICT_NONDETERMINISTIC] = "one seed gave two results",
+                                        [VERDICT_SAFETY] = "a safety rule was violated",
+                                        [VERDICT_LIVENESS] = "liveness was violated",
+                                        [VERDICT_EXPECTATION] = "a check failed",
+                                        [VERDICT_UNDECIDED] = "raftsim cannot tell",
+                                        [VERDICT_DIED] = "raftsim crashed"};
+    must(verdict < countof(words) && words[verdict]);
+    return words[verdict];
+}
+
 /* A stored run has only the name of the check that it failed. */
 static void add_failed_check(const struct scenario *scenario, const char *name, struct text *text)
 {
@@ -34,10 +46,6 @@ static void add_failed_check(const struct scenario *scenario, const char *name, 
 static void add_group(const struct sweep *sweep, const struct failure_group *group,
                       struct text *text)
 {
-    static const char *const words[] = {[VERDICT_NONDETERMINISTIC] = "one seed gave two results",
-                                        [VERDICT_LIVENESS] = "liveness was violated",
-                                        [VERDICT_UNDECIDED] = "raftsim cannot tell",
-                                        [VERDICT_DIED] = "raftsim crashed"};
     if (group->harm < HARM_COUNT) {
         sweep_harm_text(sweep, group->harm, text);
         text_add(text, "; strict mode fails on any unexpected harm");
@@ -49,7 +57,7 @@ static void add_group(const struct sweep *sweep, const struct failure_group *gro
     else if (group->verdict == VERDICT_EXPECTATION)
         add_failed_check(sweep->scenario, group->detail, text);
     else
-        text_add(text, "%s", words[group->verdict]);
+        text_add(text, "%s", sweep_failure_words(group->verdict));
     sweep_runs_text(sweep, group->runs, text);
     if (own_code || group->verdict == VERDICT_UNDECIDED)
         text_add(text, ": %s", group->detail);

@@ -252,20 +252,14 @@ const char *sweep_group_text(const struct failure_group *group)
 
 static void print_failures(const struct sweep_report *report, struct doc *doc)
 {
-    static const char *const words[] = {[VERDICT_NONDETERMINISTIC] =
-                                            "The results were not repeatable",
-                                        [VERDICT_SAFETY] = "A safety rule was violated",
-                                        [VERDICT_LIVENESS] = "Liveness failed",
-                                        [VERDICT_EXPECTATION] = "A check failed",
-                                        [VERDICT_UNDECIDED] = "The verdict is undecided",
-                                        [VERDICT_DIED] = "raftsim crashed"};
     if (report->sweep->group_count && doc->format == DOC_JSON)
         doc_heading(doc, "RUNS THAT DID NOT PASS");
     for (size_t i = 0; i < report->sweep->group_count; i++) {
         const struct failure_group *group = &report->sweep->groups[i];
         struct text *text = doc_paragraph(doc, i == 0 || report->verbose ? "\n" : "", 0);
         bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
-        text_add(text, "%s in %s", own_code ? "Your code failed" : words[group->verdict],
+        text_add(text, "%s in %s",
+                 own_code ? "Your code failed" : str_capital(sweep_failure_words(group->verdict)),
                  short_counted(group->runs, "run").text);
         if (group->rule)
             text_add(text, " (%s)", group->rule);

@@ -64,6 +64,8 @@ void sweep_write_csv(const struct columns *columns, struct store *store,
 
 /* The caller closes the judgement. */
 struct judgement sweep_judgement(const struct sweep_report *report);
+/* Names the failure of a run with this verdict, such as "liveness was violated". */
+const char *sweep_failure_words(uint32_t verdict);
 /* Returns the first group of runs that failed with this exit status, or NULL. */
 const struct failure_group *sweep_deciding_group(const struct sweep *sweep, int status);
 /* Adds why a check failed or is undecided, with its value and its limit. */

@@ -44,6 +44,7 @@ void sweep_close(struct sweep *sweep)
     free(sweep->summaries);
     free(sweep->groups);
     free(sweep->answers);
+    free(sweep->blames.items);
     pool_free(sweep->pool);
 }
 
@@ -52,6 +53,7 @@ struct sweep sweep_without_lists(const struct sweep *sweep)
     struct sweep copy = *sweep;
     copy.pool = NULL;
     copy.answers = NULL;
+    copy.blames = (struct blames){0};
     copy.summaries = NULL;
     copy.groups = NULL;
     copy.later = NULL;

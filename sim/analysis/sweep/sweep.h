@@ -6,6 +6,7 @@
 #include <cjson/cJSON.h>
 
 #include "sim/analysis/store/store.h"
+#include "sim/analysis/sweep/blame.h"
 #include "sim/base/sampling.h"
 #include "sim/show/light.h"
 #include "sim/show/tally.h"
@@ -132,6 +133,7 @@ struct sweep {
     struct summary *summaries; /* in the order of the table of metrics */
     size_t summary_count, summary_room;
     struct answer *answers; /* [position in sweep.expect] */
+    struct blames blames;
     struct objective_answers objectives;
     struct failure_group *groups;
     size_t group_count, group_room;

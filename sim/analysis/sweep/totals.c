@@ -21,6 +21,7 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     totals->sweep =
         (struct sweep){.scenario = columns->scenario, .range = *range, .pool = pool_new(columns)};
     totals->asked = allocate(columns->scenario->sweep_expect.count, sizeof *totals->asked);
+    totals->sweep.blames = blames_new(columns);
     totals->at.longest = find_column(columns, "outage.longest_ms");
     totals->at.partition_longest = find_column(columns, "partition.longest_outage_ms");
     totals->at.unplanned = find_column(columns, "elections.unplanned");
@@ -246,6 +247,7 @@ static void count_run(struct totals *totals, const struct result *run)
                                    predates_metric(totals, run, totals->at.wrong_model);
     if (run->later[0])
         count_violations_after_first(&totals->sweep, run);
+    blames_add(&totals->sweep.blames, run);
     rank_by_raft_outage(totals, run);
     count_liveness_and_harms(&totals->sweep, run);
 }
@@ -408,6 +410,8 @@ void totals_finish(struct totals *totals, struct sweep *sweep)
     *sweep = sweep_of_counts(totals);
     sweep->results = results_of_pool(sweep->pool, NULL);
     sweep_summarise(sweep, totals);
+    sweep->blames = totals->sweep.blames;
+    totals->sweep.blames = (struct blames){0};
     totals->sweep.pool = NULL; /* the caller's sweep keeps it */
     totals_free(totals);
 }
