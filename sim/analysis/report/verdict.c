@@ -77,10 +77,7 @@ void part_limit(const struct report_page *report_page, struct doc *doc)
 void part_expected(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;
-    const struct sweep *sweep = &study->sweep;
-    doc_print(doc, "<p>%s of %s passed their checks.</p>\n",
-              short_count(sweep->verdicts[VERDICT_PASS]).text,
-              short_counted(sweep->runs, "run").text);
+    DOC_SAY(doc, sweep_describe_passed_runs(&study->sweep));
     sweep_expected(&study->report, doc);
 }
 

@@ -38,6 +38,26 @@ uint64_t sweep_count_strict_failures(const struct sweep *sweep)
     return runs;
 }
 
+const char *sweep_describe_passed_runs(const struct sweep *sweep)
+{
+    uint64_t passed = sweep->verdicts[VERDICT_PASS];
+    uint64_t missed = min_u64(passed, sweep->missed_objective[VERDICT_PASS]);
+    const char *otherwise = IF(objectives_find(&sweep->objectives, OBJECTIVE_MISSED),
+                               ", but the sweep missed an objective");
+    return str("%s of %s passed their checks%s.", str_count(passed - missed),
+               str_counted(sweep->runs, "run"), missed ? " and objectives" : otherwise);
+}
+
+const char *sweep_describe_failed_runs(const struct sweep *sweep)
+{
+    uint64_t runs = sweep->verdicts[VERDICT_EXPECTATION] - sweep_count_strict_failures(sweep);
+    for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)
+        runs += sweep->missed_objective[verdict];
+    if (objectives_find(&sweep->objectives, OBJECTIVE_MISSED))
+        return IF(runs, "%s failed a check or objective", str_count(runs));
+    return str("%s failed a check", str_count(runs));
+}
+
 enum light sweep_light(const struct sweep *sweep, int status)
 {
     return light_of(status == verdict_status(VERDICT_PASS),

@@ -124,30 +124,20 @@ static const char *live_word(const struct sweep *sweep)
 
 static void print_counts(const struct sweep *sweep, struct doc *doc)
 {
-    uint64_t harmed = sweep_count_strict_failures(sweep);
-    const struct {
-        uint64_t runs;
-        const char *words;
-        bool if_any;
-    } counts[] = {{sweep->runs, sweep->runs == 1 ? "run" : "runs", false},
-                  {sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED],
-                   sweep_safe_word(sweep), false},
-                  {sweep->live, live_word(sweep), false},
-                  {sweep->harms[HARM_data_lost].runs, "lost data", true},
-                  {sweep->verdicts[VERDICT_UNDECIDED], "undecided", false},
-                  {sweep->verdicts[VERDICT_EXPECTATION] - harmed, "failed a check", false},
-                  {harmed, "had an unexpected harm", true}};
+    uint64_t harmed = sweep_count_strict_failures(sweep), lost = sweep->harms[HARM_data_lost].runs;
+    uint64_t safe = sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED];
+    struct strs counts =
+        STRS(str_counted(sweep->runs, "run"), str("%s %s", str_count(safe), sweep_safe_word(sweep)),
+             str("%s %s", str_count(sweep->live), live_word(sweep)),
+             IF(lost, "%s lost data", str_count(lost)),
+             str("%s undecided", str_count(sweep->verdicts[VERDICT_UNDECIDED])),
+             sweep_describe_failed_runs(sweep),
+             IF(harmed, "%s had an unexpected harm", str_count(harmed)));
     doc_print(doc, "\n");
-    for (size_t i = 0; i < countof(counts); i++) {
-        if (counts[i].if_any && !counts[i].runs)
-            continue;
-        struct text item = {0};
-        text_add(&item, "%s %s", short_count(counts[i].runs).text, counts[i].words);
-        doc_item(doc, 0, i ? 3 : 0, text_of(&item));
-        text_close(&item);
-    }
+    for (size_t i = 0; i < counts.count; i++)
+        doc_item(doc, 0, i ? 3 : 0, counts.items[i]);
     doc_print(doc, "\n");
-    text_add(doc_paragraph(doc, "", 0), "%s", sweep_describe_liveness_checks(sweep));
+    DOC_SAY(doc, sweep_describe_liveness_checks(sweep));
 }
 
 /* ---- terms ---- */

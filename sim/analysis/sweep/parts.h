@@ -31,6 +31,7 @@ struct totals {
     struct sweep sweep;         /* the counts; the rest follows from the pools */
     uint64_t whole_ms, rest_ns; /* simulated: sums of integers do not depend on the order */
     struct asked_pools *asked;  /* [position in sweep.expect] */
+    struct spool violated[VERDICT_COUNT]; /* objectives_violated_by_latest_run, unless it is 0 */
     struct ranking worst, worst_partitions;
     struct {
         uint32_t longest, partition_longest, stall, unplanned, steps, wrong_model; /* of runs */

@@ -135,6 +135,8 @@ struct sweep {
     struct answer *answers; /* [position in sweep.expect] */
     struct blames blames;
     struct objective_answers objectives;
+    /* [verdict]: the runs that fail no check, but are beyond the limit of a missed objective. */
+    uint64_t missed_objective[VERDICT_COUNT];
     struct failure_group *groups;
     size_t group_count, group_room;
     struct later_rule *later; /* the most frequent first */
@@ -172,6 +174,10 @@ uint32_t sweep_primary_harms(const struct sweep *sweep);
 uint32_t sweep_unexpected_harms(const struct sweep *sweep);
 /* Strict runs that failed for an unexpected harm. */
 uint64_t sweep_count_strict_failures(const struct sweep *sweep);
+/* Returns a sentence such as "90 of 100 runs passed their checks and objectives." */
+const char *sweep_describe_passed_runs(const struct sweep *sweep);
+/* Returns "3 failed a check or objective", or "" if the runs miss an objective only together. */
+const char *sweep_describe_failed_runs(const struct sweep *sweep);
 /* The colour of a sweep with that exit status. Without runs, or with unknown harms, it is amber. */
 enum light sweep_light(const struct sweep *sweep, int status);
 /* Appends why the sweep passes only with a warning (amber): its harms, or else an objective that is

@@ -205,6 +205,7 @@ static void print_phases(const struct sweep *sweep, const char *group, const cha
     if (total->unended)
         text_add(words, " (%s unfinished, ranked slowest)", short_count(total->unended).text);
     add_other_count(sweep, total, words);
+    text_add(words, "%s", total->ref.one_cause ? " (failovers with this cause)" : "");
     for (size_t i = find_phase(sweep, group, PHASE_NO_QUORUM) ? 0 : 1; i < countof(rows); i++) {
         const struct summary *summary = sweep_phase(sweep, group, rows[i].metric);
         if (!summary ||

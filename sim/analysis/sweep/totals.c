@@ -232,6 +232,14 @@ static bool predates_metric(const struct totals *totals, const struct result *ru
     return !run->harms_known || (column < totals->columns->run_count && isnan(run->values[column]));
 }
 
+/* Which objectives are missed is known only after the last run. */
+static void keep_violated_limits(struct totals *totals, const struct result *run)
+{
+    uint32_t limits = objectives_violated_by_latest_run(&totals->sweep.pool->objectives);
+    if (limits && (run->verdict != VERDICT_EXPECTATION || harm_failing_strict(run) < HARM_COUNT))
+        spool_add(&totals->violated[run->verdict], &totals->file, limits);
+}
+
 static void count_run(struct totals *totals, const struct result *run)
 {
     totals->sweep.runs++;
@@ -247,7 +255,6 @@ static void count_run(struct totals *totals, const struct result *run)
                                    predates_metric(totals, run, totals->at.wrong_model);
     if (run->later[0])
         count_violations_after_first(&totals->sweep, run);
-    blames_add(&totals->sweep.blames, run);
     rank_by_raft_outage(totals, run);
     count_liveness_and_harms(&totals->sweep, run);
 }
@@ -257,6 +264,7 @@ void totals_count(struct totals *totals, const struct result *run)
     must(run->verdict != VERDICT_DIED);
     count_run(totals, run);
     objectives_add_result(&totals->sweep.pool->objectives, totals->columns, run);
+    keep_violated_limits(totals, run);
 }
 
 void totals_add(void *context, const struct result *run)
@@ -265,7 +273,9 @@ void totals_add(void *context, const struct result *run)
     count_run(totals, run);
     if (run->verdict == VERDICT_DIED)
         return;
+    blames_add(&totals->sweep.blames, run);
     pool_add(totals->sweep.pool, run);
+    keep_violated_limits(totals, run);
     for (uint32_t i = 0; i < run->asked_count; i++)
         add_expectation_sample(totals, run, run->asked[i]);
 }
@@ -361,6 +371,23 @@ static const struct ranking *choose_worst_runs_ranking(const struct totals *tota
                                                                         : &totals->worst;
 }
 
+static void count_missed_objectives(struct sweep *sweep, const struct totals *totals)
+{
+    uint32_t missed = 0;
+    for (uint32_t i = 0; i < sweep->objectives.count; i++) {
+        const struct objective_answer *answer = &sweep->objectives.items[i];
+        missed |= answer->state == OBJECTIVE_MISSED && answer->has_seed ? 1U << i : 0;
+    }
+    for (enum verdict verdict = 0; missed && verdict < VERDICT_COUNT; verdict++) {
+        size_t runs = spool_count(&totals->violated[verdict]);
+        double *limits = allocate(runs + 1, sizeof *limits);
+        spool_read(&totals->violated[verdict], &totals->file, limits);
+        for (size_t i = 0; i < runs; i++)
+            sweep->missed_objective[verdict] += ((uint32_t)limits[i] & missed) != 0;
+        free(limits);
+    }
+}
+
 struct pool *totals_pool(const struct totals *totals)
 {
     return totals->sweep.pool;
@@ -368,6 +395,8 @@ struct pool *totals_pool(const struct totals *totals)
 
 void totals_free(struct totals *totals)
 {
+    for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)
+        spool_close(&totals->violated[verdict]);
     for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++) {
         free(totals->asked[i].requests.counts);
         for (enum expectation_sample_kind kind = 0; kind < SAMPLE_KIND_COUNT; kind++)
@@ -389,6 +418,7 @@ static struct sweep sweep_of_counts(const struct totals *totals)
     sweep.simulated_ms = (double)totals->whole_ms + value_ms(totals->rest_ns).number;
     memcpy(sweep.worst, worst->items, sizeof sweep.worst);
     sweep.worst_count = worst->count;
+    count_missed_objectives(&sweep, totals);
     copy_failure_groups(&sweep, &totals->sweep);
     copy_later_violations(&sweep, &totals->sweep);
     return sweep;

@@ -79,7 +79,7 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
         (value == pool->highest.value && seed < pool->highest.seed))
         pool->highest = (struct extreme){value, seed};
     const struct expectation *objective = &tally->scenario->objectives.items[sample.expectation];
-    for (uint32_t i = 0; objective->statistic && i < objective->bound_count; i++)
+    for (uint32_t i = 0; i < objective->bound_count; i++)
         count_violations(&pool->violations[i], tally->runs,
                          !bound_holds(&objective->bounds[i], value_of(value)),
                          max_u64(sample.requests, 1));
@@ -91,6 +91,19 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
     pool->most = make_room(pool->most, &pool->most_room, pool->count + 1, sizeof value);
     pool->least[pool->count] = value;
     pool->most[pool->count++] = sample.kind == SAMPLE_AT_LEAST ? (double)INFINITY : value;
+}
+
+uint32_t objectives_violated_by_latest_run(const struct objective_tally *tally)
+{
+    _Static_assert(OBJECTIVES_MAX <= 32, "each limit has a bit");
+    const struct expectations *objectives = &tally->scenario->objectives;
+    uint32_t limits = 0, answer = 0;
+    for (uint32_t i = 0; tally->pools && i < objectives->count; i++)
+        for (uint32_t k = 0; k < objectives->items[i].bound_count; k++, answer++) {
+            const struct violations *latest = &tally->pools[i].violations[k];
+            limits |= latest->run == tally->runs && latest->hits ? 1U << answer : 0;
+        }
+    return limits;
 }
 
 void objectives_add_run(struct objective_tally *tally, const struct run *run)
@@ -318,7 +331,8 @@ static bool is_too_close(const struct objective_answer *result, const struct obj
     struct run_hits all = latest->earlier;
     uint64_t share, of;
     run_hits_add(&all, latest->hits, latest->count);
-    if (tally->runs < 2 || !all.hits || !percentile_parse(objective->statistic, &share, &of))
+    if (tally->runs < 2 || !all.hits || !objective->statistic ||
+        !percentile_parse(objective->statistic, &share, &of))
         return false;
     double allowed = (double)(is_lower_bound(result->limit) ? share : of - share) / (double)of;
     return hit_rate_may_be(&all, allowed, normal_deviations(tail_at_look(TAIL_95, tally->look)));

@@ -84,6 +84,8 @@ void objectives_add_run(struct objective_tally *tally, const struct run *run);
 /* Adds one sample. The caller must increment tally->runs once per run. */
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
                            struct expectation_sample sample);
+/* Returns the limits that a sample of the latest run violates. Bit i stands for answer i. */
+uint32_t objectives_violated_by_latest_run(const struct objective_tally *tally);
 /* Judges all objectives except needless_per_month (the rate of unnecessary elections), which stays
  * undecided until objectives_judge_election_rate is called. */
 struct objective_answers objectives_judge(struct objective_tally *tally);
