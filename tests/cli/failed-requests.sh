@@ -26,6 +26,10 @@ for change in "$hasty" 'clients[0].timeout=300ms'; do
         holds "  because requests fail" judged FAIL "share of failed requests rises from 0 %"
     done
 done
+for duration in 14s 18s; do
+    expect "a duration of $duration does not hide failed requests" 1 "$program" compare "$raft" --strict --set "$hasty" --set duration=$duration
+    expect "  and is no regression by itself" 0 "$program" compare "$raft" --strict --both "$hasty" --set duration=$duration
+done
 expect "adding retries passes, although requests then wait longer" 0 "$program" compare "$raft" --strict \
     --both "$hasty" --set 'clients[0].retry_after=100ms'
 expect "an objective that is met by failing sooner does not pass" 6 "$program" compare "$raft" --strict \

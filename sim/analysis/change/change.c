@@ -19,7 +19,9 @@ static uint32_t first_printed_criterion(const struct criteria *criteria)
 
 static bool exceeds_tolerance_in_points(const struct comparison *failures)
 {
-    return fabs(failures->changes[CHANGE_MEAN].gap.number) > compare_margin(failures);
+    double share = failures->tolerance.share;
+    return fabs(failures->changes[CHANGE_MEAN].gap.number) >
+           (share > 0 ? fmax(share, MIN_RELATIVE_CHANGE) : compare_margin(failures));
 }
 
 bool change_fails_far_more_requests(const struct change_verdict *verdict)
@@ -27,6 +29,20 @@ bool change_fails_far_more_requests(const struct change_verdict *verdict)
     const struct comparison *c = verdict->failures;
     return c && (c->verdict == RATING_WORSE || c->verdict == RATING_UNSURE) &&
            exceeds_tolerance_in_points(c);
+}
+
+/* The same failures are a larger share of a shorter run. `before` is NULL for saved values. */
+static struct tolerance tolerance_for_failures(struct tolerance allowed,
+                                               const struct scenario *before,
+                                               const struct scenario *after)
+{
+    allowed.least_ms /= value_ms(after->duration_ns).number;
+    if (before && before->duration_ns != after->duration_ns) {
+        double ratio = (double)before->duration_ns / (double)after->duration_ns;
+        allowed.least_share =
+            fmax(ratio, 1 / ratio) * (1 + fmax(allowed.share, allowed.least_share)) - 1;
+    }
+    return allowed;
 }
 
 static bool are_opposite(enum rating one, enum rating other)
@@ -85,7 +101,8 @@ static void compare_all_metrics(struct change_verdict *verdict, const struct cri
         if (criteria->ignores_start_times && allowed.of_cold_start)
             allowed.least_ms = INFINITY;
         if (allowed.of_failures) {
-            allowed.least_ms /= value_ms(runs->sides[sides[1]].plan->duration_ns).number;
+            allowed = tolerance_for_failures(allowed, runs->sides[sides[0]].plan,
+                                             runs->sides[sides[1]].plan);
             verdict->failures = c;
         }
         compare_sides(c, runs, chosen->metric, sides, allowed);

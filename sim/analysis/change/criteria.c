@@ -121,9 +121,6 @@ static bool clients_are_comparable(const struct criterion *row, const struct sce
      * producer, which would look like a regression. */
     if (row->counts_consumers && !one->consumer_count != !other->consumer_count)
         return false;
-    /* The same failures are a larger share of a shorter run. */
-    if (row->of_failures && one->duration_ns != other->duration_ns)
-        return false;
     bool same_waits = any_sends_without_acks(one) == any_sends_without_acks(other);
     bool same_partitions = true;
     uint32_t *partners = match_clients_across_scenarios(one, other);
