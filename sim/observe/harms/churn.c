@@ -53,7 +53,6 @@ static bool is_unplanned_partition_election(const struct cluster_state *cluster,
 {
     const struct fault_query stops = {.causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
     const struct fault_query blocks = {.causes = stops.causes | CAUSE_BIT(DISK)};
-    const struct fault_query silences = {.effects = EFFECT(SILENCES_BROKER)};
     if (election->outcome == PARTITION_RESUMED)
         return false;
     switch ((enum partition_cause)election->cause) {
@@ -61,8 +60,7 @@ static bool is_unplanned_partition_election(const struct cluster_state *cluster,
         return true;
     case PARTITION_LOST_UNCLEAN:
     case PARTITION_LOST_SESSION: /* a session can expire just after its broker has returned */
-        return !follows_fault_of_leader(cluster, election, stops) &&
-               !follows_fault_of_leader(cluster, election, silences);
+        return !follows_fault_of_leader(cluster, election, stops);
     case PARTITION_LOST_PAUSE: /* the scenario's normal hardware can block a broker too */
         return !follows_fault_of_leader(cluster, election, blocks);
     case PARTITION_LOST_UNPLANNED: /* a new epoch without a decision is not an election */
@@ -82,18 +80,22 @@ static bool is_unplanned_partition_election(const struct cluster_state *cluster,
 
 struct partition_churn partition_churn_until(const struct harm_view *view, uint64_t until_ns)
 {
-    const struct partition_episode *elections;
-    uint32_t count = measures_partitions(view->measures, &elections);
+    /* The second family tracks the leaders of the offsets topic. */
+    const struct family *const families[] = {&family_partitions, &family_consume};
     uint32_t partitions = view->cluster->scenario->layout.partition_count;
     struct partition_churn churn = {0};
     struct election_history *histories = NULL; /* most runs need none */
-    for (uint32_t i = 0; i < count; i++) {
-        const struct partition_episode *one = &elections[i];
-        if (one->begin_ns > until_ns || !is_unplanned_partition_election(view->cluster, one))
-            continue;
-        if (!histories)
-            histories = allocate(partitions, sizeof *histories);
-        add_election(&histories[one->partition], one->begin_ns);
+    for (size_t i = 0; i < countof(families) && family_takes_part(families[i], view->measures);
+         i++) {
+        const struct partition_episodes *all = measures_state(view->measures, families[i]);
+        for (uint32_t at = 0; at < all->count; at++) {
+            const struct partition_episode *one = &all->items[at];
+            if (one->begin_ns > until_ns || !is_unplanned_partition_election(view->cluster, one))
+                continue;
+            if (!histories)
+                histories = allocate(partitions, sizeof *histories);
+            add_election(&histories[one->partition], one->begin_ns);
+        }
     }
     for (uint32_t partition = 0; histories && partition < partitions; partition++) {
         const struct election_history *history = &histories[partition];
