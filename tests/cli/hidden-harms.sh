@@ -34,6 +34,9 @@ in_turn() { jq -nc --arg action "$1" '[range(1; 6) | {at: "\(30 * .)s", do: $act
 check_harms "a rolling restart that keeps hitting the leader is no harm" "" etcd "${rolling[@]}" --set "timeline=$(in_turn stop)"
 check_harms "  but as many crashes are" long-outage etcd "${rolling[@]}" --set "timeline=$(in_turn crash)"
 check_harms "  and so are endless stops" long-outage etcd "${rolling[@]}" --set "$(repeat stop leader 20s 5s 190s)"
+check_harms "a rolling restart of brokers does not hide a controller that keeps crashing" long-outage kafka \
+    --set cluster.nodes=15 --set cluster.controllers=3 --set "$(repeat crash leader 5s 2s 57s)" \
+    --set "timeline=$(jq -nc '[range(3; 13) | {at: "\(12 + 2 * .)s", do: "stop", node: "n\(.)", for: "1s"}]')"
 expect "expecting frequent waits allows the failovers behind them" 0 "$program" run "$folder/etcd.json" --strict \
     --set "$(repeat crash leader 3s 1s 60s)" --set expected_harms=client-outage
 
@@ -44,8 +47,17 @@ check_harms "a topic does not raise the limit of a Raft client" client-outage et
 slow=(--set 'timeline=[{"at": "19s", "do": "clock-drift", "node": "all", "ppm": -900000}, {"at": "20s", "do": "crash", "node": "leader"}]')
 check_harms "a percentile excuses a run within its limit" "" etcd "${slow[@]}" --objective 'client.wait_ms.p50<=40s'
 check_harms "  but no run beyond it" long-outage etcd "${slow[@]}" --objective 'client.wait_ms.p50<=1s'
+check_harms "one long failover within an objective does not hide frequent freezes" long-outage etcd "${freezes[@]}" --set duration=100s \
+    --set 'timeline=[{"at": "69s", "do": "clock-drift", "node": "all", "ppm": -800000}, {"at": "70s", "do": "crash", "node": "leader"}]' \
+    --objective 'failover_ms<=15s'
+check_harms "an objective does not allow any number of long waits" client-outage etcd --set duration=100s --set 'clients[0].at=n1' --set 'clients[0].timeout=9s' \
+    --set 'chaos=[{"every": "12s", "do": "hold", "kinds": ["call"], "for": "8s"}]' --objective 'client.wait_ms<=10s'
 
 # ---- the cold start ----
+staggered='cluster.overrides={"b1": {"start": "25s"}, "b2": {"start": "30s"}, "b3": {"start": "35s"}}'
+check_harms "brokers that start one after another are no fault" "" kafka --set 'topics[0].min_insync_replicas=2' --set "$staggered"
+check_harms "  but a long wait for them is an outage" client-outage kafka --set 'topics[0].min_insync_replicas=2' --set "$staggered" \
+    --set cluster.overrides.b1.start=0s
 check_harms "processes that start slowly harm no client" "" etcd --set cluster.startup=30s
 check_harms "  and no producer" "" kafka --set cluster.startup=60s --set 'clients=[{"produce": {"topic": "t", "every": "1s"}}]'
 check_harms "  but they excuse no later fault" "long-outage not-survived" etcd --set cluster.startup=8s \

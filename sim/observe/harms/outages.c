@@ -58,6 +58,13 @@ uint64_t long_downtime_ns(const struct harm_view *view, const struct outage *out
     return length_ns > ordinary_failover_max_ns(view, of_partition) ? length_ns : 0;
 }
 
+uint64_t outage_unexcused_ns(const struct harm_view *view, const struct outage *outage)
+{
+    uint64_t length_ns = outage_length_ns(outage);
+    uint64_t excused_ns = outage->subject == OUTAGE_OF_CLIENT ? outage->wait->excused_ns : 0;
+    return !view->as_client && excused_ns > length_ns / 2 ? length_ns - excused_ns : length_ns;
+}
+
 const struct metadata_topic *flow_topic(const struct harm_view *view, struct flow_id id)
 {
     const struct scenario *scenario = view->cluster->scenario;

@@ -1,7 +1,10 @@
 #include "sim/observe/harms/series.h"
 
+#include <stdlib.h>
+
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
+#include "sim/observe/harms/outages.h"
 
 /* A period's downtime budget is a tenth of its length, plus an allowance for outages that fall
  * close together by chance. It takes four outages to exceed it. */
@@ -10,14 +13,22 @@ enum { BUDGET_ONE_IN = 10, ALLOWANCE_TIMEOUTS = 10, OUTAGES_MIN = 4 };
 /* A clean handover must not count as one of the four. */
 #define HANDOVER_NS (100 * NS_PER_MS)
 
-/* Counts the clean stops of different nodes. In a rolling restart, each may cause an outage. */
+/* Counts the clean stops of different nodes. In a rolling restart, each may cause an outage.
+ * Returns 0 if a fault began meanwhile, because the stops would hide its outages. */
 static uint64_t count_rolling_stops(const struct cluster_state *cluster, struct timespan during)
 {
-    const struct fault_query stops = {.during = during, .effects = EFFECT(SHUTS_DOWN)};
+    const struct fault_query query = {.during = during,
+                                      .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) |
+                                                CAUSE_BIT(DISK) | CAUSE_BIT(ISOLATE) |
+                                                CAUSE_BIT(PARTITION) | CAUSE_BIT(LINK)};
     struct raft_set stopped = {{0}};
-    for (const struct deed *stop = NULL; (stop = fault_next(cluster, &stops, stop));)
-        if (!set_empty(&stop->hit))
-            raft_set_add(&stopped, raft_set_next(&stop->hit, 0));
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));) {
+        bool is_stop = action_does(fault->action, EFFECT(SHUTS_DOWN));
+        if (!is_stop && fault->began_ns >= during.from_ns)
+            return 0;
+        if (is_stop && !set_empty(&fault->hit))
+            raft_set_add(&stopped, raft_set_next(&fault->hit, 0));
+    }
     return raft_set_count(&stopped);
 }
 
@@ -38,4 +49,23 @@ bool outage_series_add(struct outage_series *series, const struct harm_view *vie
            (series->count > view->cluster->node_count ||
             series->count >
                 count_rolling_stops(view->cluster, timespan(series->from_ns, outage.to_ns)));
+}
+
+uint64_t worst_series_ns(const struct harm_view *view, uint32_t subjects)
+{
+    struct outage_series(*all)[OUTAGE_SUBJECTS][FLOW_KINDS] =
+        allocate(flow_array_size(measures_service(view->measures)), sizeof *all);
+    uint64_t worst_ns = 0;
+    for (struct outage one = {0}; outage_next(view->measures, subjects, &one);) {
+        if (one.cold_start)
+            continue;
+        struct outage_series *series = &all[one.who.number][one.subject][one.who.kind];
+        struct interval time = outage_downtime(view, &one);
+        if (one.subject == OUTAGE_OF_CLIENT)
+            time.to_ns = time.from_ns + outage_unexcused_ns(view, &one);
+        if (outage_series_add(series, view, time))
+            worst_ns = max_u64(worst_ns, series->total_ns);
+    }
+    free(all);
+    return worst_ns;
 }

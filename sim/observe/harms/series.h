@@ -15,5 +15,8 @@ struct outage_series {
  * a harm. The rule is the same for leaders, partitions and clients. */
 bool outage_series_add(struct outage_series *series, const struct harm_view *view,
                        struct interval outage);
+/* Returns the downtime of the worst series that is a harm, counting long outages too, or 0.
+ * `subjects` is as for outage_next. */
+uint64_t worst_series_ns(const struct harm_view *view, uint32_t subjects);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "sim/observe/harms/churn.h"
 #include "sim/observe/harms/outages.h"
+#include "sim/observe/harms/series.h"
 #include "sim/observe/run/expectation.h"
 
 /* ---- which harms the scenario expects ---- */
@@ -200,17 +201,22 @@ static bool objective_allows_harm(const struct run *run, enum harm_id id,
 }
 
 /* An objective replaces the limits that are derived from timeouts, unless an outage never ends. */
-static bool is_within_an_objective(const struct run *run, enum harm_id id,
-                                   const struct harm_sign *sign)
+static bool is_within_an_objective(const struct run *run, const struct harm_view *view,
+                                   enum harm_id id, const struct harm_sign *sign)
 {
     const uint32_t timed = HARM_BIT(long_outage) | HARM_BIT(client_outage) | HARM_BIT(backlog);
     const uint32_t unended =
         HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved);
     const struct expectations *objectives = &run->scenario->objectives;
-    if (!harms_have(timed, id) || run->account.harms & unended)
+    if (!objectives->count || !harms_have(timed, id) || run->account.harms & unended)
         return false;
+    /* A limit that allows the longest outage does not allow any number of them. */
+    uint32_t subjects =
+        id == HARM_long_outage ? OUTAGES_OF_LEADERS : OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT);
+    uint64_t length_ns =
+        max_u64(sign->length_ns, id == HARM_backlog ? 0 : worst_series_ns(view, subjects));
     for (uint32_t i = 0; i < objectives->count; i++)
-        if (objective_allows_harm(run, id, &objectives->items[i], sign->length_ns))
+        if (objective_allows_harm(run, id, &objectives->items[i], length_ns))
             return true;
     return false;
 }
@@ -253,7 +259,7 @@ static uint32_t find_excused_harms(const struct run *run, struct harm_view view)
         const struct harm_sign sign = harm_detect(id, &view);
         bool is_worse =
             !harm_is_present(&account->signs[id]) || sign.length_ns > account->signs[id].length_ns;
-        if (harm_is_present(&sign) && is_worse && !is_within_an_objective(run, id, &sign))
+        if (harm_is_present(&sign) && is_worse && !is_within_an_objective(run, &view, id, &sign))
             excused |= 1U << id;
     }
     return excused;
@@ -283,7 +289,7 @@ void account_detect_harms(struct run *run)
     }
     for (uint32_t left = account->harms; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
-        if (is_within_an_objective(run, id, &account->signs[id]))
+        if (is_within_an_objective(run, &view, id, &account->signs[id]))
             account->harms &= ~(1U << id);
     }
     account->excused = run->cluster->calls && has_end ? find_excused_harms(run, view) : 0;

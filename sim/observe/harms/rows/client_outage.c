@@ -79,15 +79,6 @@ static void record_wait_if_too_long(struct search *search, struct outage_series 
     keep_longest_outage(search, outage);
 }
 
-/* A wait that was mostly the cluster's counts in full, because finding the new leader is part of
- * every failover. */
-static uint64_t unexcused_ns(const struct harm_view *view, const struct outage *outage)
-{
-    uint64_t length_ns = outage_length_ns(outage);
-    uint64_t excused_ns = outage->subject == OUTAGE_OF_CLIENT ? outage->wait->excused_ns : 0;
-    return !view->as_client && excused_ns > length_ns / 2 ? length_ns - excused_ns : length_ns;
-}
-
 /* Returns the limit for an outage of a client or of a partition's writes, or 0 to ignore it. Writes
  * count even without a producer. An outage that never ended is the harm clients-unserved instead.
  */
@@ -98,7 +89,7 @@ static uint64_t limit_for(const struct harm_view *view, const struct outage *out
         return 0;
     if (outage->subject == OUTAGE_OF_WRITES)
         return ordinary_failover_max_ns(view, true);
-    return unexcused_ns(view, outage) < healthy_request_limit_ns(view->cluster)
+    return outage_unexcused_ns(view, outage) < healthy_request_limit_ns(view->cluster)
                ? 0
                : wait_limit_ns(view, outage->wait);
 }
@@ -114,7 +105,8 @@ static void check_outage(struct search *search, const struct outage *outage)
         search->longest_ns = max_u64(search->longest_ns, outage_length_ns(outage));
     record_wait_if_too_long(
         search, outage->cold_start ? NULL : &search->series[outage->who.number][kind],
-        (struct interval){outage->from_ns, outage->from_ns + unexcused_ns(search->view, outage)},
+        (struct interval){outage->from_ns,
+                          outage->from_ns + outage_unexcused_ns(search->view, outage)},
         sign);
 }
 

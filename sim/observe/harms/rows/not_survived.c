@@ -175,6 +175,21 @@ static void check_partition_leader(const struct harm_view *view, const struct ou
                                 time_to_notice_ns(view, true));
 }
 
+/* Returns true if no fault preceded the outage's end, and a replica first started during it. */
+static bool awaits_first_start(const struct cluster_state *cluster, const struct outage *outage)
+{
+    const struct scenario *scenario = cluster->scenario;
+    if (fault_find(cluster, (struct fault_query){.during = timespan_until(outage->to_ns)}))
+        return false;
+    for (uint32_t i = 0; i < scenario->layout.stride; i++) {
+        uint32_t id = metadata_replica(&scenario->layout, outage->who.number, i);
+        uint64_t start_ns = id ? scenario->nodes[id].start_ns : 0;
+        if (start_ns > outage->from_ns && start_ns <= outage->to_ns)
+            return true;
+    }
+    return false;
+}
+
 /* Checks a partition's outage for too few replicas, or for a stall that lasted as long as a fault.
  */
 static void check_partition_outage(const struct harm_view *view, const struct outage *outage,
@@ -227,7 +242,7 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
             check_client_stall(view, &one, &result);
         else if (one.subject == OUTAGE_OF_PARTITION)
             check_partition_leader(view, &one, &result);
-        else
+        else if (!awaits_first_start(view->cluster, &one))
             check_partition_outage(view, &one, &result);
         if (!result.count)
             check_until_repaired(view, &one, &result);
