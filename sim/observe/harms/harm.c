@@ -119,10 +119,10 @@ uint32_t harms_implied(uint32_t set)
 
 const char *harms_text(uint32_t set, uint32_t outweighed)
 {
-    struct text *text = &(struct text){0};
-    for (const char *gap = ""; set; gap = " ")
-        text_add(text, "%s%s", gap, harm_at(harms_pop_most_serious(&set, outweighed))->name);
-    return str_take(text);
+    struct strs names = {0};
+    while (set)
+        strs_add(&names, harm_at(harms_pop_most_serious(&set, outweighed))->name);
+    return strs_join(names, " ");
 }
 
 /* Parses space-separated harm names into a set. Unknown names are skipped. */
@@ -187,21 +187,20 @@ uint64_t harm_leaderless_ns(const struct harm_view *view)
     return without_ns;
 }
 
-void harm_leaderless_text(const struct harm_view *view, struct text *text)
+const char *harm_leaderless_text(const struct harm_view *view)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(view->measures, &episodes);
     uint64_t all_ns = view->cluster->now_ns, without_ns = harm_leaderless_ns(view);
     must(count > 0);
     if (without_ns == 0)
-        return;
+        return "";
     if (without_ns == all_ns)
-        text_add(text, "there was no working %s for the entire %s", leader_or_controller_noun(view),
-                 short_span(all_ns).text);
-    else
-        text_add(text, "there was no working %s for %s%s of %s", leader_or_controller_noun(view),
-                 episodes[count - 1].outcome == OUTCOME_OPEN ? "at least " : "",
-                 short_span(without_ns).text, short_span(all_ns).text);
+        return str("there was no working %s for the entire %s", leader_or_controller_noun(view),
+                   str_span(all_ns));
+    return str("there was no working %s for %s%s of %s", leader_or_controller_noun(view),
+               IF(episodes[count - 1].outcome == OUTCOME_OPEN, "at least "), str_span(without_ns),
+               str_span(all_ns));
 }
 
 uint32_t harms_that_lengthen(const struct metric *metric)

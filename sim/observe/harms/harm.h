@@ -104,8 +104,8 @@ struct harm {
     struct implicit_expectations expected_through;
     /* Checks the run for this harm. It may be called in the middle of a run. */
     struct harm_sign (*find)(const struct harm_view *view);
-    /* Appends a clause such as "there was no working leader for the last 55 s of 60 s". */
-    void (*text)(const struct harm_view *view, const struct harm_sign *sign, struct text *text);
+    /* Returns a clause such as "there was no working leader for the last 55 s of 60 s". */
+    const char *(*text)(const struct harm_view *view, const struct harm_sign *sign);
 };
 
 const struct harm *harm_at(enum harm_id id);
@@ -193,8 +193,8 @@ uint64_t scenario_ordinary_failover_max_ns(const struct scenario *scenario);
 const char *leader_or_controller_noun(const struct harm_view *view);
 /* Returns the total time without a working leader. */
 uint64_t harm_leaderless_ns(const struct harm_view *view);
-/* Appends a clause such as "there was no working leader for 420 ms of 4 s". Appends nothing if
+/* Returns a clause such as "there was no working leader for 420 ms of 4 s", or "" if
  * there was always a working leader. */
-void harm_leaderless_text(const struct harm_view *view, struct text *text);
+const char *harm_leaderless_text(const struct harm_view *view);
 
 #endif

@@ -245,14 +245,9 @@ struct flow_id decode_client_or_partition(uint32_t encoded)
 
 const char *client_or_partition_text(const struct scenario *scenario, struct flow_id id)
 {
-    struct text *text = &(struct text){0};
     if (id.kind == FLOW_PARTITION)
-        text_add(text, "%s", partition_name(scenario, id.number).text);
-    else if (find_consumer_plan(scenario, id))
-        text_add(text, "group %s", find_consumer_plan(scenario, id)->group);
-    else if (scenario->client_count == 1)
-        text_add(text, "the client");
-    else
-        text_add(text, "client %u", id.number);
-    return str_take(text);
+        return str("%s", partition_name(scenario, id.number).text);
+    if (find_consumer_plan(scenario, id))
+        return str("group %s", find_consumer_plan(scenario, id)->group);
+    return scenario->client_count == 1 ? "the client" : str("client %u", id.number);
 }

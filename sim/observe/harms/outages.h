@@ -56,7 +56,7 @@ struct flow_id decode_client_or_partition(uint32_t encoded);
 /* Returns the consumer that `id` refers to, or NULL if it refers to a partition or another kind of
  * client. For a consumer, FLOW_COMMANDS means its requests to the group coordinator. */
 const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id);
-/* Appends a name for `id`: "the client", "client 2", "group billing" or the partition's name. */
+/* Returns a name for `id`: "the client", "client 2", "group billing" or the partition's name. */
 const char *client_or_partition_text(const struct scenario *scenario, struct flow_id id);
 
 #endif

@@ -271,35 +271,32 @@ static const char *const sentences[RECORD_KINDS] = {
     [RECORD_WRONG_VOTER] = "$n and its log disagree on whether $p is a voter",
 };
 
-static void add_wait(const struct record *stall, struct text *text)
-{
-    text_add(text, "%s", short_span(stall->value).text);
-    text_add(text, "%s", stall_reason_text(stall));
-}
-
-static void add_field(const struct scenario *scenario, const struct record *record, char field,
-                      struct text *text)
+static const char *field_text(const struct scenario *scenario, const struct record *record,
+                              char field)
 {
     const char *detail = record_detail_name(record);
-    if (field == 'n')
-        text_add(text, "%s", record->node ? scenario->nodes[record->node].name : "nobody");
-    else if (field == 'p')
-        text_add(text, "%s", record->peer ? scenario->nodes[record->peer].name : "nobody");
-    else if (field == 'q')
-        text_add(text, "%s", partition_name(scenario, (uint32_t)record->index).text);
-    else if (field == 'm')
-        text_add(text, "%s", message_noun(record->message).text);
-    else if (field == 'w')
-        add_wait(record, text);
-    else if (field == 'c')
-        text_add(text, "%s", scenario->connections.channels[record->index].name);
-    else if (field == 'd')
-        text_add(text, "%s", translate_raft_terms(scenario, detail ? detail : "").text);
-    else
-        text_add(text, "%" PRIu64,
-                 field == 't'   ? record->term
-                 : field == 'i' ? record->index
-                                : record->value);
+    switch (field) {
+    case 'n':
+        return record->node ? scenario->nodes[record->node].name : "nobody";
+    case 'p':
+        return record->peer ? scenario->nodes[record->peer].name : "nobody";
+    case 'q':
+        return str("%s", partition_name(scenario, (uint32_t)record->index).text);
+    case 'm':
+        return str("%s", message_noun(record->message).text);
+    case 'w':
+        return str("%s%s", str_span(record->value), stall_reason_text(record));
+    case 'c':
+        return scenario->connections.channels[record->index].name;
+    case 'd':
+        return str("%s", translate_raft_terms(scenario, detail ? detail : "").text);
+    case 't':
+        return str("%" PRIu64, record->term);
+    case 'i':
+        return str("%" PRIu64, record->index);
+    default:
+        return str("%" PRIu64, record->value);
+    }
 }
 
 static bool lacks(const struct record *record)
@@ -334,7 +331,11 @@ void record_sentence(const struct scenario *scenario, const struct record *recor
         text_bytes(text, at, plain);
         at += plain;
         if (*at == '$') {
-            add_field(scenario, record, at[1], text);
+            struct str_scope scope =
+                str_scope_begin(); /* callers describe every record of a trace */
+            const char *field = field_text(scenario, record, at[1]);
+            text_bytes(text, field, strlen(field));
+            str_scope_end(scope);
             at += 2;
         }
     }

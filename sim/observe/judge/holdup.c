@@ -33,7 +33,6 @@ struct short_text message_noun(uint8_t kind)
 
 const char *stall_reason_text(const struct record *stall)
 {
-    struct text *text = &(struct text){0};
     static const char *const reasons[] = {
         [STALL_NONE] = "",
         [STALL_PACKET] = "a TCP packet was lost",
@@ -46,8 +45,6 @@ const char *stall_reason_text(const struct record *stall)
     bool resent = stall->detail == STALL_PACKET;
     /* Say "partly" if the delay is longer than the retransmissions can explain. */
     bool partly = resent && stall->value > FIRST_RETRY_NS << (min_u64(stall->index, 20) + 1);
-    text_add(text, "%s because %s", partly ? ", partly" : "", reasons[stall->detail]);
-    if (resent && stall->index > 1)
-        text_add(text, " %s", short_times(stall->index).text);
-    return str_take(text);
+    return str("%s because %s%s", IF(partly, ", partly"), reasons[stall->detail],
+               IF(resent && stall->index > 1, " %s", str_times(stall->index)));
 }

@@ -7,7 +7,7 @@
 
 /* Returns the name of an enum raft_message_kind for use in a sentence, such as "vote request". */
 struct short_text message_noun(uint8_t kind);
-/* Appends the reason for a RECORD_STALLED, such as " because a TCP packet was lost". */
+/* Returns the reason for a RECORD_STALLED, such as " because a TCP packet was lost". */
 const char *stall_reason_text(const struct record *stall);
 
 #endif

@@ -220,14 +220,11 @@ const struct catch_up *find_worst_catch_up(const struct catch_ups *all)
 
 const char *catch_up_text(const struct cluster_state *cluster, const struct catch_up *one)
 {
-    struct text *text = &(struct text){0};
     bool logs = cluster_knows(cluster, KNOWS_LOGS);
-    struct short_text length = short_span(one->end_ns - one->begin_ns);
-    text_add(text, "%s %s %s and %s snapshot%s", node_name(cluster, one->node),
-             one->end == CATCH_UP_OPEN        ? "has not caught up after"
-             : one->end == CATCH_UP_NODE_GONE ? "was still behind when it went down or left after"
-             : logs                           ? "caught up after"
-                                              : "had restored the leader's state after",
-             length.text, short_count(one->sent).text, one->sent == 1 ? "" : "s");
-    return str_take(text);
+    return str("%s %s %s and %s", node_name(cluster, one->node),
+               one->end == CATCH_UP_OPEN        ? "has not caught up after"
+               : one->end == CATCH_UP_NODE_GONE ? "was still behind when it went down or left after"
+               : logs                           ? "caught up after"
+                                                : "had restored the leader's state after",
+               str_span(one->end_ns - one->begin_ns), str_counted(one->sent, "snapshot"));
 }

@@ -61,7 +61,7 @@ void catch_ups_close(struct catch_ups *all);
 const struct catch_ups *measures_catch_ups(const struct measures *measures);
 /* Returns the longest open catch-up, or the longest of all if none is open, or NULL. */
 const struct catch_up *find_worst_catch_up(const struct catch_ups *all);
-/* Appends a clause such as "n3 has not caught up after 20 s and 4 snapshots". */
+/* Returns a clause such as "n3 has not caught up after 20 s and 4 snapshots". */
 const char *catch_up_text(const struct cluster_state *cluster, const struct catch_up *one);
 
 #endif

@@ -314,15 +314,11 @@ uint32_t run_partition_outages(const struct run *run,
 
 const char *account_harm_text(const struct run *run, enum harm_id id)
 {
-    struct text *text = &(struct text){0};
     struct harm_view view = harm_view_of(run->cluster, run->measures);
     view.as_client = harms_have(run->account.excused, id);
     must(view.as_client || harms_have(run->account.harms, id));
     const struct harm_sign sign = view.as_client ? harm_detect(id, &view) : run->account.signs[id];
-    harm_at(id)->text(&view, &sign, text);
-    if (view.as_client)
-        text_add(text, ", " EXCUSED_REASON);
-    return str_take(text);
+    return JOIN(", ", harm_at(id)->text(&view, &sign), IF(view.as_client, EXCUSED_REASON));
 }
 
 /* Returns true if the expectation is an upper bound on a time that the harm increases, measured
@@ -339,25 +335,21 @@ static bool is_whole_run_bound_on_harm_time(const struct expectation *check, enu
 
 const char *account_limit_text(const struct scenario *scenario, enum harm_id id)
 {
-    struct text *text = &(struct text){0};
     const struct expectation *limit = NULL;
     uint32_t count = 0;
     for (uint32_t i = 0; i < scenario->expect.count; i++)
         if (is_whole_run_bound_on_harm_time(&scenario->expect.items[i], id) && count++ == 0)
             limit = &scenario->expect.items[i];
-    if (count == 1 && !harms_have(harms_expected_by_name(scenario), id))
-        text_add(text, " The scenario's limit is %s %s.", limit->text, limit->bounds->text);
-    return str_take(text);
+    return IF(count == 1 && !harms_have(harms_expected_by_name(scenario), id),
+              " The scenario's limit is %s %s.", limit->text, limit->bounds->text);
 }
 
 uint32_t account_text(const struct run *run, struct text *text)
 {
     uint32_t described = run->account.harms & ~harms_implied(run->account.harms);
-    const char *gap = "";
-    for (uint32_t left = described; left; gap = "; ") {
-        text_add(text, "%s", gap);
-        text_add(text, "%s",
-                 account_harm_text(run, harms_pop_most_serious(&left, run->account.outweighed)));
+    for (uint32_t left = described; left;) {
+        enum harm_id id = harms_pop_most_serious(&left, run->account.outweighed);
+        text_add(text, "%s%s", account_harm_text(run, id), left ? "; " : "");
     }
     return described;
 }

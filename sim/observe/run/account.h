@@ -38,11 +38,11 @@ uint32_t run_partition_outages(const struct run *run,
                                struct partition_outage outages[PARTITION_OUTAGES_MAX]);
 
 /* A limit such as "leaderless_ms": "<= 10s" makes an outage within that limit count as expected.
- * The scenario's author may not have meant that, so this appends a sentence that quotes the limit.
- * Appends nothing if the scenario expects the harm by name, or does not have exactly one such
+ * The scenario's author may not have meant that, so this returns a sentence that quotes the limit.
+ * Returns "" if the scenario expects the harm by name, or does not have exactly one such
  * limit. */
 const char *account_limit_text(const struct scenario *scenario, enum harm_id id);
-/* Appends the description of one harm, which must be in account.harms or account.excused. */
+/* Returns the description of one harm, which must be in account.harms or account.excused. */
 const char *account_harm_text(const struct run *run, enum harm_id id);
 /* Appends the descriptions of all harms, most serious first, omitting those that another implies.
  * Returns the set that it described. */

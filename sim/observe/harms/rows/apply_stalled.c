@@ -15,13 +15,12 @@ static struct harm_sign detect_apply_stall(const struct harm_view *view)
                               .limit_ns = LONG_WAIT_NS};
 }
 
-static void describe_apply_stall(const struct harm_view *view, const struct harm_sign *result,
-                                 struct text *text)
+static const char *describe_apply_stall(const struct harm_view *view,
+                                        const struct harm_sign *result)
 {
-    text_add(text, "the state machine of %s stalled for %s",
-             node_name(view->cluster, result->subject), short_span(result->length_ns).text);
-    if (result->count > 1)
-        text_add(text, " (the longest of %s stalls)", short_count(result->count).text);
+    return str("the state machine of %s stalled for %s%s",
+               node_name(view->cluster, result->subject), str_span(result->length_ns),
+               IF(result->count > 1, " (the longest of %s stalls)", str_count(result->count)));
 }
 
 const struct harm harm_apply_stalled = {

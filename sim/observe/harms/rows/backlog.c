@@ -31,25 +31,20 @@ static struct harm_sign detect_backlog(const struct harm_view *view)
                               .limit_ns = LONG_WAIT_NS};
 }
 
-static void describe_backlog(const struct harm_view *view, const struct harm_sign *result,
-                             struct text *text)
+static const char *describe_backlog(const struct harm_view *view, const struct harm_sign *result)
 {
+    const struct scenario *scenario = view->cluster->scenario;
     const struct backlog *backlog = backlog_to_report(view);
+    const char *who = client_or_partition_text(scenario, backlog->flow);
+    const char *length = str_span(backlog->stretch.to_ns - backlog->stretch.from_ns);
     if (backlog->flow.kind == FLOW_CONSUMER) {
         uint32_t partition = flow_partition(measures_service(view->measures), backlog->flow);
-        text_add(text, "%s", client_or_partition_text(view->cluster->scenario, backlog->flow));
-        text_add(text, " lagged behind %s for %s (records arrived up to %s late)",
-                 partition_name(view->cluster->scenario, partition).text,
-                 short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
-                 short_span(result->length_ns).text);
-        return;
+        return str("%s lagged behind %s for %s (records arrived up to %s late)", who,
+                   partition_name(scenario, partition).text, length, str_span(result->length_ns));
     }
-    text_add(text, "there was a backlog of requests %s ",
-             backlog->flow.kind == FLOW_PARTITION ? "to" : "from");
-    text_add(text, "%s", client_or_partition_text(view->cluster->scenario, backlog->flow));
-    text_add(text, " for %s (the slowest request took %s)",
-             short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
-             short_span(result->length_ns).text);
+    return str("there was a backlog of requests %s %s for %s (the slowest request took %s)",
+               backlog->flow.kind == FLOW_PARTITION ? "to" : "from", who, length,
+               str_span(result->length_ns));
 }
 
 #define LATENCIES                                                                                  \

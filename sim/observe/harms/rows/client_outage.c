@@ -156,26 +156,27 @@ static struct harm_sign detect_client_outage(const struct harm_view *view)
     return search.worst;
 }
 
-static void describe_client_outage(const struct harm_view *view, const struct harm_sign *result,
-                                   struct text *text)
+static const char *describe_missing_service(const struct harm_view *view, struct flow_id who)
 {
-    static const char *const verbs[FLOW_KINDS] = {[FLOW_COMMANDS] = "was not served",
-                                                  [FLOW_READS] = "could not read",
-                                                  [FLOW_PARTITION] = "acknowledged no writes",
-                                                  [FLOW_CONSUMER] = "received nothing from "};
+    const struct scenario *scenario = view->cluster->scenario;
+    if (who.kind == FLOW_CONSUMER) {
+        uint32_t partition = flow_partition(measures_service(view->measures), who);
+        return str("received nothing from %s", partition_name(scenario, partition).text);
+    }
+    if (who.kind == FLOW_PARTITION)
+        return "acknowledged no writes";
+    if (find_consumer_plan(scenario, who))
+        return "could not commit offsets";
+    return who.kind == FLOW_READS ? "could not read" : "was not served";
+}
+
+static const char *describe_client_outage(const struct harm_view *view,
+                                          const struct harm_sign *result)
+{
     struct flow_id who = decode_client_or_partition(result->subject);
-    text_add(text, "%s", client_or_partition_text(view->cluster->scenario, who));
-    bool commits =
-        is_client_commands_or_reads(who) && find_consumer_plan(view->cluster->scenario, who);
-    text_add(text, " %s", commits ? "could not commit offsets" : verbs[who.kind]);
-    if (who.kind == FLOW_CONSUMER)
-        text_add(text, "%s",
-                 partition_name(view->cluster->scenario,
-                                flow_partition(measures_service(view->measures), who))
-                     .text);
-    text_add(text, " for %s", short_span(result->length_ns).text);
-    if (result->count > 1)
-        text_add(text, " across %s outages", short_count(result->count).text);
+    return str("%s %s for %s%s", client_or_partition_text(view->cluster->scenario, who),
+               describe_missing_service(view, who), str_span(result->length_ns),
+               IF(result->count > 1, " across %s outages", str_count(result->count)));
 }
 
 const struct harm harm_client_outage = {

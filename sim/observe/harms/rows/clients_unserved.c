@@ -113,96 +113,87 @@ static struct harm_sign detect_unserved_clients(const struct harm_view *view)
     return search.result;
 }
 
-/* Appends how long a consumer has received nothing, and the number of waiting groups if there are
+/* Says how long a consumer has received nothing, and the number of waiting groups if there are
  * several. */
-static void describe_consumer_wait(const struct service *service, struct flow_id id,
-                                   struct text *text)
+static const char *describe_consumer_wait(const struct service *service, struct flow_id id)
 {
     const struct scenario *scenario = service->cluster->scenario;
     const struct consumer_flow *consumer = &service->consumers[id.number];
     uint64_t since_ns = consumer_wait_start_ns(service, id.number);
     uint32_t stopped = stopped_groups(service).count;
-    text_add(text, "%s", client_or_partition_text(scenario, id));
-    if (client_was_served(service, consumer->client))
-        text_add(text, " received nothing from %s for the last %s",
-                 partition_name(scenario, consumer->lag.partition).text,
-                 short_span(service->cluster->now_ns - since_ns).text);
-    else
-        text_add(text, " never received a record");
-    if (stopped > 1)
-        text_add(text, " (%u of %u groups were waiting)", stopped, scenario->consumer_count);
+    const char *who = client_or_partition_text(scenario, id);
+    const char *others =
+        IF(stopped > 1, " (%u of %u groups were waiting)", stopped, scenario->consumer_count);
+    if (!client_was_served(service, consumer->client))
+        return str("%s never received a record%s", who, others);
+    return str("%s received nothing from %s for the last %s%s", who,
+               partition_name(scenario, consumer->lag.partition).text,
+               str_span(service->cluster->now_ns - since_ns), others);
 }
 
 /* Describes the effect of an unavailable group coordinator: a consumer that receives nothing, or
  * else a group that cannot commit. If no group in the scenario is affected, the text names the
  * partition of the offsets topic that is down. */
-static void describe_coordinator_wait(const struct harm_view *view, const struct harm_sign *result,
-                                      struct text *text)
+static const char *describe_coordinator_wait(const struct harm_view *view,
+                                             const struct harm_sign *result)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct service *service = measures_service(view->measures);
     const struct stopped_groups stopped = stopped_groups(service);
-    if (stopped.count) {
-        describe_consumer_wait(service, stopped.longest.flow, text);
-        return;
-    }
+    struct flow_id who = decode_client_or_partition(result->subject);
+    if (stopped.count)
+        return describe_consumer_wait(service, stopped.longest.flow);
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *plan = &scenario->clients[i];
         uint64_t since_ns =
             plan->group ? coordinator_down_since_ns(view->measures, plan->coordinator_partition)
                         : NS_MAX;
-        if (find_consumer_plan(scenario, decode_client_or_partition(result->subject)) == plan)
+        if (find_consumer_plan(scenario, who) == plan)
             since_ns = service->coordinators[i].since_ns;
-        if (since_ns >= plan->until_ns)
-            continue;
-        text_add(text, "group %s could not commit offsets for the last %s", plan->group,
-                 short_span(view->cluster->now_ns - since_ns).text);
-        return;
+        if (since_ns < plan->until_ns)
+            return str("group %s could not commit offsets for the last %s", plan->group,
+                       str_span(view->cluster->now_ns - since_ns));
     }
-    text_add(text,
-             "groups outside this scenario would have no coordinator: %s was unavailable for the "
-             "last %s",
-             partition_name(scenario, decode_client_or_partition(result->subject).number).text,
-             short_span(result->length_ns).text);
+    return str("groups outside this scenario would have no coordinator: %s was unavailable for the "
+               "last %s",
+               partition_name(scenario, who.number).text, str_span(result->length_ns));
 }
 
-static void describe_unserved_clients(const struct harm_view *view, const struct harm_sign *result,
-                                      struct text *text)
+static const char *describe_client_wait(const struct service *service, struct flow_id who,
+                                        uint64_t length_ns)
+{
+    uint64_t now_ns = service->cluster->now_ns;
+    uint64_t stops_ns = client_stop_time_ns(&service->cluster->scenario->clients[who.number - 1]);
+    bool served = client_was_served(service, who.number);
+    if (served && stops_ns < now_ns)
+        return str("was not served from %s until it stopped sending at %s",
+                   str_at(now_ns - length_ns), str_at(stops_ns));
+    if (served)
+        return str("was not served for the last %s", str_span(length_ns));
+    if (stops_ns < now_ns)
+        return str("was never served, and stopped sending at %s", str_at(stops_ns));
+    return str("waited %s and was never served", str_span(length_ns));
+}
+
+static const char *describe_unserved_clients(const struct harm_view *view,
+                                             const struct harm_sign *result)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct service *service = measures_service(view->measures);
-    struct short_text length = short_span(result->length_ns);
     struct flow_id who = decode_client_or_partition(result->subject);
-    if (who.kind == FLOW_CONSUMER) {
-        describe_consumer_wait(service, who, text);
-        return;
-    }
+    if (who.kind == FLOW_CONSUMER)
+        return describe_consumer_wait(service, who);
     if (find_consumer_plan(scenario, who) ||
-        (who.kind == FLOW_PARTITION && is_offsets_partition(scenario, who.number))) {
-        describe_coordinator_wait(view, result, text);
-        return;
-    }
-    text_add(text, "%s", client_or_partition_text(scenario, who));
-    if (who.kind == FLOW_PARTITION) {
-        text_add(text, " %s writes for the last %s",
-                 service->partitions[who.number].flow.pending ? "acknowledged no"
-                                                              : "could not acknowledge",
-                 length.text);
-        return;
-    }
-    uint64_t stops_ns = client_stop_time_ns(&scenario->clients[who.number - 1]);
-    bool served = client_was_served(service, who.number);
-    if (served && stops_ns < view->cluster->now_ns)
-        text_add(text, " was not served from %s until it stopped sending at %s",
-                 short_at(view->cluster->now_ns - result->length_ns).text, short_at(stops_ns).text);
-    else if (served)
-        text_add(text, " was not served for the last %s", length.text);
-    else if (stops_ns < view->cluster->now_ns)
-        text_add(text, " was never served, and stopped sending at %s", short_at(stops_ns).text);
-    else
-        text_add(text, " waited %s and was never served", length.text);
-    if (result->count > 1)
-        text_add(text, " (%s clients were waiting)", short_count(result->count).text);
+        (who.kind == FLOW_PARTITION && is_offsets_partition(scenario, who.number)))
+        return describe_coordinator_wait(view, result);
+    const char *name = client_or_partition_text(scenario, who);
+    if (who.kind == FLOW_PARTITION)
+        return str("%s %s writes for the last %s", name,
+                   service->partitions[who.number].flow.pending ? "acknowledged no"
+                                                                : "could not acknowledge",
+                   str_span(result->length_ns));
+    return str("%s %s%s", name, describe_client_wait(service, who, result->length_ns),
+               IF(result->count > 1, " (%s clients were waiting)", str_count(result->count)));
 }
 
 const struct harm harm_clients_unserved = {

@@ -133,35 +133,31 @@ static struct harm_sign detect_data_loss(const struct harm_view *view)
     return (struct harm_sign){.count = max_u64(total_loss(count_data_loss(view)), proven)};
 }
 
-static void describe_data_loss(const struct harm_view *view, const struct harm_sign *result,
-                               struct text *text)
+static const char *describe_stranded_data(struct data_loss data)
+{
+    uint64_t count = data.stranded + data.entries;
+    if (data.erased && count)
+        return str("%s acknowledged %s stored only on disks that were lost", str_count(count),
+                   count == 1 ? "write was" : "writes were");
+    return JOIN(", ",
+                IF(data.stranded, "%s acknowledged %s only on brokers that never return",
+                   str_count(data.stranded), data.stranded == 1 ? "record is" : "records are"),
+                IF(data.entries, "%s committed %s only on nodes that never return",
+                   str_count(data.entries), data.entries == 1 ? "entry is" : "entries are"));
+}
+
+static const char *describe_data_loss(const struct harm_view *view, const struct harm_sign *result)
 {
     struct data_loss data = count_data_loss(view);
     (void)result;
     if (!total_loss(data))
-        text_add(text, "at least one write was lost");
-    if (data.overwritten)
-        text_add(text, "%s committed entr%s lost%s", short_count(data.overwritten).text,
-                 data.overwritten == 1 ? "y was" : "ies were",
-                 data.lost || data.stranded ? ", " : "");
-    if (data.lost)
-        text_add(text, "%s acknowledged record%s lost", short_count(data.lost).text,
-                 data.lost == 1 ? " was" : "s were");
-    if (data.erased && data.stranded + data.entries) {
-        uint64_t count = data.stranded + data.entries;
-        text_add(text, "%s%s acknowledged %s stored only on disks that were lost",
-                 data.lost ? ", " : "", short_count(count).text,
-                 count == 1 ? "write was" : "writes were");
-        return;
-    }
-    if (data.stranded)
-        text_add(text, "%s%s acknowledged record%s only on brokers that never return",
-                 data.lost ? ", " : "", short_count(data.stranded).text,
-                 data.stranded == 1 ? " is" : "s are");
-    if (data.entries)
-        text_add(text, "%s%s committed entr%s only on nodes that never return",
-                 data.lost || data.stranded ? ", " : "", short_count(data.entries).text,
-                 data.entries == 1 ? "y is" : "ies are");
+        return "at least one write was lost";
+    return JOIN(", ",
+                IF(data.overwritten, "%s committed %s lost", str_count(data.overwritten),
+                   data.overwritten == 1 ? "entry was" : "entries were"),
+                IF(data.lost, "%s acknowledged %s lost", str_count(data.lost),
+                   data.lost == 1 ? "record was" : "records were"),
+                describe_stranded_data(data));
 }
 
 const struct harm harm_data_lost = {

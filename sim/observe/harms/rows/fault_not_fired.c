@@ -85,25 +85,25 @@ static struct harm_sign detect_unfired_faults(const struct harm_view *view)
     return result;
 }
 
-static void describe_unfired_faults(const struct harm_view *view, const struct harm_sign *result,
-                                    struct text *text)
+static const char *describe_unfired_faults(const struct harm_view *view,
+                                           const struct harm_sign *result)
 {
     const struct item *entry = &view->cluster->scenario->items[result->subject];
     const struct action_evidence run = action_evidence_of(view);
     const char *why = why_no_effect(&run, result->subject);
-    text_add(text, "the %s in %s %s", entry->action->name, entry->place.path,
-             *why ? "had no effect" : "never fired");
-    if (!*why && entry->when.given)
-        text_add(text, " (its trigger is %s event number %u)", record_info(entry->when.kind)->name,
-                 entry->when.count ? entry->when.count : 1);
-    if (*why && has_unvisited_targets(view->cluster, result->subject))
-        text_add(text, " on some nodes");
-    if (*why)
-        text_add(text, " because %s", why);
-    if (*why && !entry->chaos && !has_unvisited_targets(view->cluster, result->subject))
-        text_add(text, "; mark it \"optional\" if that may happen");
-    if (result->count > 1)
-        text_add(text, "; %s more also had no effect", short_count(result->count - 1).text);
+    const char *fault = str("the %s in %s", entry->action->name, entry->place.path);
+    const char *others =
+        IF(result->count > 1, "; %s more also had no effect", str_count(result->count - 1));
+    if (!*why)
+        return str("%s never fired%s%s", fault,
+                   IF(entry->when.given, " (its trigger is %s event number %u)",
+                      record_info(entry->when.kind)->name,
+                      entry->when.count ? entry->when.count : 1),
+                   others);
+    if (has_unvisited_targets(view->cluster, result->subject))
+        return str("%s had no effect on some nodes because %s%s", fault, why, others);
+    return str("%s had no effect because %s%s%s", fault, why,
+               IF(!entry->chaos, "; mark it \"optional\" if that may happen"), others);
 }
 
 const struct harm harm_fault_not_fired = {

@@ -72,28 +72,24 @@ static struct harm_sign detect_followers_behind(const struct harm_view *view)
     return result;
 }
 
-static void describe_followers_behind(const struct harm_view *view, const struct harm_sign *result,
-                                      struct text *text)
+static const char *describe_followers_behind(const struct harm_view *view,
+                                             const struct harm_sign *result)
 {
-    if (find_open_catch_up(view)) {
-        text_add(text, "%s", catch_up_text(view->cluster, find_open_catch_up(view)));
-        return;
-    }
-    if (result->permanent) {
-        text_add(text, "%s skipped committed entries instead of applying them",
-                 node_name(view->cluster, result->subject));
-        if (result->count > 1)
-            text_add(text, ", and so did %s more", short_count(result->count - 1).text);
-        return;
-    }
+    const struct catch_up *catch_up = find_open_catch_up(view);
+    if (catch_up)
+        return catch_up_text(view->cluster, catch_up);
+    if (result->permanent)
+        return str("%s skipped committed entries instead of applying them%s",
+                   node_name(view->cluster, result->subject),
+                   IF(result->count > 1, ", and so did %s more", str_count(result->count - 1)));
+    const char *length = str_span(result->length_ns);
     if (!result->subject)
-        text_add(text, "no node has applied the latest committed entries");
-    else if (result->count == 1)
-        text_add(text, "%s has been lagging", node_name(view->cluster, result->subject));
-    else
-        text_add(text, "%s and %s more have been lagging",
-                 node_name(view->cluster, result->subject), short_count(result->count - 1).text);
-    text_add(text, " for %s", short_span(result->length_ns).text);
+        return str("no node has applied the latest committed entries for %s", length);
+    const char *name = node_name(view->cluster, result->subject);
+    if (result->count == 1)
+        return str("%s has been lagging for %s", name, length);
+    return str("%s and %s more have been lagging for %s", name, str_count(result->count - 1),
+               length);
 }
 
 const struct harm harm_followers_behind = {

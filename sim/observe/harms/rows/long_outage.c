@@ -40,15 +40,14 @@ static struct harm_sign detect_long_outage(const struct harm_view *view)
     return result;
 }
 
-static void describe_long_outage(const struct harm_view *view, const struct harm_sign *result,
-                                 struct text *text)
+static const char *describe_long_outage(const struct harm_view *view,
+                                        const struct harm_sign *result)
 {
     if (!result->subject)
-        harm_leaderless_text(view, text);
-    else
-        text_add(text, "%s had no working leader for %s",
-                 partition_name(view->cluster->scenario, result->subject - 1).text,
-                 short_span(result->length_ns).text);
+        return harm_leaderless_text(view);
+    return str("%s had no working leader for %s",
+               partition_name(view->cluster->scenario, result->subject - 1).text,
+               str_span(result->length_ns));
 }
 
 const struct harm harm_long_outage = {

@@ -23,22 +23,20 @@ static struct harm_sign detect_missing_leader(const struct harm_view *view)
                               .permanent = !any_voter_reaches_quorum(view->cluster)};
 }
 
-static void describe_missing_leader(const struct harm_view *view, const struct harm_sign *result,
-                                    struct text *text)
+static const char *describe_missing_leader(const struct harm_view *view,
+                                           const struct harm_sign *result)
 {
     uint64_t all_ns = view->cluster->now_ns;
-    if (result->length_ns == all_ns) {
-        harm_leaderless_text(view, text);
-    } else if (result->length_ns == 0) {
-        text_add(text, "there was no working %s at the end", leader_or_controller_noun(view));
-    } else if (harm_leaderless_ns(view) > result->length_ns + result->limit_ns) {
-        harm_leaderless_text(view, text); /* report the earlier outages too */
-        text_add(text, ", including the last %s", short_span(result->length_ns).text);
-    } else {
-        text_add(text, "there was no working %s for the last %s of %s",
-                 leader_or_controller_noun(view), short_span(result->length_ns).text,
-                 short_span(all_ns).text);
-    }
+    if (result->length_ns == all_ns)
+        return harm_leaderless_text(view);
+    if (result->length_ns == 0)
+        return str("there was no working %s at the end", leader_or_controller_noun(view));
+    /* Report the earlier outages too. */
+    if (harm_leaderless_ns(view) > result->length_ns + result->limit_ns)
+        return str("%s, including the last %s", harm_leaderless_text(view),
+                   str_span(result->length_ns));
+    return str("there was no working %s for the last %s of %s", leader_or_controller_noun(view),
+               str_span(result->length_ns), str_span(all_ns));
 }
 
 const struct harm harm_no_leader = {

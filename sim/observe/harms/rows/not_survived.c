@@ -258,32 +258,31 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
     return result;
 }
 
-static void describe_outage_without_failover(const struct harm_view *view,
-                                             const struct harm_sign *result, struct text *text)
+static const char *describe_reason(const struct harm_view *view, uint32_t subject)
 {
-    enum reason reason = result->subject % REASONS;
-    uint32_t who = result->subject / REASONS;
-    text_add(text, "the cluster did not survive the fault: ");
-    if (reason == NO_QUORUM) {
-        text_add(text, "it had no working quorum");
-    } else if (reason == NO_RECOVERY) {
-        text_add(text, "it did not recover before the repair, and was unavailable");
-    } else if (reason == LEADER_STUCK) {
-        text_add(text, "%s stayed %s although it was stuck", node_name(view->cluster, who),
-                 leader_or_controller_noun(view));
-    } else if (reason == TOO_FEW_REPLICAS &&
-               is_offsets_partition(view->cluster->scenario,
-                                    decode_client_or_partition(who).number)) {
-        text_add(text, "part of the offsets topic had too few replicas, so any group stored there "
-                       "could not commit");
-    } else {
-        text_add(
-            text, "%s",
-            client_or_partition_text(view->cluster->scenario, decode_client_or_partition(who)));
-        text_add(text, reason == REQUESTS_STUCK ? " was stalled, without a failover,"
-                                                : " had too few replicas to accept writes");
-    }
-    text_add(text, " for %s", short_span(result->length_ns).text);
+    const struct scenario *scenario = view->cluster->scenario;
+    enum reason reason = subject % REASONS;
+    if (reason == NO_QUORUM)
+        return "it had no working quorum";
+    if (reason == NO_RECOVERY)
+        return "it did not recover before the repair, and was unavailable";
+    if (reason == LEADER_STUCK)
+        return str("%s stayed %s although it was stuck",
+                   node_name(view->cluster, subject / REASONS), leader_or_controller_noun(view));
+    struct flow_id who = decode_client_or_partition(subject / REASONS);
+    if (reason == REQUESTS_STUCK)
+        return str("%s was stalled, without a failover,", client_or_partition_text(scenario, who));
+    if (is_offsets_partition(scenario, who.number))
+        return "part of the offsets topic had too few replicas, so any group stored there could "
+               "not commit";
+    return str("%s had too few replicas to accept writes", client_or_partition_text(scenario, who));
+}
+
+static const char *describe_outage_without_failover(const struct harm_view *view,
+                                                    const struct harm_sign *result)
+{
+    return str("the cluster did not survive the fault: %s for %s",
+               describe_reason(view, result->subject), str_span(result->length_ns));
 }
 
 const struct harm harm_not_survived = {

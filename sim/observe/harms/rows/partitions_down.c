@@ -33,20 +33,19 @@ static struct harm_sign detect_leaderless_partitions(const struct harm_view *vie
     return result;
 }
 
-static void describe_leaderless_partitions(const struct harm_view *view,
-                                           const struct harm_sign *result, struct text *text)
+static const char *describe_leaderless_partitions(const struct harm_view *view,
+                                                  const struct harm_sign *result)
 {
     const struct scenario *scenario = view->cluster->scenario;
     struct short_text name = partition_name(scenario, result->subject);
+    const char *period =
+        str("the %s %s", result->length_ns == view->cluster->now_ns ? "entire" : "last",
+            str_span(result->length_ns));
     if (result->count == 1)
-        text_add(text, "%s had no working leader", name.text);
-    else
-        text_add(text, "%s of %s partitions had no working leader, including %s",
-                 short_count(result->count).text, short_count(data_partition_count(scenario)).text,
-                 name.text);
-    text_add(text, " %s %s",
-             result->length_ns == view->cluster->now_ns ? "for the entire" : "for the last",
-             short_span(result->length_ns).text);
+        return str("%s had no working leader for %s", name.text, period);
+    return str("%s of %s partitions had no working leader, including %s for %s",
+               str_count(result->count), str_count(data_partition_count(scenario)), name.text,
+               period);
 }
 
 const struct harm harm_partitions_down = {

@@ -11,14 +11,13 @@ static struct harm_sign detect_dropped_records(const struct harm_view *view)
     return result;
 }
 
-static void describe_dropped_records(const struct harm_view *view, const struct harm_sign *result,
-                                     struct text *text)
+static const char *describe_dropped_records(const struct harm_view *view,
+                                            const struct harm_sign *result)
 {
-    text_add(text, "%s gave up on %s",
-             view->cluster->scenario->client_count - view->cluster->scenario->consumer_count == 1
-                 ? "the producer"
-                 : "producers",
-             short_counted(result->count, "record").text);
+    const struct scenario *scenario = view->cluster->scenario;
+    bool is_alone = scenario->client_count - scenario->consumer_count == 1;
+    return str("%s gave up on %s", is_alone ? "the producer" : "producers",
+               str_counted(result->count, "record"));
 }
 
 const struct harm harm_records_dropped = {

@@ -80,23 +80,21 @@ static struct harm_sign detect_out_of_sync_replicas(const struct harm_view *view
     return result;
 }
 
-static void describe_out_of_sync_replica(const struct harm_view *view,
-                                         const struct harm_sign *result, struct text *text)
+static const char *describe_out_of_sync_replica(const struct harm_view *view,
+                                                const struct harm_sign *result)
 {
     uint32_t exited = detect_unregistered_brokers(view->cluster).subject;
-    if (exited) {
-        text_add(text, "%s exited at %s because it could not register with a controller",
-                 node_name(view->cluster, exited),
-                 short_at(gave_up_registering_ns(view->cluster, exited)).text);
-        return;
-    }
+    if (exited)
+        return str("%s exited at %s because it could not register with a controller",
+                   node_name(view->cluster, exited),
+                   str_at(gave_up_registering_ns(view->cluster, exited)));
     const struct scenario *scenario = view->cluster->scenario;
     const struct metadata_layout *layout = &scenario->layout;
     uint32_t partition = result->subject / layout->stride;
     uint32_t broker = metadata_replica(layout, partition, result->subject % layout->stride);
-    text_add(text, "%s was running but out of the ISR of %s for the last %s",
-             node_name(view->cluster, broker), partition_name(scenario, partition).text,
-             short_span(result->length_ns).text);
+    return str("%s was running but out of the ISR of %s for the last %s",
+               node_name(view->cluster, broker), partition_name(scenario, partition).text,
+               str_span(result->length_ns));
 }
 
 const struct harm harm_replica_out_of_sync = {

@@ -21,19 +21,17 @@ static struct harm_sign detect_failed_requests(const struct harm_view *view)
     return result;
 }
 
-static void describe_failed_requests(const struct harm_view *view, const struct harm_sign *result,
-                                     struct text *text)
+static const char *describe_failed_requests(const struct harm_view *view,
+                                            const struct harm_sign *result)
 {
     const struct scenario *scenario = view->cluster->scenario;
     struct flow_id id = decode_client_or_partition(result->subject);
     const struct client_flow *client = client_flow_at(measures_service(view->measures), id);
-    text_add(text, "%s of %s %s from ", short_count(client->failed).text,
-             short_count(client->failed + client->succeeded).text,
-             id.kind == FLOW_READS                                      ? "reads"
-             : scenario->clients[id.number - 1].kind == CLIENT_PRODUCES ? "records"
-                                                                        : "commands");
-    text_add(text, "%s", client_or_partition_text(scenario, id));
-    text_add(text, " failed");
+    const char *writes =
+        scenario->clients[id.number - 1].kind == CLIENT_PRODUCES ? "records" : "commands";
+    return str("%s of %s %s from %s failed", str_count(client->failed),
+               str_count(client->failed + client->succeeded),
+               id.kind == FLOW_READS ? "reads" : writes, client_or_partition_text(scenario, id));
 }
 
 #define FAILURES_COUNTED                                                                           \

@@ -9,17 +9,17 @@ static struct harm_sign detect_safety_violation(const struct harm_view *view)
     return (struct harm_sign){.count = stream->judge.broken ? 1 + stream->damage_count : 0};
 }
 
-static void describe_safety_violation(const struct harm_view *view, const struct harm_sign *result,
-                                      struct text *text)
+static const char *describe_safety_violation(const struct harm_view *view,
+                                             const struct harm_sign *result)
 {
     const char *rule = view->cluster->stream->judge.rule;
+    const char *others =
+        IF(result->count > 1, ", followed by %s more", str_count(result->count - 1));
     if (strcmp(rule, LIBRARY_FAILED) == 0)
-        text_add(text, "the %s failed",
-                 only_elector_is_user_code(view->cluster->scenario) ? "elector" : "library");
-    else
-        text_add(text, "the safety rule %s was violated", rule);
-    if (result->count > 1)
-        text_add(text, ", followed by %s more", short_count(result->count - 1).text);
+        return str("the %s failed%s",
+                   only_elector_is_user_code(view->cluster->scenario) ? "elector" : "library",
+                   others);
+    return str("the safety rule %s was violated%s", rule, others);
 }
 
 const struct harm harm_safety = {

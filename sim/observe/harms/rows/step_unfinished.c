@@ -102,23 +102,21 @@ static struct harm_sign detect_unfinished_actions(const struct harm_view *view)
     return result;
 }
 
-static void describe_unfinished_actions(const struct harm_view *view,
-                                        const struct harm_sign *result, struct text *text)
+static const char *describe_unfinished_actions(const struct harm_view *view,
+                                               const struct harm_sign *result)
 {
     const struct deed *operation = &view->cluster->deeds[result->subject];
-    text_add(text, "the %s at %s ", operation->action->name, short_at(operation->began_ns).text);
+    const char *step = str("the %s at %s", operation->action->name, str_at(operation->began_ns));
+    const char *others = IF(result->count > 1, ", and %s did not finish either",
+                            str_counted(result->count - 1, "other step"));
     if (action_does(operation->action, EFFECT(SHUTS_DOWN)) &&
         !is_shutdown_pending(view->cluster, operation))
-        text_add(text, "timed out before %s had handed over leadership",
-                 node_name(view->cluster, raft_set_next(&operation->hit, 0)));
-    else if (action_does(operation->action, REPEATED_REQUESTS) && !operation->running)
-        text_add(text, "was abandoned after %s",
-                 short_span(operation->ended_ns - operation->began_ns).text);
-    else
-        text_add(text, "remained unfinished for %s", short_span(result->length_ns).text);
-    if (result->count > 1)
-        text_add(text, ", and %s did not finish either",
-                 short_counted(result->count - 1, "other step").text);
+        return str("%s timed out before %s had handed over leadership%s", step,
+                   node_name(view->cluster, raft_set_next(&operation->hit, 0)), others);
+    if (action_does(operation->action, REPEATED_REQUESTS) && !operation->running)
+        return str("%s was abandoned after %s%s", step,
+                   str_span(operation->ended_ns - operation->began_ns), others);
+    return str("%s remained unfinished for %s%s", step, str_span(result->length_ns), others);
 }
 
 const struct harm harm_step_unfinished = {

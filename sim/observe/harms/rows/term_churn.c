@@ -59,40 +59,37 @@ static struct harm_sign detect_term_churn(const struct harm_view *view)
                               .limit_count = UNPLANNED_LIMIT};
 }
 
-static void describe_raft_churn(const struct harm_view *view, const struct harm_sign *result,
-                                struct text *text)
+static const char *describe_raft_churn(const struct harm_view *view, const struct harm_sign *result)
 {
+    const char *length = str_span(view->cluster->now_ns);
+    if (result->subject == CHURN_OF_RAFT_LEADER)
+        return str("there was term churn (%s unplanned elections in %s)", str_count(result->count),
+                   length);
+    const struct scenario *scenario = view->cluster->scenario;
     const struct term_begun *terms;
     uint32_t count = measures_terms(view->measures, &terms), failed = 0;
-    if (result->subject == CHURN_OF_RAFT_LEADER) {
-        text_add(text, "there was term churn (%s unplanned elections in %s)",
-                 short_count(result->count).text, short_span(view->cluster->now_ns).text);
-        return;
-    }
     for (uint32_t i = 0; i < count; i++)
         failed += term_failed(&terms[i]);
-    text_add_translated(text, view->cluster->scenario, "there was term churn (%s terms in %s",
-                        short_count(count).text, short_span(view->cluster->now_ns).text);
-    if (failed)
-        text_add(text, ", %s with no winner", short_count(failed).text);
-    text_add(text, ")");
+    return str("there was %s (%s %s in %s%s)", translate_raft_terms(scenario, "term churn").text,
+               str_count(count), translate_raft_terms(scenario, "terms").text, length,
+               IF(failed, ", %s with no winner", str_count(failed)));
 }
 
-static void describe_term_churn(const struct harm_view *view, const struct harm_sign *result,
-                                struct text *text)
+static const char *describe_partition_churn(const struct harm_view *view)
+{
+    const struct partition_churn churn = partition_churn_until(view, NS_MAX);
+    return str("%s had term churn (%s unplanned elections in %s)%s",
+               partition_name(view->cluster->scenario, churn.worst).text,
+               str_count(churn.elections), str_span(view->cluster->now_ns),
+               IF(churn.partitions > 1, ", as did %s",
+                  str_counted(churn.partitions - 1, "other partition")));
+}
+
+static const char *describe_term_churn(const struct harm_view *view, const struct harm_sign *result)
 {
     const struct harm_sign raft = find_raft_churn(view);
-    if (raft.count)
-        describe_raft_churn(view, &raft, text);
-    if (!is_partition_churn(HARM_term_churn, result))
-        return;
-    const struct partition_churn churn = partition_churn_until(view, NS_MAX);
-    text_add(text, "%s%s had term churn (%s unplanned elections in %s)", raft.count ? "; " : "",
-             partition_name(view->cluster->scenario, churn.worst).text,
-             short_count(churn.elections).text, short_span(view->cluster->now_ns).text);
-    if (churn.partitions > 1)
-        text_add(text, ", as did %s other partition%s", short_count(churn.partitions - 1).text,
-                 churn.partitions > 2 ? "s" : "");
+    return JOIN("; ", raft.count ? describe_raft_churn(view, &raft) : "",
+                is_partition_churn(HARM_term_churn, result) ? describe_partition_churn(view) : "");
 }
 
 const struct harm harm_term_churn = {

@@ -10,12 +10,12 @@ static struct harm_sign detect_topics_in_multi_raft(const struct harm_view *view
     return (struct harm_sign){.count = wrong ? scenario->layout.topic_count : 0};
 }
 
-static void describe_topics_in_multi_raft(const struct harm_view *view,
-                                          const struct harm_sign *result, struct text *text)
+static const char *describe_topics_in_multi_raft(const struct harm_view *view,
+                                                 const struct harm_sign *result)
 {
     const char *preset = view->cluster->scenario->preset;
     (void)result;
-    text_add(text, "the run did not test the %ss of %s", preset_group_unit(preset), preset);
+    return str("the run did not test the %ss of %s", preset_group_unit(preset), preset);
 }
 
 const struct harm harm_wrong_model = {
