@@ -202,10 +202,10 @@ static const struct {
      CHURN ", 'strict': true, 'expect': {'leaders.count': '>= 1'}", "term-churn", "", 1},
     {"expecting many terms does", CHURN ", 'strict': true, 'expect': {'terms.begun': '>= 10'}",
      "term-churn", "term-churn", 0},
-    {"one term for each crash is no churn",
+    {"one term for each crash is no churn, but the outages add up",
      "'duration': '60s', " ETCD LAN
      "'chaos': [{'every': '4s', 'until': '55s', 'do': 'crash', 'node': 'leader', 'for': '500ms'}]",
-     "", "", 0},
+     "long-outage", "", 0},
     {"a run that breaks the rule that it is to break needs no leader",
      "'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'persist_after_send': true}}, " LAN
      "'disk': {'fsync': '20ms'}, 'timeline': [{'at': '0s', 'do': 'drop', 'kinds': "
