@@ -62,23 +62,28 @@ static const struct action *repair_for(const struct action *fault)
     return best;
 }
 
-static void add_advice(const struct cluster_state *cluster, const struct deed *repair,
-                       const struct deed *fault, struct text *text)
+static const char *where_to_repair(const struct cluster_state *cluster, const struct deed *fault,
+                                   const struct action *cure, uint32_t node)
+{
+    if (!node || action_heals_all(cure))
+        return action_does(cure, EFFECT(HEALS)) ? "without \"node\"" : "on its nodes";
+    if (targets_are_named(cluster->scenario->items[fault->item].subject))
+        return str("on %s", node_name(cluster, node));
+    return "on \"same-as:ID\", where ID is the fault's \"id\"";
+}
+
+static const char *advice(const struct cluster_state *cluster, const struct deed *repair,
+                          const struct deed *fault)
 {
     const struct action *cure = repair_for(fault->action);
     uint32_t node = raft_set_count(&fault->hit) == 1 ? raft_set_next(&fault->hit, 0) : 0;
-    if (is_role(cluster->scenario->items[repair->item].subject))
-        text_add(text, " It hit %s, because a role means the node that has it at that time.",
-                 node_name(cluster, raft_set_next(&repair->hit, 0)));
-    text_add(text, " The %s%s%s at %s never ended: give it a \"for\", or use \"%s\"",
-             fault->action->name, node ? " of " : "", node ? node_name(cluster, node) : "",
-             short_at(fault->began_ns).text, cure->name);
-    if (!node || action_heals_all(cure))
-        text_add(text, action_does(cure, EFFECT(HEALS)) ? " without \"node\"." : " on its nodes.");
-    else if (targets_are_named(cluster->scenario->items[fault->item].subject))
-        text_add(text, " on %s.", node_name(cluster, node));
-    else
-        text_add(text, " on \"same-as:ID\", where ID is the fault's \"id\".");
+    return SENTENCES(IF(is_role(cluster->scenario->items[repair->item].subject),
+                        "It hit %s, because a role means the node that has it at that time.",
+                        node_name(cluster, raft_set_next(&repair->hit, 0))),
+                     str("The %s%s at %s never ended: give it a \"for\", or use \"%s\" %s.",
+                         fault->action->name, IF(node, " of %s", node_name(cluster, node)),
+                         str_at(fault->began_ns), cure->name,
+                         where_to_repair(cluster, fault, cure, node)));
 }
 
 /* Returns true if the action chose a follower on which the same action was already active. */
@@ -92,61 +97,56 @@ static bool chose_same_follower(const struct cluster_state *cluster, const struc
            fault_previous(cluster, &earlier, deed);
 }
 
-/* Writes the note on the scenario's action at `index`. Returns its name, or NULL if it has none. */
-static const char *write_note(const struct run *run, uint32_t index, struct text *text)
+/* The text is empty if there is nothing to note. */
+struct action_note {
+    const char *name, *text;
+};
+
+/* Returns the note on the scenario's action at `index`. */
+static struct action_note note_on(const struct run *run, uint32_t index)
 {
     const struct action_outcomes *outcomes = measures_state(run->measures, &family_items);
     const struct item *entry = &run->scenario->items[index];
     if (!outcomes->items[index].first || entry->optional)
-        return NULL;
+        return (struct action_note){"", ""};
     const struct deed *deed = &run->cluster->deeds[outcomes->items[index].first - 1];
     const struct deed *left = find_fault_left_behind(run->cluster, deed);
     enum item_effect effect = judge_item_effect(outcomes, run->cluster, index);
-    bool idle = effect == ITEM_NEEDS_NOTE;
-    text_clear(text);
-    if (effect == ITEM_NOT_TESTED && chose_same_follower(run->cluster, deed)) {
-        text_add(text,
-                 "\"follower\" in %s chose %s again. To hit two followers, use one action with "
-                 "\"node\": [\"follower\", \"follower\"].",
-                 entry->place.path, node_name(run->cluster, raft_set_next(&deed->hit, 0)));
-        return "same-follower";
-    }
-    if (!idle && !left)
-        return NULL;
-    text_add(text, "The %s in %s ", entry->action->name, entry->place.path);
-    if (idle)
-        text_add(text, "changed nothing%s, because %s.", entry->chaos ? " in this run" : "",
-                 no_effect_info(deed->no_effect)->words);
-    else
-        text_add(text, "left a fault in place.");
-    if (left)
-        add_advice(run->cluster, deed, left, text);
-    return idle ? "changed-nothing" : "fault-left-in-place";
+    const char *action = entry->action->name, *path = entry->place.path;
+    const char *remedy = IF(left, " %s", advice(run->cluster, deed, left));
+    if (effect == ITEM_NOT_TESTED && chose_same_follower(run->cluster, deed))
+        return (struct action_note){
+            "same-follower", str("\"follower\" in %s chose %s again. To hit two followers, use one "
+                                 "action with \"node\": [\"follower\", \"follower\"].",
+                                 path, node_name(run->cluster, raft_set_next(&deed->hit, 0)))};
+    if (effect == ITEM_NEEDS_NOTE)
+        return (struct action_note){"changed-nothing",
+                                    str("The %s in %s changed nothing%s, because %s.%s", action,
+                                        path, IF(entry->chaos, " in this run"),
+                                        no_effect_info(deed->no_effect)->words, remedy)};
+    return (struct action_note){
+        "fault-left-in-place",
+        IF(left, "The %s in %s left a fault in place.%s", action, path, remedy)};
 }
 
 void action_notes_print(const struct run *run, struct doc *doc)
 {
-    struct text text = {0};
     uint32_t count = 0, most = doc->format == DOC_JSON ? UINT32_MAX : PRINTED_MAX;
     for (uint32_t i = 0; i < run->scenario->item_count; i++) {
-        if (!write_note(run, i, &text) || count++ >= most)
-            continue;
-        text_add(doc_paragraph(doc, "", 4), "Note: %s", text_of(&text));
-        doc_paint(doc, PAINT_WARN);
+        const char *text = note_on(run, i).text;
+        if (*text && count++ < most)
+            DOC_SAY(doc, str("Note: %s", text), .indent = 4, .paint = PAINT_WARN);
     }
     if (count > most)
-        text_add(doc_paragraph(doc, "", 4), "--format json has %s on actions.",
-                 short_counted(count - most, "more note").text);
-    text_close(&text);
+        DOC_SAY(doc,
+                str("--format json has %s on actions.", str_counted(count - most, "more note")),
+                .indent = 4);
 }
 
 void action_notes_add_json(cJSON *object, const struct run *run)
 {
-    struct text text = {0};
     for (uint32_t i = 0; i < run->scenario->item_count; i++) {
-        const char *name = write_note(run, i, &text);
-        if (name)
-            note_add_json(object, name, text_of(&text));
+        struct action_note note = note_on(run, i);
+        note_add_json(object, note.name, note.text);
     }
-    text_close(&text);
 }

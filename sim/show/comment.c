@@ -25,11 +25,8 @@ void pr_comment_add_list(struct doc *doc, const char *title, struct text *lines)
             pr_comment_begin_collapsed(doc, "More");
             doc_print(doc, "\n");
         }
-        if (count > ITEMS_MAX)
-            continue;
-        doc_print(doc, "- ");
-        markdown_escape_inline(doc_text(doc), line);
-        doc_print(doc, "\n");
+        if (count <= ITEMS_MAX)
+            doc_print(doc, "- %s\n", str_markdown(line));
     }
     if (count > ITEMS_MAX)
         doc_print(doc, "- and %u more\n", count - ITEMS_MAX);
@@ -41,12 +38,9 @@ void pr_comment_add_list(struct doc *doc, const char *title, struct text *lines)
 void pr_comment_add_objective(const struct objective_answer *answer,
                               const struct objective_answer *before, struct text *lines)
 {
-    text_add(lines, "%s", objective_name_text(answer));
-    text_add(lines, ": %s, ", objective_answer_word(answer));
-    text_add(lines, "%s%s", objective_value_text(answer), objective_notes_text(answer));
-    if (before)
-        text_add(lines, " (A: %s, %s)", objective_answer_word(before), before->value_text);
-    text_add(lines, "\n");
+    text_add(lines, "%s: %s, %s%s%s\n", objective_name_text(answer), objective_answer_word(answer),
+             objective_value_text(answer), objective_notes_text(answer),
+             IF(before, " (A: %s, %s)", objective_answer_word(before), before->value_text));
 }
 
 void pr_comment_begin_collapsed(struct doc *doc, const char *title)

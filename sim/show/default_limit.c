@@ -45,22 +45,17 @@ void default_limits_print(struct default_limits limits, struct doc *doc)
 {
     if (!limits.most_ns)
         return;
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "Limit: %s", short_span(limits.least_ns).text);
-    if (limits.most_ns > limits.least_ns)
-        text_add(text, " to %s", short_span(limits.most_ns).text);
     double longest_ms = limits.lacks_waits ? limits.failover_ms : limits.wait_ms;
-    uint64_t suggested_ns = max_u64(round_down(limits.least_ns, 1),
-                                    round_up((uint64_t)ceil(longest_ms * NS_PER_MS), 1));
+    struct short_text suggested = duration_write(max_u64(
+        round_down(limits.least_ns, 1), round_up((uint64_t)ceil(longest_ms * NS_PER_MS), 1)));
     const char *metric = limits.lacks_waits ? "failover_ms" : "client.wait_ms";
-    if (doc->format == DOC_JSON) {
-        text_add(text, " per failover; set yours with \"objectives\": {\"%s\": \"<= %s\"}.", metric,
-                 duration_write(suggested_ns).text);
-        return;
-    }
-    text_add(text, " per failover; set yours with%s", limits.more_flags ? "" : " ");
-    text_add(limits.more_flags ? doc_command(doc, "", 4) : text, "--objective '%s<=%s'%s", metric,
-             duration_write(suggested_ns).text, limits.more_flags ? limits.more_flags : ".");
+    const char *objective = str(doc->format != DOC_JSON ? "--objective '%s<=%s'"
+                                                        : "\"objectives\": {\"%s\": \"<= %s\"}",
+                                metric, suggested.text);
+    DOC_SAY(doc, str("Limit: %s%s per failover; set yours with%s", str_span(limits.least_ns),
+                     IF(limits.most_ns > limits.least_ns, " to %s", str_span(limits.most_ns)),
+                     IF(!limits.more_flags, " %s.", objective)));
+    DOC_COMMAND(doc, IF(limits.more_flags, "%s%s", objective, limits.more_flags), .indent = 4);
 }
 
 void print_default_limit_if_green(const struct scenario *scenario, const struct results *results,

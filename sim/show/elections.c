@@ -130,7 +130,7 @@ static void flush_repeated_campaigns(struct campaign_table *table)
     else if (table->repeats)
         grid_note(&table->grid, AT_COLUMN,
                   str(".. %s more such campaigns, the last for %s %" PRIu64 " at %s",
-                      short_count(table->repeats).text, term_word(table), table->repeated.term,
+                      str_count(table->repeats), term_word(table), table->repeated.term,
                       table->repeated.at.text));
     table->repeats = 0;
 }

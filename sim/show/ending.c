@@ -103,10 +103,10 @@ uint32_t ways_leader_process_can_end(const struct scenario *scenario, bool of_pa
 
 const char *describe_how_processes_ended(uint32_t endings)
 {
-    struct text *text = &(struct text){0};
-    for (const char *gap = ""; endings; endings &= endings - 1, gap = " or ")
-        text_add(text, "%s%s", gap, ending_words((enum ending)__builtin_ctz(endings))->past);
-    return str_take(text);
+    struct strs verbs = {0};
+    for (; endings; endings &= endings - 1)
+        strs_add(&verbs, ending_words((enum ending)__builtin_ctz(endings))->past);
+    return strs_join(verbs, " or ");
 }
 
 struct short_text process_end_label(uint32_t endings)
@@ -144,11 +144,8 @@ struct short_text broker_process_end_label(const struct run *run)
 const char *partition_loss_text(const struct cluster_state *cluster,
                                 const struct partition_episode *outage)
 {
-    struct text *text = &(struct text){0};
-    if (outage->cause == PARTITION_LOST_CRASH)
-        text_add(text, "its leader's broker %s",
-                 ending_words(how_broker_process_ended(cluster, outage))->past);
-    else
-        text_add(text, "%s", partition_cause_help((enum partition_cause)outage->cause));
-    return str_take(text);
+    if (outage->cause != PARTITION_LOST_CRASH)
+        return partition_cause_help((enum partition_cause)outage->cause);
+    return str("its leader's broker %s",
+               ending_words(how_broker_process_ended(cluster, outage))->past);
 }

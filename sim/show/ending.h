@@ -46,14 +46,14 @@ uint32_t ways_leader_process_can_end(const struct scenario *scenario, bool of_pa
 /* Returns a label such as "stop" or "crash or wipe". `endings` is a bit set of the ways in which
  * processes ended. */
 struct short_text process_end_label(uint32_t endings);
-/* Appends a phrase such as "crashed or was wiped" to `text`. `endings` is a bit set of the ways in
+/* Returns a phrase such as "crashed or was wiped". `endings` is a bit set of the ways in
  * which processes ended. */
 const char *describe_how_processes_ended(uint32_t endings);
 /* Returns a bit set of the ways in which Raft leaders' processes ended during the run. */
 uint32_t ways_leader_processes_ended(const struct run *run);
 /* Returns how the processes of the run's partition leaders ended, such as "crash or wipe". */
 struct short_text broker_process_end_label(const struct run *run);
-/* Adds the reason why a partition lost its leader, such as "its leader's broker was wiped". */
+/* Returns the reason why a partition lost its leader, such as "its leader's broker was wiped". */
 const char *partition_loss_text(const struct cluster_state *cluster,
                                 const struct partition_episode *outage);
 

@@ -1,46 +1,32 @@
 #include "sim/show/evidence.h"
 
+#include "sim/base/object.h"
 #include "sim/scenario/behaviour.h"
 
 const char *preset_describe_evidence(const struct preset *preset)
 {
-    struct text *text = &(struct text){0};
     const char *basis = !preset->measured  ? "only read from source, not measured"
                         : preset->stand_in ? "measured against a close substitute"
                                            : "measured against the real system";
-    text_add(text, "The preset %s %s.", preset->approximation ? "is an approximation," : "was",
-             basis);
-    return str_take(text);
+    return str("The preset %s %s.", preset->approximation ? "is an approximation," : "was", basis);
 }
 
-static void add_unknown(cJSON *object, const char *name, const char *why)
+static void add_unknown(struct strs *list, const char *name, const char *why)
 {
-    if (!why)
-        return;
-    cJSON *list = cJSON_GetObjectItem(object, "not_known");
-    struct text line = {0};
-    text_add(&line, "%s: %s", name, why);
-    cJSON_AddItemToArray(list ? list : cJSON_AddArrayToObject(object, "not_known"),
-                         cJSON_CreateString(text_of(&line)));
-    text_close(&line);
+    strs_add(list, IF(why, "%s: %s", name, why));
 }
 
 void preset_evidence_add_json(cJSON *object, const struct preset *preset)
 {
     const struct preset_gap *gap = preset_gap_of(preset->name);
-    struct text sentence = {0};
-    text_add(&sentence, "%s", preset_describe_evidence(preset));
-    cJSON_AddStringToObject(object, "evidence", text_of(&sentence));
-    text_close(&sentence);
-    if (preset->measured)
-        cJSON_AddStringToObject(object, "measured_against", preset->measured);
-    if (preset->stand_in)
-        cJSON_AddTrueToObject(object, "measured_on_stand_in");
-    if (preset->approximation)
-        cJSON_AddStringToObject(object, "approximation", preset->approximation);
-    if (gap)
-        cJSON_AddStringToObject(object, "leaves_out", gap->sentence);
+    struct strs unknown = {0};
     for (enum behaviour behaviour = 0; behaviour < BEHAVIOURS; behaviour++)
-        add_unknown(object, behaviour_name(behaviour), preset_why_unknown(preset->name, behaviour));
-    add_unknown(object, "waits", preset_why_waits_unknown(preset->name));
+        add_unknown(&unknown, behaviour_name(behaviour),
+                    preset_why_unknown(preset->name, behaviour));
+    add_unknown(&unknown, "waits", preset_why_waits_unknown(preset->name));
+    ADD_KEYS(object, KEY("evidence", preset_describe_evidence(preset)),
+             KEY_IF(preset->measured, "measured_against", preset->measured),
+             KEY_IF(preset->stand_in, "measured_on_stand_in", (bool)true),
+             KEY_IF(preset->approximation, "approximation", preset->approximation),
+             KEY_IF(gap, "leaves_out", gap->sentence), KEY_IF(unknown.count, "not_known", unknown));
 }

@@ -7,7 +7,7 @@
 
 #include "sim/scenario/preset.h"
 
-/* Appends one sentence: whether the preset was measured, and whether it is an approximation. */
+/* Returns one sentence: whether the preset was measured, and whether it is an approximation. */
 const char *preset_describe_evidence(const struct preset *preset);
 /* Adds that sentence as "evidence". Where they apply, also adds "measured_against",
  * "measured_on_stand_in", "approximation", "leaves_out", and "not_known", a list of lines

@@ -21,18 +21,15 @@ struct lanes lanes_begin(const struct doc *doc, struct scope scope)
 void lanes_end(struct lanes *lanes, const char *title, struct doc *doc)
 {
     size_t gap = 4;
-    doc_heading(doc, title);
-    doc_print(doc, ", one column = %s", short_duration(lanes->scope.step_ns).text);
+    doc_print(doc, "\n%s, one column = %s", doc_painted(doc, PAINT_TITLE, title),
+              str_duration(lanes->scope.step_ns));
     for (const struct glyph *glyph = lanes->legend; glyph < lanes->legend + GLYPHS_MAX; glyph++) {
-        char item[64];
         if (!glyph->name)
             continue;
-        snprintf(item, sizeof item, "%c %s", glyph->letter, glyph->name);
-        doc_item(doc, 2, gap, item);
+        doc_item(doc, 2, gap, str("%c %s", glyph->letter, glyph->name));
         gap = 2;
     }
-    doc_print(doc, "\n%s", text_of(doc_text(&lanes->body)));
-    text_close(doc_text(&lanes->body));
+    doc_print(doc, "\n%s", str_take(doc_text(&lanes->body)));
 }
 
 void lanes_add_tick_marks(struct lanes *lanes)

@@ -74,74 +74,62 @@ static const char *more_samples_advice(const struct change_rates *rates)
 
 const char *rates_text(const struct change_rates *rates)
 {
-    struct text *text = &(struct text){0};
     const char *causes = rates->has_faults ? "the scenario's faults, disks and network"
                                            : "the disks and network in the metrics";
     switch (compare_rates(rates)) {
     case SIMILAR:
-        text_add(text,
-                 "The rates agree within a factor of %d. With these settings, %s can explain the "
-                 "elections.",
-                 FACTOR, causes);
-        break;
+        return str("The rates agree within a factor of %d. With these settings, %s can explain the "
+                   "elections.",
+                   FACTOR, causes);
     case FEWER:
-        text_add(text,
-                 "The simulation has far fewer leader changes. With these settings, %s do not "
-                 "explain the elections. Check that the timeouts match the real cluster. Then look "
-                 "for restarts and leader transfers, CPU starvation or paused VMs, packet loss, "
-                 "bursts of slow fsyncs, and a slower disk on another member. The members' logs "
-                 "can tell these apart" TERMINAL_HINT(" (see `raftsim diagnose`)") ".",
-                 causes);
-        break;
+        return str(
+            "The simulation has far fewer leader changes. With these settings, %s do not "
+            "explain the elections. Check that the timeouts match the real cluster. Then look "
+            "for restarts and leader transfers, CPU starvation or paused VMs, packet loss, "
+            "bursts of slow fsyncs, and a slower disk on another member. The members' logs "
+            "can tell these apart" TERMINAL_HINT(" (see `raftsim diagnose`)") ".",
+            causes);
     case MORE:
-        text_add(text,
-                 "The simulation has far more leader changes. With these settings, %s are enough "
-                 "to cause the elections, but the rate is overstated. Check that the timeouts "
-                 "match the real cluster. The simulation spreads slow fsyncs over all members and "
-                 "the whole run; in the cluster they may come from one member or one bad hour.",
-                 causes);
-        break;
+        return str(
+            "The simulation has far more leader changes. With these settings, %s are enough "
+            "to cause the elections, but the rate is overstated. Check that the timeouts "
+            "match the real cluster. The simulation spreads slow fsyncs over all members and "
+            "the whole run; in the cluster they may come from one member or one bad hour.",
+            causes);
     case TOO_FEW:
-        text_add(text, "There are too few leader changes to tell whether the rates agree. %s",
-                 more_samples_advice(rates));
-        break;
+        return str("There are too few leader changes to tell whether the rates agree. %s",
+                   more_samples_advice(rates));
     case TIME_UNKNOWN:
-        text_add(text,
-                 "The rates cannot be compared because the measurement period is unknown. "
-                 "Give the member's uptime, such as " TERMINAL_HINT("--set ") "measured.over=36h.");
-        break;
+        return str(
+            "The rates cannot be compared because the measurement period is unknown. "
+            "Give the member's uptime, such as " TERMINAL_HINT("--set ") "measured.over=36h.");
     case NO_LEADER:
-        text_add(text, "The rates cannot be compared: the simulated cluster had no leader for "
-                       "most of the time.");
         break;
     }
-    return str_take(text);
+    return "The rates cannot be compared: the simulated cluster had no leader for most of the "
+           "time.";
 }
 
-static struct short_text daily_rate_text(double rate)
+static const char *daily_rate_text(double rate)
 {
     if (rate >= 100 && rate < 1e15)
-        return short_count((uint64_t)(rate + 0.5));
-    return short_number(rate, rate < 0.1 ? 3 : rate < 1 ? 2 : 1);
+        return str_count((uint64_t)(rate + 0.5));
+    return str_number(rate, rate < 0.1 ? 3 : rate < 1 ? 2 : 1);
 }
 
 /* Prints a rate, such as "12 leader changes in 3 h: 96 per day (95 % interval 49.6 to 168)". */
 static void print_rate(const char *label, struct change_rate rate, size_t column, struct doc *doc)
 {
-    struct text *text = doc_paragraph(doc, label, column);
     struct confidence bounds = rate_bounds(rate);
-    if (doc->format == DOC_HTML || doc->format == DOC_MARKDOWN)
-        text_add(text, "%s: ", label);
-    text_add(text, "%s leader change%s in ", short_count(rate.changes.hits).text,
-             rate.changes.hits == 1 ? "" : "s");
-    if (!rate.over_ms) {
-        text_add(text, "an unknown period");
-        return;
-    }
-    text_add(text, "%s", short_span_ms((double)rate.over_ms).text);
-    text_add(text, ": %s per day (95 %% interval %s to %s)",
-             daily_rate_text(rate_per_day(rate)).text, daily_rate_text(bounds.low).text,
-             daily_rate_text(bounds.high).text);
+    bool omits_labels = doc->format == DOC_HTML || doc->format == DOC_MARKDOWN;
+    const char *period = str("%s: %s per day (95 %% interval %s to %s)",
+                             str_span_ms((double)rate.over_ms), daily_rate_text(rate_per_day(rate)),
+                             daily_rate_text(bounds.low), daily_rate_text(bounds.high));
+    DOC_SAY(doc,
+            str("%s%s in %s", IF(omits_labels, "%s: ", label),
+                str_counted(rate.changes.hits, "leader change"),
+                rate.over_ms ? period : "an unknown period"),
+            .label = label, .indent = column);
 }
 
 void rates_print(const struct change_rates *rates, size_t column, struct doc *doc)
@@ -151,5 +139,5 @@ void rates_print(const struct change_rates *rates, size_t column, struct doc *do
     doc_print(doc, "\n");
     print_rate("Measured", rates->measured, column, doc);
     print_rate("Simulated", rates->simulated, column, doc);
-    text_add(doc_paragraph(doc, "", column), "%s", rates_text(rates));
+    DOC_SAY(doc, rates_text(rates), .indent = column);
 }

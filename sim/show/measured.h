@@ -28,7 +28,7 @@ struct confidence rate_bounds(struct change_rate rate);
 /* Returns how the simulated rate compares with the measured one: "similar", "fewer", "more",
  * "too-few", "time-unknown" or "no-leader". */
 const char *rates_verdict(const struct change_rates *rates);
-/* Adds sentences that explain the verdict and say what to do next. */
+/* Returns sentences that explain the verdict and say what to do next. */
 const char *rates_text(const struct change_rates *rates);
 /* Prints both rates and the explanation, indented to `column`. Prints nothing unless the scenario
  * has the key "measured". */

@@ -4,22 +4,20 @@
 #include <string.h>
 
 #include "sim/base/html.h"
+#include "sim/base/object.h"
 #include "sim/cluster/sets.h"
 #include "sim/scenario/behaviour.h"
 #include "sim/scenario/preset.h"
 
-/* Adds the first few names, such as "n1, n2". Returns the number of nodes. */
-static uint32_t add_names(const struct scenario *scenario, const struct raft_set *nodes,
-                          struct text *text)
+/* Returns the first few names, such as "n1, n2". */
+static const char *first_names(const struct scenario *scenario, const struct raft_set *nodes)
 {
     enum { NAMED_MAX = 5 };
-    uint32_t count = 0;
+    struct strs names = {0};
     for (uint32_t id = 0; (id = raft_set_next(nodes, id));)
-        if (count++ < NAMED_MAX)
-            text_add(text, "%s%s", count > 1 ? ", " : "", scenario->nodes[id].name);
-    if (count > NAMED_MAX)
-        text_add(text, " and %u more", count - NAMED_MAX);
-    return count;
+        strs_add(&names, scenario->nodes[id].name);
+    return names.count > NAMED_MAX ? strs_and(strs_first(names, NAMED_MAX))
+                                   : strs_join(names, ", ");
 }
 
 /* Returns how many nodes are on no side of a partition, or 0 if that is not known before the run.
@@ -44,50 +42,48 @@ static uint32_t count_nodes_left_out(const struct scenario *scenario, const stru
     return raft_set_count(unnamed) - (uint32_t)min_u64(by_role, raft_set_count(unnamed));
 }
 
-static void describe_nodes_left_out(const struct scenario *scenario, struct text *text)
+static const char *describe_nodes_left_out(const struct scenario *scenario)
 {
-    for (uint32_t i = 0; i < scenario->item_count && !text->count; i++) {
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct sides *sides = item_param(&scenario->items[i], "sides", FIELD_SIDES);
         struct raft_set unnamed;
         uint32_t count = sides ? count_nodes_left_out(scenario, sides, &unnamed) : 0;
-        if (!count)
-            continue;
-        text_add(text, "The partition in %s leaves out ", scenario->items[i].place.path);
-        if (count == raft_set_count(&unnamed))
-            add_names(scenario, &unnamed, text);
-        else
-            text_add(text, "%s", short_counted(count, "node").text);
-        text_add(text, ", which can still reach every side. To cut nodes off from the rest, use "
-                       "\"isolate\"; to cut single links, use \"cut\".");
+        if (count)
+            return str(
+                "The partition in %s leaves out %s, which can still reach every side. To cut nodes "
+                "off from the rest, use \"isolate\"; to cut single links, use \"cut\".",
+                scenario->items[i].place.path,
+                count == raft_set_count(&unnamed) ? first_names(scenario, &unnamed)
+                                                  : str_counted(count, "node"));
     }
+    return "";
 }
 
-static void describe_one_way_link(const struct scenario *scenario, struct text *text)
+static const char *describe_one_way_link(const struct scenario *scenario)
 {
-    if (scenario->one_way_link)
-        text_add(text,
-                 "network.links[%u] applies in one direction only. Add \"both\": true for both "
-                 "directions, or \"both\": false if that is intended.",
-                 scenario->one_way_link - 1);
+    return IF(scenario->one_way_link,
+              "network.links[%u] applies in one direction only. Add \"both\": true for both "
+              "directions, or \"both\": false if that is intended.",
+              scenario->one_way_link - 1);
 }
 
-static void describe_nodes_without_zone(const struct scenario *scenario, struct text *text)
+static const char *describe_nodes_without_zone(const struct scenario *scenario)
 {
     struct raft_set nodes = {0};
     for (uint32_t id = 1; scenario->zone_count && id <= scenario->node_count; id++)
         if (!scenario->nodes[id].zone)
             raft_set_add(&nodes, id);
-    uint32_t count = add_names(scenario, &nodes, text);
-    if (count)
-        text_add(text, " %s not in any zone, so zone faults and zone links do not apply to %s. %s",
-                 count > 1 ? "are" : "is", count > 1 ? "them" : "it",
-                 "In cluster.zones, list every node, or list only the zone names to spread the "
-                 "nodes evenly.");
+    uint32_t count = raft_set_count(&nodes);
+    return IF(
+        count,
+        "%s %s not in any zone, so zone faults and zone links do not apply to %s. In "
+        "cluster.zones, list every node, or list only the zone names to spread the nodes evenly.",
+        first_names(scenario, &nodes), count > 1 ? "are" : "is", count > 1 ? "them" : "it");
 }
 
 /* Warns if the quorum depends on one zone and a fault targets the leader's zone. Runs whose leader
  * is in another zone would pass by chance. */
-static void warn_if_quorum_needs_one_zone(const struct scenario *scenario, struct text *text)
+static const char *warn_if_quorum_needs_one_zone(const struct scenario *scenario)
 {
     uint32_t all = raft_set_count(&scenario->members.voters);
     for (uint32_t i = 0; i < scenario->zone_count && scenario->names_leader_zone; i++) {
@@ -95,49 +91,45 @@ static void warn_if_quorum_needs_one_zone(const struct scenario *scenario, struc
         uint32_t voters = 0;
         for (uint32_t id = 0; (id = raft_set_next(&zone->nodes, id));)
             voters += raft_set_has(&scenario->members.voters, id);
-        if (2 * voters >= all) {
-            text_add(text,
-                     "Zone %s holds %u of the %u voters, so there is no quorum without it. "
-                     "A fault on zone:leader hits that zone only in runs whose leader is there.",
-                     zone->name, voters, all);
-            return;
-        }
+        if (2 * voters >= all)
+            return str("Zone %s holds %u of the %u voters, so there is no quorum without it. "
+                       "A fault on zone:leader hits that zone only in runs whose leader is there.",
+                       zone->name, voters, all);
     }
+    return "";
 }
 
-/* Appends a warning if the scenario has Kafka-style topics, but its system has many Raft groups. */
-static void describe_unsupported_topics(const struct scenario *scenario, struct text *text)
+/* Returns a warning if the scenario has Kafka-style topics, but its system has many Raft groups. */
+static const char *describe_unsupported_topics(const struct scenario *scenario)
 {
     const char *unit = scenario->elector ? preset_group_unit(scenario->preset) : NULL;
-    if (unit)
-        text_add(text,
-                 "%s has one Raft group per %s, but \"topics\" simulates a controller that chooses "
-                 "the leaders, as in Kafka. The partition results therefore do not apply to this "
-                 "system. Remove \"topics\" to simulate one %s.",
-                 scenario->preset, unit, unit);
+    return IF(unit,
+              "%s has one Raft group per %s, but \"topics\" simulates a controller that chooses "
+              "the leaders, as in Kafka. The partition results therefore do not apply to this "
+              "system. Remove \"topics\" to simulate one %s.",
+              scenario->preset, unit, unit);
 }
 
-static void describe_what_flavor_lacks(const struct scenario *scenario, struct text *text)
+static const char *describe_what_flavor_lacks(const struct scenario *scenario)
 {
-    if (*scenario->kraft_lacks)
-        text_add(text, "This scenario runs on the standard Raft core because KRaft has no %s.",
-                 scenario->kraft_lacks);
+    struct strs sentences =
+        STRS(IF(*scenario->kraft_lacks,
+                "This scenario runs on the standard Raft core because KRaft has no %s.",
+                scenario->kraft_lacks));
     for (enum flavor flavor = 0; flavor < FLAVOR_COUNT; flavor++) {
-        struct text names = {0};
-        text_add(&names, "%s", ignored_options_text(&scenario->ignored_by[flavor], ""));
-        if (names.count)
-            text_add(text, "%sThese options were not tested, because %s ignores them: %s.",
-                     text->count ? " " : "", flavor_name(flavor), text_of(&names));
-        text_close(&names);
+        const char *names = ignored_options_text(&scenario->ignored_by[flavor], "");
+        strs_add(&sentences,
+                 IF(*names, "These options were not tested, because %s ignores them: %s.",
+                    flavor_name(flavor), names));
     }
+    return strs_join(sentences, " ");
 }
 
 /* Notes that the results are for one Raft group, if the system has many and there are no topics. */
-static void describe_multi_raft_caveat(const struct scenario *scenario, struct text *text)
+static const char *describe_multi_raft_caveat(const struct scenario *scenario)
 {
     const char *unit = scenario->elector ? NULL : preset_group_unit(scenario->preset);
-    if (unit)
-        text_add(text, "These results are for one %s; the last of many recovers later.", unit);
+    return IF(unit, "These results are for one %s; the last of many recovers later.", unit);
 }
 
 static bool runs_built_in_raft(const struct scenario *scenario)
@@ -148,26 +140,22 @@ static bool runs_built_in_raft(const struct scenario *scenario)
     return false;
 }
 
-static void describe_preset_gap(const struct scenario *scenario, struct text *text)
+static const char *describe_preset_gap(const struct scenario *scenario)
 {
     const struct preset_gap *gap = preset_gap_of(scenario->preset);
-    if (gap && (!gap->is_in_library || runs_built_in_raft(scenario)))
-        text_add(text, "%s", gap->sentence);
+    return gap && (!gap->is_in_library || runs_built_in_raft(scenario)) ? gap->sentence : "";
 }
 
 /* Warns if a fault's outcome depends on a behaviour that neither the preset nor the scenario sets.
  */
-static void describe_unknown_behaviours(const struct scenario *scenario, struct text *text)
+static const char *describe_unknown_behaviours(const struct scenario *scenario)
 {
-    for (enum behaviour behaviour = 0; behaviour < BEHAVIOURS; behaviour++) {
-        const char *why = scenario_depends_on(scenario, behaviour)
-                              ? scenario_why_unknown(scenario, behaviour)
-                              : NULL;
-        if (why && text->count)
-            text_add(text, " Also, %s.", why);
-        else if (why)
-            text_add(text, "The real system may behave differently: %s.", why);
-    }
+    struct strs reasons = {0};
+    for (enum behaviour behaviour = 0; behaviour < BEHAVIOURS; behaviour++)
+        if (scenario_depends_on(scenario, behaviour))
+            strs_add(&reasons, scenario_why_unknown(scenario, behaviour));
+    return IF(reasons.count, "The real system may behave differently: %s.",
+              strs_join(reasons, ". Also, "));
 }
 
 /* Returns true if the scenario has a rolling restart of brokers that start instantly. */
@@ -180,12 +168,12 @@ static bool has_instant_rolling_restart(const struct scenario *scenario)
     return restarts > 1 && scenario->layout.topic_count && !distribution_high(&scenario->startup);
 }
 
-static void describe_instant_startup(const struct scenario *scenario, struct text *text)
+static const char *describe_instant_startup(const struct scenario *scenario)
 {
-    if (has_instant_rolling_restart(scenario))
-        text_add(text, "Brokers start instantly in this scenario. Real brokers take seconds, and a "
-                       "rolling restart that does not wait for them stalls producers. Set "
-                       "cluster.startup to simulate that.");
+    return IF(has_instant_rolling_restart(scenario),
+              "Brokers start instantly in this scenario. Real brokers take seconds, and a "
+              "rolling restart that does not wait for them stalls producers. Set "
+              "cluster.startup to simulate that.");
 }
 
 static bool backends_start_together(const struct scenario *scenario)
@@ -206,51 +194,54 @@ static bool backends_start_together(const struct scenario *scenario)
     return first != last;
 }
 
-static void describe_simultaneous_start(const struct scenario *scenario, struct text *text)
+static const char *describe_simultaneous_start(const struct scenario *scenario)
 {
-    if (backends_start_together(scenario))
-        text_add(text, "All your nodes start at one instant, which can split more votes than in a "
-                       "real cluster. Set cluster.backend_jitter to 100ms.");
+    return IF(backends_start_together(scenario),
+              "All your nodes start at one instant, which can split more votes than in a "
+              "real cluster. Set cluster.backend_jitter to 100ms.");
 }
 
-static void describe_sample_columns(const struct scenario *scenario, struct text *text)
+static const char *describe_sample_columns(const struct scenario *scenario)
 {
+    struct strs sentences = {0};
     for (uint32_t i = 0; i < scenario->measurement_count; i++) {
         const struct measurement *one = &scenario->measurements[i];
-        if (*one->column)
-            text_add(text, "%s%s uses column %s of %s (%s, up to %s).", text->count ? " " : "",
-                     one->what, one->column, one->file, short_counted(one->count, "sample").text,
-                     short_span(one->longest_ns).text);
+        strs_add(&sentences,
+                 IF(*one->column, "%s uses column %s of %s (%s, up to %s).", one->what, one->column,
+                    one->file, str_counted(one->count, "sample"), str_span(one->longest_ns)));
     }
+    return strs_join(sentences, " ");
 }
 
 /* For each file of measured samples that has a warning (`remark`), such as about skipped cells,
- * appends the number of samples and the warning. */
-static void describe_sample_file_warnings(const struct scenario *scenario, struct text *text)
+ * returns the number of samples and the warning. */
+static const char *describe_sample_file_warnings(const struct scenario *scenario)
 {
+    struct strs sentences = {0};
     for (uint32_t i = 0; i < scenario->measurement_count; i++) {
         const struct measurement *one = &scenario->measurements[i];
-        if (*one->remark)
-            text_add(text, "%s%s provided %s. %s", text->count ? " " : "", one->file,
-                     short_counted(one->count, "sample").text, one->remark);
+        strs_add(&sentences, IF(*one->remark, "%s provided %s. %s", one->file,
+                                str_counted(one->count, "sample"), one->remark));
     }
+    return strs_join(sentences, " ");
 }
 
-/* Appends the list of rules whose violations the scenario accepts without failing, if it has
+/* Returns the list of rules whose violations the scenario accepts without failing, if it has
  * any. */
-static void describe_accepted_rules(const struct scenario *scenario, struct text *text)
+static const char *describe_accepted_rules(const struct scenario *scenario)
 {
+    struct strs rules = {0};
     for (uint32_t i = 0; i < scenario->accept.count; i++)
-        text_add(text, "%s%s", i ? ", " : "violations of these accepted rules do not fail a run: ",
-                 scenario->accept.items[i].name);
-    text_add(text, "%s", scenario->accept.count ? "." : "");
+        strs_add(&rules, scenario->accept.items[i].name);
+    return IF(rules.count, "violations of these accepted rules do not fail a run: %s.",
+              strs_join(rules, ", "));
 }
 
-/* To add a note, add a row to this table. The row's function writes the note's text, or nothing
+/* To add a note, add a row to this table. The row's function returns the note's text, or ""
  * if the note does not apply. The names appear in JSON output. */
 static const struct note {
     const char *name;
-    void (*write)(const struct scenario *scenario, struct text *text);
+    const char *(*write)(const struct scenario *scenario);
 } notes[] = {
     {"nodes-without-zone", describe_nodes_without_zone},
     {"nodes-left-out", describe_nodes_left_out},
@@ -285,132 +276,105 @@ static enum paint note_colour(const struct note *note)
                : PAINT_WARN;
 }
 
-/* Returns the next note that applies, with its message in `text`. Pass NULL to get the first. At
- * the end, closes `text` and returns NULL. */
-static const struct note *next_note(const struct scenario *scenario, const struct note *note,
-                                    struct text *text)
-{
-    for (note = note ? note + 1 : notes; scenario && note < notes + countof(notes); note++) {
-        text_clear(text);
-        note->write(scenario, text);
-        if (text->count)
-            return note;
-    }
-    text_close(text);
-    return NULL;
-}
-
 /* The last two notes follow from flags and apply to a whole suite. They do not count, or `raftsim
  * test` would list every scenario. */
 bool scenario_has_notes(const struct scenario *scenario)
 {
-    struct text text = {0};
-    const struct note *first = next_note(scenario, NULL, &text);
-    text_close(&text);
-    return first && first->write != describe_simultaneous_start &&
-           first->write != describe_accepted_rules;
+    for (const struct note *note = notes; scenario && note->write != describe_simultaneous_start;
+         note++)
+        if (*note->write(scenario))
+            return true;
+    return false;
+}
+
+static void print_note(const struct note *note, const char *whose, const char *text,
+                       struct doc *doc)
+{
+    DOC_SAY(doc, IF(*text, "Note%s: %s", IF(whose, " on %s", whose), text), .indent = 4,
+            .paint = note_colour(note));
 }
 
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc)
 {
-    struct text text = {0};
-    for (const struct note *note = NULL; (note = next_note(scenario, note, &text));) {
-        text_add(doc_paragraph(doc, "", 4), "Note%s%s: %s", whose ? " on " : "", whose ? whose : "",
-                 text_of(&text));
-        doc_paint(doc, note_colour(note));
-    }
+    for (const struct note *note = notes; scenario && note < notes + countof(notes); note++)
+        print_note(note, whose, note->write(scenario), doc);
 }
 
-/* Prints one note of several scenarios, given its text for each, and empties the texts. A study
+/* Prints one note of several scenarios, given its text for each, and empties those merged. A study
  * has many rows, so it merges even texts that differ, unless they describe different systems. */
-static void print_merged(const struct note *note, struct text *texts,
+static void print_merged(const struct note *note, const char **texts,
                          const struct short_text *names, uint32_t count, struct doc *doc)
 {
     bool merges_all = count > 2 && !is_about_model(note);
     for (uint32_t first = 0; first < count; first++) {
-        if (!texts[first].count)
-            continue;
-        const char *message = text_of(&texts[first]);
-        struct text others = {0};
+        struct strs others = {0};
         uint32_t equal = 1;
-        for (uint32_t i = first + 1; i < count; i++) {
-            bool is_equal = strcmp(message, text_of(&texts[i])) == 0;
-            if (!is_equal && !(merges_all && texts[i].count))
+        for (uint32_t i = first + 1; *texts[first] && i < count; i++) {
+            bool is_equal = strcmp(texts[first], texts[i]) == 0;
+            if (!is_equal && !(merges_all && *texts[i]))
                 continue;
             equal += is_equal;
-            text_add(&others, "%s%s", others.count ? ", " : "", names[i].text);
-            text_clear(&texts[i]);
+            strs_add(&others, names[i].text);
+            texts[i] = "";
         }
-        struct text *paragraph = doc_paragraph(doc, "", 4);
-        if (equal == count)
-            text_add(paragraph, "Note: %s", message);
-        else
-            text_add(paragraph, "Note on %s: %s", names[first].text, message);
-        if (equal < count && others.count)
-            text_add(paragraph, " A similar note applies to %s.", text_of(&others));
-        doc_paint(doc, note_colour(note));
-        text_close(&others);
-        text_clear(&texts[first]);
+        const char *also = IF(equal < count && others.count, "A similar note applies to %s.",
+                              strs_join(others, ", "));
+        print_note(note, equal < count ? names[first].text : NULL, SENTENCES(texts[first], also),
+                   doc);
     }
 }
 
 void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
                      uint32_t count, struct doc *doc)
 {
-    struct text *texts = allocate(count, sizeof *texts);
+    const char **texts = (const char **)allocate(count, sizeof *texts);
     for (const struct note *note = notes; note < notes + countof(notes); note++) {
         for (uint32_t i = 0; i < count; i++)
-            note->write(scenarios[i], &texts[i]);
+            texts[i] = note->write(scenarios[i]);
         print_merged(note, texts, names, count, doc);
     }
-    for (uint32_t i = 0; i < count; i++)
-        text_close(&texts[i]);
-    free(texts);
+    free((void *)texts);
 }
 
-void notes_describe_model(const struct scenario *scenario, struct text *text)
+const char *notes_describe_model(const struct scenario *scenario)
 {
-    struct text message = {0};
-    for (const struct note *note = NULL; (note = next_note(scenario, note, &message));)
+    struct strs texts = {0};
+    for (const struct note *note = notes; note < notes + countof(notes); note++)
         if (is_about_model(note))
-            text_add(text, "%s%s", text->count ? " " : "", text_of(&message));
+            strs_add(&texts, note->write(scenario));
+    return strs_join(texts, " ");
 }
 
 void note_add_json(cJSON *object, const char *name, const char *text)
 {
-    cJSON *list = cJSON_GetObjectItem(object, "notes"), *item = cJSON_CreateObject();
-    cJSON_AddStringToObject(item, "name", name);
-    cJSON_AddStringToObject(item, "text", text);
-    cJSON_AddItemToArray(list ? list : cJSON_AddArrayToObject(object, "notes"), item);
+    cJSON *list = cJSON_GetObjectItem(object, "notes");
+    if (*text)
+        ADD_ITEM(list ? list : cJSON_AddArrayToObject(object, "notes"),
+                 OBJECT(KEY("name", name), KEY("text", text)));
 }
 
 void notes_add_json(cJSON *object, const struct scenario *scenario)
 {
-    struct text text = {0};
     cJSON_AddArrayToObject(object, "notes");
-    for (const struct note *note = NULL; (note = next_note(scenario, note, &text));)
-        note_add_json(object, note->name, text_of(&text));
+    for (const struct note *note = notes; scenario && note < notes + countof(notes); note++)
+        note_add_json(object, note->name, note->write(scenario));
 }
 
 void print_node_behaviour_warning(struct silent_node silence, struct doc *doc)
 {
-    if (!*silence.text)
-        return;
-    text_add(doc_paragraph(doc, "", 4), "%s", silence.text);
-    doc_paint(doc, PAINT_WARN);
+    DOC_SAY(doc, silence.text, .indent = 4, .paint = PAINT_WARN);
 }
 
 void add_node_behaviour_warning_json(cJSON *object, struct silent_node silence)
 {
-    if (*silence.text)
-        note_add_json(object, silence.early ? "early-campaign" : "silent-node", silence.text);
+    note_add_json(object, silence.early ? "early-campaign" : "silent-node", silence.text);
 }
 
 void last_output_print(const char *lines, struct doc *doc)
 {
     if (!*lines)
         return;
-    text_add(doc_paragraph(doc, "", 4), "Last lines of its standard error:");
+    DOC_SAY(doc, "Last lines of its standard error:", .indent = 4);
     struct text *text = doc_text(doc);
     if (doc->format == DOC_HTML) {
         text_add(text, "<pre>");
@@ -427,6 +391,5 @@ void last_output_print(const char *lines, struct doc *doc)
 /* Adds the last lines of a failed program's standard error as "stderr", if there are any. */
 void last_output_add_json(cJSON *object, const char *lines)
 {
-    if (*lines)
-        cJSON_AddStringToObject(object, "stderr", lines);
+    ADD_KEYS(object, KEY_IF(*lines, "stderr", lines));
 }

@@ -17,11 +17,11 @@ void notes_print(const struct scenario *scenario, const char *whose, struct doc 
  * once. `names` has a name for each scenario. */
 void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
                      uint32_t count, struct doc *doc);
-/* Appends the texts of the notes on how the simulation differs from the real system. */
-void notes_describe_model(const struct scenario *scenario, struct text *text);
+/* Returns the texts of the notes on how the simulation differs from the real system. */
+const char *notes_describe_model(const struct scenario *scenario);
 /* Adds the list "notes", of {name, text}. It is empty if `scenario` is NULL. */
 void notes_add_json(cJSON *object, const struct scenario *scenario);
-/* Appends one note to the list "notes", and creates the list if needed. */
+/* Appends one note to the list "notes", unless it is empty. Creates the list if needed. */
 void note_add_json(cJSON *object, const char *name, const char *text);
 
 /* Prints the warning in `silence`, unless its text is empty. The warning is about a node of the

@@ -158,8 +158,8 @@ void suggest_objectives_if_no_failover(const struct expectation_result *findings
     for (uint32_t i = 0; i < count; i++)
         any |= findings[i].nothing_happened && !findings[i].unchecked;
     if (any)
-        text_add(doc_paragraph(doc, "", 4),
-                 "If a run without a failover should pass, move the limit to \"objectives\".");
+        DOC_SAY(doc, "If a run without a failover should pass, move the limit to \"objectives\".",
+                .indent = 4);
 }
 
 void objectives_warn_of_too_few_runs(const struct scenario *scenario, uint64_t runs)
@@ -169,6 +169,6 @@ void objectives_warn_of_too_few_runs(const struct scenario *scenario, uint64_t r
         uint64_t needed = objective_runs_needed(objective);
         if (runs < needed)
             fprintf(stderr, "note: the objective %s needs at least %s runs, not %s\n",
-                    objective->text, short_count(needed).text, short_count(runs).text);
+                    objective->text, str_count(needed), str_count(runs));
     }
 }

@@ -23,19 +23,14 @@ const struct output *output_find(const char *name)
 
 const char *report_command(const struct report *report, const char *command)
 {
-    struct text *text = &(struct text){0};
-    text_add(
-        text, "%s",
-        settings_command(report->settings, report->program, command, report->run->scenario->file));
-    return str_take(text);
+    return settings_command(report->settings, report->program, command,
+                            report->run->scenario->file);
 }
 
 const char *report_replay(const struct report *report)
 {
-    struct text *text = &(struct text){0};
-    text_add(text, "%s", report_command(report, report->live ? "live" : "run"));
-    text_add(text, " --seed %" PRIu64 "%s", report->run->seed, report->flags);
-    return str_take(text);
+    return str("%s --seed %" PRIu64 "%s", report_command(report, report->live ? "live" : "run"),
+               report->run->seed, report->flags);
 }
 
 char *golden_path(const struct scenario *scenario)

@@ -49,9 +49,9 @@ struct output {
 /* The output of that name, or NULL. */
 const struct output *output_find(const char *name);
 
-/* Adds "PROGRAM COMMAND FILE", then the changes made by --set: what every replay begins with. */
+/* Returns "PROGRAM COMMAND FILE", then the changes made by --set: what every replay begins with. */
 const char *report_command(const struct report *report, const char *command);
-/* Adds the whole command that gives this run again; of a live run, one like it. */
+/* Returns the whole command that gives this run again; of a live run, one like it. */
 const char *report_replay(const struct report *report);
 
 /* Where the accepted run of this plan is kept: tests/golden/NAME.txt; the caller frees it. */

@@ -8,6 +8,7 @@
 
 #include "sim/base/embedded.h"
 #include "sim/base/file.h"
+#include "sim/base/str.h"
 #include "sim/scenario/find.h"
 
 /* Appends to `owner` a line that identifies the scenario, so that two scenarios with the same name
@@ -90,12 +91,12 @@ static bool init_or_check_names_file(FILE *names)
 void reserve_output_name(const struct scenario *scenario, const char *file, const char *folder,
                          struct text *name)
 {
-    struct text path = {0}, owner = {0}, plain = {0}, candidate = {0};
+    struct text owner = {0}, plain = {0};
     struct error error;
     text_file_name(&plain, scenario->given_name);
-    text_add(&candidate, "%s", text_of(&plain));
-    text_add(&path, "%s/.raftsim-names", folder);
-    FILE *names = directories_make(folder, &error) ? fopen(text_of(&path), "a+") : NULL;
+    const char *candidate = text_of(&plain);
+    FILE *names =
+        directories_make(folder, &error) ? fopen(str("%s/.raftsim-names", folder), "a+") : NULL;
     if (names) {
         /* Lock the file, because commands may run in parallel. If the file system has no locks,
          * continue without one. */
@@ -104,22 +105,18 @@ void reserve_output_name(const struct scenario *scenario, const char *file, cons
         (void)locked;
         add_scenario_identity(scenario, file, folder, &owner);
         bool is_list = init_or_check_names_file(names);
-        for (uint32_t n = 2;
-             is_list && !claim_name(names, text_of(&candidate), text_of(&owner), file); n++) {
-            text_clear(&candidate);
+        for (uint32_t n = 2; is_list && !claim_name(names, candidate, text_of(&owner), file); n++) {
             /* Truncate the name to 88 characters, so that the file name limit cannot cut off the
              * number. */
-            text_add(&candidate, "%.88s-%" PRIu32, text_of(&plain), n);
+            candidate = str("%.88s-%" PRIu32, text_of(&plain), n);
         }
         fclose(names);
     }
-    if (strcmp(text_of(&candidate), text_of(&plain)) != 0)
+    if (strcmp(candidate, text_of(&plain)) != 0)
         fprintf(stderr,
                 "raftsim: another scenario is already named %s, so these files are named %s\n",
-                text_of(&plain), text_of(&candidate));
-    text_add(name, "%s", text_of(&candidate));
-    text_close(&path);
+                text_of(&plain), candidate);
+    text_add(name, "%s", candidate);
     text_close(&owner);
     text_close(&plain);
-    text_close(&candidate);
 }

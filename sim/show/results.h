@@ -127,7 +127,7 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
  * leader changes (its key "measured"), also compares the simulated rate with that. Prints nothing
  * if there are no runs. */
 void results_print(const struct results *results, struct doc *doc);
-/* Adds the summary of one result (convergence, term churn or failover) as a single line, without
+/* Returns the summary of one result (convergence, term churn or failover) as a single line, without
  * its heading. */
 const char *results_text(const struct results *results, enum result_kind kind);
 /* These give the two parts of a summary box in the HTML report: the main value, such as "1.13 s"

@@ -7,16 +7,16 @@
 
 struct objective_answers;
 
-/* The word agrees with the exit status of `raftsim run`. The caller closes the judgement. */
+/* The word agrees with the exit status of `raftsim run`. */
 struct judgement run_judgement(const struct run *run);
 /* Returns the set of harms that the judgement's reason does not describe. */
 uint32_t run_further_harms(const struct run *run);
-/* Adds a summary such as "safe, live, 4 of 4 checks passed". */
-void run_checks_text(const struct run *run, struct text *text);
-/* Adds "the safety rule RULE was violated", "the library failed" or "the elector failed". Without
- * a scenario, the user's code is called a library. */
+/* Returns a summary such as "safe, live, 4 of 4 checks passed". */
+const char *run_checks_text(const struct run *run);
+/* Returns "the safety rule RULE was violated", "the library failed" or "the elector failed".
+ * Without a scenario, the user's code is called a library. */
 const char *broken_rule_text(const struct scenario *scenario, const char *rule);
-/* Adds a check's name and what it expects: "produce.lost == 0". */
+/* Returns a check's name and what it expects: "produce.lost == 0". */
 const char *check_with_limits_text(const struct expectation *check);
 /* Ends the reason of a pass with the first objective that these runs cannot judge, if any. */
 const char *unjudged_objective_text(const struct objective_answers *answers);

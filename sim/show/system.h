@@ -5,9 +5,9 @@
 #include "sim/base/str.h"
 #include "sim/scenario/scenario.h"
 
-/* Appends a warning to `text` if the real system would not start with the options of some node. */
+/* Returns a warning if the real system would not start with the options of some node. */
 const char *system_start_warning(const struct scenario *scenario);
-/* Writes the value of the JSON field "system_caveat": that warning, and the notes on what the
+/* Returns the value of the JSON field "system_caveat": that warning, and the notes on what the
  * simulation leaves out. */
 const char *describe_system_caveat(const struct scenario *scenario);
 

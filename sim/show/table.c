@@ -2,7 +2,6 @@
 
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/csv.h"
 
@@ -145,42 +144,35 @@ struct short_text table_format_statistic(struct table_statistic statistic, bool 
     return text;
 }
 
-void table_add_statistic_cell(struct table_statistic statistic, bool is_time, struct doc *doc)
+/* The interval has the same unit as the value, and is rounded outwards. */
+static const char *interval_text(struct table_statistic statistic, bool is_time)
 {
-    /* The interval has the same unit as the value, and is rounded outwards. */
-    struct short_text text = table_format_statistic(statistic, is_time);
-    doc_cell(doc, text.text);
-    if (!statistic.known || !statistic.bounds.known)
-        return;
-    double unit = is_time ? span_unit_of(statistic.value).ms : 1;
-    bool is_tiny = !is_time && statistic.value < .1 && isfinite(statistic.bounds.high);
-    int decimals =
-        decimal_places(is_tiny ? statistic.bounds.high : statistic.value / unit, is_time);
+    double unit = is_time ? span_unit_of(statistic.value).ms : 1, high = statistic.bounds.high;
+    bool is_tiny = !is_time && statistic.value < .1 && isfinite(high);
+    int decimals = decimal_places(is_tiny ? high : statistic.value / unit, is_time);
     double scale = 1;
     for (int i = 0; i < decimals; i++)
         scale *= 10;
-    struct short_text low =
-        short_number(floor(statistic.bounds.low * scale / unit) / scale, decimals);
-    struct text words = {0};
-    text_add(&words, doc->format == DOC_MARKDOWN ? "(" : "");
-    if (isinf(statistic.bounds.high))
-        text_add(&words, ">=%s", low.text);
-    else
-        text_add(&words, "%s-%s", low.text,
-                 short_number(ceil(statistic.bounds.high * scale / unit) / scale, decimals).text);
-    text_add(&words, doc->format == DOC_MARKDOWN ? ")" : "");
-    doc_add_text_below_cell(doc, text_of(&words));
-    text_close(&words);
+    const char *low = str_number(floor(statistic.bounds.low * scale / unit) / scale, decimals);
+    return isinf(high) ? str(">=%s", low)
+                       : str("%s-%s", low, str_number(ceil(high * scale / unit) / scale, decimals));
+}
+
+struct grid_cell table_statistic_cell(struct table_statistic statistic, bool is_time,
+                                      const struct doc *doc)
+{
+    return (struct grid_cell){.words = str("%s", table_format_statistic(statistic, is_time).text),
+                              .below = IF(statistic.known && statistic.bounds.known,
+                                          doc->format == DOC_MARKDOWN ? "(%s)" : "%s",
+                                          interval_text(statistic, is_time))};
 }
 
 /* ---- text, Markdown and HTML ---- */
 
-/* Says which optional columns have content, and how wide the row labels (keys) and the verdicts
- * are. */
+/* Says which optional columns have content. */
 struct layout {
     bool statistics[countof(shown)];
     bool failed, change, details, command;
-    size_t key_width, verdict_width; /* used only for terminal output */
 };
 
 const char *table_key_title(const struct results_table *table, uint32_t key)
@@ -188,28 +180,21 @@ const char *table_key_title(const struct results_table *table, uint32_t key)
     return table->titles[key].count ? text_of(&table->titles[key]) : table->keys[key];
 }
 
-/* Appends the values that identify the row, such as those of the swept parameters, separated by
- * slashes. If `row` is NULL, appends their titles. */
-static void join_row_keys(const struct results_table *table, const struct table_row *row,
-                          struct text *text)
+/* Returns the values that identify the row, such as those of the swept parameters, separated by
+ * slashes. If `row` is NULL, returns their titles. */
+static const char *joined_keys(const struct results_table *table, const struct table_row *row)
 {
+    struct strs keys = {0};
     for (uint32_t i = 0; i < table->key_count; i++)
-        text_add(text, "%s%s", i ? " / " : "",
-                 row ? text_of(&row->keys[i]) : table_key_title(table, i));
+        strs_add(&keys, row ? text_of(&row->keys[i]) : table_key_title(table, i));
+    return strs_join(keys, " / ");
 }
 
-static const char *shown_verdict(const struct table_row *row)
-{
-    return row->word ? row->word : text_of(&row->verdict);
-}
-
-/* Decides which optional columns the rows from `first` up to `end` need, and measures the widths of
- * their labels and verdicts. */
+/* Decides which optional columns the rows from `first` up to `end` need. */
 static struct layout compute_layout(const struct results_table *table, size_t first, size_t end,
                                     const struct doc *doc)
 {
-    struct layout layout = {.verdict_width = strlen("verdict")};
-    struct text keys = {0};
+    struct layout layout = {0};
     for (const struct table_row *row = table->rows + first; row < table->rows + end; row++) {
         for (size_t i = 0; i < countof(shown); i++)
             layout.statistics[i] |= row->figures[shown[i].quantity][shown[i].statistic].known &&
@@ -218,81 +203,55 @@ static struct layout compute_layout(const struct results_table *table, size_t fi
         layout.change |= row->change.count && doc->format != DOC_TEXT;
         layout.details |= (row->details.count || row->unconverged) && doc->format != DOC_TEXT;
         layout.command |= row->command.count && doc->format == DOC_MARKDOWN;
-        text_clear(&keys);
-        join_row_keys(table, row, &keys);
-        layout.key_width = max_u64(layout.key_width, text_width(text_of(&keys)));
-        layout.verdict_width =
-            max_u64(layout.verdict_width, max_u64(strlen(shown_verdict(row)), row->change.count));
     }
-    text_close(&keys);
     return layout;
 }
 
 /* Defines the columns. A row is identified by its keys: the scenario's name, or the value of each
  * swept parameter. In the terminal, the keys share one column, and their titles go above the table.
  * Keys that are too wide for that column get a line of their own. */
-static void begin_table(const struct results_table *table, const struct layout *layout,
-                        struct doc *doc)
+static struct grid begin_table(const struct results_table *table, const struct layout *layout,
+                               const struct doc *doc)
 {
-    enum { STATISTIC_WIDTH = 11, SHARE_WIDTH = 8, GAP = 2 };
-    struct doc_column columns[DOC_COLUMNS_MAX] = {{0}};
-    struct doc_column *next = columns;
     bool is_text = doc->format == DOC_TEXT;
-    size_t rest = layout->verdict_width + 1 + (layout->failed ? SHARE_WIDTH : 0);
-    for (size_t i = 0; i < countof(shown); i++)
-        rest += layout->statistics[i] ? STATISTIC_WIDTH : 0;
-    int at = (int)min_u64(layout->key_width + GAP,
-                          doc->columns > rest + GAP ? doc->columns - rest : GAP);
+    struct grid grid = {.caption = is_text ? joined_keys(table, NULL) : ""};
     for (uint32_t i = 0; i < (is_text ? 1 : table->key_count); i++)
-        *next++ = (struct doc_column){.title = is_text ? "" : table_key_title(table, i)};
-    *next++ = (struct doc_column){"verdict", .at = at, .breaks = true};
-    at += (int)layout->verdict_width + 1;
+        grid_add_column(&grid,
+                        (struct grid_column){.title = is_text ? "" : table_key_title(table, i)});
+    grid_add_column(&grid, (struct grid_column){.title = "verdict"});
     if (layout->change)
-        *next++ = (struct doc_column){.title = table->change_title};
+        grid_add_column(&grid, (struct grid_column){.title = table->change_title});
     for (size_t i = 0; i < countof(shown); i++)
-        if (layout->statistics[i])
-            *next++ =
-                (struct doc_column){shown[i].title, .at = at += STATISTIC_WIDTH, .right = true};
-    if (layout->failed)
-        *next++ = (struct doc_column){"failed", .at = at + SHARE_WIDTH, .right = true};
-    if (layout->details)
-        *next++ = (struct doc_column){.title = "details"};
-    if (layout->command)
-        *next = (struct doc_column){"replay", .code = true};
-    struct text *caption = doc_table(doc, columns);
-    if (is_text)
-        join_row_keys(table, NULL, caption);
+        grid_add_column(&grid, (struct grid_column){shown[i].title, .right = true,
+                                                    .hidden = !layout->statistics[i]});
+    grid_add_column(&grid,
+                    (struct grid_column){"failed", .right = true, .hidden = !layout->failed});
+    grid_add_column(&grid, (struct grid_column){"details", .hidden = !layout->details});
+    grid_add_column(&grid,
+                    (struct grid_column){"replay", .code = true, .hidden = !layout->command});
+    return grid;
 }
 
-static void print_row(const struct results_table *table, const struct layout *layout,
-                      const struct table_row *row, struct doc *doc)
+static void add_row(struct grid *grid, const struct results_table *table,
+                    const struct layout *layout, const struct table_row *row, const struct doc *doc)
 {
-    struct text keys = {0};
-    join_row_keys(table, row, &keys);
-    if (doc->format == DOC_TEXT)
-        text_escape(doc_row(doc, ""), text_of(&keys));
-    for (uint32_t i = 0; doc->format != DOC_TEXT && i < table->key_count; i++)
-        (i ? doc_cell : doc_row)(doc, text_of(&row->keys[i]));
-    doc_cell(doc, shown_verdict(row));
-    doc_paint(doc, light_paint(row->light));
-    doc_link(doc, text_of(&row->link));
+    bool is_text = doc->format == DOC_TEXT;
+    GRID_ROW(grid, is_text ? str_escaped(joined_keys(table, row)) : text_of(&row->keys[0]));
+    for (uint32_t i = 1; !is_text && i < table->key_count; i++)
+        GRID_CELL(grid, text_of(&row->keys[i]));
+    GRID_CELL(grid, row->word ? row->word : text_of(&row->verdict),
+              .paint = light_paint(row->light), .link = text_of(&row->link),
+              .below = layout->change ? "" : text_of(&row->change));
     if (layout->change)
-        doc_cell(doc, text_of(&row->change));
-    else
-        doc_add_text_below_cell(doc, text_of(&row->change));
-    for (size_t i = 0; i < countof(shown); i++)
-        if (layout->statistics[i])
-            table_add_statistic_cell(row->figures[shown[i].quantity][shown[i].statistic],
-                                     shown[i].quantity != QUANTITY_CHURN, doc);
-    if (layout->failed)
-        doc_cell(doc, result_share_text(row->failed_share).text);
-    struct text *details = layout->details ? doc_cell(doc, text_of(&row->details)) : NULL;
-    if (details && row->unconverged)
-        text_add(details, "%s%s did not converge", details->count ? "; " : "",
-                 short_counted(row->unconverged, "election").text);
-    if (layout->command)
-        doc_cell(doc, text_of(&row->command));
-    text_close(&keys);
+        GRID_CELL(grid, text_of(&row->change));
+    for (const struct shown *one = shown; one < shown + countof(shown); one++)
+        grid_add_cell(grid, table_statistic_cell(row->figures[one->quantity][one->statistic],
+                                                 one->quantity != QUANTITY_CHURN, doc));
+    GRID_CELL(grid, str("%s", result_share_text(row->failed_share).text));
+    GRID_CELL(grid, JOIN("; ", text_of(&row->details),
+                         IF(row->unconverged, "%s did not converge",
+                            str_counted(row->unconverged, "election"))));
+    GRID_CELL(grid, text_of(&row->command));
 }
 
 void table_print(const struct results_table *table, size_t first, size_t end, struct doc *doc)
@@ -302,9 +261,12 @@ void table_print(const struct results_table *table, size_t first, size_t end, st
         return;
     struct layout layout = compute_layout(table, first, end, doc);
     doc_print(doc, "%s", doc->format == DOC_HTML ? "<div class=\"results\">\n" : "");
-    begin_table(table, &layout, doc);
+    struct str_scope scope = str_scope_begin();
+    struct grid grid = begin_table(table, &layout, doc);
     for (size_t i = first; i < end; i++)
-        print_row(table, &layout, &table->rows[i], doc);
+        add_row(&grid, table, &layout, &table->rows[i], doc);
+    doc_grid(doc, &grid);
+    str_scope_end(scope);
     doc_print(doc, "%s", doc->format == DOC_HTML ? "</div>\n" : "");
 }
 
@@ -338,60 +300,38 @@ static struct marks find_what_legend_must_explain(const struct results_table *ta
     return marks;
 }
 
-/* Appends a space unless `text` is empty, and returns `text`. */
-static struct text *begin_sentence(struct text *text)
-{
-    text_add(text, "%s", text->count ? " " : "");
-    return text;
-}
-
 void table_legend(const struct results_table *table, struct doc *doc)
 {
     struct marks marks = find_what_legend_must_explain(table, doc);
-    struct text *text = doc_paragraph(doc, "\n", 0);
-    if (marks.has[QUANTITY_FAILOVER][STATISTIC_TAIL])
-        text_add(text, "Times are medians, except for the failover p99.");
-    else if (marks.has[QUANTITY_FAILOVER][STATISTIC_TYPICAL] ||
-             marks.has[QUANTITY_CONVERGENCE][STATISTIC_TYPICAL] ||
-             marks.has[QUANTITY_WAIT][STATISTIC_TYPICAL])
-        text_add(text, "Times are medians.");
-    if (marks.has[QUANTITY_CONVERGENCE][STATISTIC_TYPICAL] && doc->format != DOC_TEXT)
-        text_add(begin_sentence(text), "Convergence includes leadership transfers, but not outages "
-                                       "that ended without an election.");
-    if (marks.lacks_tail)
-        text_add(begin_sentence(text), "A row with fewer than %d failovers has no p99.",
-                 RESULT_P99_SAMPLES);
-    if (marks.interval)
-        text_add(begin_sentence(text), "Ranges are 95 %% confidence intervals.");
-    if (marks.lower_bound)
-        text_add(begin_sentence(text),
-                 "\">=\" marks a lower bound, because some runs did not recover by themselves.");
-    if (marks.has[QUANTITY_CHURN][STATISTIC_TYPICAL])
-        text_add(begin_sentence(text), "Churn is the number of %s per run%s.",
-                 marks.of_partitions == table->count ? "partition leader changes" : "terms",
-                 marks.of_partitions && marks.of_partitions < table->count
-                     ? " (with topics, partition leader changes)"
-                     : "");
-    if (marks.has[QUANTITY_WAIT][STATISTIC_TYPICAL])
-        text_add(begin_sentence(text), "Wait is the longest client wait in a run.");
-    if (marks.failed)
-        text_add(begin_sentence(text), "Failed is the mean share of failed requests.");
+    bool convergence = marks.has[QUANTITY_CONVERGENCE][STATISTIC_TYPICAL];
+    bool wait = marks.has[QUANTITY_WAIT][STATISTIC_TYPICAL];
+    const bool *failover = marks.has[QUANTITY_FAILOVER];
+    const char *churn = marks.of_partitions == table->count ? "partition leader changes per run"
+                        : marks.of_partitions
+                            ? "terms per run (with topics, partition leader changes)"
+                            : "terms per run";
+    const char *legend = SENTENCES(
+        IF(failover[STATISTIC_TYPICAL] || convergence || wait, "Times are medians%s.",
+           IF(failover[STATISTIC_TAIL], ", except for the failover p99")),
+        IF(convergence && doc->format != DOC_TEXT, "Convergence includes leadership transfers, but "
+                                                   "not outages that ended without an election."),
+        IF(marks.lacks_tail, "A row with fewer than %d failovers has no p99.", RESULT_P99_SAMPLES),
+        IF(marks.interval, "Ranges are 95 %% confidence intervals."),
+        IF(marks.lower_bound,
+           "\">=\" marks a lower bound, because some runs did not recover by themselves."),
+        IF(marks.has[QUANTITY_CHURN][STATISTIC_TYPICAL], "Churn is the number of %s.", churn),
+        IF(wait, "Wait is the longest client wait in a run."),
+        IF(marks.failed, "Failed is the mean share of failed requests."));
+    DOC_SAY(doc, legend, .gap = true);
 }
 
 /* ---- CSV ---- */
 
-static void write_statistic_headers(enum quantity quantity, int statistic, struct csv *csv)
+static void write_statistic_headers(const char *name, struct csv *csv)
 {
     static const char *const suffixes[] = {"", "_low", "_high", "_at_least"};
-    struct text name = {0};
-    for (size_t i = 0; i < countof(suffixes); i++) {
-        text_clear(&name);
-        text_add(&name, "%s.%s%s%s", quantity_key(quantity),
-                 table_statistic_name(quantity, statistic), quantity == QUANTITY_CHURN ? "" : "_ms",
-                 suffixes[i]);
-        csv_write_text(csv, text_of(&name));
-    }
-    text_close(&name);
+    for (size_t i = 0; i < countof(suffixes); i++)
+        csv_write_text(csv, str("%s%s", name, suffixes[i]));
 }
 
 /* Writes four CSV cells: the value, the two ends of its interval, and whether it is a lower
@@ -425,7 +365,10 @@ static void write_row(const struct results_table *table, const struct table_row 
             if (row)
                 write_statistic_cells(&row->figures[quantity][statistic], csv);
             else
-                write_statistic_headers(quantity, statistic, csv);
+                write_statistic_headers(str("%s.%s%s", quantity_key(quantity),
+                                            table_statistic_name(quantity, statistic),
+                                            IF(quantity != QUANTITY_CHURN, "_ms")),
+                                        csv);
     csv_write_text(csv, row ? text_of(&row->details) : "details");
     for (size_t i = 0; i < TABLE_EXTRAS_MAX && table->extras[i]; i++)
         if (row)

@@ -3,6 +3,7 @@
 #ifndef SIM_SHOW_TABLE_H
 #define SIM_SHOW_TABLE_H
 
+#include "sim/show/grid.h"
 #include "sim/show/light.h"
 #include "sim/show/results.h"
 
@@ -37,8 +38,9 @@ const char *quantity_title(enum quantity quantity);
 const char *table_statistic_name(enum quantity quantity, int statistic);
 /* Formats a statistic, such as "1.23 s", ">=30 s" or "2.04". Returns "-" if it is unknown. */
 struct short_text table_format_statistic(struct table_statistic statistic, bool is_time);
-/* Adds a table cell with the statistic's value, and its confidence interval below it. */
-void table_add_statistic_cell(struct table_statistic statistic, bool is_time, struct doc *doc);
+/* Returns a table cell with the statistic's value, and its confidence interval below it. */
+struct grid_cell table_statistic_cell(struct table_statistic statistic, bool is_time,
+                                      const struct doc *doc);
 
 /* One table row, which owns its texts. A column is omitted if its text is empty in all rows. */
 struct table_row {

@@ -1,9 +1,8 @@
 #include "sim/show/times.h"
 
 #include <math.h>
-#include <stdlib.h>
-#include <string.h>
 
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 
 /* The minimum number of samples for estimating the spread. */
@@ -29,7 +28,7 @@ static const struct key keys[] = {
 struct estimate {
     uint32_t count;
     uint64_t median_ns;
-    char setting[80]; /* the argument for --set, such as "cluster.step=..." */
+    const char *setting; /* the argument for --set, such as "cluster.step=..." */
 };
 
 /* Returns the samples' count and median, and a setting that simulates them: a lognormal
@@ -53,52 +52,44 @@ static struct estimate estimate_timing_setting(const struct process_times *times
     double sigma = fmin(log(high / low) / quartile_gap_in_sigmas * sqrt(key->averaged), sigma_max);
     struct short_text median = duration_write(estimate.median_ns);
     if (samples.count < SPREAD_SAMPLES_MIN || !estimate.median_ns || sigma < 0.01)
-        snprintf(estimate.setting, sizeof estimate.setting, "cluster.%s=%.16s", key->name,
-                 median.text);
+        estimate.setting = str("cluster.%s=%s", key->name, median.text);
     else
-        snprintf(estimate.setting, sizeof estimate.setting,
-                 "cluster.%s={\"lognormal\":[\"%.12s\",%.2f]}", key->name, median.text, sigma);
+        estimate.setting =
+            str("cluster.%s={\"lognormal\":[\"%s\",%.2f]}", key->name, median.text, sigma);
     return estimate;
 }
 
 void times_print(const struct process_times *times, struct doc *doc)
 {
-    struct text words = {0}, flags = {0};
+    struct strs medians = {0}, settings = {0};
     for (const struct key *key = keys; key < keys + countof(keys); key++) {
         struct estimate estimate = estimate_timing_setting(times, key);
         if (estimate.count == 0)
             continue;
-        text_add(&words, "%s%s %s (n = %u)", words.count ? ", " : "", key->words,
-                 short_span(estimate.median_ns).text, estimate.count);
-        text_add(&flags, "%s--set ", flags.count ? " " : "");
-        text_shell(&flags, estimate.setting);
-        if (key->extra_setting)
-            text_add(&flags, " --set %s", key->extra_setting);
+        strs_add(&medians,
+                 str("%s %s (n = %u)", key->words, str_span(estimate.median_ns), estimate.count));
+        strs_add(&settings, str_shell(estimate.setting));
+        strs_add(&settings, key->extra_setting);
     }
-    if (words.count) {
-        text_add(doc_paragraph(doc, "", 0), "Median process timings on this machine: %s.",
-                 text_of(&words));
-        text_add(doc_command(doc, "as flags", 11), "%s", text_of(&flags));
-    }
-    text_close(&words);
-    text_close(&flags);
+    if (!medians.count)
+        return;
+    DOC_SAY(doc, str("Median process timings on this machine: %s.", strs_join(medians, ", ")));
+    DOC_COMMAND(doc, str("--set %s", strs_join(settings, " --set ")), .label = "as flags",
+                .indent = 11);
 }
 
 void times_add_json(const struct process_times *times, cJSON *object)
 {
-    cJSON *all = cJSON_AddObjectToObject(object, "times"), *set = cJSON_CreateArray();
+    cJSON *all = cJSON_AddObjectToObject(object, "times");
+    struct strs settings = {0};
     for (const struct key *key = keys; key < keys + countof(keys); key++) {
         struct estimate estimate = estimate_timing_setting(times, key);
-        if (estimate.count == 0) {
-            cJSON_AddNullToObject(all, key->name);
-            continue;
-        }
-        cJSON *one = cJSON_AddObjectToObject(all, key->name);
-        cJSON_AddNumberToObject(one, "count", estimate.count);
-        cJSON_AddNumberToObject(one, "p50_ms", (double)estimate.median_ns / (double)NS_PER_MS);
-        cJSON_AddItemToArray(set, cJSON_CreateString(estimate.setting));
-        if (key->extra_setting)
-            cJSON_AddItemToArray(set, cJSON_CreateString(key->extra_setting));
+        double median_ms = (double)estimate.median_ns / (double)NS_PER_MS;
+        ADD_KEYS(all, KEY_OR_NULL(estimate.count, key->name,
+                                  OBJECT(KEY("count", cJSON_CreateNumber(estimate.count)),
+                                         KEY("p50_ms", cJSON_CreateNumber(median_ms)))));
+        strs_add(&settings, estimate.setting);
+        strs_add(&settings, estimate.count ? key->extra_setting : NULL);
     }
-    cJSON_AddItemToObject(all, "set", set);
+    ADD_KEYS(all, KEY("set", settings));
 }

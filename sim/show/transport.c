@@ -29,44 +29,35 @@ uint64_t least_bandwidth(const struct scenario *scenario)
     return least;
 }
 
-static void describe_bandwidth(const struct scenario *scenario, struct text *text)
+static const char *describe_bandwidth(const struct scenario *scenario)
 {
     uint64_t least = least_bandwidth(scenario), unit = 1000;
     const char *prefix = "kMG";
-    if (!least)
-        return;
     for (; prefix[1] && least >= unit * 1000; prefix++)
         unit *= 1000;
-    text_add(text, ", bandwidth %s%s %cbit/s",
-             least == scenario->classes[0].bandwidth ? "" : "down to ",
-             short_number((double)least / (double)unit, 3).text, *prefix);
+    return IF(least, "bandwidth %s%s %cbit/s",
+              IF(least != scenario->classes[0].bandwidth, "down to "),
+              str_number((double)least / (double)unit, 3), *prefix);
 }
 
-static void describe_tcp_connections(const struct scenario *scenario, struct text *text)
+static const char *describe_tcp_connections(const struct scenario *scenario)
 {
-    const struct connections *connections = &scenario->connections;
-    if (connections->style == connection_style_of(NULL) && scenario->needs_tcp)
-        text_add(text, ", tcp (required by the library, one connection per peer");
-    else if (connections->style == connection_style_of(NULL))
-        text_add(text, ", tcp (generic connections, not based on a real system");
-    else
-        text_add(text, ", tcp (connections like %s", connections->style->name);
-    if (connections->dial_ahead)
-        text_add(text, ", dialed ahead");
-    if (connections->dial_ns)
-        text_add(text, ", dial timeout %s", short_duration(connections->dial_ns).text);
-    if (connections->timeout_ns)
-        text_add(text, ", read timeout %s", short_duration(connections->timeout_ns).text);
-    text_add(text, ")");
+    const struct connections *tcp = &scenario->connections;
+    const char *style = str("connections like %s", tcp->style->name);
+    if (tcp->style == connection_style_of(NULL))
+        style = scenario->needs_tcp ? "required by the library, one connection per peer"
+                                    : "generic connections, not based on a real system";
+    return JOIN(", ", style, IF(tcp->dial_ahead, "dialed ahead"),
+                IF(tcp->dial_ns, "dial timeout %s", str_duration(tcp->dial_ns)),
+                IF(tcp->timeout_ns, "read timeout %s", str_duration(tcp->timeout_ns)));
 }
 
-void transport_text(const struct scenario *scenario, struct text *text)
+const char *transport_text(const struct scenario *scenario)
 {
-    if (scenario->tcp)
-        describe_tcp_connections(scenario, text);
-    else if (scenario->transport_given)
-        text_add(text, ", connectionless messages");
-    describe_bandwidth(scenario, text);
+    const char *transport = scenario->tcp
+                                ? str("tcp (%s)", describe_tcp_connections(scenario))
+                                : IF(scenario->transport_given, "connectionless messages");
+    return JOIN(", ", transport, describe_bandwidth(scenario));
 }
 
 /* ---- faults that act differently on TCP than on connectionless messages ---- */
@@ -140,53 +131,48 @@ static bool can_stall_connections(const struct scenario *scenario)
     return find_fault_that_differs_on_tcp(scenario) != NULL;
 }
 
-/* Appends a warning if some versions of the system reconnect slowly and the scenario can stall
+/* Returns a warning if some versions of the system reconnect slowly and the scenario can stall
  * connections. */
-static void warn_of_slow_reconnects(const struct scenario *scenario, const char *flag,
-                                    struct text *text)
+static const char *warn_of_slow_reconnects(const struct scenario *scenario, const char *how)
 {
+    struct strs warnings = {0};
     for (size_t i = 0; i < connection_style_count(); i++) {
         const struct connection_style *style = connection_style_at(i);
         if (style->versions &&
             preset_has_row(style->affected_presets, scenario->preset, INHERITS_BEHAVIOUR) &&
             can_stall_connections(scenario))
-            text_add(text,
-                     "%s can take much longer to reconnect. To simulate that, %s%s "
-                     "network.connections.like=%s",
-                     style->versions, flag ? "use " : "set", flag ? flag : "", style->name);
+            strs_add(&warnings, str("%s can take much longer to reconnect. To simulate that, %s "
+                                    "network.connections.like=%s",
+                                    style->versions, how, style->name));
     }
+    return strs_join(warnings, " ");
 }
 
 const char *transport_warning(const struct scenario *scenario, const char *flag)
 {
-    struct text *text = &(struct text){0};
     if (scenario->needs_tcp || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
-        return str_take(text);
+        return "";
+    const char *how = flag ? str("use %s", flag) : "set";
     const char *fault = scenario->transport_given ? NULL : find_fault_that_differs_on_tcp(scenario);
-    if (fault)
-        text_add(text,
-                 "Real clusters behave differently under %s. For realistic results, %s%s "
-                 "network.transport=tcp",
-                 fault, flag ? "use " : "set", flag ? flag : "");
-    if (scenario->tcp && !scenario->connections.given)
-        warn_of_slow_reconnects(scenario, flag, text);
-    return str_take(text);
+    return SENTENCES(IF(fault,
+                        "Real clusters behave differently under %s. For realistic results, %s "
+                        "network.transport=tcp",
+                        fault, how),
+                     scenario->tcp && !scenario->connections.given
+                         ? warn_of_slow_reconnects(scenario, how)
+                         : "");
 }
 
 void print_transport_warning(const struct scenario *scenario, const char *label, size_t column,
                              struct doc *doc)
 {
-    text_add(doc_paragraph(doc, label, column), "%s",
-             transport_warning(scenario, doc->format == DOC_JSON ? NULL : "--set"));
+    DOC_SAY(doc, transport_warning(scenario, doc->format == DOC_JSON ? NULL : "--set"),
+            .label = label, .indent = column);
 }
 
 const char *early_stop_warning(const struct scenario *scenario)
 {
-    struct text *text = &(struct text){0};
-    if (scenario->until_failover)
-        text_add(text,
-                 "%sEach run stopped when its failover was over. Later events, such as the old "
-                 "leader's return, were not measured or checked.",
-                 text->count ? " " : "");
-    return str_take(text);
+    return IF(scenario->until_failover,
+              "Each run stopped when its failover was over. Later events, such as the old leader's "
+              "return, were not measured or checked.");
 }

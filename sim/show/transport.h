@@ -6,12 +6,12 @@
 #include "sim/scenario/scenario.h"
 #include "sim/show/document.h"
 
-/* Adds the transport settings that the scenario has, such as ", tcp (connections like etcd),
+/* Returns the transport settings that the scenario has, such as "tcp (connections like etcd),
  * bandwidth 10 Mbit/s". */
-void transport_text(const struct scenario *scenario, struct text *text);
+const char *transport_text(const struct scenario *scenario);
 /* Returns the bandwidth of the slowest link or interface in bits per second, or 0 if unlimited. */
 uint64_t least_bandwidth(const struct scenario *scenario);
-/* For a scenario that models a real system, appends a warning in two cases. (1) The scenario
+/* For a scenario that models a real system, returns a warning in two cases. (1) The scenario
  * chooses no transport, but has a fault that affects TCP differently from connectionless messages.
  * (2) Some versions of the system reconnect more slowly than simulated. `flag` is the command's
  * flag for changing a setting, such as "--set", or NULL to name only the key. */
@@ -19,7 +19,7 @@ const char *transport_warning(const struct scenario *scenario, const char *flag)
 /* Prints that warning as a paragraph. */
 void print_transport_warning(const struct scenario *scenario, const char *label, size_t column,
                              struct doc *doc);
-/* If the scenario stops each run as soon as its failover is over, appends a warning that later
+/* If the scenario stops each run as soon as its failover is over, returns a warning that later
  * events were not measured. */
 const char *early_stop_warning(const struct scenario *scenario);
 

@@ -109,8 +109,12 @@ static void print_metric_table(const struct matrix *matrix, const struct metric_
     doc_table(doc, columns);
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         doc_row(doc, matrix_row_name(matrix, row).text);
-        for (int statistic = 0; statistic < statistics; statistic++)
-            table_add_statistic_cell(metric->values[row][statistic], metric->is_time, doc);
+        for (int statistic = 0; statistic < statistics; statistic++) {
+            struct grid_cell cell =
+                table_statistic_cell(metric->values[row][statistic], metric->is_time, doc);
+            doc_cell(doc, cell.words);
+            doc_add_text_below_cell(doc, cell.below);
+        }
     }
 }
 

@@ -5,6 +5,7 @@
 
 #include "sim/base/file.h"
 #include "sim/base/html.h"
+#include "sim/base/object.h"
 #include "sim/show/browser/picture.h"
 
 /* scripts/compile/embed generates these from reports/pages/picture/. The hashes allow a browser to
@@ -23,13 +24,13 @@ void picture_add_names(cJSON *metadata)
     cJSON *kinds = cJSON_AddArrayToObject(metadata, "kinds");
     cJSON *messages = cJSON_AddArrayToObject(metadata, "messages");
     for (enum look look = 0; look < LOOK_COUNT; look++) {
-        cJSON_AddItemToArray(looks, cJSON_CreateString(ids[look]));
-        cJSON_AddItemToArray(names, cJSON_CreateString(look_name(look)));
+        ADD_ITEM(looks, ids[look]);
+        ADD_ITEM(names, look_name(look));
     }
     for (enum record_kind kind = 0; kind < RECORD_KINDS; kind++)
-        cJSON_AddItemToArray(kinds, cJSON_CreateString(record_info(kind)->name));
+        ADD_ITEM(kinds, record_info(kind)->name);
     for (enum raft_message_kind kind = 0; kind < RAFT_MSG_KINDS; kind++)
-        cJSON_AddItemToArray(messages, cJSON_CreateString(raft_message_name(kind)));
+        ADD_ITEM(messages, raft_message_name(kind));
 }
 
 #undef X

@@ -119,10 +119,8 @@ void diagram_add_tail(struct diagram *diagram, const struct drawn_samples *sampl
         series_add_row(band, (double[]){places[i].low, places[i].at}, 2);
     for (size_t i = count; i-- > 0;)
         series_add_row(band, (double[]){places[i].high, places[i].at}, 2);
-    struct text key = {0};
-    text_add(&key, "%s%s", name ? name : "", count ? "" : " (too few samples)");
-    struct series *line = diagram_add(diagram, SERIES_LINE, colour, key.count ? key.data : NULL);
-    text_close(&key);
+    const char *key = str("%s%s", name ? name : "", count ? "" : " (too few samples)");
+    struct series *line = diagram_add(diagram, SERIES_LINE, colour, *key ? key : NULL);
     for (size_t i = 0; i < count; i++)
         series_add_row(line, (double[]){places[i].quantile, places[i].at}, 2);
 }

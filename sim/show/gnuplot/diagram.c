@@ -66,9 +66,7 @@ void series_add_row(struct series *series, const double *numbers, size_t count)
 
 void series_add_label(struct series *series, const double place[2], const char *words)
 {
-    text_add(&series->data, "%.10g %.10g ", place[0], place[1]);
-    draw_column(words, &series->data);
-    text_add(&series->data, "\n");
+    text_add(&series->data, "%.10g %.10g %s\n", place[0], place[1], draw_column(words));
 }
 
 void axis_add_named_tick(struct axis *axis, double at, const char *name)
@@ -77,10 +75,8 @@ void axis_add_named_tick(struct axis *axis, double at, const char *name)
     struct text format = {0};
     for (; *name; name++)
         text_add(&format, *name == '%' ? "%%%c" : "%c", *name);
-    text_add(&axis->ticks, "%s", axis->ticks.count ? ", " : "");
-    draw_quoted(text_of(&format), &axis->ticks);
-    text_add(&axis->ticks, " %.10g", at);
-    text_close(&format);
+    text_add(&axis->ticks, "%s%s %.10g", axis->ticks.count ? ", " : "",
+             draw_quoted(str_take(&format)), at);
 }
 
 void diagram_mark(struct diagram *diagram, const double point[2], enum colour colour,
@@ -127,20 +123,14 @@ static void write_data_file(const void *of, FILE *out)
                                           [SERIES_FLOORS] = "x, y",
                                           [SERIES_LABELS] = "x, y, words"};
     const struct diagram *diagram = ((const struct layout *)of)->diagram;
-    struct text head = {0};
-    text_add(&head, "# ");
-    text_escape(&head, text_of(&diagram->title));
-    text_add(&head, "\n# x: ");
-    text_escape(&head, diagram->x.label);
-    text_add(&head, "%s; y: ", diagram->x.time ? " (ms)" : "");
-    text_escape(&head, diagram->y.label);
-    fprintf(out, "%s%s\n", text_of(&head), diagram->y.time ? " (ms)" : "");
-    text_close(&head);
+    fprintf(out, "# %s\n# x: %s%s; y: %s%s\n", str_escaped(text_of(&diagram->title)),
+            str_escaped(diagram->x.label), IF(diagram->x.time, " (ms)"),
+            str_escaped(diagram->y.label), IF(diagram->y.time, " (ms)"));
     for (size_t i = 0; i < diagram->count; i++) {
         const struct series *series = &diagram->series[i];
-        fprintf(out, "%s# ", i ? "\n\n" : "");
-        draw_words(series->name ? series->name : "", out);
-        fprintf(out, ": %s\n%s", columns[series->kind], text_of(&series->data));
+        fprintf(out, "%s# %s: %s\n%s", i ? "\n\n" : "",
+                draw_column(series->name ? series->name : ""), columns[series->kind],
+                text_of(&series->data));
     }
 }
 
@@ -182,12 +172,8 @@ static void add_tick(const struct axis *axis, double at, struct text *ticks)
     double shown = is_shown_in_seconds(axis) ? at / 1000 : at;
     if (at < axis->from || at > axis->to || (axis->whole && (at < 0 || at >= 0x1p63)))
         return;
-    text_add(ticks, "%s'", ticks->count ? ", " : "");
-    if (axis->whole)
-        text_add(ticks, "%s", short_count((uint64_t)shown).text);
-    else
-        text_add(ticks, "%.7g", shown);
-    text_add(ticks, "' %.10g", at);
+    text_add(ticks, "%s'%s' %.10g", ticks->count ? ", " : "",
+             axis->whole ? str_count((uint64_t)shown) : str("%.7g", shown), at);
 }
 
 /* Adds ticks at powers of ten, such as 0.1, 1 and 10, and skips some if there are too many. If
@@ -268,12 +254,10 @@ struct words {
 /* Writes a gnuplot label at `x` in the current row. Writes nothing if layout->out is NULL. */
 static void write_label(const struct layout *layout, double x, struct words words)
 {
-    struct text quoted = {0};
-    draw_quoted(words.text, &quoted);
     if (layout->out)
-        fprintf(layout->out, "set label %s at %s left font ',%d' tc rgb '%s'\n", text_of(&quoted),
-                screen_position(layout, x, layout->y).text, words.points, words.colour);
-    text_close(&quoted);
+        fprintf(layout->out, "set label %s at %s left font ',%d' tc rgb '%s'\n",
+                draw_quoted(words.text), screen_position(layout, x, layout->y).text, words.points,
+                words.colour);
 }
 
 /* Returns how many bytes fit into the width. Breaks between words if possible, and always takes at
@@ -293,16 +277,14 @@ static size_t bytes_that_fit(struct words words, double width)
 /* Writes the text starting at `x`, wrapped into as many rows as it needs. */
 static void write_wrapped_text(struct layout *layout, double x, struct words words)
 {
-    struct text all = {0}, line = {0};
+    struct text all = {0};
     draw_clipped(words.text, TEXT_COLUMNS, &all);
     for (words.text = text_of(&all); *words.text; layout->y += ROW) {
         size_t size = bytes_that_fit(words, layout->width - MARGIN - x);
-        text_clear(&line);
-        text_bytes(&line, words.text, size);
-        write_label(layout, x, (struct words){text_of(&line), words.colour, words.points});
+        write_label(layout, x,
+                    (struct words){str("%.*s", (int)size, words.text), words.colour, words.points});
         words.text += size + (words.text[size] == ' ');
     }
-    text_close(&line);
     text_close(&all);
 }
 
@@ -464,7 +446,7 @@ static void write_script(const void *of, FILE *out)
 {
     struct layout layout = *(const struct layout *)of;
     const struct diagram *diagram = layout.diagram;
-    struct text x = axis_label(&diagram->x), quoted = {0};
+    struct text x = axis_label(&diagram->x);
     double width = layout.width, height = layout.height;
     layout.out = out;
     fputs("set encoding utf8\nset border 3 lc rgb '" GREY "'\nset grid lc rgb '#e4e4e4' lt 1 lw 1\n"
@@ -477,9 +459,8 @@ static void write_script(const void *of, FILE *out)
             (diagram->x.to - diagram->x.from) / 2000);
     fprintf(out, "dot_size = %d\n", has_many_data_points(diagram) ? 3 : 6);
     write_header(&layout);
-    draw_quoted(text_of(&x), &quoted);
     fprintf(
-        out, "set label %s at %s center font ',%d' tc rgb '" GREY "'\n", text_of(&quoted),
+        out, "set label %s at %s center font ',%d' tc rgb '" GREY "'\n", draw_quoted(text_of(&x)),
         screen_position(&layout, (width + layout.left - RIGHT) / 2, height - ROW / 2.0 - 2).text,
         POINTS);
     double digits = diagram->x.whole ? log10(fmax(diagram->x.to, 1)) : 0;
@@ -497,7 +478,6 @@ static void write_script(const void *of, FILE *out)
     }
     fputc('\n', out);
     text_close(&x);
-    text_close(&quoted);
 }
 
 /* Returns the title of the whole diagram if `part` is 0, or else the name of series number `part`,

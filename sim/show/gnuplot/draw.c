@@ -15,38 +15,29 @@
 
 /* Double quotes, since in single ones two quotes in a row cannot be said. In double ones gnuplot
  * would obey `commands` and @macros, which therefore stand in single ones. */
-void draw_quoted(const char *words, struct text *text)
+const char *draw_quoted(const char *words)
 {
-    struct text safe = {0};
-    text_escape(&safe, words);
-    text_add(text, "\"");
-    for (words = text_of(&safe); *words; words++)
+    struct text text = {0};
+    for (words = str_escaped(words); *words; words++)
         if (*words == '`' || *words == '@')
-            text_add(text, "\".'%c'.\"", *words);
+            text_add(&text, "\".'%c'.\"", *words);
         else
-            text_add(text, *words == '"' || *words == '\\' ? "\\%c" : "%c", *words);
-    text_add(text, "\"");
-    text_close(&safe);
+            text_add(&text, *words == '"' || *words == '\\' ? "\\%c" : "%c", *words);
+    return str("\"%s\"", str_take(&text));
 }
 
 /* Between double quotes, in which gnuplot would read quotes and backslashes. */
-void draw_column(const char *words, struct text *text)
+const char *draw_column(const char *words)
 {
-    struct text safe = {0};
-    text_escape(&safe, words);
-    text_add(text, "\"");
-    for (words = text_of(&safe); *words; words++)
-        text_add(text, "%c", *words == '"' ? '\'' : *words == '\\' ? '/' : *words);
-    text_add(text, "\"");
-    text_close(&safe);
+    struct text text = {0};
+    for (words = str_escaped(words); *words; words++)
+        text_add(&text, "%c", *words == '"' ? '\'' : *words == '\\' ? '/' : *words);
+    return str("\"%s\"", str_take(&text));
 }
 
 void draw_words(const char *words, FILE *out)
 {
-    struct text column = {0};
-    draw_column(words, &column);
-    fputs(text_of(&column), out);
-    text_close(&column);
+    fputs(draw_column(words), out);
 }
 
 void draw_clipped(const char *words, size_t width, struct text *text)
@@ -71,13 +62,10 @@ static void write_svg(uint32_t width, uint32_t height, const char *ending, FILE 
 
 static void write_commands(const struct drawing *drawing, FILE *out)
 {
-    struct text name = {0};
-    draw_quoted(drawing->name, &name);
     fprintf(out,
             "# To redraw the chart from its .dat file, run gnuplot on this file in this folder.\n"
             "reset\nname = %s\ndata = name.'.dat'\n",
-            text_of(&name));
-    text_close(&name);
+            draw_quoted(drawing->name));
     write_svg(drawing->width, drawing->height, "svg", out);
     drawing->script(drawing->of, out);
     if (drawing->narrow) {
@@ -115,9 +103,8 @@ static void write_script(const struct drawing *drawing, FILE *out)
 static bool write_part(const struct drawing *drawing, bool script, struct error *error)
 {
     struct file_out file = {0};
-    struct text path = {0};
-    text_add(&path, "%s/%s.%s", drawing->folder, drawing->name, script ? "gp" : "dat");
-    bool ok = file_out_open(&file, text_of(&path), error);
+    const char *path = str("%s/%s.%s", drawing->folder, drawing->name, script ? "gp" : "dat");
+    bool ok = file_out_open(&file, path, error);
     if (ok) {
         if (script)
             write_script(drawing, file.stream);
@@ -125,7 +112,6 @@ static bool write_part(const struct drawing *drawing, bool script, struct error 
             drawing->data(drawing->of, file.stream);
         ok = file_out_keep(&file, error);
     }
-    text_close(&path);
     return ok;
 }
 
@@ -168,16 +154,13 @@ static bool check_pictures(const struct drawing *drawing, struct error *error)
 {
     bool whole = true;
     for (size_t i = 0; i < countof(chart_files) && whole; i++) {
-        struct text path = {0};
-        text_add(&path, "%s/%s.%s", drawing->folder, drawing->name, chart_files[i].ending);
-        FILE *file = chart_files[i].trailer ? fopen(text_of(&path), "rb") : NULL;
+        const char *path = str("%s/%s.%s", drawing->folder, drawing->name, chart_files[i].ending);
+        FILE *file = chart_files[i].trailer ? fopen(path, "rb") : NULL;
         if (file) {
             whole = has_trailer(file, chart_files[i].trailer) ||
-                    refuse(error, "gnuplot wrote only a part of %.300s; is the disk full?",
-                           text_of(&path));
+                    refuse(error, "gnuplot wrote only a part of %.300s; is the disk full?", path);
             fclose(file);
         }
-        text_close(&path);
     }
     return whole;
 }
@@ -219,29 +202,24 @@ static void write_well_formed(const char *svg, FILE *out)
 static bool name_parts(const struct drawing *drawing, const void *of, const char *ending,
                        struct error *error)
 {
-    struct text path = {0}, named = {0};
+    struct text named = {0};
     struct file_out file = {0};
-    text_add(&path, "%s/%s.%s", drawing->folder, drawing->name, ending);
-    char *svg = file_text(text_of(&path));
-    bool ok = !svg || file_out_open(&file, text_of(&path), error);
+    const char *path = str("%s/%s.%s", drawing->folder, drawing->name, ending);
+    char *svg = file_text(path);
+    bool ok = !svg || file_out_open(&file, path, error);
     if (svg && ok) {
         add_titles(drawing, of, svg, &named);
         write_well_formed(text_of(&named), file.stream);
         ok = file_out_keep(&file, error);
     }
     free(svg);
-    text_close(&path);
     text_close(&named);
     return ok;
 }
 
 static bool has_part(const struct drawing *drawing, const char *ending)
 {
-    struct text path = {0};
-    text_add(&path, "%s/%s.%s", drawing->folder, drawing->name, ending);
-    bool exists = access(text_of(&path), F_OK) == 0;
-    text_close(&path);
-    return exists;
+    return access(str("%s/%s.%s", drawing->folder, drawing->name, ending), F_OK) == 0;
 }
 
 enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error)
@@ -252,15 +230,13 @@ enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error)
     }
     if (!write_part(drawing, false, error) || !write_part(drawing, true, error))
         return DRAWN_FAILED;
-    struct text script = {0};
-    text_add(&script, "./%s.gp", drawing->name); /* a name may begin like a flag */
+    const char *script = str("./%s.gp", drawing->name); /* a name may begin like a flag */
     bool shows = terminal_can_rewrite_line();
     if (shows)
         fputs("gnuplot draws the picture", stderr);
-    int status = gnuplot_run(drawing->folder, text_of(&script));
+    int status = gnuplot_run(drawing->folder, script);
     if (shows)
         fputs("\r\033[K", stderr);
-    text_close(&script);
     if (status != 0 && status != NO_GNUPLOT)
         refuse(error, "cannot draw %.300s/%.100s.svg: gnuplot failed with status %d",
                drawing->folder, drawing->name, status);
@@ -276,21 +252,14 @@ enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error)
 
 const char *draw_advice(enum drawn drawn, const char *folder, const char *script)
 {
-    struct text *text = &(struct text){0};
-    if (drawn == DRAWN_NO_PNG)
-        text_add(
-            text,
-            "gnuplot has no pngcairo terminal: the SVG files were written, but no PNG or PDF.");
-    else if (drawn == DRAWN_NO_PICTURES)
-        text_add(
-            text,
-            "gnuplot is not installed, so raftsim wrote the data and .gp files but no charts.");
-    else
-        return str_take(text);
-    text_add(text, "\nInstall it (on Debian, apt-get install gnuplot-nox), then run: cd ");
-    text_shell(text, folder);
-    text_add(text, " && gnuplot %s\n", script);
-    return str_take(text);
+    const char *problem =
+        drawn == DRAWN_NO_PNG
+            ? "gnuplot has no pngcairo terminal: the SVG files were written, but no PNG or PDF."
+            : "gnuplot is not installed, so raftsim wrote the data and .gp files but no charts.";
+    return IF(
+        drawn == DRAWN_NO_PNG || drawn == DRAWN_NO_PICTURES,
+        "%s\nInstall it (on Debian, apt-get install gnuplot-nox), then run: cd %s && gnuplot %s\n",
+        problem, str_shell(folder), script);
 }
 
 enum drawn draw_staged(const struct drawing_wanted *wanted)
@@ -308,10 +277,7 @@ enum drawn draw_staged(const struct drawing_wanted *wanted)
 
 bool draw_wanted(const struct drawing_wanted *wanted)
 {
-    struct text advice = {0};
     enum drawn drawn = draw_staged(wanted);
-    text_add(&advice, "%s", draw_advice(drawn, wanted->folder->path, "*.gp"));
-    fputs(text_of(&advice), stderr);
-    text_close(&advice);
+    fputs(draw_advice(drawn, wanted->folder->path, "*.gp"), stderr);
     return drawn != DRAWN_FAILED;
 }

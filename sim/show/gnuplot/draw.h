@@ -56,14 +56,14 @@ struct drawing_wanted {
 enum drawn draw_staged(const struct drawing_wanted *wanted);
 /* The same, and says on stderr if gnuplot is missing. Returns whether the files were written. */
 bool draw_wanted(const struct drawing_wanted *wanted);
-/* Adds which pictures are missing and how to get them, if gnuplot or its cairo is missing. `script`
- * is a name or a pattern such as "*.gp". */
+/* Returns which pictures are missing and how to get them, if gnuplot or its cairo is missing.
+ * `script` is a name or a pattern such as "*.gp". */
 const char *draw_advice(enum drawn drawn, const char *folder, const char *script);
 
 /* Words as a text of gnuplot's language, quoted. */
-void draw_quoted(const char *words, struct text *text);
+const char *draw_quoted(const char *words);
 /* Words as one column of its data, quoted. */
-void draw_column(const char *words, struct text *text);
+const char *draw_column(const char *words);
 void draw_words(const char *words, FILE *out);
 /* At most `width` characters of the words; ".." stands for the rest. */
 void draw_clipped(const char *words, size_t width, struct text *text);

@@ -10,42 +10,29 @@
 /* The minimum distance between tooltip points of a dense curve, as a share of the plot area. */
 #define LEAST_DISTANCE .012
 
-/* Appends the value as a time, a percentage or a plain number, or "unknown" if it is infinite. On
+/* Returns the value as a time, a percentage or a plain number, or "unknown" if it is infinite. On
  * an axis of tail percentiles, the value counts nines, so 2 is shown as 99. */
-static void format_axis_value(const struct axis *axis, double value, struct text *text)
+static const char *axis_value(const struct axis *axis, double value)
 {
     if (isinf(value))
-        text_add(text, "unknown");
-    else if (axis->time)
-        text_add(text, "%s", short_span_ms(value).text);
-    else
-        text_add(
-            text, "%s%s",
-            short_number(axis->tail ? 100 - 100 * pow(10, -value) : value, value < 1 ? 4 : 2).text,
-            strstr(axis->label, "(%") ? " %" : "");
+        return "unknown";
+    if (axis->time)
+        return str_span_ms(value);
+    double shown = axis->tail ? 100 - 100 * pow(10, -value) : value;
+    return str("%s%s", str_number(shown, value < 1 ? 4 : 2), IF(strstr(axis->label, "(%"), " %%"));
 }
 
-/* Adds one tooltip, such as "p50: 1.23 s (1.2 s to 1.25 s) at 5 %". `row` is x, y, low, high. */
-static void add_point_tooltip(const struct diagram *diagram, const struct series *series,
-                              const double *row, struct text *text)
+/* Returns a tooltip, such as "p50: 1.23 s (1.2 s to 1.25 s) at 5 %". `row` is x, y, low, high. */
+static const char *point_tooltip(const struct diagram *diagram, const struct series *series,
+                                 const double *row)
 {
     bool across = diagram->y.lanes;
     const struct axis *axis = across ? &diagram->x : &diagram->y;
-    if (series->name)
-        text_add(text, "%s: ", series->name);
-    text_add(text, "%s", series->kind == SERIES_FLOORS ? "at least " : "");
-    format_axis_value(axis, row[!across], text);
-    if (row[2] < row[3]) {
-        text_add(text, " (");
-        format_axis_value(axis, row[2], text);
-        text_add(text, " to ");
-        format_axis_value(axis, row[3], text);
-        text_add(text, ")");
-    }
-    if (!across) {
-        text_add(text, " at ");
-        format_axis_value(&diagram->x, row[0], text);
-    }
+    return JOIN(
+        " ", IF(series->name, "%s:", series->name), IF(series->kind == SERIES_FLOORS, "at least"),
+        axis_value(axis, row[!across]),
+        IF(row[2] < row[3], "(%s to %s)", axis_value(axis, row[2]), axis_value(axis, row[3])),
+        IF(!across, "at %s", axis_value(&diagram->x, row[0])));
 }
 
 static bool is_inside_plot_area(double share)
@@ -60,7 +47,6 @@ static void add_series_tooltips(const struct diagram *diagram, const struct seri
 {
     bool is_dense = series->kind == SERIES_LINE || series->kind == SERIES_STEPS;
     double last[2] = {-1, -1};
-    struct text words = {0};
     for (const char *line = text_of(&series->data); *line; line = strchr(line, '\n') + 1) {
         double row[4] = {NAN, NAN, NAN, NAN};
         char *end = NULL;
@@ -73,12 +59,10 @@ static void add_series_tooltips(const struct diagram *diagram, const struct seri
             continue;
         last[0] = x;
         last[1] = y;
-        text_clear(&words);
-        add_point_tooltip(diagram, series, row, &words);
-        text_add(xml, "\n%.3f %.3f ", x, y);
-        html_add_escaped(xml, text_of(&words));
+        struct str_scope scope = str_scope_begin();
+        text_add(xml, "\n%.3f %.3f %s", x, y, str_html(point_tooltip(diagram, series, row)));
+        str_scope_end(scope);
     }
-    text_close(&words);
 }
 
 void diagram_add_tooltips(const struct diagram *diagram, struct text *xml)

@@ -59,10 +59,7 @@ bool web_write(const struct web_page *page, struct doc *body, struct error *erro
 
 void web_print_path(const char *folder)
 {
-    struct text path = {0};
-    text_escape(&path, folder);
-    printf("\nOpen %s/index.html\n", text_of(&path));
-    text_close(&path);
+    printf("\nOpen %s/index.html\n", str_escaped(folder));
 }
 
 bool web_write_table(const char *folder, const struct results_table *table, cJSON *json,
@@ -70,16 +67,13 @@ bool web_write_table(const char *folder, const struct results_table *table, cJSO
 {
     bool ok = true;
     for (int is_json = 0; is_json < 2 && ok; is_json++) {
-        struct text path = {0};
         struct file_out file = {0};
-        text_add(&path, "%s/results.%s", folder, is_json ? "json" : "csv");
-        ok = file_out_open(&file, text_of(&path), error);
+        ok = file_out_open(&file, str("%s/results.%s", folder, is_json ? "json" : "csv"), error);
         if (ok && is_json)
             tree_print(json, file.stream);
         else if (ok)
             table_write_csv(table, file.stream);
         ok = ok && file_out_keep(&file, error);
-        text_close(&path);
     }
     cJSON_Delete(json);
     return ok;
@@ -110,19 +104,11 @@ void web_section(struct doc *doc, const char *id, const char *title)
 /* Adds a box with a few key numbers to the HTML page. */
 void web_tile(struct doc *doc, const struct web_tile *tile)
 {
-    struct text *html = doc_text(doc);
-    text_add(html, "<section class=\"tile\">");
-    html_element(html, "h2", tile->title);
-    text_add(html, "<dl>");
-    for (size_t i = 0; i < countof(tile->numbers) && tile->numbers[i].value; i++) {
-        text_add(html, "<div>");
-        html_element(html, "dt", tile->numbers[i].label);
-        html_element(html, "dd", tile->numbers[i].value);
-        text_add(html, "</div>");
-    }
-    text_add(html, "</dl>");
-    html_element(html, "p", tile->note);
-    text_add(html, "</section>\n");
+    doc_print(doc, "<section class=\"tile\"><h2>%s</h2><dl>", str_html(tile->title));
+    for (size_t i = 0; i < countof(tile->numbers) && tile->numbers[i].value; i++)
+        doc_print(doc, "<div><dt>%s</dt><dd>%s</dd></div>", str_html(tile->numbers[i].label),
+                  str_html(tile->numbers[i].value));
+    doc_print(doc, "</dl><p>%s</p></section>\n", str_html(tile->note));
 }
 
 /* ---- charts ---- */
@@ -145,10 +131,8 @@ static void add_svg(struct text *html, const char *svg, const char *prefix, cons
     bool tag = false;
     if (!body)
         return;
-    text_bytes(html, head, (size_t)(strchr(head, '>') - head));
-    text_add(html, " role=\"img\" aria-label=\"");
-    html_add_escaped(html, alt);
-    text_add(html, "\">\n");
+    text_add(html, "%.*s role=\"img\" aria-label=\"%s\">\n", (int)strcspn(head, ">"), head,
+             str_html(alt));
     for (const char *at = body; *at;) {
         size_t size = tag ? id_marker_length(at) : 0;
         tag = *at == '<' || (tag && *at != '>');
@@ -159,31 +143,18 @@ static void add_svg(struct text *html, const char *svg, const char *prefix, cons
     }
 }
 
-/* Adds links to the chart's files. Chart names come from text_file_name, so they are safe in
+/* Links to one of the chart's files. Chart names come from text_file_name, so they are safe in
  * URLs. */
-static void add_download_links(const struct web_figure *figure, struct text *html)
+static const char *download_link(const struct web_figure *figure, const char *ending,
+                                 const char *words)
 {
-    static const char *const formats[][2] = {{"svg", "SVG"}, {"png", "PNG"}, {"pdf", "PDF"}};
-    struct text path = {0};
-    for (size_t i = 0; i < countof(formats); i++) {
-        text_clear(&path);
-        text_add(&path, "%s/%s.%s", figure->folder, figure->name, formats[i][0]);
-        if (access(text_of(&path), F_OK) != 0)
-            continue;
-        text_add(html, " <a href=\"./");
-        html_add_escaped(html, figure->name);
-        text_add(html, ".%s\">%s</a>", formats[i][0], formats[i][1]);
-    }
-    text_close(&path);
+    bool exists = access(str("%s/%s.%s", figure->folder, figure->name, ending), F_OK) == 0;
+    return IF(exists, " %s", html_link(str("./%s.%s", figure->name, ending), words));
 }
 
 static char *read_svg(const struct web_figure *figure, const char *ending)
 {
-    struct text path = {0};
-    text_add(&path, "%s/%s.%s", figure->folder, figure->name, ending);
-    char *svg = file_text(text_of(&path));
-    text_close(&path);
-    return svg;
+    return file_text(str("%s/%s.%s", figure->folder, figure->name, ending));
 }
 
 void web_figure(struct doc *doc, const struct web_figure *figure)
@@ -192,17 +163,13 @@ void web_figure(struct doc *doc, const struct web_figure *figure)
     struct text *html = doc_text(doc);
     if (layouts[0]) {
         text_add(html, "<figure class=\"%s\">\n", layouts[1] ? "diagram" : "wide");
-        for (size_t i = 0; i < countof(layouts) && layouts[i]; i++) {
-            /* Each SVG needs a unique prefix for its ids. Use the length of the HTML so far, rather
-             * than the chart's name, which may be user input. */
-            struct short_text prefix;
-            snprintf(prefix.text, sizeof prefix.text, "c%zx", html->count);
-            add_svg(html, layouts[i], prefix.text, figure->alt);
-        }
-        text_add(html, "<figcaption>");
-        html_add_escaped(html, figure->caption);
-        add_download_links(figure, html);
-        text_add(html, "</figcaption>\n</figure>\n");
+        /* Each SVG needs a unique prefix for its ids. Use the length of the HTML so far, rather
+         * than the chart's name, which may be user input. */
+        for (size_t i = 0; i < countof(layouts) && layouts[i]; i++)
+            add_svg(html, layouts[i], str("c%zx", html->count), figure->alt);
+        text_add(html, "<figcaption>%s%s%s%s</figcaption>\n</figure>\n", str_html(figure->caption),
+                 download_link(figure, "svg", "SVG"), download_link(figure, "png", "PNG"),
+                 download_link(figure, "pdf", "PDF"));
     }
     free(layouts[0]);
     free(layouts[1]);

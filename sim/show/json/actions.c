@@ -6,48 +6,38 @@ cJSON *tree_of_nodes(const struct scenario *scenario, const struct raft_set *nod
 {
     cJSON *list = cJSON_CreateArray();
     for (uint32_t id = 0; (id = raft_set_next(nodes, id));)
-        cJSON_AddItemToArray(list, cJSON_CreateString(scenario->nodes[id].name));
+        ADD_ITEM(list, scenario->nodes[id].name);
     return list;
 }
 
-static void add_targets(cJSON *item, const struct scenario *scenario, const struct deed *deed)
+cJSON *tree_of_node(const struct scenario *scenario, uint32_t node)
 {
-    cJSON_AddItemToObject(item, "nodes", tree_of_nodes(scenario, &deed->hit));
-    if (set_empty(&deed->hit) && !set_empty(&deed->from)) {
-        cJSON_AddItemToObject(item, "from", tree_of_nodes(scenario, &deed->from));
-        cJSON_AddItemToObject(item, "to", tree_of_nodes(scenario, &deed->to));
-    }
-    cJSON *sides = deed->side_count ? cJSON_AddArrayToObject(item, "sides") : NULL;
-    for (uint32_t i = 0; i < deed->side_count; i++)
-        cJSON_AddItemToArray(sides, tree_of_nodes(scenario, &deed->sides[i]));
+    return tree_of_text(node ? scenario->nodes[node].name : NULL);
 }
 
 static cJSON *tree_of_action(const struct cluster_state *cluster, const struct deed *deed)
 {
     const struct scenario *scenario = cluster->scenario;
     enum changed change = action_changed(cluster, deed);
-    cJSON *item = cJSON_CreateObject();
-    tree_add_text(item, "do", deed->action->name);
-    tree_add_text(item, "id", scenario->items[deed->item].id);
-    tree_add_ms(item, "at_ms", deed->began_ns);
-    if (fault_end_ns(deed) < NS_MAX)
-        tree_add_ms(item, "end_ms", fault_end_ns(deed));
-    else
-        cJSON_AddNullToObject(item, "end_ms");
-    add_targets(item, scenario, deed);
-    tree_add_text(item, "leader", deed->leader ? node_name(cluster, deed->leader) : NULL);
-    if (change == CHANGED_UNKNOWN)
-        cJSON_AddNullToObject(item, "changed");
-    else
-        cJSON_AddBoolToObject(item, "changed", change == CHANGED_SOMETHING);
-    if (change == CHANGED_NOTHING)
-        tree_add_text(item, "why", no_effect_info(deed->no_effect)->words);
-    return item;
+    bool on_links = set_empty(&deed->hit) && !set_empty(&deed->from);
+    cJSON *sides = deed->side_count ? cJSON_CreateArray() : NULL;
+    for (uint32_t i = 0; i < deed->side_count; i++)
+        ADD_ITEM(sides, tree_of_nodes(scenario, &deed->sides[i]));
+    return OBJECT(
+        KEY("do", deed->action->name), KEY("id", scenario->items[deed->item].id),
+        KEY("at_ms", tree_of_ms(deed->began_ns)),
+        KEY_OR_NULL(fault_end_ns(deed) < NS_MAX, "end_ms", tree_of_ms(fault_end_ns(deed))),
+        KEY("nodes", tree_of_nodes(scenario, &deed->hit)),
+        KEY_IF(on_links, "from", tree_of_nodes(scenario, &deed->from)),
+        KEY_IF(on_links, "to", tree_of_nodes(scenario, &deed->to)), KEY("sides", sides),
+        KEY("leader", tree_of_node(scenario, deed->leader)),
+        KEY_OR_NULL(change != CHANGED_UNKNOWN, "changed", (bool)(change == CHANGED_SOMETHING)),
+        KEY_IF(change == CHANGED_NOTHING, "why", no_effect_info(deed->no_effect)->words));
 }
 
 void tree_add_actions(cJSON *object, const struct run *run)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "actions");
     for (uint32_t i = 0; i < run->cluster->deed_count; i++)
-        cJSON_AddItemToArray(list, tree_of_action(run->cluster, &run->cluster->deeds[i]));
+        ADD_ITEM(list, tree_of_action(run->cluster, &run->cluster->deeds[i]));
 }

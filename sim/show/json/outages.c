@@ -5,18 +5,13 @@
 
 enum { ROWS_MAX = 1000 };
 
-static void add_name(cJSON *item, const struct run *run, const struct outage *outage)
+static const char *name_of(const struct run *run, const struct outage *outage)
 {
-    struct text name = {0};
-    if (outage->subject != OUTAGE_OF_LEADER)
-        text_add(&name, "%s", client_or_partition_text(run->scenario, outage->who));
-    if (outage->who.kind == FLOW_CONSUMER)
-        text_add(&name, " on %s",
-                 partition_name(run->scenario,
-                                flow_partition(measures_service(run->measures), outage->who))
-                     .text);
-    tree_add_text(item, "name", name.count ? text_of(&name) : NULL);
-    text_close(&name);
+    const char *name = client_or_partition_text(run->scenario, outage->who);
+    if (outage->who.kind != FLOW_CONSUMER)
+        return name;
+    uint32_t partition = flow_partition(measures_service(run->measures), outage->who);
+    return str("%s on %s", name, partition_name(run->scenario, partition).text);
 }
 
 static cJSON *tree_of_outage(const struct run *run, const struct outage *outage)
@@ -28,16 +23,13 @@ static cJSON *tree_of_outage(const struct run *run, const struct outage *outage)
                                                           [OUTAGE_OF_CLIENT] = "client"};
     static const char *const endings[] = {
         [ENDED_NEVER] = "never", [ENDED_REPLACED] = "replaced", [ENDED_RESUMED] = "resumed"};
-    cJSON *item = cJSON_CreateObject();
-    tree_add_text(item, "subject", subjects[outage->subject]);
-    add_name(item, run, outage);
-    tree_add_ms(item, "start_ms", outage->from_ns);
-    tree_add_between(item, "end_ms", 0, outage->ending == ENDED_NEVER ? UINT64_MAX : outage->to_ns);
-    tree_add_text(item, "cause", outage_cause_name(outage));
-    tree_add_text(item, "ended", endings[outage->ending]);
-    if (outage_repaired_ns(run->measures, outage))
-        cJSON_AddTrueToObject(item, "until_repaired");
-    return item;
+    return OBJECT(KEY("subject", subjects[outage->subject]),
+                  KEY_OR_NULL(outage->subject != OUTAGE_OF_LEADER, "name", name_of(run, outage)),
+                  KEY("start_ms", tree_of_ms(outage->from_ns)),
+                  KEY("end_ms", tree_of_between(0, outage->ending == ENDED_NEVER ? UINT64_MAX
+                                                                                 : outage->to_ns)),
+                  KEY("cause", outage_cause_name(outage)), KEY("ended", endings[outage->ending]),
+                  KEY_IF(outage_repaired_ns(run->measures, outage), "until_repaired", (bool)true));
 }
 
 void tree_add_outages(cJSON *object, const struct run *run)
@@ -46,6 +38,6 @@ void tree_add_outages(cJSON *object, const struct run *run)
     uint64_t count = 0, of_subject[OUTAGE_SUBJECTS] = {0};
     for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF_ALL, &one); count++)
         if (of_subject[one.subject]++ < ROWS_MAX)
-            cJSON_AddItemToArray(list, tree_of_outage(run, &one));
-    tree_add_count(object, "outage_count", count);
+            ADD_ITEM(list, tree_of_outage(run, &one));
+    ADD_KEYS(object, KEY("outage_count", count));
 }

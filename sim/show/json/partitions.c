@@ -4,12 +4,6 @@
 
 enum { EPISODES_MAX = 1000 };
 
-static void add_node(cJSON *object, const char *name, const struct scenario *scenario,
-                     uint32_t node)
-{
-    tree_add_text(object, name, node ? scenario->nodes[node].name : NULL);
-}
-
 static cJSON *tree_of_episode(const struct scenario *scenario,
                               const struct partition_episode *episode)
 {
@@ -19,23 +13,20 @@ static cJSON *tree_of_episode(const struct scenario *scenario,
                                            [PARTITION_KEPT] = "kept"};
     uint32_t topic = scenario->layout.topic_of[episode->partition];
     bool before = episode->lost && episode->decided_ns <= episode->begin_ns;
-    cJSON *item = cJSON_CreateObject();
-    cJSON_AddStringToObject(item, "topic", scenario->topic_names[topic]);
-    tree_add_count(item, "partition", episode->partition - scenario->topics[topic].first);
-    cJSON_AddStringToObject(item, "cause",
-                            partition_cause_name((enum partition_cause)episode->cause));
-    cJSON_AddStringToObject(item, "outcome", outcomes[episode->outcome]);
-    tree_add_ms(item, "at_ms", episode->begin_ns);
-    add_node(item, "lost", scenario, episode->lost);
-    add_node(item, "leader", scenario, episode->leader);
-    tree_add_between(item, "detect_ms", before ? UINT64_MAX : episode->begin_ns,
-                     episode->decided_ns);
-    tree_add_between(item, "elect_ms", episode->decided_ns, episode->elected_ns);
-    tree_add_between(item, "publish_ms", episode->elected_ns, episode->published_ns);
-    tree_add_between(item, "produce_ms", episode->end_ns, episode->produced_ns);
-    tree_add_between(item, "total_ms", episode->begin_ns, episode->end_ns);
-    tree_add_between(item, "acked_ms", episode->begin_ns, episode->acked_ns);
-    return item;
+    return OBJECT(KEY("topic", scenario->topic_names[topic]),
+                  KEY("partition", episode->partition - scenario->topics[topic].first),
+                  KEY("cause", partition_cause_name((enum partition_cause)episode->cause)),
+                  KEY("outcome", outcomes[episode->outcome]),
+                  KEY("at_ms", tree_of_ms(episode->begin_ns)),
+                  KEY("lost", tree_of_node(scenario, episode->lost)),
+                  KEY("leader", tree_of_node(scenario, episode->leader)),
+                  KEY("detect_ms", tree_of_between(before ? UINT64_MAX : episode->begin_ns,
+                                                   episode->decided_ns)),
+                  KEY("elect_ms", tree_of_between(episode->decided_ns, episode->elected_ns)),
+                  KEY("publish_ms", tree_of_between(episode->elected_ns, episode->published_ns)),
+                  KEY("produce_ms", tree_of_between(episode->end_ns, episode->produced_ns)),
+                  KEY("total_ms", tree_of_between(episode->begin_ns, episode->end_ns)),
+                  KEY("acked_ms", tree_of_between(episode->begin_ns, episode->acked_ns)));
 }
 
 void tree_add_partitions(cJSON *object, const struct run *run)
@@ -44,9 +35,8 @@ void tree_add_partitions(cJSON *object, const struct run *run)
     uint32_t count = measures_partitions(run->measures, &episodes);
     if (!count)
         return;
-    cJSON *partitions = cJSON_AddObjectToObject(object, "partitions");
-    tree_add_count(partitions, "episode_count", count);
-    cJSON *list = cJSON_AddArrayToObject(partitions, "episodes");
+    cJSON *list = cJSON_CreateArray();
     for (uint32_t i = 0; i < count && i < EPISODES_MAX; i++)
-        cJSON_AddItemToArray(list, tree_of_episode(run->scenario, &episodes[i]));
+        ADD_ITEM(list, tree_of_episode(run->scenario, &episodes[i]));
+    ADD_KEYS(object, KEY("partitions", OBJECT(KEY("episode_count", count), KEY("episodes", list))));
 }

@@ -1,9 +1,5 @@
 #include "sim/show/json/tree.h"
 
-#include <inttypes.h>
-#include <math.h>
-#include <stdlib.h>
-
 #include "sim/base/text.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/show/light.h"
@@ -13,6 +9,11 @@
 cJSON *tree_of_value(struct value value)
 {
     return value.known ? tree_of_number(value.number) : cJSON_CreateNull();
+}
+
+cJSON *tree_of_between(uint64_t from_ns, uint64_t to_ns)
+{
+    return tree_of_value(value_between(from_ns, to_ns));
 }
 
 void tree_add_value(cJSON *object, const char *name, struct value value)
@@ -53,63 +54,42 @@ void tree_add_hash(cJSON *object, const char *name, uint64_t hash)
 cJSON *tree_of_samples(const struct samples *samples)
 {
     static const char *const statistics[] = {"min", "max", "mean", "p50", "p90", "p99", "p999"};
-    cJSON *object = cJSON_CreateObject();
-    tree_add_count(object, "count", samples->count);
-    if (samples->unended)
-        tree_add_count(object, "unended", samples->unended);
+    cJSON *object =
+        OBJECT(KEY("count", samples->count), KEY_IF(samples->unended, "unended", samples->unended));
     for (size_t i = 0; i < countof(statistics); i++)
-        tree_add_value(object, statistics[i], sample_statistic(samples, statistics[i]));
+        ADD_KEYS(object,
+                 KEY(statistics[i], tree_of_value(sample_statistic(samples, statistics[i]))));
     return object;
 }
 
 cJSON *tree_of_finding(const struct expectation_result *finding)
 {
-    cJSON *object = cJSON_CreateObject();
-    cJSON_AddStringToObject(object, "metric", finding->expectation->text);
-    if (finding->bound) {
-        cJSON_AddStringToObject(object, "want", finding->bound->text);
-        tree_add_value(object, "got", finding->got);
-        if (finding->at_least)
-            cJSON_AddTrueToObject(object, "at_least");
-    } else {
-        cJSON_AddStringToObject(object, "want", finding->expectation->word);
-        cJSON_AddStringToObject(object, "got", finding->got_text);
-    }
-    if (finding->unchecked)
-        cJSON_AddNullToObject(object, "held");
-    else
-        cJSON_AddBoolToObject(object, "held", finding->held);
-    return object;
+    const struct bound *bound = finding->bound;
+    return OBJECT(KEY("metric", finding->expectation->text),
+                  KEY("want", bound ? bound->text : finding->expectation->word),
+                  KEY("got", bound ? tree_of_value(finding->got) : tree_of_text(finding->got_text)),
+                  KEY_IF(bound && finding->at_least, "at_least", finding->at_least),
+                  KEY_OR_NULL(!finding->unchecked, "held", finding->held));
 }
 
 cJSON *tree_of_harm(enum harm_id id, bool expected)
 {
-    cJSON *object = cJSON_CreateObject();
-    cJSON_AddStringToObject(object, "name", harm_at(id)->name);
-    cJSON_AddStringToObject(object, "title", harm_at(id)->title);
-    cJSON_AddBoolToObject(object, "expected", expected);
-    return object;
+    return OBJECT(KEY("name", harm_at(id)->name), KEY("title", harm_at(id)->title),
+                  KEY("expected", expected));
 }
 
 void tree_add_harms(cJSON *object, const struct run *run)
 {
     const struct account *account = &run->account;
-    struct judgement judgement = run_judgement(run);
-    judgement_add_json(&judgement, object);
-    judgement_close(&judgement);
-    cJSON_AddStringToObject(object, "light", light_name(run_verdict_colour(run)));
-    cJSON *list = cJSON_AddArrayToObject(object, "harms");
+    cJSON *harms = cJSON_CreateArray();
     for (uint32_t left = account->harms; left;) {
         enum harm_id id = harms_pop_most_serious(&left, account->outweighed);
-        struct text words = {0};
-        cJSON *item = tree_of_harm(id, harms_have(account->expected, id));
-        text_add(&words, "%s", account_harm_text(run, id));
-        cJSON_AddStringToObject(item, "text", text_of(&words));
-        cJSON_AddItemToArray(list, item);
-        text_close(&words);
+        ADD_ITEM(harms, ADD_KEYS(tree_of_harm(id, harms_have(account->expected, id)),
+                                 KEY("text", account_harm_text(run, id))));
     }
-    if (run_extra_time_ns(run))
-        tree_add_ms(object, "ran_on_ms", run_extra_time_ns(run));
+    ADD_KEYS(object, KEY("judgement", tree_of_judgement(run_judgement(run))),
+             KEY("light", light_name(run_verdict_colour(run))), KEY("harms", harms),
+             KEY_IF(run_extra_time_ns(run), "ran_on_ms", tree_of_ms(run_extra_time_ns(run))));
 }
 
 void tree_expect_harms(cJSON *plan, uint32_t harms)
@@ -117,7 +97,7 @@ void tree_expect_harms(cJSON *plan, uint32_t harms)
     cJSON_DeleteItemFromObjectCaseSensitive(plan, "expected_harms");
     cJSON *names = cJSON_AddArrayToObject(plan, "expected_harms");
     for (harms &= ~harms_implied(harms); harms; harms &= harms - 1)
-        cJSON_AddItemToArray(names, cJSON_CreateString(harm_at(harms_first_in_table(harms))->name));
+        ADD_ITEM(names, harm_at(harms_first_in_table(harms))->name);
 }
 
 void tree_print(const cJSON *tree, FILE *out)

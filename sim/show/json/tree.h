@@ -11,6 +11,8 @@
 
 /* Up to 6 decimals, null when it is not known or not finite. The caller owns it. */
 cJSON *tree_of_value(struct value value);
+/* The time in between, in ms; null if one of the two was not reached. */
+cJSON *tree_of_between(uint64_t from_ns, uint64_t to_ns);
 void tree_add_value(cJSON *object, const char *name, struct value value);
 void tree_add_number(cJSON *object, const char *name, double number);
 void tree_add_ms(cJSON *object, const char *name, uint64_t ns);
@@ -32,8 +34,8 @@ cJSON *tree_of_harm(enum harm_id id, bool expected);
 void tree_add_harms(cJSON *object, const struct run *run);
 /* Adds the list "objectives", if there are any. */
 void objectives_add_json(cJSON *object, const struct objective_answers *answers);
-/* Adds a confidence interval as [low, high], or null if it is unknown. */
-void tree_add_bounds(cJSON *object, const char *name, struct result_bounds bounds);
+/* Returns a confidence interval as [low, high], or null if it is unknown. */
+cJSON *tree_of_bounds(struct result_bounds bounds);
 /* Adds "results": convergence, term churn and failover. */
 void tree_add_results(cJSON *parent, const struct results *results);
 /* Adds a statistic such as p50 as NAME with the unit ("_ms" or ""), its confidence interval as
@@ -51,6 +53,8 @@ void tree_print(const cJSON *tree, FILE *out);
 /* A plan as people write it: what fits a line stands on one, items of the plan on one each. */
 void tree_write_plan(const cJSON *plan, struct text *text);
 
+/* The node's name, or null for node 0. */
+cJSON *tree_of_node(const struct scenario *scenario, uint32_t node);
 /* A list of the nodes' names. The caller owns it. */
 cJSON *tree_of_nodes(const struct scenario *scenario, const struct raft_set *nodes);
 /* Adds "actions": each action that began, the nodes that it hit, and whether it changed anything.

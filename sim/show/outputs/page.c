@@ -41,10 +41,9 @@ static void add_head(const struct page *page)
 {
     page_verdict(page);
     page_warn_of_scheduling_delays(page);
-    if (page->report->outcome) {
-        text_add(doc_paragraph(page->doc, "", 0), "%s", outcome_describe(page->report->outcome));
-        doc_paint(page->doc, page->report->outcome->sharing ? PAINT_NONE : PAINT_BAD);
-    }
+    if (page->report->outcome)
+        DOC_SAY(page->doc, outcome_describe(page->report->outcome),
+                .paint = page->report->outcome->sharing ? PAINT_NONE : PAINT_BAD);
     if (page->report->run->cluster->stream->judge.broken)
         doc_print(page->doc, "\n");
     page_violation(page);

@@ -62,20 +62,15 @@ struct slice {
 
 static cJSON *event_new(const char *phase, const char *name, const struct thread *thread)
 {
-    cJSON *event = cJSON_CreateObject();
-    must(event != NULL);
-    cJSON_AddStringToObject(event, "ph", phase);
-    cJSON_AddStringToObject(event, "name", name);
-    cJSON_AddNumberToObject(event, "pid", thread->process);
-    cJSON_AddNumberToObject(event, "tid", thread->number);
-    return event;
+    return OBJECT(KEY("ph", phase), KEY("name", name), KEY("pid", thread->process),
+                  KEY("tid", thread->number));
 }
 
 /* Serialises the event with its timestamp into the trace, and frees it. */
 static void add_event(struct trace *trace, uint64_t at_us, cJSON *event)
 {
     size_t begin = trace->text.count;
-    tree_add_count(event, "ts", at_us);
+    ADD_KEYS(event, KEY("ts", at_us));
     char *line = cJSON_PrintUnformatted(event);
     must(line != NULL);
     text_add(&trace->text, "%s", line);
@@ -91,12 +86,10 @@ static void name_thread_or_process(struct trace *trace, const struct thread *thr
 {
     bool process = thread->number == 0;
     cJSON *event = event_new("M", process ? "process_name" : "thread_name", thread);
-    cJSON_AddStringToObject(cJSON_AddObjectToObject(event, "args"), "name", name);
-    add_event(trace, 0, event);
+    add_event(trace, 0, ADD_KEYS(event, KEY("args", OBJECT(KEY("name", name)))));
     event = event_new("M", process ? "process_sort_index" : "thread_sort_index", thread);
-    cJSON_AddNumberToObject(cJSON_AddObjectToObject(event, "args"), "sort_index",
-                            process ? thread->process : thread->number);
-    add_event(trace, 0, event);
+    uint32_t index = process ? thread->process : thread->number;
+    add_event(trace, 0, ADD_KEYS(event, KEY("args", OBJECT(KEY("sort_index", index)))));
 }
 
 /* Reserves a thread of the track from `from_ns` to `to_ns`, and adds one if none is free. */
@@ -107,16 +100,12 @@ static const struct thread *reserve_thread(struct trace *trace, struct track *tr
     while (at < track->count && track->threads[at].free_us > from_ns / NS_PER_US)
         at++;
     if (at == track->count) {
-        struct text name = {0};
         track->threads =
             make_room(track->threads, &track->room, track->count + 1, sizeof *track->threads);
         track->threads[track->count++] =
             (struct thread){.process = track->process, .number = ++trace->threads};
-        text_add(&name, "%s", track->name.text);
-        if (at > 0)
-            text_add(&name, " %zu", at + 1);
-        name_thread_or_process(trace, &track->threads[at], text_of(&name));
-        text_close(&name);
+        name_thread_or_process(trace, &track->threads[at],
+                               str("%s%s", track->name.text, IF(at > 0, " %zu", at + 1)));
     }
     track->threads[at].free_us = to_ns / NS_PER_US;
     return &track->threads[at];
@@ -127,9 +116,7 @@ static void add_slice(struct trace *trace, const struct thread *thread, const ch
 {
     uint64_t from_us = slice.from_ns / NS_PER_US, to_us = slice.to_ns / NS_PER_US;
     cJSON *event = event_new("X", name, thread);
-    tree_add_count(event, "dur", to_us - from_us);
-    if (slice.args)
-        cJSON_AddItemToObject(event, "args", slice.args);
+    ADD_KEYS(event, KEY("dur", to_us - from_us), KEY("args", slice.args));
     add_event(trace, from_us, event);
 }
 
@@ -143,7 +130,7 @@ static void add_instant_event(struct trace *trace, struct track *track, const ch
                               uint64_t at_ns)
 {
     cJSON *event = event_new("i", name, reserve_thread(trace, track, at_ns, at_ns));
-    cJSON_AddStringToObject(event, "s", "t");
+    ADD_KEYS(event, KEY("s", "t"));
     add_event(trace, at_ns / NS_PER_US, event);
 }
 
@@ -158,18 +145,15 @@ static uint64_t clamp_to_run_end(const struct trace *trace, uint64_t end_ns)
 /* Adds a slice for the outage. If it ended in an election, adds a nested slice for each phase. */
 static void add_outage(struct trace *trace, struct track *track, const struct episode *outage)
 {
-    struct text name = {0};
     struct slice slice = {outage->begin_ns, clamp_to_run_end(trace, outage->end_ns), NULL};
     const struct thread *thread = reserve_thread(trace, track, slice.from_ns, slice.to_ns);
-    text_add(&name, "no working leader: %s", cause_name(outage->cause));
-    add_slice(trace, thread, text_of(&name), slice);
+    add_slice(trace, thread, str("no working leader: %s", cause_name(outage->cause)), slice);
     for (enum phase phase = 0; outage->outcome == OUTCOME_ELECTED && phase < PHASE_COUNT; phase++) {
         uint64_t from_ns = phase_begins_ns(outage, phase);
         uint64_t to_ns = phase_begins_ns(outage, phase + 1);
         if (from_ns < to_ns && to_ns <= outage->end_ns)
             add_slice(trace, thread, phase_words(phase), (struct slice){from_ns, to_ns, NULL});
     }
-    text_close(&name);
 }
 
 static void add_fault_slices(struct trace *trace, struct track *track)
@@ -182,11 +166,8 @@ static void add_fault_slices(struct trace *trace, struct track *track)
         const struct deed *fault = &trace->report->run->cluster->deeds[spans[i].number];
         uint64_t end_ns =
             deed_is_lasting(fault) ? clamp_to_run_end(trace, spans[i].end_ns) : spans[i].begin_ns;
-        struct text name = {0};
-        text_add(&name, "%s", deed_text(&page, fault));
-        add_track_slice(trace, track, text_of(&name),
+        add_track_slice(trace, track, deed_text(&page, fault),
                         (struct slice){spans[i].begin_ns, end_ns, NULL});
-        text_close(&name);
     }
 }
 
@@ -219,10 +200,8 @@ static void add_role_slices(struct trace *trace, struct track *track, uint32_t n
     for (size_t i = 0; i < lane->count; i++) {
         const struct look_change *change = &lane->items[i];
         uint64_t end_ns = clamp_to_run_end(trace, i + 1 < lane->count ? change[1].at_ns : NS_MAX);
-        struct text name = {0};
-        text_add(&name, "%s, term %" PRIu64, look_name(change->look), change->term);
-        add_track_slice(trace, track, text_of(&name), (struct slice){change->at_ns, end_ns, NULL});
-        text_close(&name);
+        const char *name = str("%s, term %" PRIu64, look_name(change->look), change->term);
+        add_track_slice(trace, track, name, (struct slice){change->at_ns, end_ns, NULL});
     }
 }
 
@@ -234,18 +213,14 @@ static void add_campaign_slices(struct trace *trace, struct track *track, uint32
         const struct campaign *campaign = &campaigns[i];
         if (campaign->node != node)
             continue;
-        struct text name = {0};
-        cJSON *args = cJSON_CreateObject();
-        text_add(&name, "%s in term %" PRIu64 ": gets %u, needs %u",
-                 campaign->prevote ? "asks for pre-votes" : "asks for votes", campaign->term,
-                 raft_set_count(&campaign->votes), campaign->voters / 2 + 1);
-        if (campaign->ended && !campaign->won)
-            text_add(&name, " (%s)", failure_name(campaign->failure));
-        cJSON_AddStringToObject(args, "trigger", trigger_name(campaign->trigger));
+        cJSON *args = OBJECT(KEY("trigger", trigger_name(campaign->trigger)));
+        const char *name =
+            str("%s in term %" PRIu64 ": gets %u, needs %u%s",
+                campaign->prevote ? "asks for pre-votes" : "asks for votes", campaign->term,
+                raft_set_count(&campaign->votes), campaign->voters / 2 + 1,
+                IF(campaign->ended && !campaign->won, " (%s)", failure_name(campaign->failure)));
         uint64_t end_ns = clamp_to_run_end(trace, campaign->ended ? campaign->ended_ns : NS_MAX);
-        add_track_slice(trace, track, text_of(&name),
-                        (struct slice){campaign->at_ns, end_ns, args});
-        text_close(&name);
+        add_track_slice(trace, track, name, (struct slice){campaign->at_ns, end_ns, args});
     }
 }
 
@@ -306,10 +281,8 @@ static void add_arrow(struct trace *trace, const struct thread *thread, size_t a
         (!begins && !recorded_event->cause))
         return;
     cJSON *event = event_new(begins ? "s" : "f", "message", thread);
-    cJSON_AddStringToObject(event, "cat", "message");
-    tree_add_count(event, "id", begins ? at + 1 : recorded_event->cause);
-    if (!begins)
-        cJSON_AddStringToObject(event, "bp", "e");
+    ADD_KEYS(event, KEY("cat", "message"), KEY("id", begins ? at + 1 : recorded_event->cause),
+             KEY_IF(!begins, "bp", "e"));
     add_event(trace, recorded_event->record.at_ns / NS_PER_US, event);
 }
 
@@ -334,7 +307,7 @@ static void add_node_step_slice(struct trace *trace, struct track *track, size_t
             continue;
         text_clear(&text);
         describe_trace_event(trace, &recorded_events[end].record, &text);
-        cJSON_AddItemToArray(records, cJSON_CreateString(text_of(&text)));
+        ADD_ITEM(records, text_of(&text));
         if (event_importance(&recorded_events[end]) > event_importance(best))
             best = &recorded_events[end];
     }
@@ -373,11 +346,12 @@ static void add_lost_messages(struct trace *trace, struct track *track, uint32_t
         const struct record *record = &trace->recording->recorded_events[i].record;
         if (record->kind != RECORD_LOST || record->node != node)
             continue;
-        struct text name = {0};
-        text_add(&name, "%s to %s lost: %s", raft_message_name(record->message),
-                 trace->scenario->nodes[record->peer].name, record_detail_name(record));
-        add_instant_event(trace, track, text_of(&name), record->at_ns);
-        text_close(&name);
+        struct str_scope scope = str_scope_begin();
+        const char *name =
+            str("%s to %s lost: %s", raft_message_name(record->message),
+                trace->scenario->nodes[record->peer].name, record_detail_name(record));
+        add_instant_event(trace, track, name, record->at_ns);
+        str_scope_end(scope);
     }
 }
 
@@ -444,12 +418,10 @@ static void add_node_tracks(struct trace *trace, uint32_t node)
 static void add_leader_slice(struct trace *trace, struct track *track,
                              const struct partition_episode *last, uint64_t next_ns)
 {
-    struct text name = {0};
     if (last && last->outcome != PARTITION_OPEN && last->leader) {
-        text_add(&name, "%s leads", trace->scenario->nodes[last->leader].name);
-        add_track_slice(trace, track, text_of(&name), (struct slice){last->end_ns, next_ns, NULL});
+        add_track_slice(trace, track, str("%s leads", trace->scenario->nodes[last->leader].name),
+                        (struct slice){last->end_ns, next_ns, NULL});
     }
-    text_close(&name);
 }
 
 /* Adds a track for each partition, with slices for its leaders and for the outages between them. */
@@ -471,14 +443,12 @@ static void add_partition_tracks(struct trace *trace)
         struct track *track = &tracks[outage->partition];
         if (outage->outcome == PARTITION_KEPT)
             continue;
-        struct text name = {0};
         add_leader_slice(trace, track, last[outage->partition], outage->begin_ns);
-        text_add(&name, "no leader: ");
-        text_add(&name, "%s", partition_loss_text(trace->report->run->cluster, outage));
+        const char *name =
+            str("no leader: %s", partition_loss_text(trace->report->run->cluster, outage));
         add_track_slice(
-            trace, track, text_of(&name),
+            trace, track, name,
             (struct slice){outage->begin_ns, clamp_to_run_end(trace, outage->end_ns), NULL});
-        text_close(&name);
         last[outage->partition] = outage;
     }
     for (uint32_t i = 0; i < partitions; i++) {
@@ -502,19 +472,14 @@ static int compare_by_time(const void *a, const void *b)
 static void write_header(const struct trace *trace, FILE *out)
 {
     const struct run *run = trace->report->run;
-    struct text replay = {0};
-    cJSON *about = cJSON_CreateObject();
-    text_add(&replay, "%s", report_replay(trace->report));
-    cJSON_AddStringToObject(about, "scenario", trace->scenario->name);
-    tree_add_count(about, "seed", run->seed);
-    cJSON_AddStringToObject(about, "verdict", verdict_name(run_verdict_with_objectives(run)));
-    cJSON_AddStringToObject(about, "replay", text_of(&replay));
+    cJSON *about = OBJECT(KEY("scenario", trace->scenario->name), KEY("seed", run->seed),
+                          KEY("verdict", verdict_name(run_verdict_with_objectives(run))),
+                          KEY("replay", report_replay(trace->report)));
     char *text = cJSON_PrintUnformatted(about);
     must(text != NULL);
     fprintf(out, "{\"displayTimeUnit\":\"ms\",\"otherData\":%s,\"traceEvents\":[", text);
     cJSON_free(text);
     cJSON_Delete(about);
-    text_close(&replay);
 }
 
 static void write_trace(const struct report *report, FILE *out)

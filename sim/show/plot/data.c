@@ -74,7 +74,7 @@ static size_t add_fault(struct plot *plot, const struct span *spans, size_t coun
     *fault = (struct plot_fault){.begin_ns = spans[0].begin_ns, .end_ns = end_ns};
     if (end_ns > plot->report->run->simulated_ns)
         fault->end_ns = plot->report->run->simulated_ns;
-    text_add(&fault->label, "%s", deed_text(&page, &joined));
+    fault->label = deed_text(&page, &joined);
     return used;
 }
 
@@ -82,7 +82,7 @@ static size_t add_fault(struct plot *plot, const struct span *spans, size_t coun
  * from .. to, the columns of the bar, to those of both. */
 static void place_label(const struct plot *plot, struct plot_fault *fault, double *from, double *to)
 {
-    double width = (double)(PLOT_LETTER * (text_width(text_of(&fault->label)) + 2));
+    double width = (double)(PLOT_LETTER * (text_width(fault->label) + 2));
     bool inside = *from + width <= *to, after = *to + width <= PLOT_RIGHT;
     bool before = *from - width >= PLOT_LEFT;
     fault->leftward = !inside && !after;
@@ -195,8 +195,6 @@ void plot_open(struct plot *plot, const struct report *report)
 
 void plot_close(struct plot *plot)
 {
-    for (size_t i = 0; i < plot->fault_count; i++)
-        text_close(&plot->faults[i].label);
     free(plot->faults);
     free(plot->readings);
     free_led_partitions(&plot->led);
@@ -286,7 +284,7 @@ static void fault_data(const struct plot *plot, bool labels, FILE *out)
             fprintf(out, "%.9f %.9f %u\n", from, to, row);
         } else if (plot->named) {
             fprintf(out, "%.9f %u %d ", plot_seconds(fault->label_ns), row, fault->leftward);
-            draw_words(text_of(&fault->label), out);
+            draw_words(fault->label, out);
             fputc('\n', out);
         }
     }

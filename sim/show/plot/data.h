@@ -18,7 +18,7 @@ struct plot {
         uint32_t row;      /* above the lanes, 0 the highest */
         uint64_t label_ns; /* where its label begins or, if `leftward`, ends */
         bool leftward;
-        struct text label;
+        const char *label;
     } * faults;
     size_t fault_count, fault_room;
     uint32_t rows;

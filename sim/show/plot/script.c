@@ -65,11 +65,8 @@ static double above(const struct sheet *sheet, uint32_t y)
 static void put(const struct sheet *sheet, uint32_t x, uint32_t y, const char *words,
                 const char *how)
 {
-    struct text quoted = {0};
-    draw_quoted(words, &quoted);
-    fprintf(sheet->out, "set label %s at screen %.4f, screen %.4f %s\n", text_of(&quoted),
+    fprintf(sheet->out, "set label %s at screen %.4f, screen %.4f %s\n", draw_quoted(words),
             across(x), above(sheet, y), how);
-    text_close(&quoted);
 }
 
 /* The next diagram lies between these heights. */
@@ -101,31 +98,26 @@ static struct short_text filling(const struct look_style *style)
 
 /* ---- its parts, from top to bottom ---- */
 
-/* The verdict, then the harms, the gravest first. Returns where its second line begins, which is
- * its end if one line holds it. */
-static size_t subtitle_text(const struct run *run, struct text *text)
+/* The verdict, then the harms, the gravest first. Returns one or two lines. */
+static struct strs subtitle_lines(const struct run *run)
 {
     struct judgement judgement = run_judgement(run);
-    text_add(text, "%s", judgement_line(&judgement));
-    for (uint32_t left = run_further_harms(run); left;) {
-        text_add(text, "; ");
-        text_add(text, "%s",
+    struct strs parts = STRS(judgement_line(&judgement));
+    for (uint32_t left = run_further_harms(run); left;)
+        strs_add(&parts,
                  account_harm_text(run, harms_pop_most_serious(&left, run->account.outweighed)));
-    }
-    judgement_close(&judgement);
-    size_t end = text_fitting(text_of(text), SUBTITLE_COLUMNS);
-    while (end < text->count && text->data[end - 1] != ' ')
+    const char *all = strs_join(parts, "; ");
+    size_t end = text_fitting(all, SUBTITLE_COLUMNS);
+    while (all[end] && all[end - 1] != ' ')
         end--;
-    return end;
+    struct text rest = {0};
+    draw_clipped(all + end, SUBTITLE_COLUMNS, &rest);
+    return STRS(str("%.*s", (int)end, all), str_take(&rest));
 }
 
 static uint32_t head_height(const struct run *run)
 {
-    struct text text = {0};
-    size_t second = subtitle_text(run, &text);
-    uint32_t height = HEAD + (second < text.count ? SUBTITLE_ROW : 0);
-    text_close(&text);
-    return height;
+    return HEAD + (subtitle_lines(run).count > 1 ? SUBTITLE_ROW : 0);
 }
 
 static void subtitle(const struct sheet *sheet)
@@ -136,42 +128,28 @@ static void subtitle(const struct sheet *sheet)
         [LIGHT_RED] = "left font ',10' tc rgb '#b3261e'",
     };
     const struct run *run = sheet->plot->report->run;
-    struct text text = {0}, line = {0};
-    size_t second = subtitle_text(run, &text);
-    text_bytes(&line, text.data, second);
-    put(sheet, MARGIN, SUBTITLE, text_of(&line), styles[run_verdict_colour(run)]);
-    text_clear(&line);
-    draw_clipped(text.data + second, SUBTITLE_COLUMNS, &line);
-    if (line.count)
-        put(sheet, MARGIN, SUBTITLE + SUBTITLE_ROW, text_of(&line),
+    struct strs lines = subtitle_lines(run);
+    for (uint32_t i = 0; i < lines.count; i++)
+        put(sheet, MARGIN, SUBTITLE + i * SUBTITLE_ROW, lines.items[i],
             styles[run_verdict_colour(run)]);
-    text_close(&text);
-    text_close(&line);
 }
 
 static void title(const struct sheet *sheet)
 {
     const struct run *run = sheet->plot->report->run;
     const struct scenario *scenario = run->scenario;
-    struct text text = {0}, name = {0};
+    struct text name = {0};
     draw_clipped(scenario->name, TITLE_COLUMNS - 24, &name);
-    text_add(&text, "%s, seed %" PRIu64, text_of(&name), run->seed);
-    put(sheet, MARGIN, TITLE, text_of(&text), "left font ',14'");
+    put(sheet, MARGIN, TITLE, str("%s, seed %" PRIu64, str_take(&name), run->seed),
+        "left font ',14'");
     subtitle(sheet);
-    text_clear(&text);
-    text_add(&text, "%s simulated", short_span(run->simulated_ns).text);
-    text_add(&text, "; %u node%s", scenario->node_count, scenario->node_count == 1 ? "" : "s");
-    if (scenario->preset)
-        text_add(&text, ", preset %s", scenario->preset);
-    size_t needed = text.count;
-    text_add(&text, ", %s events, trace %016" PRIx64, short_count(run->events).text,
-             run->trace_hash);
-    if (text.count > SUBTITLE_COLUMNS)
-        text.data[text.count = needed] = '\0';
-    put(sheet, MARGIN, sheet->faults - SUBTITLE_ROW, text_of(&text),
+    const char *needed = str("%s simulated; %s%s", str_span(run->simulated_ns),
+                             str_counted(scenario->node_count, "node"),
+                             IF(scenario->preset, ", preset %s", scenario->preset));
+    const char *all =
+        str("%s, %s events, trace %016" PRIx64, needed, str_count(run->events), run->trace_hash);
+    put(sheet, MARGIN, sheet->faults - SUBTITLE_ROW, strlen(all) > SUBTITLE_COLUMNS ? needed : all,
         "left font ',10' tc rgb '" GREY "'");
-    text_close(&name);
-    text_close(&text);
 }
 
 static bool any_label(const struct plot *plot, bool leftward)
@@ -210,20 +188,19 @@ static void lanes(const struct sheet *sheet)
     const struct plot *plot = sheet->plot;
     const struct scenario *scenario = plot->report->run->scenario;
     begin_panel(sheet, sheet->lanes, sheet->terms - GAP);
-    struct text caption = {0}, top = {0};
-    text_add(&caption, scenario->layout.partition_count ? "role in the quorum" : "node");
-    if (plot->lane_count < scenario->node_count)
-        text_add(&caption, " (the %u of %u with the most changes)", plot->lane_count,
-                 scenario->node_count);
-    put(sheet, MARGIN - 4, (sheet->lanes + sheet->terms - GAP) / 2, text_of(&caption),
+    const char *caption =
+        str("%s%s", scenario->layout.partition_count ? "role in the quorum" : "node",
+            IF(plot->lane_count < scenario->node_count, " (the %u of %u with the most changes)",
+               plot->lane_count, scenario->node_count));
+    put(sheet, MARGIN - 4, (sheet->lanes + sheet->terms - GAP) / 2, caption,
         "center rotate font ',10'");
     for (uint32_t i = 0; i < plot->lane_count; i++)
         put(sheet, PLOT_LEFT - 8, sheet->lanes + i * sheet->lane + sheet->lane / 2,
             short_name(scenario->nodes[plot->lanes[i]].name, NAME_COLUMNS).text,
             "right font ',11'");
-    text_add(&top, "%u.5", plot->lane_count);
-    fprintf(sheet->out, "set yrange [0.5:%s]\nunset ytics\n", text_of(&top));
-    begin_plot(sheet, "0.5", text_of(&top));
+    const char *top = str("%u.5", plot->lane_count);
+    fprintf(sheet->out, "set yrange [0.5:%s]\nunset ytics\n", top);
+    begin_plot(sheet, "0.5", top);
     const char *join = "";
     for (size_t i = 0; i < countof(order); i++) {
         const struct look_style *style = look_style(order[i]);
@@ -236,8 +213,6 @@ static void lanes(const struct sheet *sheet)
         join = ", \\\n     ";
     }
     fprintf(sheet->out, "%s\nunset label\n", *join ? "" : "NaN");
-    text_close(&caption);
-    text_close(&top);
 }
 
 /* How many partitions lacked a leader or replicas: a panel for each kind that occurred. */
@@ -250,23 +225,20 @@ static void gauges(const struct sheet *sheet)
     uint32_t y = sheet->gauges;
     for (enum isr_gauge gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++) {
         uint32_t most = sheet->plot->most[gauge];
-        struct text top = {0};
         if (!most)
             continue;
         begin_panel(sheet, y + HEADING, y + GAUGE - GAP / 2);
-        text_add(&top, "%s (partitions)", isr_gauge_words(gauge));
-        put(sheet, PLOT_LEFT, y + HEADING / 2, text_of(&top), "left front font ',10'");
-        text_clear(&top);
-        text_add(&top, "%.2f", most * 1.1);
+        put(sheet, PLOT_LEFT, y + HEADING / 2, str("%s (partitions)", isr_gauge_words(gauge)),
+            "left front font ',10'");
+        const char *top = str("%.2f", most * 1.1);
         fprintf(sheet->out,
-                "set yrange [0:%s]\nset ytics (0, %" PRIu32 ") nomirror out font ',10'\n",
-                text_of(&top), most);
-        begin_plot(sheet, "0", text_of(&top));
+                "set yrange [0:%s]\nset ytics (0, %" PRIu32 ") nomirror out font ',10'\n", top,
+                most);
+        begin_plot(sheet, "0", top);
         fprintf(sheet->out,
                 "data index %d using 1:%d with fillsteps fs solid 0.6 lc rgb '%s'\nunset label\n",
                 BLOCK_PARTITIONS, (int)gauge + 2, colours[gauge]);
         y += GAUGE;
-        text_close(&top);
     }
 }
 
@@ -276,28 +248,23 @@ static void brokers(const struct sheet *sheet)
     const struct led *led = &sheet->plot->led;
     const struct scenario *scenario = sheet->plot->report->run->scenario;
     uint32_t top = sheet->led + HEADING;
-    struct text words = {0};
     if (!led->count)
         return;
     begin_panel(sheet, top, top + led->lane_count * LED_LANE);
-    text_add(&words, "led by each broker (partitions)");
-    if (led->omitted)
-        text_add(&words, ", %u with fewer changes omitted", led->omitted);
-    put(sheet, PLOT_LEFT, sheet->led + HEADING / 2, text_of(&words), "left font ',10'");
+    const char *words = str("led by each broker (partitions)%s",
+                            IF(led->omitted, ", %u with fewer changes omitted", led->omitted));
+    put(sheet, PLOT_LEFT, sheet->led + HEADING / 2, words, "left font ',10'");
     for (uint32_t i = 0; i < led->lane_count; i++)
         put(sheet, PLOT_LEFT - 8, top + i * LED_LANE + LED_LANE / 2,
             short_name(scenario->nodes[led->brokers[i]].name, NAME_COLUMNS).text,
             "right font ',11'");
-    text_clear(&words);
-    text_add(&words, "%u", led->lane_count);
     fprintf(sheet->out, "set yrange [%u:0]\nunset ytics\n", led->lane_count);
-    begin_plot(sheet, "0", text_of(&words));
+    begin_plot(sheet, "0", str("%u", led->lane_count));
     fprintf(sheet->out,
             "data index %d using 1:3:1:2:($3+1):($3+1-0.85*$4/%u) with boxxyerror lc rgb '#8fd3bf' "
             "fs solid noborder, \\\n     data index %d using 1:($3+0.55):($5>0?strcol(4):'') "
             "with labels left offset 0.3,0 font ',10'\nunset label\n",
             BLOCK_LED, led->most, BLOCK_LED);
-    text_close(&words);
 }
 
 static uint64_t highest_term(const struct plot *plot)
@@ -321,20 +288,18 @@ static uint64_t term_step(uint64_t term)
 static void terms(const struct sheet *sheet)
 {
     uint64_t highest = highest_term(sheet->plot);
-    struct text top = {0};
     begin_panel(sheet, sheet->terms, sheet->terms + TERMS);
     put(sheet, MARGIN - 4, sheet->terms + TERMS / 2,
         scenario_is_kraft(sheet->plot->report->run->scenario) ? "highest epoch" : "highest term",
         "center rotate font ',10'");
-    text_add(&top, "%.3f", (double)(highest ? highest : 1) * 1.12);
+    const char *top = str("%.3f", (double)(highest ? highest : 1) * 1.12);
     fprintf(sheet->out,
             "set yrange [0:%s]\nset ytics 0,%" PRIu64 " nomirror out scale 0.6 font ',10'\n"
             "set xtics nomirror out scale 0.6 font ',10' format '%%g'\n"
             "set xlabel 'simulated time (s)' offset 0,0.5 font ',10'\n",
-            text_of(&top), term_step(highest));
-    begin_plot(sheet, "0", text_of(&top));
+            top, term_step(highest));
+    begin_plot(sheet, "0", top);
     fprintf(sheet->out, "data index %d using 1:2 with steps lw 2 lc rgb '#009e73'\n", BLOCK_TERMS);
-    text_close(&top);
 }
 
 /* ---- the legend: only what occurs ---- */
@@ -410,11 +375,9 @@ static void foot(const struct sheet *sheet)
 {
     uint32_t y = sheet->end - foot_rows(sheet) * FOOT_ROW - FOOT_ROW / 2;
     for (const char *line = text_of(&sheet->foot), *end; *line; line = end + 1, y += FOOT_ROW) {
-        struct text words = {0};
         end = strchr(line, '\n');
-        text_bytes(&words, line, (size_t)(end - line));
-        put(sheet, MARGIN, y, text_of(&words), "left font 'DejaVu Sans Mono,9' tc rgb '" GREY "'");
-        text_close(&words);
+        put(sheet, MARGIN, y, str("%.*s", (int)(end - line), line),
+            "left font 'DejaVu Sans Mono,9' tc rgb '" GREY "'");
     }
 }
 
@@ -422,10 +385,7 @@ static void foot(const struct sheet *sheet)
 
 static void arrange(struct sheet *sheet)
 {
-    struct text command = {0};
-    text_add(&command, "%s", report_replay(sheet->plot->report));
-    add_command(&sheet->foot, "again  ", text_of(&command), COMMAND_COLUMNS);
-    text_close(&command);
+    add_command(&sheet->foot, "again  ", report_replay(sheet->plot->report), COMMAND_COLUMNS);
     uint32_t rows = plot_rows(sheet->plot);
     sheet->faults = head_height(sheet->plot->report->run);
     sheet->gauges = sheet->lanes = sheet->faults + (rows ? rows * ROW + 4 : 0);

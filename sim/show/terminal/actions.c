@@ -22,8 +22,8 @@ static bool names_leader(const struct scenario *scenario, const struct deed *dee
            has_leader_but_not_all(scenario, deed, &deed->to);
 }
 
-/* Adds the role that the action's node had, or names the leader among several nodes. */
-static void add_role(const struct page *page, const struct deed *deed, struct text *text)
+/* Returns the role that the action's node had, or names the leader among several nodes. */
+static const char *role_text(const struct page *page, const struct deed *deed)
 {
     const struct scenario *scenario = page->scenario;
     const struct targets *aim = scenario->items[deed->item].subject;
@@ -31,30 +31,23 @@ static void add_role(const struct page *page, const struct deed *deed, struct te
     const char *leader = scenario->elector ? "the active controller" : "the leader";
     uint32_t count = raft_set_count(&deed->hit);
     if (count == 1 && only && only->kind == TARGET_PARTITION_LEADER)
-        text_add(text, " (the leader of %s)", partition_name(scenario, only->partition).text);
-    else if (count == 1 && raft_set_has(&deed->hit, deed->leader))
-        text_add(text, " (%s)", leader);
-    else if (count == 1 && only && only->kind == TARGET_FOLLOWER)
-        text_add(text, " (a follower)");
-    else if (names_leader(scenario, deed))
-        text_add(text, " (%s is %s)", page_node(page, deed->leader).text, leader);
+        return str(" (the leader of %s)", partition_name(scenario, only->partition).text);
+    if (count == 1 && raft_set_has(&deed->hit, deed->leader))
+        return str(" (%s)", leader);
+    if (count == 1 && only && only->kind == TARGET_FOLLOWER)
+        return " (a follower)";
+    return IF(names_leader(scenario, deed), " (%s is %s)", page_node(page, deed->leader).text,
+              leader);
 }
 
 static void add_row(const struct page *page, const struct deed *deed)
 {
-    const struct cluster_state *cluster = page->report->run->cluster;
-    struct text label = {0};
-    text_add(&label, "%*s", WORDS_COLUMN - 2, short_whole_ms(deed->began_ns).text);
-    struct text *text = doc_paragraph(page->doc, text_of(&label), WORDS_COLUMN);
-    text_close(&label);
-    text_add(text, "%s", deed_text(page, deed));
-    add_role(page, deed, text);
-    if (deed_is_lasting(deed)) {
-        text_add(text, ", ");
-        deed_end_text(page, deed, text);
-    }
-    if (action_changed(cluster, deed) == CHANGED_NOTHING)
-        text_add(text, "; changed nothing");
+    bool idle = action_changed(page->report->run->cluster, deed) == CHANGED_NOTHING;
+    const char *words = JOIN("", deed_text(page, deed), role_text(page, deed),
+                             IF(deed_is_lasting(deed), ", %s", deed_end_text(page, deed)),
+                             IF(idle, "; changed nothing"));
+    DOC_SAY(page->doc, words, .indent = WORDS_COLUMN,
+            .label = str("%*s", WORDS_COLUMN - 2, short_whole_ms(deed->began_ns).text));
 }
 
 void page_actions(const struct page *page)
@@ -64,12 +57,11 @@ void page_actions(const struct page *page)
     uint32_t shown = cluster->deed_count > most + 1 ? most : cluster->deed_count;
     if (!shown)
         return;
-    doc_heading(page->doc, "ACTIONS");
-    doc_print(page->doc, "\n");
+    DOC_SECTION(page->doc, "ACTIONS");
     for (uint32_t i = 0; i < shown; i++)
         add_row(page, &cluster->deeds[i]);
     if (shown < cluster->deed_count)
         doc_print(page->doc, "%*s.. %s more%s\n", WORDS_COLUMN, "",
-                  short_count(cluster->deed_count - shown).text,
+                  str_count(cluster->deed_count - shown),
                   page->doc->format == DOC_TEXT ? "; --format json lists all" : "");
 }

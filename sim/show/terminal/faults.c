@@ -1,5 +1,3 @@
-#include <string.h>
-
 #include "sim/cluster/sets.h"
 #include "sim/show/terminal/picture.h"
 
@@ -28,19 +26,11 @@ size_t deeds_join(const struct cluster_state *cluster, const struct span *spans,
     return used;
 }
 
-/* Adds what the first span and those that join it did; returns how many they are. */
-static size_t add_joined(const struct page *page, const struct span *spans, size_t count,
-                         struct text *text)
+/* Says what the action did, and until when. */
+static const char *fault_label(const struct page *page, const struct deed *deed)
 {
-    struct deed joined;
-    size_t used = deeds_join(page->report->run->cluster, spans, count, &joined);
-    text_add(text, "%s", deed_text(page, &joined));
-    if (deed_is_lasting(&joined)) {
-        text_add(text, " (");
-        deed_end_text(page, &joined, text);
-        text_add(text, ")");
-    }
-    return used;
+    return str("%s%s", deed_text(page, deed),
+               IF(deed_is_lasting(deed), " (%s)", deed_end_text(page, deed)));
 }
 
 /* The mark stands at its time; the words beside it, on the side where there is room. */
@@ -79,15 +69,14 @@ void picture_faults(const struct page *page, const struct scope *scope)
         used = 1;
         if (!in_scope(page, scope, &spans[i]))
             continue;
-        struct text words = {0};
-        used = add_joined(page, spans + i, count - i, &words);
+        struct deed joined;
+        used = deeds_join(page->report->run->cluster, spans + i, count - i, &joined);
         if (lines++ < LINES_MAX)
             fault_line(page, scope_column(scope, spans[i].begin_ns),
-                       spans[i].begin_ns < scope->from_ns ? '<' : '^', text_of(&words));
+                       spans[i].begin_ns < scope->from_ns ? '<' : '^', fault_label(page, &joined));
         else
             more += used;
-        text_close(&words);
     }
     if (more)
-        doc_print(page->doc, "  .. %s more actions\n", short_count(more).text);
+        doc_print(page->doc, "  .. %s more actions\n", str_count(more));
 }

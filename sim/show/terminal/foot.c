@@ -15,45 +15,37 @@ static bool make_can(const struct page *page)
 }
 
 /* The file as make finds it: scenarios/ may be left out. */
-static void add_make(const struct page *page, const char *target, struct text *text)
+static const char *make_command(const struct page *page, const char *target)
 {
     const char *file = page->scenario->file;
-    text_add(text, "make %s SCENARIO=", target);
-    text_shell(text, starts_with(file, "scenarios/") ? strchr(file, '/') + 1 : file);
-    text_add(text, " SEED=%" PRIu64, page->report->run->seed);
+    return str("make %s SCENARIO=%s SEED=%" PRIu64, target,
+               str_shell(starts_with(file, "scenarios/") ? strchr(file, '/') + 1 : file),
+               page->report->run->seed);
+}
+
+static const char *plot_command(const struct page *page)
+{
+    return make_can(page) ? make_command(page, "plot") : page_seed_command(page, "plot");
 }
 
 /* Any other verdict than PASS has its next command at the top of the page. */
 static void brief_foot(const struct page *page)
 {
-    if (run_verdict_colour(page->report->run) != LIGHT_GREEN)
-        return;
-    doc_print(page->doc, "\n");
-    if (make_can(page))
-        add_make(page, "plot", doc_command(page->doc, "plot", 11));
-    else
-        page_command(page, "plot", page_seed_command(page, "plot"));
+    if (run_verdict_colour(page->report->run) == LIGHT_GREEN)
+        page_command(page, "\nplot", plot_command(page));
 }
 
 static void all_commands(const struct page *page)
 {
-    if (make_can(page))
-        add_make(page, "sim", doc_command(page->doc, "again", 11));
-    else
-        page_command(page, "again", report_replay(page->report));
+    const char *replay = report_replay(page->report);
+    struct text name = {0};
+    text_file_name(&name, page->scenario->given_name);
+    page_command(page, "again", make_can(page) ? make_command(page, "sim") : replay);
     page_command(page, "why", page_seed_command(page, "explain"));
-    struct text *trace = doc_command(page->doc, "trace", 11);
-    text_add(trace, "%s", report_replay(page->report));
-    text_add(trace, " --trace ");
-    text_file_name(trace, page->scenario->given_name);
-    text_add(trace, ".jsonl");
-    if (make_can(page))
-        add_make(page, "plot", doc_command(page->doc, "plot", 11));
-    else
-        page_command(page, "plot", page_seed_command(page, "plot"));
-    struct text *sweep = doc_command(page->doc, "how often", 11);
-    text_add(sweep, "%s", report_command(page->report, "sweep"));
-    text_add(sweep, " --seeds 1..%d", SWEEP_SEEDS);
+    page_command(page, "trace", str("%s --trace %s.jsonl", replay, str_take(&name)));
+    page_command(page, "plot", plot_command(page));
+    page_command(page, "how often",
+                 str("%s --seeds 1..%d", report_command(page->report, "sweep"), SWEEP_SEEDS));
 }
 
 static void full_foot(const struct page *page)
@@ -61,16 +53,11 @@ static void full_foot(const struct page *page)
     const struct run *run = page->report->run;
     uint64_t accepted = 0;
     enum golden golden = golden_compare(page->report, &accepted);
-    doc_print(page->doc, "\nseed %" PRIu64 "   trace %016" PRIx64, run->seed, run->trace_hash);
-    if (golden == GOLDEN_SAME)
-        doc_print(page->doc, " = golden");
-    else if (golden == GOLDEN_DIFFERS)
-        doc_print(page->doc, " (golden: %016" PRIx64 ")", accepted);
-    doc_print(page->doc, "   %s event%s", short_count(run->events).text,
-              run->events == 1 ? "" : "s");
-    if (!doc_is_narrow(page->doc))
-        doc_print(page->doc, ", %s", short_span_ms(run->wall_ms).text);
-    doc_print(page->doc, "\n");
+    doc_print(page->doc, "\nseed %" PRIu64 "   trace %016" PRIx64 "%s%s   %s%s\n", run->seed,
+              run->trace_hash, IF(golden == GOLDEN_SAME, " = golden"),
+              IF(golden == GOLDEN_DIFFERS, " (golden: %016" PRIx64 ")", accepted),
+              str_counted(run->events, "event"),
+              IF(!doc_is_narrow(page->doc), ", %s", str_span_ms(run->wall_ms)));
     all_commands(page);
 }
 

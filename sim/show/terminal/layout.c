@@ -21,20 +21,11 @@ struct short_text page_node(const struct page *page, uint32_t node)
 
 const char *page_set(const struct page *page, const struct raft_set *set, size_t width)
 {
-    struct text *text = &(struct text){0};
-    struct text names = {0};
-    uint32_t count = raft_set_count(set);
-    for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id)) {
-        text_add(&names, "%s%s", names.count ? " " : "", page_node(page, id).text);
-        if (names.count > width * 4)
-            break;
-    }
-    if (text_width(text_of(&names)) <= width)
-        text_add(text, "%s", text_of(&names));
-    else
-        text_add(text, "%u nodes", count);
-    text_close(&names);
-    return str_take(text);
+    struct strs names = {0};
+    for (uint32_t id = 0; names.count <= width && (id = raft_set_next(set, id));)
+        strs_add(&names, str("%s", page_node(page, id).text));
+    const char *all = strs_join(names, " ");
+    return text_width(all) <= width ? all : str("%u nodes", raft_set_count(set));
 }
 
 bool page_shows(const struct page *page, uint32_t episode)
@@ -50,8 +41,7 @@ uint64_t episode_length(const struct episode *episode)
     return episode->outcome == OUTCOME_OPEN ? NS_MAX : episode->end_ns - episode->begin_ns;
 }
 
-struct text *page_event(const struct page *page, uint64_t at_ns)
+void page_event(const struct page *page, uint64_t at_ns, const char *words)
 {
-    doc_print(page->doc, "        ");
-    return doc_paragraph(page->doc, short_at(at_ns).text, 19);
+    DOC_SAY(page->doc, words, .label = str("        %s", str_at(at_ns)), .indent = 19);
 }

@@ -10,32 +10,24 @@
 
 const char *describe_server(const struct server *server)
 {
-    struct text *text = &(struct text){0};
-    if (server_reports_steps(server)) {
-        text_add(text, "the built-in core over TCP and TLS");
-        return str_take(text);
-    }
-    text_add(text, "%s ", server->system->name);
-    text_escape(text, server->version);
-    return str_take(text);
+    if (server_reports_steps(server))
+        return "the built-in core over TCP and TLS";
+    return str("%s %s", server->system->name, str_escaped(server->version));
 }
 
 const char *describe_scheduling_delays(const struct lateness *lateness)
 {
-    struct text *text = &(struct text){0};
-    text_add(text, "scheduling delays reached %s (p99 %s)", short_span(lateness->max_ns).text,
-             short_span(lateness->p99_ns).text);
-    return str_take(text);
+    return str("scheduling delays reached %s (p99 %s)", str_span(lateness->max_ns),
+               str_span(lateness->p99_ns));
 }
 
 const char *describe_unchecked_harms(uint32_t harms)
 {
-    struct text *text = &(struct text){0};
-    const char *gap = " A live run cannot fully check for these harms: ";
-    for (uint32_t left = harms; left; left &= left - 1, gap = "; ")
-        text_add(text, "%s%s", gap, harm_at(harms_first_in_table(left))->title);
-    text_add(text, "%s", harms ? "." : "");
-    return str_take(text);
+    struct strs titles = {0};
+    for (uint32_t left = harms; left; left &= left - 1)
+        strs_add(&titles, harm_at(harms_first_in_table(left))->title);
+    return IF(harms, " A live run cannot fully check for these harms: %s.",
+              strs_join(titles, "; "));
 }
 
 /* Returns true if a single action of the scenario both removes and adds a member. */
@@ -49,26 +41,18 @@ static bool replaces_members(const struct scenario *scenario)
 
 const char *describe_live_overrides(const struct settings *changes)
 {
-    struct text *text = &(struct text){0};
-    for (uint32_t i = 0; i < changes->count; i++)
-        text_add(text, "%s%s",
-                 i ? ", " : " To run real processes, raftsim changed these settings: ",
-                 changes->items[i]);
-    text_add(text, "%s", changes->count ? "." : "");
-    return str_take(text);
+    return IF(changes->count, " To run real processes, raftsim changed these settings: %s.",
+              strs_join(strs_of(changes->items, changes->count), ", "));
 }
 
 const char *describe_overridden_defaults(const struct server *server,
                                          const struct scenario *scenario)
 {
-    struct text *text = &(struct text){0};
     if (!server->system->overridden_defaults)
-        return str_take(text);
+        return "";
     struct settings overrides = server->system->overridden_defaults(scenario);
-    text_add(text, " Besides the scenario's settings, these override the server's defaults:");
-    for (uint32_t i = 0; i < overrides.count; i++)
-        text_add(text, " %s%c", overrides.items[i], i + 1 < overrides.count ? ',' : '.');
-    return str_take(text);
+    return str(" Besides the scenario's settings, these override the server's defaults: %s.",
+               strs_join(strs_of(overrides.items, overrides.count), ", "));
 }
 
 void page_print_live_run_details(const struct page *page)
@@ -77,73 +61,65 @@ void page_print_live_run_details(const struct page *page)
     const struct cluster_state *cluster = page->report->run->cluster;
     if (!live)
         return;
-    struct text *text = doc_paragraph(page->doc, "", 0);
-    text_add(text, "This run used real processes of ");
-    text_add(text, "%s", describe_server(live->server));
-    text_add(text, ". The clock started once all were up, which took %s",
-             short_span(live->warm_up_ns).text);
-    text_add(text,
-             cluster_knows(cluster, KNOWS_START) ? "." : "; the first election had begun by then.");
-    if (!live->server->system->shows_commits)
-        text_add(text, " A new leader counts as working once it has committed a write.");
-    if (!cluster_knows(cluster, KNOWS_MESSAGES) &&
-        (cluster->brokers || !page->scenario->client_count))
-        text_add(text, " raftsim cannot detect a leader that stalls without losing leadership%s.",
-                 live->server->system->has_topics ? "" : ", unless you add a client");
-    if (replaces_members(page->scenario))
-        text_add(
-            text,
-            " Replacing a member takes two membership changes, a removal and then an addition.");
-    text_add(text, "%s",
-             describe_unchecked_harms(outcome_unchecked_harms(page->report->outcome, cluster)));
-    text_add(text, "%s", describe_live_overrides(&live->changes));
-    text_add(text, "%s", describe_overridden_defaults(live->server, page->scenario));
+    bool misses_stalls = !cluster_knows(cluster, KNOWS_MESSAGES) &&
+                         (cluster->brokers || !page->scenario->client_count);
+    const char *about = SENTENCES(
+        str("This run used real processes of %s.", describe_server(live->server)),
+        str("The clock started once all were up, which took %s%s.", str_span(live->warm_up_ns),
+            IF(!cluster_knows(cluster, KNOWS_START), "; the first election had begun by then")),
+        IF(!live->server->system->shows_commits,
+           "A new leader counts as working once it has committed a write."),
+        IF(misses_stalls, "raftsim cannot detect a leader that stalls without losing leadership%s.",
+           IF(!live->server->system->has_topics, ", unless you add a client")),
+        IF(replaces_members(page->scenario),
+           "Replacing a member takes two membership changes, a removal and then an addition."));
+    uint32_t unchecked = outcome_unchecked_harms(page->report->outcome, cluster);
+    DOC_SAY(page->doc, JOIN("", about, describe_unchecked_harms(unchecked),
+                            describe_live_overrides(&live->changes),
+                            describe_overridden_defaults(live->server, page->scenario)));
 }
 
 /* Prints a warning if a live run's scheduling delays were too long to trust its times. */
 void page_warn_of_scheduling_delays(const struct page *page)
 {
     const struct live_facts *live = page->report->live;
-    if (!live || !live->spoiled)
-        return;
-    struct text *text = doc_paragraph(page->doc, "", 0);
-    text_add(text, "Do not trust these times: ");
-    text_add(text, "%s", describe_scheduling_delays(&live->lateness));
-    text_add(
-        text,
-        ", which is too long for an election timeout of %s. Repeat the run on an idle machine.",
-        short_duration(page->report->run->cluster->shortest_timeout_ns).text);
-    doc_paint(page->doc, PAINT_BAD);
+    if (live && live->spoiled)
+        DOC_SAY(page->doc,
+                str("Do not trust these times: %s, which is too long for an election timeout of "
+                    "%s. Repeat the run on an idle machine.",
+                    describe_scheduling_delays(&live->lateness),
+                    str_duration(page->report->run->cluster->shortest_timeout_ns)),
+                .paint = PAINT_BAD);
 }
 
-/* Adds the line with extra spaces after commas and inside long words, so that JSON can be
+/* Returns the line with extra spaces after commas and inside long words, so that JSON can be
  * wrapped. */
-static void add_with_wrap_points(struct text *text, const char *line)
+static const char *with_wrap_points(const char *line)
 {
     enum { WORD_MAX = 40 };
+    struct text text = {0};
     for (size_t word = 0; *line; line++) {
-        text_bytes(text, line, 1);
+        text_bytes(&text, line, 1);
         word = *line == ' ' ? 0 : word + 1;
         bool inside_character = ((unsigned char)line[1] & 0xc0) == 0x80;
         if ((*line == ',' || word >= WORD_MAX) && line[1] != ' ' && !inside_character) {
-            text_add(text, " ");
+            text_add(&text, " ");
             word = 0;
         }
     }
+    return str_take(&text);
 }
 
 static void print_process_problem(const struct page *page, const struct unexpected_event *event)
 {
-    struct text *text = page_event(page, event->at_ns);
     struct record refused = {.kind = RECORD_DISCONNECTED, .detail = event->refusal};
-    if (event->peer)
-        text_add(text, "%s refused a connection from %s: %s", page_node(page, event->peer).text,
-                 page_node(page, event->node).text, record_detail_name(&refused));
-    else
-        text_add(text, "%s ", page_node(page, event->node).text);
-    add_with_wrap_points(text, event->words);
-    if (event->count > 1)
-        text_add(text, " (%u times)", event->count);
+    struct short_text node = page_node(page, event->node), peer = page_node(page, event->peer);
+    const char *who = event->peer ? str("%s refused a connection from %s: %s", peer.text, node.text,
+                                        record_detail_name(&refused))
+                                  : str("%s ", node.text);
+    page_event(page, event->at_ns,
+               JOIN("", who, with_wrap_points(event->words),
+                    IF(event->count > 1, " (%u times)", event->count)));
 }
 
 /* Prints the terminal report's PROCESSES section, which lists problems of the real processes, such
@@ -154,8 +130,7 @@ void page_print_process_problems(const struct page *page)
     const struct live_facts *live = page->report->live;
     if (!live || live->unexpected_count == 0)
         return;
-    doc_heading(page->doc, "PROCESSES");
-    doc_print(page->doc, "\n");
+    DOC_SECTION(page->doc, "PROCESSES");
     for (size_t i = 0; i < live->unexpected_count && i < ROWS_MAX; i++)
         print_process_problem(page, &live->unexpected_events[i]);
     if (live->unexpected_count > ROWS_MAX)
@@ -166,17 +141,14 @@ void page_print_process_problems(const struct page *page)
 void page_print_live_footer(const struct page *page)
 {
     const struct report *report = page->report;
+    const char *simulated =
+        settings_command(report->simulated, report->program, "run", page->scenario->file);
     doc_print(page->doc, "\n");
     times_print(&report->live->times, page->doc);
-    struct text *text = doc_paragraph(page->doc, "", 0);
-    text_add(text, "seed %" PRIu64 "; live runs are not reproducible; ", report->run->seed);
-    text_add(text, "%s", describe_scheduling_delays(&report->live->lateness));
+    DOC_SAY(page->doc, str("seed %" PRIu64 "; live runs are not reproducible; %s",
+                           report->run->seed, describe_scheduling_delays(&report->live->lateness)));
     page_command(page, "again", report_replay(report));
-    text = doc_command(page->doc, "simulated", 11);
-    text_add(text, "%s",
-             settings_command(report->simulated, report->program, "run", page->scenario->file));
-    text_add(text, " --seed %" PRIu64, report->run->seed);
-    text = doc_command(page->doc, "both", 11);
-    text_add(text, "%s", report_command(report, "live"));
-    text_add(text, "%s --runs 30", report->flags);
+    page_command(page, "simulated", str("%s --seed %" PRIu64, simulated, report->run->seed));
+    page_command(page, "both",
+                 str("%s%s --runs 30", report_command(report, "live"), report->flags));
 }

@@ -1,5 +1,3 @@
-#include <string.h>
-
 #include "raft/membership.h"
 #include "sim/cluster/faults.h"
 #include "sim/show/terminal/page.h"
@@ -25,14 +23,13 @@ static const char *fate_of(const struct raft_members *before, const struct membe
 static void change_row(const struct page *page, const struct raft_members *before,
                        const struct members_change *change)
 {
-    struct text *who = page_event(page, change->at_ns);
+    struct strs fates = {0};
     for (uint32_t id = 1; id <= page->scenario->node_count; id++) {
         const char *fate = fate_of(before, change, id);
-        if (fate)
-            text_add(who, "%s%s %s", who->count ? "; " : "", page_node(page, id).text, fate);
+        strs_add(&fates, IF(fate, "%s %s", page_node(page, id).text, fate));
     }
-    if (!who->count)
-        text_add(who, "no member was added or removed");
+    page_event(page, change->at_ns,
+               fates.count ? strs_join(fates, "; ") : "no member was added or removed");
 }
 
 /* What was asked for and has not come to be by the end of the run. */
@@ -40,14 +37,12 @@ static void open_row(const struct page *page, const struct deed *deed)
 {
     const struct cluster_state *cluster = page->report->run->cluster;
     struct raft_set left = cluster->members.voters;
-    struct text *what = page_event(page, deed->began_ns);
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         raft_set_remove(&left, id);
     bool removes_last = !action_does(deed->action, EFFECT(ADDS_MEMBER)) && !raft_set_next(&left, 0);
-    text_add(what, "\"");
-    text_add(what, "%s", deed_text(page, deed));
-    text_add(what, removes_last ? "\" was refused because the last voter cannot be removed"
-                                : "\" was not committed by the end of the run");
+    const char *fate = removes_last ? "refused because the last voter cannot be removed"
+                                    : "not committed by the end of the run";
+    page_event(page, deed->began_ns, str("\"%s\" was %s", deed_text(page, deed), fate));
 }
 
 static bool is_asked_for(const struct scenario *scenario)
@@ -64,12 +59,11 @@ void page_members(const struct page *page)
     size_t count = strip_members(page->report->strip, &changes);
     if (!count && !is_asked_for(page->scenario))
         return;
-    doc_heading(page->doc, "MEMBERS");
-    doc_print(page->doc, "%s\n", count ? "" : "   no change was committed");
+    DOC_SECTION(page->doc, "MEMBERS", .note = IF(!count, "   no change was committed"));
     for (size_t i = 0; i < count && i < ROWS_MAX; i++)
         change_row(page, i ? &changes[i - 1].members : &page->scenario->members, &changes[i]);
     if (count > ROWS_MAX)
-        doc_print(page->doc, "%*s.. %s more\n", AT_COLUMN, "", short_count(count - ROWS_MAX).text);
+        doc_print(page->doc, "%*s.. %s more\n", AT_COLUMN, "", str_count(count - ROWS_MAX));
     const struct cluster_state *cluster = page->report->run->cluster;
     const struct fault_query open = {.running = true, .effects = EFFECTS_ON_MEMBERS};
     const struct deed *deed = NULL;

@@ -9,18 +9,16 @@ enum { PARTITIONS_SHOWN = 6, WORDS_COLUMN = 24 };
 
 const char *outcome_describe(const struct outcome_comparison *comparison)
 {
-    struct text *text = &(struct text){0};
-    text_add(text, "%s of %s simulated seeds share%s this outcome",
-             comparison->sharing ? short_count(comparison->sharing).text : "None",
-             short_count(comparison->seeds).text, comparison->sharing > 1 ? "" : "s");
-    if (outcome_differs(comparison))
-        text_add(text, ": the real run differs from the simulation");
-    else if (!comparison->sharing)
-        text_add(text, ", but only %" PRIu64 " had the same faults, which is too few to tell",
+    const char *meaning =
+        outcome_differs(comparison)
+            ? ": the real run differs from the simulation"
+            : IF(!comparison->sharing,
+                 ", but only %" PRIu64 " had the same faults, which is too few to tell",
                  comparison->same_faults);
-    text_add(text, ".%s",
-             comparison->better == comparison->seeds ? " Every seed ends better." : "");
-    return str_take(text);
+    return str("%s of %s simulated seeds share%s this outcome%s.%s",
+               comparison->sharing ? str_count(comparison->sharing) : "None",
+               str_count(comparison->seeds), IF(comparison->sharing <= 1, "s"), meaning,
+               IF(comparison->better == comparison->seeds, " Every seed ends better."));
 }
 
 static struct raft_set brokers_in(const struct outcome_period *period)
@@ -31,30 +29,29 @@ static struct raft_set brokers_in(const struct outcome_period *period)
     return set;
 }
 
+static const char *period_text(const struct outcome_period *period, const struct scenario *scenario)
+{
+    if (period->kind == PERIOD_GAP)
+        return "no write is acknowledged";
+    if (period->kind == PERIOD_LOST)
+        return str("%s acknowledged, and later lost", str_counted(period->records, "record"));
+    struct raft_set isr = brokers_in(period);
+    struct strs names = {0};
+    for (uint32_t id = 0; (id = raft_set_next(&isr, id));)
+        strs_add(&names, scenario->nodes[id].name);
+    return str("%s, ISR %s",
+               period->leader ? str("leader %s", scenario->nodes[period->leader].name)
+                              : "no leader",
+               names.count ? strs_join(names, " ") : "empty");
+}
+
 static void print_period(const struct outcome_period *period, const struct scenario *scenario,
                          struct doc *doc)
 {
-    struct text label = {0};
-    text_add(&label, "  %c %5.1f s to ", period->unmatched ? '*' : ' ',
-             (double)period->from_ns / NS_PER_S);
-    if (period->open)
-        text_add(&label, "the end");
-    else
-        text_add(&label, "%5.1f s", (double)period->to_ns / NS_PER_S);
-    struct text *text = doc_paragraph(doc, text_of(&label), WORDS_COLUMN);
-    struct raft_set isr = brokers_in(period);
-    if (period->kind == PERIOD_GAP)
-        text_add(text, "no write is acknowledged");
-    else if (period->kind == PERIOD_LOST)
-        text_add(text, "%s acknowledged, and later lost",
-                 short_counted(period->records, "record").text);
-    else
-        text_add(text, "%s%s, ISR%s", period->leader ? "leader " : "no leader",
-                 period->leader ? scenario->nodes[period->leader].name : "",
-                 period->brokers ? "" : " empty");
-    for (uint32_t id = 0; (id = raft_set_next(&isr, id));)
-        text_add(text, " %s", scenario->nodes[id].name);
-    text_close(&label);
+    const char *end = period->open ? "the end" : str("%5.1f s", (double)period->to_ns / NS_PER_S);
+    const char *label = str("  %c %5.1f s to %s", period->unmatched ? '*' : ' ',
+                            (double)period->from_ns / NS_PER_S, end);
+    DOC_SAY(doc, period_text(period, scenario), .label = label, .indent = WORDS_COLUMN);
 }
 
 static void print_partition(const struct run_outcome *outcome, uint32_t partition,
@@ -68,9 +65,10 @@ static void print_partition(const struct run_outcome *outcome, uint32_t partitio
                 print_period(&outcome->items[i], scenario, doc);
         }
     if (last != PERIOD_LOST)
-        text_add(doc_paragraph(doc, "", WORDS_COLUMN),
-                 last == PERIOD_UNCHECKED ? "losses cannot be checked: no leader runs at the end"
-                                          : "no acknowledged record is lost");
+        DOC_SAY(doc,
+                last == PERIOD_UNCHECKED ? "losses cannot be checked: no leader runs at the end"
+                                         : "no acknowledged record is lost",
+                .indent = WORDS_COLUMN);
 }
 
 static bool has_unmatched(const struct run_outcome *outcome, uint32_t partition)
@@ -85,8 +83,7 @@ void outcome_print(const struct outcome_comparison *comparison, const struct sce
                    struct doc *doc)
 {
     uint32_t count = scenario->layout.partition_count, shown = 0;
-    doc_heading(doc, "OUTCOME");
-    doc_print(doc, "\n");
+    DOC_SECTION(doc, "OUTCOME");
     for (uint32_t i = 0; i < count && shown < PARTITIONS_SHOWN; i++) {
         bool differs =
             has_unmatched(&comparison->real, i) || has_unmatched(&comparison->nearest, i);
@@ -102,10 +99,10 @@ void outcome_print(const struct outcome_comparison *comparison, const struct sce
         print_partition(&comparison->nearest, i, scenario, doc);
     }
     if (shown < count)
-        doc_print(doc, "  .. %s more, in --format json\n", short_count(count - shown).text);
+        doc_print(doc, "  .. %s more, in --format json\n", str_count(count - shown));
     if (!comparison->sharing)
         doc_print(doc, "  * has no match within %s in the other run\n",
-                  short_duration(OUTCOME_MARGIN_NS).text);
+                  str_duration(OUTCOME_MARGIN_NS));
 }
 
 /* ---- JSON ---- */
@@ -117,48 +114,38 @@ const char *outcome_kind_name(enum outcome_kind kind)
     return names[kind];
 }
 
-static void add_periods(cJSON *list, const struct run_outcome *outcome,
-                        const struct scenario *scenario)
+static cJSON *tree_of_periods(const struct run_outcome *outcome, const struct scenario *scenario)
 {
+    cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < outcome->count; i++) {
         const struct outcome_period *period = &outcome->items[i];
         struct raft_set brokers = brokers_in(period);
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddItemToArray(list, item);
-        tree_add_text(item, "kind", outcome_kind_name(period->kind));
-        if (period->kind == PERIOD_FAULT)
-            cJSON_AddItemToObject(item, "brokers", tree_of_nodes(scenario, &brokers));
-        else
-            tree_add_text(item, "partition", partition_name(scenario, period->partition).text);
-        tree_add_count(item, "from_ms", period->from_ns / NS_PER_MS);
-        tree_add_count(item, "to_ms", period->to_ns / NS_PER_MS);
-        if (period->kind == PERIOD_STATE) {
-            tree_add_text(item, "leader",
-                          period->leader ? scenario->nodes[period->leader].name : NULL);
-            cJSON_AddItemToObject(item, "isr", tree_of_nodes(scenario, &brokers));
-        } else if (period->kind == PERIOD_LOST) {
-            tree_add_count(item, "records", period->records);
-        }
-        cJSON_AddBoolToObject(item, "open", period->open);
-        cJSON_AddBoolToObject(item, "unmatched", period->unmatched);
+        bool fault = period->kind == PERIOD_FAULT, state = period->kind == PERIOD_STATE;
+        ADD_ITEM(list, OBJECT(KEY("kind", outcome_kind_name(period->kind)),
+                              KEY_IF(fault, "brokers", tree_of_nodes(scenario, &brokers)),
+                              KEY_IF(!fault, "partition",
+                                     partition_name(scenario, period->partition).text),
+                              KEY("from_ms", period->from_ns / NS_PER_MS),
+                              KEY("to_ms", period->to_ns / NS_PER_MS),
+                              KEY_IF(state, "leader", tree_of_node(scenario, period->leader)),
+                              KEY_IF(state, "isr", tree_of_nodes(scenario, &brokers)),
+                              KEY_IF(period->kind == PERIOD_LOST, "records", period->records),
+                              KEY("open", period->open), KEY("unmatched", period->unmatched)));
     }
+    return list;
 }
 
 cJSON *outcome_to_json(const struct outcome_comparison *comparison, const struct scenario *scenario)
 {
-    cJSON *object = cJSON_CreateObject();
-    tree_add_count(object, "seed", comparison->real_seed);
-    tree_add_text(object, "verdict",
-                  comparison->sharing           ? "agrees"
-                  : outcome_differs(comparison) ? "differs"
-                                                : "cannot tell");
-    tree_add_ms(object, "margin_ms", OUTCOME_MARGIN_NS);
-    tree_add_count(object, "seeds", comparison->seeds);
-    tree_add_count(object, "seeds_sharing", comparison->sharing);
-    tree_add_count(object, "seeds_with_same_faults", comparison->same_faults);
-    tree_add_count(object, "seeds_ending_better", comparison->better);
-    tree_add_count(object, "nearest_seed", comparison->nearest_seed);
-    add_periods(cJSON_AddArrayToObject(object, "real"), &comparison->real, scenario);
-    add_periods(cJSON_AddArrayToObject(object, "nearest"), &comparison->nearest, scenario);
-    return object;
+    return OBJECT(KEY("seed", comparison->real_seed),
+                  KEY("verdict", comparison->sharing           ? "agrees"
+                                 : outcome_differs(comparison) ? "differs"
+                                                               : "cannot tell"),
+                  KEY("margin_ms", tree_of_ms(OUTCOME_MARGIN_NS)), KEY("seeds", comparison->seeds),
+                  KEY("seeds_sharing", comparison->sharing),
+                  KEY("seeds_with_same_faults", comparison->same_faults),
+                  KEY("seeds_ending_better", comparison->better),
+                  KEY("nearest_seed", comparison->nearest_seed),
+                  KEY("real", tree_of_periods(&comparison->real, scenario)),
+                  KEY("nearest", tree_of_periods(&comparison->nearest, scenario)));
 }

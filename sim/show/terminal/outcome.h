@@ -5,7 +5,7 @@
 #include "sim/observe/timeline/outcome.h"
 #include "sim/show/document.h"
 
-/* Appends sentences that say how many seeds share the outcome. */
+/* Returns sentences that say how many seeds share the outcome. */
 const char *outcome_describe(const struct outcome_comparison *comparison);
 /* Prints the real outcome and, if no seed shares it, that of the nearest seed. */
 void outcome_print(const struct outcome_comparison *comparison, const struct scenario *scenario,

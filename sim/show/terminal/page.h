@@ -24,11 +24,11 @@ struct page {
     size_t name_width;
 };
 
-/* Opens a paragraph beside a time. */
-struct text *page_event(const struct page *page, uint64_t at_ns);
+/* Prints a paragraph beside a time. */
+void page_event(const struct page *page, uint64_t at_ns, const char *words);
 /* Prints a command to copy, beside a label. */
 void page_command(const struct page *page, const char *label, const char *command);
-/* Adds the command that gives this run to "explain", "plot" or "shrink". */
+/* Returns the command that gives this run to "explain", "plot" or "shrink". */
 const char *page_seed_command(const struct page *page, const char *command);
 /* The node's name, cut to the page's width for names; "" for node 0. */
 struct short_text page_node(const struct page *page, uint32_t node);
@@ -41,7 +41,7 @@ uint64_t episode_length(const struct episode *episode);
 /* What an item of the plan did: "crash n1", "partition n1 n2 | n3". */
 const char *deed_text(const struct page *page, const struct deed *deed);
 /* When a lasting fault ended: "until 8 s", "to the end". */
-void deed_end_text(const struct page *page, const struct deed *deed, struct text *text);
+const char *deed_end_text(const struct page *page, const struct deed *deed);
 /* A time, rounded down to whole milliseconds: "5 s", "5.25 s". */
 struct short_text short_whole_ms(uint64_t at_ns);
 /* The "by" of a block-dial: "firewall", "certificate", .. */
@@ -59,10 +59,11 @@ const char *scenario_title(const struct scenario *scenario);
 const char *settings_words(const struct scenario *scenario);
 /* The part that even a brief page must show: which settings were read, and which were ignored. */
 const char *settings_caveat(const struct scenario *scenario);
-/* Adds a sentence for each library that declares its timeouts. */
+/* Returns a sentence for each library that declares its timeouts. */
 const char *settings_declared_timeouts(const struct scenario *scenario);
 
-/* Adds what the verdict's reason leaves out: further harms, and why the run is not called live. */
+/* Returns what the verdict's reason leaves out: further harms, and why the run is not called live.
+ */
 const char *verdict_caveats_text(const struct run *run);
 
 /* Adds a row of four cells: passed or failed, what, wanted, got. Returns the last. */
@@ -101,16 +102,16 @@ void page_expected(const struct page *page);
 void page_foot(const struct page *page);
 struct server;
 struct lateness;
-/* Appends the name and version of the server that a live run used, such as "etcd 3.6.18". */
+/* Returns the name and version of the server that a live run used, such as "etcd 3.6.18". */
 const char *describe_server(const struct server *server);
 /* "scheduling delays reached 3 ms (p99 0.2 ms)" */
 const char *describe_scheduling_delays(const struct lateness *lateness);
-/* Appends a space and a sentence that lists the harms in the bit set `harms` as ones that a live
- * run cannot fully check for. Appends nothing for an empty set. */
+/* Returns a space and a sentence that lists the harms in the bit set `harms` as ones that a live
+ * run cannot fully check for. Returns nothing for an empty set. */
 const char *describe_unchecked_harms(uint32_t harms);
-/* Adds a space and a sentence that names each change; nothing if there is none. */
+/* Returns a space and a sentence that names each change; nothing if there is none. */
 const char *describe_live_overrides(const struct settings *changes);
-/* Appends a sentence on the server's own defaults that raftsim overrides, if it lists them. */
+/* Returns a sentence on the server's own defaults that raftsim overrides, if it lists them. */
 const char *describe_overridden_defaults(const struct server *server,
                                          const struct scenario *scenario);
 /* These print parts of a live run's report, and nothing for a simulated run. The first prints which

@@ -7,36 +7,35 @@
 static void print_lost_entries_panic(const struct page *page, uint32_t id)
 {
     const struct lane *lane = strip_lane(page->report->strip, id);
-    struct text *words = page_event(page, lane->panic_ns);
-    text_add(words,
-             "%s panicked: \"tocommit is out of range\". The disk of %s lost entries that the node "
-             "had acknowledged and the leader had committed.",
-             page_node(page, id).text, page_node(page, id).text);
-    if (lane->panics > 1)
-        text_add(words, " The node was restarted and panicked %u times in total.", lane->panics);
-    else
-        text_add(words,
-                 " The node stays down, and would panic again if restarted under this leader.");
-    text_add(words, " Remove it from the cluster, then add it back as a new member.");
+    const char *fate = lane->panics > 1
+                           ? str("was restarted and panicked %u times in total", lane->panics)
+                           : "stays down, and would panic again if restarted under this leader";
+    page_event(page, lane->panic_ns,
+               str("%s panicked: \"tocommit is out of range\". The disk of %s lost entries that "
+                   "the node had acknowledged and the leader had committed. The node %s. Remove it "
+                   "from the cluster, then add it back as a new member.",
+                   page_node(page, id).text, page_node(page, id).text, fate));
 }
 
 /* Reports that a leader panicked after removing itself from the cluster. */
 static void print_removed_leader_panic(const struct page *page, uint32_t id)
 {
-    text_add(page_event(page, strip_lane(page->report->strip, id)->led_on_ns),
-             "%s panicked because it removed itself while it was the leader and had entries in "
-             "flight. raft-rs cannot handle that. Transfer leadership first, or make a removed "
-             "leader step down (\"step_down_on_removal\").",
-             page_node(page, id).text);
+    page_event(
+        page, strip_lane(page->report->strip, id)->led_on_ns,
+        str("%s panicked because it removed itself while it was the leader and had entries in "
+            "flight. raft-rs cannot handle that. Transfer leadership first, or make a removed "
+            "leader step down (\"step_down_on_removal\").",
+            page_node(page, id).text));
 }
 
 static void print_registration_timeout(const struct page *page, uint32_t id)
 {
-    text_add(page_event(page, strip_lane(page->report->strip, id)->unregistered_ns),
-             "%s exited because it could not register with a controller within %s "
-             "(initial.broker.registration.timeout.ms). If a supervisor would start it again, add "
-             "a \"restart\".",
-             page_node(page, id).text, short_duration(BROKER_REGISTRATION_TIMEOUT_NS).text);
+    page_event(
+        page, strip_lane(page->report->strip, id)->unregistered_ns,
+        str("%s exited because it could not register with a controller within %s "
+            "(initial.broker.registration.timeout.ms). If a supervisor would start it again, add "
+            "a \"restart\".",
+            page_node(page, id).text, str_duration(BROKER_REGISTRATION_TIMEOUT_NS)));
 }
 
 /* Prints the PANICS section, if any node panicked. */
@@ -47,10 +46,8 @@ void page_panics(const struct page *page)
         const struct lane *lane = strip_lane(page->report->strip, id);
         if (!lane->panics && !lane->led_on_ns && !lane->unregistered_ns)
             continue;
-        if (!any) {
-            doc_heading(page->doc, "PANICS");
-            doc_print(page->doc, "\n");
-        }
+        if (!any)
+            DOC_SECTION(page->doc, "PANICS");
         any = true;
         if (lane->panics)
             print_lost_entries_panic(page, id);

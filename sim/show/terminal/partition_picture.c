@@ -1,5 +1,4 @@
 /* Draws the leader and the ISR of partitions over time, around their worst outage. */
-#include <string.h>
 
 #include "sim/base/quantity.h"
 #include "sim/cluster/faults.h"

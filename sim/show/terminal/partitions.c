@@ -1,4 +1,3 @@
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,8 +7,7 @@
 #include "sim/show/ending.h"
 #include "sim/show/terminal/page.h"
 
-enum { ROWS_MAX = 8, NAME_COLUMN = 11, LOST_COLUMN = 22, PARTS = 5 };
-enum { NAME_WIDTH = LOST_COLUMN - NAME_COLUMN - 1, BROKER_WIDTH = 6 };
+enum { ROWS_MAX = 8, NAME_WIDTH = 10, BROKER_WIDTH = 6 };
 
 /* What the table is made from. */
 struct partitions_page {
@@ -34,59 +32,44 @@ static uint64_t count_of(const struct page *page, const char *name)
 
 /* ---- summary ---- */
 
-static void add_count(struct text *text, uint64_t count, const char *one, const char *many)
-{
-    text_add(text, "%s%s %s", text->count ? ", " : "", short_count(count).text,
-             count == 1 ? one : many);
-}
-
 static void summary_row(const struct page *page)
 {
-    struct text *text = doc_paragraph(page->doc, "", 2);
-    add_count(text, count_of(page, "partition.elections"), "election", "elections");
-    add_count(text, count_of(page, "partition.leader_changes"), "leader change", "leader changes");
-    if (count_of(page, "partition.unclean"))
-        add_count(text, count_of(page, "partition.unclean"), "unclean election",
-                  "unclean elections");
-    if (count_of(page, "elector.refused"))
-        add_count(text, count_of(page, "elector.refused"), "refused decision", "refused decisions");
+    uint64_t unclean = count_of(page, "partition.unclean"),
+             refused = count_of(page, "elector.refused");
     uint64_t leaderless = count_of(page, "partition.leaderless");
-    if (leaderless)
-        text_add(text, ", %s%s LEADERLESS AT THE END%s", doc_colour(page->doc, PAINT_BAD),
-                 short_count(leaderless).text, doc_colour(page->doc, PAINT_NONE));
+    const char *alarm =
+        doc_painted(page->doc, PAINT_BAD, str("%s LEADERLESS AT THE END", str_count(leaderless)));
+    DOC_SAY(page->doc,
+            JOIN(", ", str_counted(count_of(page, "partition.elections"), "election"),
+                 str_counted(count_of(page, "partition.leader_changes"), "leader change"),
+                 unclean ? str_counted(unclean, "unclean election") : "",
+                 refused ? str_counted(refused, "refused decision") : "", leaderless ? alarm : ""),
+            .indent = 2);
 }
 
 /* "Healthy partitions had 12 spurious elections, one every 12 s per partition." */
 static void spurious_row(const struct page *page)
 {
     struct spurious spurious = measures_spurious(page->report->run->measures);
-    struct text *text = doc_paragraph(page->doc, "", 2);
-    if (!spurious.count)
-        return;
-    text_add(text, "Healthy partitions had %s spurious election%s",
-             short_count(spurious.count).text, spurious.count == 1 ? "" : "s");
-    if (spurious.gaps)
-        text_add(text, ", one every %s per partition",
-                 short_span(spurious.gaps_ns / spurious.gaps).text);
-    text_add(text, ".");
-    doc_paint(page->doc, PAINT_BAD);
+    const char *words = IF(spurious.count, "Healthy partitions had %s%s.",
+                           str_counted(spurious.count, "spurious election"),
+                           IF(spurious.gaps, ", one every %s per partition",
+                              str_span(spurious.gaps_ns / spurious.gaps)));
+    DOC_SAY(page->doc, words, .indent = 2, .paint = PAINT_BAD);
 }
 
 /* "crash 4 (1 open), preferred 2" */
 static void causes_row(const struct partitions_page *table)
 {
-    struct text *text = doc_paragraph(table->page->doc, "", 2);
-    for (uint32_t cause = 0; cause < PARTITION_CAUSE_COUNT; cause++) {
-        if (!table->by_cause[cause])
-            continue;
-        text_add(text, "%s%s %s", text->count ? ", " : "outages by cause: ",
-                 cause == PARTITION_LOST_CRASH
-                     ? broker_process_end_label(table->page->report->run).text
-                     : partition_cause_name((enum partition_cause)cause),
-                 short_count(table->by_cause[cause]).text);
-        if (table->open[cause])
-            text_add(text, " (%s unfinished)", short_count(table->open[cause]).text);
+    struct strs causes = {0};
+    struct short_text crash = broker_process_end_label(table->page->report->run);
+    for (enum partition_cause cause = 0; cause < PARTITION_CAUSE_COUNT; cause++) {
+        const char *name = cause == PARTITION_LOST_CRASH ? crash.text : partition_cause_name(cause);
+        uint32_t count = table->by_cause[cause], open = table->open[cause];
+        strs_add(&causes, IF(count, "%s %s%s", name, str_count(count),
+                             IF(open, " (%s unfinished)", str_count(open))));
     }
+    DOC_SAY(table->page->doc, str("outages by cause: %s", strs_join(causes, ", ")), .indent = 2);
 }
 
 /* "under-replicated: 31.5 s (up to 2 partitions)": how long any partition was in that state.
@@ -106,9 +89,10 @@ static void watched_row(const struct page *page)
             any_ns += readings[i].counts[gauge] ? to_ns - readings[i].at_ns : 0;
         }
         if (most && gauge != GAUGE_WAITING && gauge != GAUGE_UNREAD) /* these have their own rows */
-            text_add(doc_paragraph(page->doc, "", 2), "%s: %s (%s%s)", isr_gauge_words(gauge),
-                     short_span(any_ns).text, most > 1 ? "up to " : "",
-                     short_counted(most, "partition").text);
+            DOC_SAY(page->doc,
+                    str("%s: %s (%s%s)", isr_gauge_words(gauge), str_span(any_ns),
+                        most > 1 ? "up to " : "", str_counted(most, "partition")),
+                    .indent = 2);
     }
     free(readings);
 }
@@ -116,16 +100,16 @@ static void watched_row(const struct page *page)
 static void reassignments_row(const struct page *page)
 {
     const struct cluster_state *cluster = page->report->run->cluster;
-    struct text *text = doc_paragraph(page->doc, "", 2);
     const struct fault_query open = {.running = true, .effects = EFFECT(REASSIGNS)};
-    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &open, deed));) {
-        if (!deed->partition_count)
-            continue;
-        text_add(text, text->count ? ", " : "Still in progress when the run ended: ");
-        text_add(text, "%s", deed_text(page, deed));
-    }
-    if (text->count)
-        text_add(text, ". A reassignment waits until all new replicas are in the ISR.");
+    struct strs actions = {0};
+    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &open, deed));)
+        if (deed->partition_count)
+            strs_add(&actions, deed_text(page, deed));
+    const char *words = IF(actions.count,
+                           "Still in progress when the run ended: %s. A reassignment waits until "
+                           "all new replicas are in the ISR.",
+                           strs_join(actions, ", "));
+    DOC_SAY(page->doc, words, .indent = 2);
 }
 
 /* ---- episodes ---- */
@@ -177,110 +161,91 @@ static uint32_t choose(const struct partitions_page *table, uint32_t *chosen, ui
 }
 
 /* In ms, or in the first larger unit that leaves a space before it. */
-static struct short_text phase_cell(uint64_t ns, size_t width)
+static const char *phase_cell(uint64_t from_ns, uint64_t to_ns, size_t width)
 {
     static const struct {
         const char *name;
         uint64_t ns;
     } units[] = {{"s", NS_PER_S}, {"m", 60 * NS_PER_S}, {"h", 3600 * NS_PER_S}};
-    uint64_t tenths = (ns + NS_PER_MS / 20) / (NS_PER_MS / 10);
-    struct short_text cell =
-        tenths < 100000 ? short_tenths(tenths) : short_count((tenths + 5) / 10);
-    for (size_t i = 0; i < countof(units) && strlen(cell.text) >= width; i++)
-        snprintf(cell.text, sizeof cell.text, "%s%s",
-                 short_count((ns + units[i].ns / 2) / units[i].ns).text, units[i].name);
+    if (to_ns == UINT64_MAX || to_ns < from_ns)
+        return "-";
+    uint64_t ns = to_ns - from_ns, tenths = (ns + NS_PER_MS / 20) / (NS_PER_MS / 10);
+    const char *cell =
+        tenths < 100000 ? str("%s", short_tenths(tenths).text) : str_count((tenths + 5) / 10);
+    for (size_t i = 0; i < countof(units) && strlen(cell) >= width; i++)
+        cell = str("%s%s", str_count((ns + units[i].ns / 2) / units[i].ns), units[i].name);
     return cell;
 }
 
-static void add_phase(struct doc *doc, uint64_t from_ns, uint64_t to_ns, size_t width)
-{
-    bool reached = from_ns != UINT64_MAX && to_ns != UINT64_MAX && to_ns >= from_ns;
-    doc_cell(doc, reached ? phase_cell(to_ns - from_ns, width).text : "-");
-}
-
-static void add_lost_by(const struct page *page, const struct partition_episode *episode,
-                        struct text *text)
+static const char *cause_cell(const struct page *page, const struct partition_episode *episode)
 {
     const char *words =
         episode->cause == PARTITION_LOST_CRASH
             ? ending_words(how_broker_process_ended(page->report->run->cluster, episode))->word
             : partition_cause_words((enum partition_cause)episode->cause);
-    bool of_broker =
-        partition_cause_is_fault(episode->cause) || episode->cause == PARTITION_LOST_STOP;
-    text_add(text, "%s", words);
-    if (of_broker)
-        text_add(text, " %s",
-                 short_name(page->scenario->nodes[episode->lost].name, BROKER_WIDTH).text);
+    if (!partition_cause_is_fault(episode->cause) && episode->cause != PARTITION_LOST_STOP)
+        return words;
+    return str("%s %s", words,
+               short_name(page->scenario->nodes[episode->lost].name, BROKER_WIDTH).text);
 }
 
-static void add_partition(const struct scenario *scenario, uint32_t partition, struct text *text)
+static const char *partition_cell(const struct scenario *scenario, uint32_t partition)
 {
-    struct text number = {0};
     uint32_t topic = scenario->layout.topic_of[partition];
-    text_add(&number, "/%u", partition - scenario->topics[topic].first);
-    size_t width = NAME_WIDTH - text_width(text_of(&number));
-    text_add(text, "%s%s", short_name(scenario->topic_names[topic], width).text, text_of(&number));
-    text_close(&number);
+    const char *number = str("/%u", partition - scenario->topics[topic].first);
+    return str("%s%s", short_name(scenario->topic_names[topic], NAME_WIDTH - strlen(number)).text,
+               number);
 }
 
 /* "n1 -> n2", or "n1 again" */
-static void add_leader(const struct page *page, const struct partition_episode *episode,
-                       struct text *text)
+static const char *leader_cell(const struct page *page, const struct partition_episode *episode)
 {
     const struct node_plan *nodes = page->scenario->nodes;
     const char *lost = episode->lost ? nodes[episode->lost].name : "-";
     const char *leader = episode->leader ? nodes[episode->leader].name : "nobody";
     if (episode->lost && episode->lost == episode->leader)
-        text_add(text, "%s again", short_name(lost, BROKER_WIDTH).text);
-    else
-        text_add(text, "%s>%s", short_name(lost, 4).text, short_name(leader, BROKER_WIDTH).text);
+        return str("%s again", short_name(lost, BROKER_WIDTH).text);
+    return str("%s>%s", short_name(lost, 4).text, short_name(leader, BROKER_WIDTH).text);
 }
 
-static void episode_row(const struct page *page, const struct partition_episode *episode)
+static void episode_row(const struct page *page, const struct partition_episode *episode,
+                        struct grid *grid)
 {
-    struct doc *doc = page->doc;
     bool before = episode->lost && episode->decided_ns <= episode->begin_ns;
-    doc_row(doc, short_at(episode->begin_ns).text);
-    add_partition(page->scenario, episode->partition, doc_cell(doc, ""));
-    add_lost_by(page, episode, doc_cell(doc, ""));
-    if (episode->cause == PARTITION_LOST_START && episode->outcome != PARTITION_OPEN &&
-        !cluster_knows(page->report->run->cluster, KNOWS_START)) {
-        for (int i = 0; i < PARTS; i++)
-            doc_cell(doc, "?");
-        add_leader(page, episode, doc_cell(doc, ""));
-        return;
-    }
-    add_phase(doc, before ? UINT64_MAX : episode->begin_ns, episode->decided_ns, 7);
-    add_phase(doc, episode->decided_ns, episode->elected_ns, 6);
-    add_phase(doc, episode->elected_ns, episode->published_ns, 6);
-    if (episode->outcome == PARTITION_OPEN)
-        doc_cell(doc, "open");
-    else
-        add_phase(doc, episode->begin_ns, episode->end_ns, 7);
-    add_phase(doc, episode->begin_ns, episode->acked_ns, 7);
-    add_leader(page, episode, doc_cell(doc, ""));
+    bool open = episode->outcome == PARTITION_OPEN;
+    bool timed = episode->cause != PARTITION_LOST_START || open ||
+                 cluster_knows(page->report->run->cluster, KNOWS_START);
+    const char *times[] = {before ? "-" : phase_cell(episode->begin_ns, episode->decided_ns, 7),
+                           phase_cell(episode->decided_ns, episode->elected_ns, 6),
+                           phase_cell(episode->elected_ns, episode->published_ns, 6),
+                           open ? "open" : phase_cell(episode->begin_ns, episode->end_ns, 7),
+                           phase_cell(episode->begin_ns, episode->acked_ns, 7)};
+    GRID_ROW(grid, str_at(episode->begin_ns), partition_cell(page->scenario, episode->partition),
+             cause_cell(page, episode));
+    for (size_t i = 0; i < countof(times); i++)
+        GRID_CELL(grid, timed ? times[i] : "?");
+    GRID_CELL(grid, leader_cell(page, episode));
 }
 
 static void episode_rows(const struct partitions_page *table)
 {
     uint32_t chosen[ROWS_MAX], listed = 0, count = choose(table, chosen, &listed);
-    static const struct doc_column columns[] = {
-        {"at", .at = 2},
-        {"partition", .at = NAME_COLUMN},
-        {"cause", .at = LOST_COLUMN},
-        {"detect", .at = 43, .narrow = DOC_HIDDEN, .right = true},
-        {"elect", .at = 49, .narrow = DOC_HIDDEN, .right = true},
-        {"publ.", .at = 55, .narrow = DOC_HIDDEN, .right = true},
-        {"TOTAL", .at = 62, .narrow = 43, .right = true},
-        {"acked", .at = 69, .narrow = DOC_HIDDEN, .right = true},
-        {"leader", .at = 70, .narrow = 44},
-        {0}};
-    doc_table(table->page->doc, columns);
+    bool narrow = doc_is_narrow(table->page->doc);
+    struct grid grid = {.indent = 2,
+                        .columns = {{.title = "at"},
+                                    {.title = "partition"},
+                                    {.title = "cause"},
+                                    {"detect", .right = true, .hidden = narrow},
+                                    {"elect", .right = true, .hidden = narrow},
+                                    {"publ.", .right = true, .hidden = narrow},
+                                    {"TOTAL", .right = true},
+                                    {"acked", .right = true, .hidden = narrow},
+                                    {.title = "leader"}}};
     for (uint32_t i = 0; i < count; i++)
-        episode_row(table->page, &table->episodes[chosen[i]]);
-    if (listed > count)
-        doc_print(table->page->doc, "  .. %s more; the longest are shown\n",
-                  short_count(listed - count).text);
+        episode_row(table->page, &table->episodes[chosen[i]], &grid);
+    grid_note(&grid, 0,
+              IF(listed > count, ".. %s more; the longest are shown", str_count(listed - count)));
+    doc_grid(table->page->doc, &grid);
 }
 
 /* What the columns mean that decide how long a failover takes. */
@@ -295,7 +260,7 @@ static void notes_rows(const struct partitions_page *table)
     if (scenario->elector == &elector_kraft)
         doc_print(table->page->doc,
                   "  \"detect\" ends when the broker times out (broker.session.timeout.ms, %s)\n",
-                  short_duration(scenario->elector_options.timeout_ns).text);
+                  str_duration(scenario->elector_options.timeout_ns));
     doc_print(table->page->doc,
               "  TOTAL ends when a broker takes over. \"acked\" ends when a write succeeds.\n");
 }
@@ -303,42 +268,46 @@ static void notes_rows(const struct partitions_page *table)
 /* ---- clients ---- */
 
 /* "p99 latency 8.11 s; longest stall 9.26 s" */
-static void add_waits(const struct page *page, struct text *text)
+static const char *waits_text(const struct page *page)
 {
     struct value p99 = metric(page, "produce.latency_p99_ms");
-    struct value stall = metric(page, "produce.stall_ms");
-    if (!p99.known)
-        return;
-    text_add(text, "p99 latency %s", short_span_ms(p99.number).text);
-    text_add(text, "; longest stall %s", short_span_ms(stall.number).text);
+    return IF(p99.known, "p99 latency %s; longest stall %s", str_span_ms(p99.number),
+              str_span_ms(metric(page, "produce.stall_ms").number));
+}
+
+/* In a terminal, the words continue the title's line. */
+static void begin_section(struct doc *doc, const char *title, const char *words, enum paint paint)
+{
+    if (doc->format == DOC_TEXT)
+        doc_print(doc, "\n%s", doc_painted(doc, PAINT_TITLE, title));
+    else
+        DOC_SECTION(doc, title);
+    DOC_SAY(doc, words, .label = "  ", .paint = paint);
 }
 
 static void produce_row(const struct page *page)
 {
-    doc_heading(page->doc, "PRODUCE");
-    struct text *text = doc_paragraph(page->doc, "  ", 0);
     uint64_t lost = count_of(page, "produce.lost");
     uint64_t conflicting = count_of(page, "produce.conflicting");
-    add_count(text, count_of(page, "produce.acked"), "acknowledged", "acknowledged");
-    add_count(text, count_of(page, "produce.unknown"), "unknown", "unknown");
-    if (metric(page, "produce.lost").known) {
-        add_count(text, lost, "lost", "lost");
-        add_count(text, conflicting, "conflicting", "conflicting");
-    } else {
-        text_add(text, "; see OUTCOME for lost records");
-    }
-    doc_paint(page->doc, lost || conflicting ? PAINT_BAD : PAINT_NONE);
-    add_waits(page, doc_paragraph(page->doc, "", 2));
+    const char *losses =
+        metric(page, "produce.lost").known
+            ? str(", %s lost, %s conflicting", str_count(lost), str_count(conflicting))
+            : "; see OUTCOME for lost records";
+    begin_section(page->doc, "PRODUCE",
+                  str("%s acknowledged, %s unknown%s", str_count(count_of(page, "produce.acked")),
+                      str_count(count_of(page, "produce.unknown")), losses),
+                  lost || conflicting ? PAINT_BAD : PAINT_NONE);
+    DOC_SAY(page->doc, waits_text(page), .indent = 2);
 }
 
 static void consume_row(const struct page *page)
 {
-    doc_heading(page->doc, "CONSUME");
-    text_add(doc_paragraph(page->doc, "  ", 0), "longest stall %s; %s stalled; %s of %s stopped",
-             short_span_ms(metric(page, "consume.stall_ms").number).text,
-             short_counted(count_of(page, "consume.stalled_partitions"), "partition").text,
-             short_count(count_of(page, "consume.stopped_groups")).text,
-             short_counted(page->scenario->consumer_count, "group").text);
+    const char *words = str("longest stall %s; %s stalled; %s of %s stopped",
+                            str_span_ms(metric(page, "consume.stall_ms").number),
+                            str_counted(count_of(page, "consume.stalled_partitions"), "partition"),
+                            str_count(count_of(page, "consume.stopped_groups")),
+                            str_counted(page->scenario->consumer_count, "group"));
+    begin_section(page->doc, "CONSUME", words, PAINT_NONE);
 }
 
 static bool produces(const struct scenario *scenario)
@@ -378,10 +347,8 @@ bool page_partitions(const struct page *page)
              fault_find(page->report->run->cluster,
                         (struct fault_query){.running = true, .effects = EFFECT(REASSIGNS)});
     bool has_table = all || has_several_outages(&table);
-    if (has_summary || has_table) {
-        doc_heading(page->doc, "PARTITIONS");
-        doc_print(page->doc, "%s\n", has_table ? ", times in ms" : "");
-    }
+    if (has_summary || has_table)
+        DOC_SECTION(page->doc, "PARTITIONS", .note = IF(has_table, ", times in ms"));
     if (has_summary) {
         summary_row(page);
         spurious_row(page);

@@ -1,7 +1,6 @@
 #include "sim/show/terminal/picture.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 /* A little before the episode, at a label of the axis. */
 static uint64_t begin_scope(uint64_t begin_ns, uint64_t step_ns)
@@ -76,15 +75,14 @@ static void draw_lane(const struct page *page, struct lanes *lanes, uint32_t nod
         if (scope_ns(scope, i) > page->report->run->simulated_ns)
             break;
         if (answers && i == words.column) {
-            lanes_add_text(lanes, text_of(&words.text));
-            i += (uint32_t)text_width(text_of(&words.text)) - 1;
+            lanes_add_text(lanes, words.text);
+            i += (uint32_t)text_width(words.text) - 1;
             answers = picture_next_vote_label(page, scope, node, &words);
             continue;
         }
         lanes_add_node_state(lanes, picture_look(page, scope, node, i));
     }
     lanes_add_text(lanes, "\n");
-    text_close(&words.text);
 }
 
 void picture_axis(struct lanes *lanes)
@@ -160,9 +158,8 @@ void page_picture(const struct page *page)
     struct scope scope = picture_scope(page, episode->begin_ns,
                                        open ? page->report->run->simulated_ns : episode->end_ns);
     struct lanes lanes = lanes_begin(page->doc, scope);
-    char title[32];
-    snprintf(title, sizeof title, "%s %u",
-             episode->outcome == OUTCOME_RESUMED ? "STALL" : "ELECTION", page->zoom + 1);
+    const char *title =
+        str("%s %u", episode->outcome == OUTCOME_RESUMED ? "STALL" : "ELECTION", page->zoom + 1);
     picture_axis(&lanes);
     draw_terms(page, &lanes);
     lanes_add_tick_marks(&lanes);

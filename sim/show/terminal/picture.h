@@ -8,7 +8,7 @@
 /* Words in place of a lane's glyphs. {0} is before the first. */
 struct lane_words {
     uint32_t column; /* of the scope */
-    struct text text;
+    const char *text;
     size_t next; /* of the strip's answers */
 };
 
@@ -20,7 +20,7 @@ void picture_axis(struct lanes *lanes);
 enum look picture_look(const struct page *page, const struct scope *scope, uint32_t node,
                        uint32_t column);
 /* Sets `words` to the node's next vote label in the timeline, such as "votes for n2, refuses n3:
- * voted already". Returns false, and frees the words, if there are no more labels that fit. */
+ * voted already". Returns false if there are no more labels that fit. */
 bool picture_next_vote_label(const struct page *page, const struct scope *scope, uint32_t node,
                              struct lane_words *words);
 /* What the plan did then, a line each. */

@@ -1,5 +1,4 @@
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/backends/ability.h"
@@ -9,22 +8,19 @@
 #include "sim/show/transport.h"
 
 /* Four digits are enough to recognise a time by. */
-static struct short_text rounded(uint64_t ns)
+static const char *rounded(uint64_t ns)
 {
-    return short_duration(round_near(ns, 4));
+    return str_duration(round_near(ns, 4));
 }
 
 /* "1-5 ms", or "500 us-2 ms": the unit once if it is the same. */
-static void add_range(struct text *text, uint64_t low_ns, uint64_t high_ns)
+static const char *range_text(uint64_t low_ns, uint64_t high_ns)
 {
-    struct short_text low = rounded(low_ns), high = rounded(high_ns);
-    const char *unit = strchr(low.text, ' '), *other = strchr(high.text, ' ');
+    const char *low = rounded(low_ns), *high = rounded(high_ns), *unit = strchr(low, ' ');
     if (low_ns == high_ns)
-        text_add(text, "%s", high.text);
-    else if (low_ns == 0 || strcmp(unit, other) == 0)
-        text_add(text, "%.*s-%s", (int)(unit - low.text), low.text, high.text);
-    else
-        text_add(text, "%s-%s", low.text, high.text);
+        return high;
+    bool one_unit = low_ns == 0 || strcmp(unit, strchr(high, ' ')) == 0;
+    return one_unit ? str("%.*s-%s", (int)(unit - low), low, high) : str("%s-%s", low, high);
 }
 
 static bool is_range(const struct distribution *distribution)
@@ -34,7 +30,7 @@ static bool is_range(const struct distribution *distribution)
 }
 
 /* What a distribution gives: a range, or its kind and median. */
-static void add_distribution(struct text *text, const struct distribution *distribution)
+static const char *distribution_words(const struct distribution *distribution)
 {
     static const char *const names[] = {
 #define X(id, name, help) name,
@@ -42,51 +38,50 @@ static void add_distribution(struct text *text, const struct distribution *distr
 #undef X
     };
     if (is_range(distribution))
-        add_range(text, distribution_min(distribution), distribution_high(distribution));
-    else
-        text_add(text, "%s, median %s", names[distribution->kind],
-                 rounded(distribution_median(distribution)).text);
+        return range_text(distribution_min(distribution), distribution_high(distribution));
+    return str("%s, median %s", names[distribution->kind],
+               rounded(distribution_median(distribution)));
 }
 
 /* There and back, each a draw of its own: the medians do not add up exactly. */
-static void add_round_trip(struct text *text, const struct distribution *latency)
+static const char *round_trip(const struct distribution *latency)
 {
-    text_add(text, " (RTT ");
     if (is_range(latency))
-        add_range(text, 2 * distribution_min(latency), 2 * distribution_high(latency));
-    else
-        text_add(text, "about %s", rounded(2 * distribution_median(latency)).text);
-    text_add(text, ")");
+        return range_text(2 * distribution_min(latency), 2 * distribution_high(latency));
+    return str("about %s", rounded(2 * distribution_median(latency)));
 }
 
-static void add_timers(struct text *text, const struct raft_options *options)
+static const char *timers(const struct raft_options *options)
 {
-    if (options->tick_ns) {
-        text_add(text, "tick %s, election %" PRIu64, short_duration(options->tick_ns).text,
-                 options->election_min);
-        if (options->election_max > options->election_min)
-            text_add(text, "-%" PRIu64, options->election_max);
-        text_add(text, " ticks, heartbeat %" PRIu64 " tick%s", options->heartbeat,
-                 options->heartbeat == 1 ? "" : "s");
-        return;
-    }
-    text_add(text, "election ");
-    add_range(text, options->election_min, options->election_max);
-    text_add(text, ", heartbeat %s", rounded(options->heartbeat).text);
+    uint64_t least = options->election_min, most = options->election_max;
+    if (!options->tick_ns)
+        return str("election %s, heartbeat %s", range_text(least, most),
+                   rounded(options->heartbeat));
+    return str("tick %s, election %" PRIu64 "%s ticks, heartbeat %" PRIu64 " tick%s",
+               str_duration(options->tick_ns), least, IF(most > least, "-%" PRIu64, most),
+               options->heartbeat, IF(options->heartbeat != 1, "s"));
 }
 
-static void add_kraft_timers(struct text *text, const struct raft_options *options)
+static const char *kraft_timers(const struct raft_options *options)
 {
-    text_add(text, "fetch timeout %s, election ", rounded(options->election_min).text);
-    add_range(text, options->candidate_min, options->candidate_max);
+    return str("fetch timeout %s, election %s", rounded(options->election_min),
+               range_text(options->candidate_min, options->candidate_max));
 }
 
-/* ", no_transport" for each fault of the host's loop. */
-static void add_host(struct text *text, uint32_t host)
+/* The node's timers and options, and a word such as "no_transport" for each fault of its host. */
+static const char *node_settings(const struct scenario *scenario, const struct node_plan *node)
 {
+    const struct raft_options *options = &node->options;
+    struct strs parts =
+        STRS(scenario_is_kraft(scenario) ? kraft_timers(options) : timers(options),
+             IF(options->pre_vote, "pre-vote"), IF(options->check_quorum, "check-quorum"),
+             IF(options->quorum_timeout, "quorum timeout %s",
+                rounded(options->quorum_timeout * timer_unit_ns(options))));
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
-        if (host >> fault & 1)
-            text_add(text, ", %s", host_fault_key(fault));
+        if (node->host.faults >> fault & 1)
+            strs_add(&parts, host_fault_key(fault));
+    return str("%s%s", IF(node->backend.declared.heartbeat_ns, "with the library's own timers: "),
+               strs_join(parts, ", "));
 }
 
 static bool same_options(const struct raft_options *a, const struct raft_options *b)
@@ -106,24 +101,23 @@ const char *ignored_settings(const struct scenario *scenario, uint32_t id)
     return pre_vote ? "pre-vote" : "";
 }
 
-/* ", library mine (build 1f0c2ab9)" for each that the nodes run. */
-static void add_backends(struct text *text, const struct scenario *scenario)
+/* "library mine (build 1f0c2ab9)" for each that the nodes run. */
+static const char *libraries(const struct scenario *scenario)
 {
+    struct strs parts = {0};
     uint64_t build = 0;
     for (uint32_t node = 1; node <= scenario->node_count; node++) {
         const struct raft_backend *backend = &scenario->nodes[node].backend;
-        if (backend->build && backend->build != build) {
-            text_add(text, ", library ");
-            text_escape(text, backend->name);
-            text_add(text, " (build %08" PRIx32 ")", (uint32_t)(backend->build >> 32));
-            if (backend->lacks >> ABILITY_INPUT_WHILE_WRITING & 1)
-                text_add(text, " that waits for its disk");
-            if (*ignored_settings(scenario, node))
-                text_add(text, " WITHOUT %s", ignored_settings(scenario, node));
-        }
+        const char *ignored = ignored_settings(scenario, node);
+        bool waits = backend->lacks >> ABILITY_INPUT_WHILE_WRITING & 1;
+        if (backend->build && backend->build != build)
+            strs_add(&parts, str("library %s (build %08" PRIx64 ")%s%s", str_escaped(backend->name),
+                                 backend->build >> 32, IF(waits, " that waits for its disk"),
+                                 IF(*ignored, " WITHOUT %s", ignored)));
         build = backend->build;
     }
-    text_add(text, "%s", ignored_options_text(&scenario->ignored, ", which IGNORES "));
+    strs_add(&parts, ignored_options_text(&scenario->ignored, "which IGNORES "));
+    return strs_join(parts, ", ");
 }
 
 /* A node that has the cluster's settings; the first if all nodes are overridden. */
@@ -135,97 +129,70 @@ static const struct node_plan *usual_node(const struct scenario *scenario)
     return &scenario->nodes[1];
 }
 
-static void add_raft(struct text *text, const struct scenario *scenario)
+static const char *raft_settings(const struct scenario *scenario)
 {
-    const struct node_plan *usual = usual_node(scenario), *other = NULL;
-    const struct raft_options *options = &usual->options;
-    uint32_t others = 0;
+    const struct node_plan *usual = usual_node(scenario);
+    struct strs others = {0};
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         const struct node_plan *node = &scenario->nodes[id];
-        if (same_options(options, &node->options) && node->host.faults == usual->host.faults)
-            continue;
-        other = node;
-        others++;
+        if (!same_options(&usual->options, &node->options) ||
+            node->host.faults != usual->host.faults)
+            strs_add(&others, node->name);
     }
-    if (scenario->preset)
-        text_add(text, ", preset %s (", scenario->preset);
-    else
-        text_add(text, ", raft (");
-    if (others && usual->overridden)
-        text_add(text, "on %s: ", usual->name);
-    if (usual->backend.declared.heartbeat_ns)
-        text_add(text, "with the library's own timers: ");
-    (scenario_is_kraft(scenario) ? add_kraft_timers : add_timers)(text, options);
-    text_add(text, "%s%s", options->pre_vote ? ", pre-vote" : "",
-             options->check_quorum ? ", check-quorum" : "");
-    if (options->quorum_timeout)
-        text_add(text, ", quorum timeout %s",
-                 rounded(options->quorum_timeout * timer_unit_ns(options)).text);
-    add_host(text, usual->host.faults);
-    if (others == 1)
-        text_add(text, "; different settings on %s", other->name);
-    else if (others)
-        text_add(text, "; different settings on %u nodes", others);
-    text_add(text, ")");
-    add_backends(text, scenario);
+    return str("%s (%s%s%s)", scenario->preset ? str("preset %s", scenario->preset) : "raft",
+               IF(others.count && usual->overridden, "on %s: ", usual->name),
+               node_settings(scenario, usual),
+               IF(others.count, "; different settings on %s",
+                  others.count == 1 ? others.items[0] : str_counted(others.count, "node")));
 }
 
-static void add_network(struct text *text, const struct scenario *scenario)
+static const char *network_settings(const struct scenario *scenario)
 {
     const struct link_class *links = &scenario->classes[0];
-    text_add(text, "; one-way latency ");
-    add_distribution(text, &links->latency);
-    add_round_trip(text, &links->latency);
-    if (links->loss)
-        text_add(text, ", loss %s %%", short_number(probability_number(links->loss) * 100, 3).text);
-    if (scenario->class_count > 1)
-        text_add(text, ", %u other link type%s", scenario->class_count - 1,
-                 scenario->class_count == 2 ? "" : "s");
-    transport_text(scenario, text);
-    text_add(text, "; fsync ");
-    add_distribution(text, &scenario->fsync);
+    return JOIN(
+        ", ",
+        str("one-way latency %s (RTT %s)", distribution_words(&links->latency),
+            round_trip(&links->latency)),
+        IF(links->loss, "loss %s %%", str_number(probability_number(links->loss) * 100, 3)),
+        scenario->class_count > 1 ? str_counted(scenario->class_count - 1, "other link type") : "",
+        transport_text(scenario));
 }
 
-/* "elector kraft: orders 6 x 3", partitions and copies of each */
-static void add_topics(struct text *text, const struct scenario *scenario)
+/* "elector kraft, topics orders (6 partitions, RF 3, min ISR 2)" */
+static const char *topic_settings(const struct scenario *scenario)
 {
     enum { NAMED_MAX = 3 };
     uint32_t count = scenario->layout.topic_count;
-    if (!count)
-        return;
-    text_add(text, "; elector %s", scenario->elector->name);
-    if (scenario->elector->build)
-        text_add(text, " (build %08" PRIx32 ")", (uint32_t)(scenario->elector->build >> 32));
-    text_add(text, ", topics");
+    struct strs topics = {0};
     for (uint32_t i = 0; i < count && i < NAMED_MAX; i++)
-        text_add(text, "%s %s (%u partition%s, RF %u, min ISR %u)", i ? "," : "",
-                 scenario->topic_names[i], scenario->topics[i].count,
-                 scenario->topics[i].count == 1 ? "" : "s", scenario->topics[i].replication_factor,
-                 scenario->topics[i].min_insync);
-    if (count > NAMED_MAX)
-        text_add(text, " and %u more (%u partitions in total)", count - NAMED_MAX,
-                 scenario->layout.partition_count);
+        strs_add(&topics,
+                 str("%s (%u partition%s, RF %u, min ISR %u)", scenario->topic_names[i],
+                     scenario->topics[i].count, IF(scenario->topics[i].count != 1, "s"),
+                     scenario->topics[i].replication_factor, scenario->topics[i].min_insync));
+    return IF(
+        count, "elector %s%s, topics %s%s", scenario->elector->name,
+        IF(scenario->elector->build, " (build %08" PRIx64 ")", scenario->elector->build >> 32),
+        strs_join(topics, ", "),
+        IF(count > NAMED_MAX, " and %u more (%u partitions in total)", count - NAMED_MAX,
+           scenario->layout.partition_count));
 }
 
 const char *settings_words(const struct scenario *scenario)
 {
-    struct text *text = &(struct text){0};
     uint32_t voters = raft_set_count(&scenario->members.voters);
-    text_add(text, "%u node%s", scenario->node_count, scenario->node_count == 1 ? "" : "s");
-    if (voters != scenario->node_count)
-        text_add(text, " (%u voting)", voters);
-    add_raft(text, scenario);
-    add_network(text, scenario);
-    add_topics(text, scenario);
+    const char *nodes = str("%s%s", str_counted(scenario->node_count, "node"),
+                            IF(voters != scenario->node_count, " (%u voting)", voters));
+    const char *cluster = JOIN(", ", nodes, raft_settings(scenario), libraries(scenario));
+    struct strs parts =
+        STRS(JOIN("; ", cluster, network_settings(scenario),
+                  str("fsync %s", distribution_words(&scenario->fsync)), topic_settings(scenario)));
     for (uint32_t i = 0; i < scenario->measurement_count; i++) {
         const struct measurement *one = &scenario->measurements[i];
-        if (one->file)
-            text_add(text, ", %s from %s (%s)", one->what, one->file,
-                     one->count ? short_counted(one->count, "sample").text : "rates only");
+        strs_add(&parts, IF(one->file, "%s from %s (%s)", one->what, one->file,
+                            one->count ? str_counted(one->count, "sample") : "rates only"));
     }
-    if (scenario->deployed)
-        text_add(text, ", settings from %s", scenario->deployed);
-    return str_take(text);
+    strs_add(&parts, IF(scenario->deployed, "settings from %s", scenario->deployed));
+    return strs_join(parts, ", ");
 }
 
 const char *scenario_title(const struct scenario *scenario)
@@ -245,71 +212,46 @@ void page_title(const struct page *page)
 /* A pass means little if the library ignored the scenario's settings. */
 static bool ignores_settings(const struct scenario *scenario)
 {
-    struct text text = {0};
-    text_add(&text, "%s", ignored_options_text(&scenario->ignored, ""));
     for (uint32_t id = 1; id <= scenario->node_count; id++)
-        text_add(&text, "%s", ignored_settings(scenario, id));
-    bool any = text.count > 0;
-    text_close(&text);
-    return any;
+        if (*ignored_settings(scenario, id))
+            return true;
+    return *ignored_options_text(&scenario->ignored, "");
 }
 
 const char *settings_declared_timeouts(const struct scenario *scenario)
 {
-    struct text *text = &(struct text){0};
+    struct strs sentences = {0};
     uint64_t build = 0;
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         const struct node_plan *node = &scenario->nodes[id];
         if (!node->backend.declared.heartbeat_ns || node->backend.build == build)
             continue;
         build = node->backend.build;
-        text_add(text, "%sThe library ", text->count ? " " : "");
-        text_escape(text, node->backend.name);
-        text_add(text, " declares its own timers (");
-        add_timers(text, &node->options);
-        text_add(text, "), which replace the scenario's.");
+        strs_add(&sentences,
+                 str("The library %s declares its own timers (%s), which replace the scenario's.",
+                     str_escaped(node->backend.name), timers(&node->options)));
     }
-    return str_take(text);
+    return strs_join(sentences, " ");
 }
 
 const char *settings_caveat(const struct scenario *scenario)
 {
-    struct text *text = &(struct text){0};
-    if (ignores_settings(scenario)) {
-        text_add(text, "%s", settings_words(scenario));
-        return str_take(text);
-    }
-    size_t before = text->count;
-    text_add(text, "%s", settings_declared_timeouts(scenario));
-    if (scenario->deployed)
-        text_add(text, "%sUsing settings from %s", text->count > before ? " " : "",
-                 scenario->deployed);
-    return str_take(text);
-}
-
-static void print_settings(const struct page *page, struct doc *doc)
-{
-    const struct scenario *scenario = page->scenario;
-    if (*scenario->description)
-        text_add(doc_paragraph(doc, "", 0), "Scenario: %s", scenario->description);
-    if (page->report->brief)
-        text_add(doc_paragraph(doc, "", 0), "%s", settings_caveat(scenario));
-    else
-        text_add(doc_paragraph(doc, "", 0), "%s", settings_words(scenario));
-    text_add(doc_paragraph(doc, "", 0), "%s", system_start_warning(scenario));
-    print_transport_warning(scenario, "", 0, doc);
+    if (ignores_settings(scenario))
+        return settings_words(scenario);
+    return SENTENCES(settings_declared_timeouts(scenario),
+                     IF(scenario->deployed, "Using settings from %s", scenario->deployed));
 }
 
 void page_settings(const struct page *page)
 {
-    if (page->doc->format == DOC_JSON) {
-        doc_heading(page->doc, "SETTINGS");
-        print_settings(page, page->doc);
-        return;
-    }
-    struct doc lines = {.columns = page->doc->columns};
-    print_settings(page, &lines);
-    char *text = doc_take(&lines);
-    doc_print(page->doc, "%s%s", *text ? "\n" : "", text);
-    free(text);
+    const struct scenario *scenario = page->scenario;
+    struct strs paragraphs =
+        STRS(IF(*scenario->description, "Scenario: %s", scenario->description),
+             page->report->brief ? settings_caveat(scenario) : settings_words(scenario),
+             system_start_warning(scenario),
+             transport_warning(scenario, page->doc->format == DOC_JSON ? NULL : "--set"));
+    if (page->doc->format == DOC_JSON)
+        DOC_SECTION(page->doc, "SETTINGS");
+    for (size_t i = 0; i < paragraphs.count; i++)
+        DOC_SAY(page->doc, paragraphs.items[i], .gap = i == 0);
 }

@@ -8,14 +8,13 @@ enum { ROWS_MAX = 6, AT_COLUMN = 8 };
 /* Prints one event line about a follower that needed a snapshot to catch up. */
 static void print_catch_up(const struct page *page, const struct catch_up *catch_up)
 {
-    struct text *text = page_event(page, catch_up->begin_ns);
-    text_add(text, "%s", catch_up_text(page->report->run->cluster, catch_up));
-    if (catch_up->outdated)
-        text_add(text, ", %s of them out of date when restored",
-                 short_count(catch_up->outdated).text);
-    if (catch_up->end == CATCH_UP_OPEN && cluster_knows(page->report->run->cluster, KNOWS_LOGS))
-        text_add(text, "; it is %s %s behind", short_count(catch_up->lag).text,
-                 catch_up->lag == 1 ? "entry" : "entries");
+    const struct cluster_state *cluster = page->report->run->cluster;
+    const char *outdated = IF(catch_up->outdated, ", %s of them out of date when restored",
+                              str_count(catch_up->outdated));
+    const char *lag = IF(catch_up->end == CATCH_UP_OPEN && cluster_knows(cluster, KNOWS_LOGS),
+                         "; it is %s %s behind", str_count(catch_up->lag),
+                         catch_up->lag == 1 ? "entry" : "entries");
+    page_event(page, catch_up->begin_ns, JOIN("", catch_up_text(cluster, catch_up), outdated, lag));
 }
 
 static bool snapshot_costs_nothing(const struct cluster_state *cluster,
@@ -44,11 +43,11 @@ void page_snapshots(const struct page *page)
                                "\"size\" and \"restore\" in cluster.raft.snapshot."
                              : "";
     if (!wanted) {
-        text_add(doc_paragraph(page->doc, "\n", 0), "%s", caveat);
+        DOC_SAY(page->doc, caveat, .gap = true);
         return;
     }
-    doc_heading(page->doc, "SNAPSHOTS");
-    doc_print(page->doc, "   %s sent\n", short_count(all->snapshot_transfer_count).text);
+    DOC_SECTION(page->doc, "SNAPSHOTS",
+                .note = str("   %s sent", str_count(all->snapshot_transfer_count)));
     for (size_t i = 0; i < all->count; i++) {
         const struct catch_up *one = &all->items[i];
         if (i >= ROWS_MAX && one != worst && one->end != CATCH_UP_OPEN)
@@ -57,7 +56,6 @@ void page_snapshots(const struct page *page)
         shown++;
     }
     if (shown < all->count)
-        doc_print(page->doc, "%*s.. %s more\n", AT_COLUMN, "",
-                  short_count(all->count - shown).text);
-    text_add(doc_paragraph(page->doc, "", AT_COLUMN), "%s", caveat);
+        doc_print(page->doc, "%*s.. %s more\n", AT_COLUMN, "", str_count(all->count - shown));
+    DOC_SAY(page->doc, caveat, .indent = AT_COLUMN);
 }

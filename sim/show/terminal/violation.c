@@ -1,30 +1,33 @@
-#include <string.h>
-
 #include "sim/cluster/user_log.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
+
+static void print_at_instant(const struct page *page, uint64_t at_ns, const char *words)
+{
+    DOC_SAY(page->doc, words, .label = str("        %s  ", short_instant(at_ns).text));
+}
 
 static void evidence_rows(const struct page *page, const struct judge *judge)
 {
     struct record found[EVIDENCE_MAX];
     size_t count = evidence_find(page->report->evidence, judge, found);
     for (size_t i = 0; i < count; i++) {
-        doc_print(page->doc, "        %s  ", short_instant(found[i].at_ns).text);
-        struct text *sentence = doc_paragraph(page->doc, "", 0);
-        record_sentence(page->scenario, &found[i], sentence);
-        text_add(sentence, "%s", i + 1 == count ? "  <- broken here" : "");
+        struct text sentence = {0};
+        record_sentence(page->scenario, &found[i], &sentence);
+        print_at_instant(page, found[i].at_ns,
+                         str("%s%s", str_take(&sentence), IF(i + 1 == count, "  <- broken here")));
     }
 }
 
 static void rule_lines(const struct page *page, const char *head, const struct judge *judge)
 {
-    struct text *text = doc_paragraph(page->doc, "", 4);
-    text_add(text, "%s %s, node%s ", head, judge->rule,
-             raft_set_count(&judge->nodes) == 1 ? "" : "s");
-    text_add(text, "%s", page_set(page, &judge->nodes, 40));
-    text_add(text, ", at %s", short_instant(judge->at_ns).text);
-    text_add(doc_paragraph(page->doc, "", 4), "%s", judge->sentence);
+    const char *nodes = str("node%s %s", IF(raft_set_count(&judge->nodes) != 1, "s"),
+                            page_set(page, &judge->nodes, 40));
+    DOC_SAY(page->doc,
+            str("%s %s, %s, at %s", head, judge->rule, nodes, short_instant(judge->at_ns).text),
+            .indent = 4);
+    DOC_SAY(page->doc, judge->sentence, .indent = 4);
 }
 
 bool page_blamed_answer(const struct page *page)
@@ -33,14 +36,17 @@ bool page_blamed_answer(const struct page *page)
     const struct exchange_text *blamed = &cluster->stream->blamed;
     if (!blamed->node)
         return false;
-    text_add(doc_paragraph(page->doc, "    call", 12), "at %s on %s: %s",
-             short_instant(blamed->at_ns).text, node_name(cluster, blamed->node), blamed->call);
-    text_add(doc_paragraph(page->doc, "    answer", 12), "%s", blamed->answer);
+    DOC_SAY(page->doc,
+            str("at %s on %s: %s", short_instant(blamed->at_ns).text,
+                node_name(cluster, blamed->node), blamed->call),
+            .label = "    call", .indent = 12);
+    DOC_SAY(page->doc, blamed->answer, .label = "    answer", .indent = 12);
     if (blamed->void_change.exists)
-        text_add(doc_paragraph(page->doc, "", 12),
-                 "The change to partition %u was ignored: its partition_epoch had to be %u, "
-                 "counting pending proposals.",
-                 blamed->void_change.partition, blamed->void_change.epoch);
+        DOC_SAY(page->doc,
+                str("The change to partition %u was ignored: its partition_epoch had to be %u, "
+                    "counting pending proposals.",
+                    blamed->void_change.partition, blamed->void_change.epoch),
+                .indent = 12);
     return true;
 }
 
@@ -62,12 +68,10 @@ void page_user_log(const struct page *page)
     size_t count = failed ? user_log_last(run->cluster, found) : 0;
     last_output_print(run->last_output.text, page->doc);
     if (count)
-        text_add(doc_paragraph(page->doc, "", 4), "Last log lines:");
-    for (size_t i = 0; i < count; i++) {
-        doc_print(page->doc, "        %s  ", short_instant(found[i]->at_ns).text);
-        text_add(doc_paragraph(page->doc, "", 0), "%s: %s", node_name(run->cluster, found[i]->node),
-                 found[i]->text);
-    }
+        DOC_SAY(page->doc, "Last log lines:", .indent = 4);
+    for (size_t i = 0; i < count; i++)
+        print_at_instant(page, found[i]->at_ns,
+                         str("%s: %s", node_name(run->cluster, found[i]->node), found[i]->text));
 }
 
 void page_violation(const struct page *page)

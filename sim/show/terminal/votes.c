@@ -25,29 +25,25 @@ static void add_reply_to_ballot(struct ballot *ballot, const struct vote_answer 
     raft_set_add(&ballot->refused, answer->candidate);
 }
 
-/* Sets `words` to the most detailed description of the ballot that fits `room`, or empties it if
- * none fits. */
-static void describe_ballot(const struct page *page, const struct ballot *ballot, size_t room,
-                            struct text *words)
+/* Returns the most detailed description of the ballot that fits `room`, or "" if none fits. */
+static const char *describe_ballot(const struct page *page, const struct ballot *ballot,
+                                   size_t room)
 {
     enum { NAMES = 12 };
+    struct short_text chosen = page_node(page, ballot->chosen);
     bool refuses = raft_set_count(&ballot->refused) > 0;
-    for (int detail = 3; detail >= 0; detail--) {
-        text_clear(words);
-        if (ballot->chosen)
-            text_add(words, detail ? "votes for %s" : "votes %s",
-                     page_node(page, ballot->chosen).text);
-        if (refuses && (detail > 1 || !ballot->chosen)) {
-            text_add(words, ballot->chosen ? ", refuses " : "refuses ");
-            text_add(words, "%s", page_set(page, &ballot->refused, NAMES));
-            if (detail == 3 && !ballot->mixed_reasons)
-                text_add(words, ": %s",
-                         translate_raft_terms(page->scenario, raft_note_name(ballot->why)).text);
-        }
-        if (text_width(text_of(words)) <= room)
-            return;
-    }
-    text_clear(words);
+    const char *vote = IF(ballot->chosen, "votes for %s", chosen.text);
+    const char *both =
+        JOIN(", ", vote, IF(refuses, "refuses %s", page_set(page, &ballot->refused, NAMES)));
+    const char *with_reason =
+        IF(refuses && !ballot->mixed_reasons, "%s: %s", both,
+           translate_raft_terms(page->scenario, raft_note_name(ballot->why)).text);
+    struct strs choices =
+        STRS(with_reason, both, vote, IF(ballot->chosen, "votes %s", chosen.text));
+    for (size_t i = 0; i < choices.count; i++)
+        if (text_width(choices.items[i]) <= room)
+            return choices.items[i];
+    return "";
 }
 
 static bool is_visible_reply_of_node(const struct scope *scope, const struct vote_answer *answer,
@@ -78,9 +74,8 @@ bool picture_next_vote_label(const struct page *page, const struct scope *scope,
 {
     const struct vote_answer *answers;
     size_t count = strip_answers(page->report->strip, &answers), *next = &words->next;
-    struct text before = words->text;
-    words->text = (struct text){0};
-    while (*next < count && !words->text.count) {
+    const char *before = words->text ? words->text : "";
+    while (*next < count) {
         const struct vote_answer *first = &answers[*next];
         struct ballot ballot = {0};
         uint32_t end = scope->columns;
@@ -98,11 +93,11 @@ bool picture_next_vote_label(const struct page *page, const struct scope *scope,
             add_reply_to_ballot(&ballot, &answers[*next]);
         }
         words->column = column_of_reply(scope, first);
-        describe_ballot(page, &ballot, room_for_label(page, scope, node, words->column, end),
-                        &words->text);
-        if (!ballot.chosen && strcmp(text_of(&before), text_of(&words->text)) == 0)
-            text_clear(&words->text); /* omit a refusal that repeats in every term */
+        words->text =
+            describe_ballot(page, &ballot, room_for_label(page, scope, node, words->column, end));
+        /* Omit a refusal that repeats in every term. */
+        if (*words->text && (ballot.chosen || strcmp(before, words->text) != 0))
+            return true;
     }
-    text_close(&before);
-    return words->text.count > 0;
+    return false;
 }

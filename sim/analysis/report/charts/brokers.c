@@ -25,10 +25,9 @@ static void add_broker_lanes(const struct study *study, const struct led *led,
     if (counts.count)
         diagram_add(diagram, SERIES_WORDS, BLACK, NULL)->data = counts;
     for (uint32_t i = 0; i < led->lane_count; i++) {
-        text_add(&diagram->y.ticks, "%s", i ? ", " : "");
-        draw_quoted(short_name(study->own.scenario.nodes[led->brokers[i]].name, NAME_COLUMNS).text,
-                    &diagram->y.ticks);
-        text_add(&diagram->y.ticks, " %.2f", led->lane_count - i - .55);
+        const char *name = study->own.scenario.nodes[led->brokers[i]].name;
+        text_add(&diagram->y.ticks, "%s%s %.2f", i ? ", " : "",
+                 draw_quoted(short_name(name, NAME_COLUMNS).text), led->lane_count - i - .55);
     }
 }
 
