@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/backends/backend.h"
+#include "sim/base/object.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/measure/measure.h"
@@ -322,13 +323,24 @@ static void add_checked(cJSON *row, const char *preset)
     text_close(&lines);
 }
 
+/* "alias" is the last of a preset's aliases. */
+static void add_aliases(cJSON *row, const char *preset)
+{
+    struct strs others = {0};
+    const char *last = NULL;
+    for (size_t i = 0; i < preset_alias_count(); i++)
+        if (strcmp(preset_alias_at(i)->preset, preset) == 0) {
+            strs_add(&others, last);
+            last = preset_alias_at(i)->name;
+        }
+    ADD_KEYS(row, KEY_IF(last, "alias", last), KEY_IF(others.count, "other_aliases", others));
+}
+
 static cJSON *preset_row(size_t index)
 {
     const struct preset *preset = preset_at(index);
     cJSON *row = new_row(preset->name, preset->help);
-    for (size_t i = 0; i < preset_alias_count(); i++)
-        if (strcmp(preset_alias_at(i)->preset, preset->name) == 0)
-            add(row, "alias", preset_alias_at(i)->name);
+    add_aliases(row, preset->name);
     preset_evidence_add_json(row, preset);
     cJSON_AddItemToObject(row, "settings", cJSON_Parse(preset->settings));
     add_lines(row, "its_own_options", preset->names);

@@ -22,6 +22,9 @@ holds "a preset tells what it is not" prints "approximation" list presets nats
 holds "a preset that was measured on another program says so" prints "(measured indirectly) k3s" list presets
 holds "one that was measured on its own system does not" prints "(measured) etcd 3.6" list presets
 holds "an alias is a name" prints "etcd-3.7" list presets etcd
+holds "  and so is the first of two aliases" prints "kraft-4.3" list presets kraft
+holds "  and the second" prints "kraft-4.3" list presets kafka
+holds "JSON lists further aliases under their own key" prints '"other_aliases":' list presets kraft --format json
 holds "an action tells its parameters" prints "max_down" schema
 holds "an unknown table exits 2" exits 2 list presets2
 holds "with the nearest" grep -qF 'did you mean "presets"?' "$folder/said"

@@ -5,6 +5,7 @@
 
 #include "sim/base/json.h"
 #include "sim/base/paths.h"
+#include "sim/base/str.h"
 #include "sim/base/suggest.h"
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
@@ -179,10 +180,23 @@ static cJSON *all_catalogues(void)
     return rows;
 }
 
+/* Returns the row's name and its aliases. */
+static struct strs names_of(const cJSON *row)
+{
+    struct strs names = STRS(string_of(row, "name"), string_of(row, "alias"));
+    const cJSON *others = json_member(row, "other_aliases");
+    for (const cJSON *other = others ? others->child : NULL; other; other = other->next)
+        strs_add(&names, other->valuestring);
+    return names;
+}
+
 static bool is_called(const cJSON *row, const char *name)
 {
-    const char *alias = string_of(row, "alias");
-    return strcmp(string_of(row, "name"), name) == 0 || (alias && strcmp(alias, name) == 0);
+    struct strs names = names_of(row);
+    for (size_t i = 0; i < names.count; i++)
+        if (strcmp(names.items[i], name) == 0)
+            return true;
+    return false;
 }
 
 /* The row of that name or alias, or NULL. */
@@ -191,9 +205,9 @@ static cJSON *find_row(const struct catalogue *catalogue, const char *name,
 {
     cJSON *rows = catalogue_rows(catalogue), *found = NULL;
     for (cJSON *row = rows->child; row && !found; row = row->next) {
-        suggest_try(suggestion, string_of(row, "name"));
-        if (string_of(row, "alias"))
-            suggest_try(suggestion, string_of(row, "alias"));
+        struct strs names = names_of(row);
+        for (size_t i = 0; i < names.count; i++)
+            suggest_try(suggestion, names.items[i]);
         if (is_called(row, name))
             found = row;
     }
