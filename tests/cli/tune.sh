@@ -32,11 +32,11 @@ holds "and no p99" lacks "Failover p99"
 tune "timeouts of many seconds" 0 $plan -v --seeds 1..500 --budget 100ms --set cluster.raft.tick=1s
 holds "keep to their columns" python3 -c "
 lines = open('$folder/out').read().split('\n')
-head = next(i for i, line in enumerate(lines) if line.startswith('    timeout, ms'))
-at = lines[head].index('%  '), lines[head].index('per month')
+head = next(i for i, line in enumerate(lines) if line.lstrip().startswith('timeout, ms'))
+end, start = lines[head].index('% '), lines[head].index('per month')
 rows = lines[head + 1:next(i for i, line in enumerate(lines) if line.startswith('    > best'))]
 assert len(rows) > 5
-assert all(row[i - 1] == ' ' != row[i] for row in rows for i in at), at"
+assert all(row[end] != ' ' == row[end + 1] and row[start - 1] == ' ' != row[start] for row in rows), rows"
 holds "within 80 columns" fits
 tune "one worker finds" 0 $plan "${quick[@]}" --format json --jobs 1
 cp "$folder/out" "$folder/one"
@@ -85,7 +85,7 @@ holds "are calculated as often as they are seen" json "
 plan slow '{"cluster": {"nodes": 3, "raft": {"election_timeout": ["150ms", "300ms"], "heartbeat": "50ms"}},
   "network": {"latency": "160ms"}}'
 tune "timeouts under which no leader ever rose are replaced" 0 "$folder/slow.json" "${quick[@]}"
-holds "how often their votes split is not known" said "^\*nd 150-300 .* never  *-  "
+holds "how often their votes split is not known" said "^\*nd  *150-300 .* never  *- "
 plan pair '{"cluster": {"nodes": 2}}'
 refused "two nodes have no timeout that helps" "at least 3 voters" tune "$folder/pair.json"
 refused "a target without unit is refused" "--spurious" tune $plan --spurious 30

@@ -7,6 +7,7 @@
 #include "sim/analysis/batch/loss.h"
 #include "sim/analysis/tune/tune.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/system_settings.h"
 
@@ -267,19 +268,18 @@ bool is_system_limit(const struct scenario *scenario, const struct raft_options 
 
 /* ---- as flags ---- */
 
-void add_timer_flags(struct text *text, const struct raft_options *timers)
+const char *timer_flags(const struct raft_options *timers)
 {
+    struct strs flags = {0};
     struct option_text options[TIMER_OPTIONS_MAX];
     uint32_t count = timer_options(timers, options);
     for (uint32_t i = 0; i < count; i++) {
-        struct text setting = {0};
         const char *value = options[i].value.text;
         size_t size = strlen(value);
         bool quoted = *value == '"';
-        text_add(&setting, "cluster.raft.%s=%.*s", options[i].key, (int)(size - 2 * quoted),
-                 value + quoted);
-        text_add(text, " --set ");
-        text_shell(text, text_of(&setting));
-        text_close(&setting);
+        const char *setting =
+            str("cluster.raft.%s=%.*s", options[i].key, (int)(size - 2 * quoted), value + quoted);
+        strs_add(&flags, str("--set %s", str_shell(setting)));
     }
+    return strs_join(flags, " ");
 }

@@ -5,6 +5,7 @@
 
 #include "sim/analysis/tune/report.h"
 #include "sim/base/interrupt.h"
+#include "sim/base/object.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/output.h"
@@ -55,19 +56,18 @@ bool tune_rate_is_within_limit(const struct tune *tune, const struct needless *n
 static struct judgement judge_rate(const struct tune *tune, const struct needless *needless)
 {
     bool passes = !needless->lost && tune_rate_is_within_limit(tune, needless);
-    struct judgement judgement = {.word = passes ? JUDGED_PASS : JUDGED_FAIL};
-    struct text *text = &judgement.reason;
     double limit = tune->demands.a_day;
     bool may_exceed = needless->bounds.high > limit, exceeds = needless->bounds.low > limit;
-    if (needless->lost)
-        text_add(text, "raftsim crashed on some runs. In the others, ");
-    else if (!passes && !may_exceed)
-        text_add(text, "the delays were not measured. With the assumed delays, ");
-    text_add(text, "a timeout of %s ", timeout_words(&tune->scenario->nodes[1].options).text);
-    text_add(text, "%s", needless_text(needless, true));
-    text_add(text, " The limit is %s per month%s.", per_month(limit).text,
-             may_exceed && !exceeds ? ", and the true rate may be above or below it" : "");
-    return judgement;
+    const char *caveat =
+        needless->lost
+            ? "raftsim crashed on some runs. In the others, "
+            : IF(!passes && !may_exceed, "the delays were not measured. With the assumed delays, ");
+    return judgement_of(
+        passes ? JUDGED_PASS : JUDGED_FAIL,
+        str("%sa timeout of %s %s The limit is %s per month%s.", caveat,
+            timeout_words(&tune->scenario->nodes[1].options), needless_text(needless, true),
+            per_month(limit).text,
+            IF(may_exceed && !exceeds, ", and the true rate may be above or below it")));
 }
 
 /* Prints whether the rate of needless elections is within the limit, and then the example run. */
@@ -79,14 +79,14 @@ static void print_election_rate_text(const struct needless *needless, const stru
     doc.colour = example->report->colour;
     struct judgement judgement = judge_rate(tune, needless);
     judgement_print(&judgement, &doc);
-    judgement_close(&judgement);
-    text_add(doc_paragraph(&doc, "", 0), "%s", NEEDLESS_ASSUMPTIONS);
-    add_placeholders(tune, doc_paragraph(&doc, "\n", 0));
-    add_few_samples(tune, doc_paragraph(&doc, "\n", 0));
+    DOC_SAY(&doc, NEEDLESS_ASSUMPTIONS);
+    DOC_SAY(&doc, tune_placeholders(tune), .gap = true);
+    DOC_SAY(&doc, tune_few_samples(tune), .gap = true);
     if (example->page)
-        text_add(doc_paragraph(&doc, "\n", 0),
-                 "In the run below, these delays caused an election: %s.",
-                 text_of(&example->delays));
+        DOC_SAY(&doc,
+                str("In the run below, these delays caused an election: %s.",
+                    text_of(&example->delays)),
+                .gap = true);
     doc_write(&doc, out);
     if (example->page)
         fputs(example->page, out);
@@ -96,16 +96,13 @@ static void print_election_rate_json(const struct needless *needless, const stru
                                      FILE *out)
 {
     const struct tune *tune = example->report->tune;
-    cJSON *tree = cJSON_CreateObject();
-    cJSON_AddStringToObject(tree, "schema", "raftsim-needless/1");
-    struct judgement judgement = judge_rate(tune, needless);
-    judgement_add_json(&judgement, tree);
-    judgement_close(&judgement);
-    cJSON_AddStringToObject(tree, "scenario", tune->scenario->given_name);
-    cJSON_AddBoolToObject(tree, "placeholder_delays", tune->placeholders);
-    tree_add_number(tree, "allowed_per_month", tune->demands.a_day * DAYS_A_MONTH);
-    tree_add_needless(tree, needless);
-    tree_add_text(tree, "example", example->page ? text_of(&example->delays) : NULL);
+    cJSON *tree = OBJECT(KEY("schema", "raftsim-needless/1"),
+                         KEY("judgement", tree_of_judgement(judge_rate(tune, needless))),
+                         KEY("scenario", tune->scenario->given_name),
+                         KEY("placeholder_delays", tune->placeholders),
+                         KEY("allowed_per_month", tune->demands.a_day * DAYS_A_MONTH),
+                         KEY("needless", tree_of_needless(needless)),
+                         KEY_OR_NULL(example->page, "example", text_of(&example->delays)));
     tree_print(tree, out);
     cJSON_Delete(tree);
 }

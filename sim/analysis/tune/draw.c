@@ -96,9 +96,7 @@ static enum drawn draw_failover(const struct tune *tune, const char *folder, con
     for (uint32_t i = 0; i < tune->count; i++)
         if (tune->candidates[i].present && i != tune->chosen)
             add_mark(&diagram, &tune->candidates[i], BLACK, "p99 now");
-    char label[64];
-    snprintf(label, sizeof label, "p99 %s", chosen_label(tune));
-    add_mark(&diagram, &tune->candidates[tune->chosen], GREEN, label);
+    add_mark(&diagram, &tune->candidates[tune->chosen], GREEN, str("p99 %s", chosen_label(tune)));
     enum drawn drawn = DRAWN;
     if (diagram.count)
         drawn = diagram_draw(&diagram, folder, name, error);
@@ -153,10 +151,9 @@ static void add_names(struct diagram *diagram, const struct tune *tune)
         const struct candidate *one = &tune->candidates[i];
         if (!is_drawn(one) || (i != tune->chosen && !one->present))
             continue;
-        char name[64];
         double at = drawn_place(tune, &one->needless);
-        snprintf(name, sizeof name, "%s: %s", i == tune->chosen ? chosen_label(tune) : "now",
-                 timeout_words(&one->timers).text);
+        const char *name = str("%s: %s", i == tune->chosen ? chosen_label(tune) : "now",
+                               timeout_words(&one->timers));
         series_add_row(diagram_add(diagram, SERIES_POINTS, i == tune->chosen ? GREEN : BLACK, name),
                        (double[]){one->p99.at.number, at, at, at}, 4);
     }
@@ -214,17 +211,11 @@ static enum drawn draw_unplanned(const struct tune *tune, const char *folder, co
 enum drawn tune_draw(const struct tune_report *report, const char *folder, const char *prefix,
                      struct error *error)
 {
-    struct text name = {0};
-    text_add(&name, "%s-failover", prefix);
-    enum drawn drawn = draw_failover(report->tune, folder, text_of(&name), error);
-    text_clear(&name);
-    text_add(&name, "%s-unplanned", prefix);
-    if (drawn != DRAWN_FAILED) {
-        enum drawn second = draw_unplanned(report->tune, folder, text_of(&name), error);
-        drawn = second == DRAWN ? drawn : second;
-    }
-    text_close(&name);
-    return drawn;
+    enum drawn first = draw_failover(report->tune, folder, str("%s-failover", prefix), error);
+    if (first == DRAWN_FAILED)
+        return first;
+    enum drawn second = draw_unplanned(report->tune, folder, str("%s-unplanned", prefix), error);
+    return second == DRAWN ? first : second;
 }
 
 void tune_declare_files(struct out_folder *folder, const char *prefix)

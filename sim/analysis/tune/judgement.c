@@ -23,84 +23,69 @@ enum light tune_light(const struct tune *tune)
                                 objectives_amber_reason(&chosen->objectives));
 }
 
-static void add_timers(const struct tune *tune, struct text *text)
+static const char *heartbeat_words(const struct raft_options *timers)
+{
+    return str_duration(timers->heartbeat * timer_unit_ns(timers));
+}
+
+static const char *chosen_timers(const struct tune *tune)
 {
     const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
-    const struct raft_options *timers = &chosen->timers;
     bool kraft = scenario_is_kraft(tune->scenario);
-    text_add(text, "%s timeout %s, %s %s", kraft ? "fetch" : "election", timeout_words(timers).text,
-             kraft ? "an idle record every" : "heartbeat",
-             short_duration(timers->heartbeat * timer_unit_ns(timers)).text);
-    if (now && !chosen->present)
-        text_add(text, " (currently %s and %s)", timeout_words(&now->timers).text,
-                 short_duration(now->timers.heartbeat * timer_unit_ns(&now->timers)).text);
-    if (flaw_passes(chosen->flaw))
-        text_add(text, ", provided that no host stalls for more than %s",
-                 short_duration(tune->demands.stall_ns).text);
-    text_add(text, ".");
+    return str("%s timeout %s, %s %s%s%s.", kraft ? "fetch" : "election",
+               timeout_words(&chosen->timers), kraft ? "an idle record every" : "heartbeat",
+               heartbeat_words(&chosen->timers),
+               IF(now && !chosen->present, " (currently %s and %s)", timeout_words(&now->timers),
+                  heartbeat_words(&now->timers)),
+               IF(flaw_passes(chosen->flaw), ", provided that no host stalls for more than %s",
+                  str_duration(tune->demands.stall_ns)));
 }
 
-static void add_failed_runs(const struct tune *tune, struct text *text)
+static const char *broken_runs(const struct tune *tune)
 {
-    if (tune->lost)
-        text_add(text, "raftsim crashed on %s%s", short_counted(tune->lost, "run").text,
-                 tune->broken ? ", and " : ".");
-    if (!tune->broken)
-        return;
-    text_add(text, "%s %s", short_counted(tune->broken, "run").text,
-             harm_summary_phrase(HARM_safety,
-                                 tune->broken == tune->library_failures ? tune->scenario : NULL));
-    if (*tune->rule)
-        text_add(text, " (%s)", tune->rule);
-    text_add(text, ". Use raftsim sweep to find the cause.");
+    bool only_library = tune->broken == tune->library_failures;
+    return str("%s%s %s%s. Use raftsim sweep to find the cause. No timeout is recommended.",
+               IF(tune->lost, "raftsim crashed on %s, and ", str_counted(tune->lost, "run")),
+               str_counted(tune->broken, "run"),
+               harm_summary_phrase(HARM_safety, only_library ? tune->scenario : NULL),
+               IF(*tune->rule, " (%s)", tune->rule));
 }
 
-/* Appends a sentence on why the chosen timers are no plain pass. */
-static void add_drawback(const struct tune *tune, struct text *text)
+/* Returns the words that come before the chosen timers. */
+static const char *opening(const struct tune *tune)
+{
+    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    if (tune->lost)
+        return str("raftsim crashed on %s. The nearest setting is", str_counted(tune->lost, "run"));
+    if (chosen->flaw == FLAW_NONE)
+        return str("%s%s", IF(tune->placeholders, "on assumed delays, "),
+                   chosen->present ? "keep" : "change to");
+    bool is_open = chosen->flaw == FLAW_UNKNOWN || chosen->flaw == FLAW_UNDECIDED;
+    return str("no timeout %s all requirements. The nearest is",
+               is_open ? "is known to meet" : "meets");
+}
+
+/* Returns a sentence on why the chosen timers are no plain pass. */
+static const char *drawback(const struct tune *tune)
 {
     const struct candidate *chosen = &tune->candidates[tune->chosen];
     enum harm_id harm = harms_most_serious(tune_harms(tune), tune->outweighed);
-    if (chosen->flaw != FLAW_NONE && chosen->flaw != FLAW_UNDECIDED) {
-        text_add(text, " ");
-        add_flaw(tune, chosen, text);
-        if (chosen->flaw == FLAW_UNPLANNED)
-            text_add(text, " The limit is %s per month.", per_month(tune->demands.a_day).text);
-    } else if (first_unmet_objective(&chosen->objectives) ||
-               objectives_amber_reason(&chosen->objectives)) {
-        text_add(text, " With it, ");
-        text_add(text, "%s", objective_reason_text(deciding_objective(&chosen->objectives)));
-        text_add(text, ".");
-    } else if (harm != HARM_COUNT) {
-        text_add(text, " This does not fix the scenario's harm: %s.", harm_at(harm)->title);
-    } else if (is_partly_checked(chosen)) {
-        text_add(text, " The budget ran out before all seeds were checked.");
-    }
+    if (chosen->flaw != FLAW_NONE && chosen->flaw != FLAW_UNDECIDED)
+        return SENTENCES(tune_flaw(tune, chosen),
+                         IF(chosen->flaw == FLAW_UNPLANNED, "The limit is %s per month.",
+                            per_month(tune->demands.a_day).text));
+    if (first_unmet_objective(&chosen->objectives) || objectives_amber_reason(&chosen->objectives))
+        return str("With it, %s.", objective_reason_text(deciding_objective(&chosen->objectives)));
+    if (harm != HARM_COUNT)
+        return str("This does not fix the scenario's harm: %s.", harm_at(harm)->title);
+    return IF(is_partly_checked(chosen), "The budget ran out before all seeds were checked.");
 }
 
 struct judgement tune_judgement(const struct tune *tune)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen];
-    struct judgement judgement = {
-        .word = tune->lost
-                    ? JUDGED_FAIL
-                    : judgement_word_for(verdict_status(tune_verdict(tune)), tune_light(tune))};
-    struct text *text = &judgement.reason;
-    add_failed_runs(tune, text);
-    if (tune->broken) {
-        text_add(text, " No timeout is recommended.");
-        return judgement;
-    }
-    if (tune->lost) {
-        text_add(text, " The nearest setting is ");
-    } else if (chosen->flaw == FLAW_NONE) {
-        text_add(text, "%s%s ", tune->placeholders ? "on assumed delays, " : "",
-                 chosen->present ? "keep" : "change to");
-    } else {
-        bool is_open = chosen->flaw == FLAW_UNKNOWN || chosen->flaw == FLAW_UNDECIDED;
-        text_add(text, "no timeout %s all requirements. The nearest is ",
-                 is_open ? "is known to meet" : "meets");
-    }
-    add_timers(tune, text);
-    add_drawback(tune, text);
-    return judgement;
+    int status = verdict_status(tune_verdict(tune));
+    return judgement_of(tune->lost ? JUDGED_FAIL : judgement_word_for(status, tune_light(tune)),
+                        tune->broken
+                            ? broken_runs(tune)
+                            : SENTENCES(opening(tune), chosen_timers(tune), drawback(tune)));
 }

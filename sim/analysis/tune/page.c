@@ -1,53 +1,53 @@
-#include <limits.h>
 #include <math.h>
 
 #include "sim/analysis/sweep/page.h"
 #include "sim/analysis/tune/report.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/show/gnuplot/diagram.h"
+#include "sim/show/grid.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
-/* Where the columns of the table begin. */
-enum { LABEL = 13, BEAT = 20, P50 = 27, P99 = 35, SPLIT = 43, NEEDLESS = 49 };
+enum { LABEL = 13, LEGEND = 4 }; /* where words begin in a terminal */
 
 /* Settings to copy, under their label. HTML has no labels: there it is a sentence. */
-static void print_setting(const char *label, const char *sentence, struct text *setting,
-                          struct doc *doc)
+static void print_setting(const char *sentence, struct paragraph setting, struct doc *doc)
 {
-    bool html = doc->format == DOC_HTML, flags = text_of(setting)[0] == ' ';
-    if (html && setting->count)
-        text_add(doc_paragraph(doc, "", 0), "%s", sentence);
-    text_add((html || flags ? doc_command : doc_paragraph)(doc, label, LABEL), "%s",
-             text_of(setting) + flags);
-    text_close(setting);
+    if (doc->format == DOC_HTML && *setting.words) {
+        DOC_SAY(doc, sentence);
+        setting.command = true;
+    }
+    setting.indent = LABEL;
+    doc_add_paragraph(doc, setting);
 }
 
 /* ---- the recommendation ---- */
 
 void tune_options(const struct tune *tune, bool all, struct doc *doc)
 {
-    const struct scenario *scenario = tune->scenario;
+    const char *preset = tune->scenario->preset;
     const struct raft_options *timers = &tune->candidates[tune->chosen].timers;
     if (tune->candidates[tune->chosen].present)
         return;
     struct option_text options[TIMER_OPTIONS_MAX];
     uint32_t count = timer_options(timers, options);
-    struct text setting = {0};
-    if (all)
-        add_timer_flags(&setting, timers);
-    print_setting("  options", "As raftsim flags:", &setting, doc);
+    struct strs members = {0};
     for (uint32_t i = 0; i < count; i++)
-        text_add(&setting, "%s\"%s\": %s", i ? ", " : "", options[i].key, options[i].value.text);
-    print_setting("  \"raft\"", "In the scenario's \"raft\":", &setting, doc);
-    char label[64];
-    snprintf(label, sizeof label, "  %s",
-             short_name(scenario->preset ? scenario->preset : "", 9).text);
-    text_add(&setting, "%s", system_timers_as_config_text(scenario->preset, timers));
-    print_setting(label, "In the system's own settings:", &setting, doc);
+        strs_add(&members, str("\"%s\": %s", options[i].key, options[i].value.text));
+    if (all)
+        print_setting(
+            "As raftsim flags:",
+            (struct paragraph){timer_flags(timers), .label = "  options", .command = true}, doc);
+    print_setting("In the scenario's \"raft\":",
+                  (struct paragraph){strs_join(members, ", "), .label = "  \"raft\""}, doc);
+    const char *own = system_timers_as_config_text(preset, timers);
+    const char *label = str("  %s", short_name(preset ? preset : "", 9).text);
+    bool are_flags = *own == ' ';
+    print_setting("In the system's own settings:",
+                  (struct paragraph){own + are_flags, label, .command = are_flags}, doc);
 }
 
 const struct candidate *present_of(const struct tune *tune)
@@ -58,21 +58,18 @@ const struct candidate *present_of(const struct tune *tune)
     return NULL;
 }
 
-/* " Failover p99: 1.08 s", if there are enough crashes for a p99; else what was seen. */
-static void add_p99(const struct candidate *chosen, const struct candidate *now, struct text *text)
+/* "Failover p99 is 1.08 s.", if there are enough crashes for a p99; else what was seen. */
+static const char *p99_sentence(const struct candidate *chosen, const struct candidate *now)
 {
     enum { HUNDRED = 100 }; /* of fewer p99 is the longest */
     if (!chosen->p99.at.known)
-        return;
-    if (chosen->p99.bounded)
-        text_add(text, " Failover p99 is");
-    else
-        text_add(text, " The %s of %s failover%s is", chosen->crashes < HUNDRED ? "longest" : "p99",
-                 short_count(chosen->crashes).text, chosen->crashes == 1 ? "" : "s");
-    text_add(text, " %s", short_span_ms(chosen->p99.at.number).text);
-    if (now && !chosen->present && now->p99.at.known)
-        text_add(text, " instead of %s", short_span_ms(now->p99.at.number).text);
-    text_add(text, ".");
+        return "";
+    const char *seen = str("The %s of %s", chosen->crashes < HUNDRED ? "longest" : "p99",
+                           str_counted(chosen->crashes, "failover"));
+    bool changes = now && !chosen->present && now->p99.at.known;
+    return str("%s is %s%s.", chosen->p99.bounded ? "Failover p99" : seen,
+               str_span_ms(chosen->p99.at.number),
+               IF(changes, " instead of %s", str_span_ms(now->p99.at.number)));
 }
 
 void tune_print_advice(const struct tune *tune, struct doc *doc)
@@ -80,19 +77,12 @@ void tune_print_advice(const struct tune *tune, struct doc *doc)
     const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
     struct judgement judgement = tune_judgement(tune);
     judgement_print(&judgement, doc);
-    judgement_close(&judgement);
     if (tune->broken)
         return;
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "This setting ");
-    text_add(text, "%s", needless_text(&chosen->needless, false));
-    add_p99(chosen, now, text);
-    if (now && now != chosen && now->flaw != FLAW_NONE) {
-        text_add(text, " ");
-        add_flaw(tune, now, text);
-    }
-    add_placeholders(tune, doc_paragraph(doc, "", 0));
-    doc_paint(doc, PAINT_WARN);
+    DOC_SAY(doc,
+            SENTENCES(str("This setting %s", needless_text(&chosen->needless, false)),
+                      p99_sentence(chosen, now), now && now != chosen ? tune_flaw(tune, now) : ""));
+    DOC_SAY(doc, tune_placeholders(tune), .paint = PAINT_WARN);
 }
 
 void tune_objectives(const struct tune *tune, struct doc *doc)
@@ -103,26 +93,22 @@ void tune_objectives(const struct tune *tune, struct doc *doc)
     if (now && now != chosen)
         objective_rows_add(&rows, &now->objectives, "now");
     objective_rows_print(&rows, doc);
-    if (is_partly_checked(chosen)) {
-        text_add(doc_paragraph(doc, "", 0),
-                 "Limits were checked on only %s of %s seeds (--budget); run raftsim test.",
-                 short_count(chosen->checked_seeds).text, short_count(chosen->test_seeds).text);
-        doc_paint(doc, PAINT_WARN);
-    }
-    add_conflict(tune, doc_paragraph(doc, "", 0));
-    doc_paint(doc, light_paint(tune_light(tune)));
+    if (is_partly_checked(chosen))
+        DOC_SAY(doc,
+                str("Limits were checked on only %s of %s seeds (--budget); run raftsim test.",
+                    str_count(chosen->checked_seeds), str_count(chosen->test_seeds)),
+                .paint = PAINT_WARN);
+    DOC_SAY(doc, tune_conflict(tune), .paint = light_paint(tune_light(tune)));
 }
 
 /* ---- the curve ---- */
 
-/* Without the interval where that is too wide for the page. */
-static void add_needless(struct text *text, const struct needless *needless, int room)
+/* A narrow terminal has no room for the interval. */
+static const char *needless_words(const struct needless *needless, const struct doc *doc)
 {
-    text_add(text, "%s", needless_rate_text(needless));
-    if ((int)text->count <= room || !needless_is_measured(needless))
-        return;
-    text_clear(text);
-    text_add(text, "%s", per_month(needless->rate).text);
+    if (doc_is_narrow(doc) && needless_is_measured(needless))
+        return str("%s", per_month(needless->rate).text);
+    return needless_rate_text(needless);
 }
 
 /* A letter in the terminal, and words in HTML. */
@@ -155,25 +141,14 @@ static const char *dominated_mark(const struct doc *doc)
 }
 
 /* The terminal has them in a column before the timeout, and HTML after it in the same cell. */
-static void add_marks(struct text *text, const struct tune *tune, uint32_t which,
-                      const struct doc *doc)
+static const char *marks_of(const struct tune *tune, uint32_t which, const struct doc *doc)
 {
     const struct candidate *one = &tune->candidates[which];
-    const char *marks[] = {which == tune->chosen ? chosen_label(tune)
-                           : one->present        ? "now"
-                                                 : "",
-                           flaw_mark(doc, one->flaw), one->dominated ? dominated_mark(doc) : ""};
-    if (doc->format == DOC_TEXT) {
-        text_add(text, "%s%s%s",
-                 which == tune->chosen ? ">"
-                 : one->present        ? "*"
-                                       : " ",
-                 marks[1], marks[2]);
-        return;
-    }
-    for (size_t i = 0, count = 0; i < countof(marks); i++)
-        if (*marks[i])
-            text_add(text, "%s%s", count++ ? ", " : ": ", marks[i]);
+    const char *flaw = flaw_mark(doc, one->flaw), *slow = one->dominated ? dominated_mark(doc) : "";
+    bool chosen = which == tune->chosen;
+    if (doc->format == DOC_TEXT)
+        return JOIN("", chosen ? ">" : one->present ? "*" : " ", flaw, slow);
+    return JOIN(", ", chosen ? chosen_label(tune) : IF(one->present, "now"), flaw, slow);
 }
 
 static double ms_of(const struct raft_options *timers, uint64_t units)
@@ -181,45 +156,16 @@ static double ms_of(const struct raft_options *timers, uint64_t units)
     return (double)(units * timer_unit_ns(timers)) / (double)NS_PER_MS;
 }
 
-/* The terminal has room for one interval, that of the needless elections. Returns the room of that
- * column. */
-static int open_text_table(struct doc *doc)
+/* The terminal has room for one interval, that of the needless elections. */
+static struct grid_cell estimate_cell(const struct estimate *estimate, const struct doc *doc)
 {
-    static const struct doc_column columns[] = {{"", .at = 0},
-                                                {"timeout, ms", .at = 4},
-                                                {"ms", .at = BEAT},
-                                                {"p50", .at = P50},
-                                                {"p99", .at = P99},
-                                                {"%", .at = SPLIT},
-                                                {"per month", .at = NEEDLESS},
-                                                {0}};
-    doc_print(doc, "\n    %-*s%-*s%-*s%-*sneedless%s\n", BEAT - 4, "election", P50 - BEAT, "beat,",
-              SPLIT - P50, "failover, ms", NEEDLESS - SPLIT, "split",
-              doc_is_narrow(doc) ? "" : " elections");
-    doc_table(doc, columns);
-    return (int)doc->columns - NEEDLESS;
-}
-
-/* HTML has one line of titles, and room for all. */
-static int open_html_table(struct doc *doc)
-{
-    static const struct doc_column columns[] = {{"timeout (ms)", .at = 0},
-                                                {"heart\u00adbeat (ms)", .right = true},
-                                                {"failover p50 (ms)", .right = true},
-                                                {"failover p99 (ms)", .right = true},
-                                                {"split votes (%)", .right = true},
-                                                {"needless per month", .right = true},
-                                                {0}};
-    doc_table(doc, columns);
-    return INT_MAX;
-}
-
-static void estimate_cell(const struct estimate *estimate, struct doc *doc)
-{
-    doc_cell(doc, estimate->at.known ? sweep_number(estimate->at.number).text : "never");
+    struct grid_cell cell = {
+        .words = estimate->at.known ? str("%s", sweep_number(estimate->at.number).text) : "never"};
     if (doc->format == DOC_HTML && estimate->bounded)
-        doc_interval(doc, sweep_number(estimate->low).text,
-                     isfinite(estimate->high) ? sweep_number(estimate->high).text : "never");
+        cell.below =
+            grid_interval(doc, sweep_number(estimate->low).text,
+                          isfinite(estimate->high) ? sweep_number(estimate->high).text : "never");
+    return cell;
 }
 
 static bool is_main_row(const struct tune *tune, uint32_t row)
@@ -229,36 +175,39 @@ static bool is_main_row(const struct tune *tune, uint32_t row)
 
 static void print_table(const struct tune *tune, bool all, struct doc *doc)
 {
-    int room = doc->format == DOC_TEXT ? open_text_table(doc) : open_html_table(doc);
+    bool html = doc->format == DOC_HTML;
+    const char *needless = doc_is_narrow(doc) || html ? "needless" : "needless elections";
+    struct grid grid = {
+        .columns = {{"", .hidden = html},
+                    {.title = html ? "timeout (ms)" : "election\ntimeout, ms"},
+                    {html ? "heart\u00adbeat (ms)" : "beat,\nms", .right = true},
+                    {html ? "failover p50 (ms)" : "failover\np50, ms", .right = true},
+                    {html ? "failover p99 (ms)" : "failover\np99, ms", .right = true},
+                    {html ? "split votes (%)" : "split\n%", .right = true},
+                    {str("%s\nper month", needless), .right = html}}};
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
         const struct raft_options *timers = &one->timers;
         if (!all && !is_main_row(tune, i))
             continue;
-        struct text *range = doc_row(doc, "");
-        doc_paint(doc, i == tune->chosen ? PAINT_TITLE : PAINT_NONE);
-        if (doc->format == DOC_TEXT) {
-            add_marks(range, tune, i, doc);
-            range = doc_cell(doc, "");
-        }
-        text_add(range, "%s", sweep_number(ms_of(timers, timers->election_min)).text);
-        if (timers->election_max > timers->election_min)
-            text_add(range, "-%s", sweep_number(ms_of(timers, timers->election_max)).text);
-        if (doc->format != DOC_TEXT)
-            add_marks(range, tune, i, doc);
-        doc_cell(doc, short_number(ms_of(timers, timers->heartbeat), 2).text);
-        estimate_cell(&one->p50, doc);
-        estimate_cell(&one->p99, doc);
-        doc_cell(doc, split_percent(one).text);
-        add_needless(doc_cell(doc, ""), &one->needless, room);
+        const char *marks = marks_of(tune, i, doc);
+        const char *range = str("%s%s", sweep_number(ms_of(timers, timers->election_min)).text,
+                                IF(timers->election_max > timers->election_min, "-%s",
+                                   sweep_number(ms_of(timers, timers->election_max)).text));
+        struct grid_cell *cells = GRID_ROW(&grid, marks, html ? JOIN(": ", range, marks) : range,
+                                           str_number(ms_of(timers, timers->heartbeat), 2));
+        cells[html ? 1 : 0].paint = i == tune->chosen ? PAINT_TITLE : PAINT_NONE;
+        grid_add_cell(&grid, estimate_cell(&one->p50, doc));
+        grid_add_cell(&grid, estimate_cell(&one->p99, doc));
+        GRID_CELL(&grid, split_percent(one));
+        GRID_CELL(&grid, needless_words(&one->needless, doc));
     }
+    doc_grid(doc, &grid);
 }
 
-static struct text *legend_line(struct doc *doc, const char *mark)
+static void print_meaning(const char *mark, const char *meaning, struct doc *doc)
 {
-    struct text *text = doc_paragraph(doc, "", 4);
-    text_add(text, "%s%s ", mark, doc->format == DOC_TEXT ? "" : ":");
-    return text;
+    DOC_SAY(doc, JOIN(doc->format == DOC_TEXT ? " " : ": ", mark, meaning), .indent = LEGEND);
 }
 
 /* Only the marks that the table has. */
@@ -271,49 +220,59 @@ static void print_legend(const struct tune *tune, bool all, struct doc *doc)
         flaws[tune->candidates[i].flaw]++;
         dominated += tune->candidates[i].dominated;
     }
+    const char *preset = tune->scenario->preset;
+    const struct {
+        enum flaw flaw;
+        const char *meaning;
+    } legend[] = {
+        {FLAW_VETOED, "too short for the scenario's disks, links, hosts or faults"},
+        {FLAW_HARM, "causes more harm in the full scenario, or leaves its runs undecided"},
+        {FLAW_REFUSED, IF(preset, "%s would not start", preset)},
+        {FLAW_UNENDED, str("often elects no leader within %d timeouts", CRASH_TIMEOUTS)},
+        {FLAW_OBJECTIVE, "misses an objective, or a check in sweep.expect"},
+        {FLAW_CHECK, "fails a check in sweep.expect"},
+        {FLAW_UNDECIDED, "leaves an objective undecided"},
+        {FLAW_UNPLANNED,
+         str("may cause more needless elections than %s allows",
+             objectives_election_rate_limit(tune->scenario) > 0 ? "your limit" : "--spurious")},
+        {FLAW_UNKNOWN, "needless elections could not be measured; a larger --budget may help"},
+        {FLAW_FLOOR, IF(preset, "below the minimum for %s at this round-trip time", preset)},
+        {FLAW_STALL,
+         str("replaces a leader that pauses for %s", str_duration(tune->demands.stall_ns))},
+        {FLAW_WORSE, "worse than the current setting, according to `raftsim compare`"},
+    };
+    bool keeps = tune->candidates[tune->chosen].present;
     if (doc->format == DOC_TEXT)
-        text_add(legend_line(doc, ">"), "%s",
-                 tune->candidates[tune->chosen].present ? "best, and the current setting"
-                                                        : "best, * current setting");
-    if (flaws[FLAW_VETOED])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_VETOED)),
-                 "too short for the scenario's disks, links, hosts or faults");
-    if (flaws[FLAW_HARM])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_HARM)),
-                 "causes more harm in the full scenario, or leaves its runs undecided");
-    if (flaws[FLAW_REFUSED])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_REFUSED)), "%s would not start",
-                 tune->scenario->preset);
-    if (flaws[FLAW_UNENDED])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_UNENDED)),
-                 "often elects no leader within %d timeouts", CRASH_TIMEOUTS);
-    if (flaws[FLAW_OBJECTIVE])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_OBJECTIVE)),
-                 "misses an objective, or a check in sweep.expect");
-    if (flaws[FLAW_CHECK])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_CHECK)), "fails a check in sweep.expect");
-    if (flaws[FLAW_UNDECIDED])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_UNDECIDED)), "leaves an objective undecided");
-    if (flaws[FLAW_UNPLANNED])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_UNPLANNED)),
-                 "may cause more needless elections than %s allows",
-                 objectives_election_rate_limit(tune->scenario) > 0 ? "your limit" : "--spurious");
-    if (flaws[FLAW_UNKNOWN])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_UNKNOWN)),
-                 "needless elections could not be measured; a larger --budget may help");
-    if (flaws[FLAW_FLOOR])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_FLOOR)),
-                 "below the minimum for %s at this round-trip time", tune->scenario->preset);
-    if (flaws[FLAW_STALL])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_STALL)),
-                 "replaces a leader that pauses for %s",
-                 short_duration(tune->demands.stall_ns).text);
-    if (flaws[FLAW_WORSE])
-        text_add(legend_line(doc, flaw_mark(doc, FLAW_WORSE)),
-                 "worse than the current setting, according to `raftsim compare`");
+        print_meaning(">", keeps ? "best, and the current setting" : "best, * current setting",
+                      doc);
+    for (size_t i = 0; i < countof(legend); i++)
+        if (flaws[legend[i].flaw])
+            print_meaning(flaw_mark(doc, legend[i].flaw), legend[i].meaning, doc);
     if (dominated)
-        text_add(legend_line(doc, dominated_mark(doc)),
-                 "a longer timeout fails over at least as fast");
+        print_meaning(dominated_mark(doc), "a longer timeout fails over at least as fast", doc);
+}
+
+void tune_warnings(const struct tune *tune, struct doc *doc)
+{
+    DOC_SAY(doc, tune_existing_harm(tune), .label = "HARM", .indent = LABEL, .gap = true,
+            .paint = PAINT_WARN);
+    DOC_SAY(doc, tune_few_samples(tune), .label = "FEW SAMPLES", .indent = LABEL, .gap = true);
+    const char *too_good = tune_too_good(tune);
+    if (!*too_good || tune->placeholders) /* placeholders were named first */
+        return;
+    DOC_SAY(doc, too_good, .label = "OPTIMISTIC", .indent = LABEL, .gap = true);
+    DOC_COMMAND(doc, tune_jitter_flag(tune), .label = "  add jitter", .indent = LABEL);
+}
+
+void tune_scenario_words(const struct tune *tune, bool with_settings, struct doc *doc)
+{
+    const struct scenario *scenario = tune->scenario;
+    DOC_SAY(doc,
+            with_settings ? str("%s: %s", scenario->name, settings_words(scenario))
+                          : settings_caveat(scenario),
+            .gap = true);
+    DOC_SAY(doc, system_start_warning(scenario));
+    DOC_SAY(doc, transport_warning(scenario, "--set"));
 }
 
 void tune_table(const struct tune *tune, bool all, struct doc *doc)
@@ -322,30 +281,23 @@ void tune_table(const struct tune *tune, bool all, struct doc *doc)
     print_legend(tune, all, doc);
 }
 
-void tune_warnings(const struct tune *tune, struct doc *doc)
+void tune_reasons(const struct tune *tune, bool all, struct doc *doc)
 {
-    add_harm(tune, doc_paragraph(doc, "\nHARM", LABEL));
-    doc_paint(doc, PAINT_WARN);
-    add_few_samples(tune, doc_paragraph(doc, "\nFEW SAMPLES", LABEL));
-    if (tune->placeholders) /* said first */
-        return;
-    struct text *words = doc_paragraph(doc, "\nOPTIMISTIC", LABEL);
-    add_too_good(tune, words);
-    if (words->count)
-        add_jitter_flag(tune, doc_command(doc, "  add jitter", LABEL));
+    if (all || !tune->placeholders || !system_can_set_election_timeout(tune->scenario->preset))
+        DOC_SAY(doc, tune_why_not_shorter(tune), .label = "NOT SHORTER", .indent = LABEL);
+    if (all || !flaw_passes(tune->candidates[tune->chosen].flaw))
+        DOC_SAY(doc, tune_why_not_longer(tune), .label = "NOT LONGER", .indent = LABEL);
 }
 
-void tune_scenario_words(const struct tune *tune, bool with_settings, struct doc *doc)
+void tune_method(const struct tune_report *report, bool all, struct doc *doc)
 {
-    struct text *head = doc_paragraph(doc, "\n", 0);
-    if (with_settings) {
-        text_add(head, "%s: ", tune->scenario->name);
-        text_add(head, "%s", settings_words(tune->scenario));
-    } else {
-        text_add(head, "%s", settings_caveat(tune->scenario));
-    }
-    text_add(doc_paragraph(doc, "", 0), "%s", system_start_warning(tune->scenario));
-    text_add(doc_paragraph(doc, "", 0), "%s", transport_warning(tune->scenario, "--set"));
+    const struct tune *tune = report->tune;
+    DOC_SAY(doc, tune_basis(tune), .label = "METHOD", .indent = LABEL);
+    if (all)
+        DOC_COMMAND(doc, tune_again_command(report), .label = "again", .indent = LABEL);
+    DOC_COMMAND(doc, tune_check_command(report), .label = "check", .indent = LABEL);
+    if (all || tune->candidates[tune->chosen].present)
+        DOC_COMMAND(doc, tune_example_command(report), .label = "example", .indent = LABEL);
 }
 
 void tune_page(const struct tune_report *report, FILE *out)
@@ -363,19 +315,11 @@ void tune_page(const struct tune_report *report, FILE *out)
     tune_options(tune, report->verbose, &doc);
     tune_warnings(tune, &doc);
     tune_scenario_words(tune, report->verbose, &doc);
+    doc_print(&doc, "\n");
     tune_table(tune, report->verbose, &doc);
     doc_print(&doc, "\n");
-    if (report->verbose || !tune->placeholders ||
-        !system_can_set_election_timeout(tune->scenario->preset))
-        add_why_not_shorter(tune, doc_paragraph(&doc, "NOT SHORTER", LABEL));
-    if (report->verbose || !flaw_passes(tune->candidates[tune->chosen].flaw))
-        add_why_not_longer(tune, doc_paragraph(&doc, "NOT LONGER", LABEL));
-    add_basis(tune, doc_paragraph(&doc, "METHOD", LABEL));
-    if (report->verbose)
-        add_again(report, doc_command(&doc, "again", LABEL));
-    add_check(report, doc_command(&doc, "check", LABEL));
-    if (report->verbose || tune->candidates[tune->chosen].present)
-        add_replay(report, doc_command(&doc, "example", LABEL));
+    tune_reasons(tune, report->verbose, &doc);
+    tune_method(report, report->verbose, &doc);
     if (!report->verbose)
         doc_print(&doc, "Add -v for every timeout tried and the full reasoning.\n");
     doc_write(&doc, out);

@@ -26,8 +26,7 @@ struct needless tune_report_current_timeouts(const struct tune_report *report, b
 bool tune_rate_is_within_limit(const struct tune *tune, const struct needless *needless);
 /* "raftsim-tune/1". The caller owns it. */
 cJSON *tune_tree(const struct tune_report *report);
-/* Adds the key "needless". */
-void tree_add_needless(cJSON *object, const struct needless *needless);
+cJSON *tree_of_needless(const struct needless *needless);
 /* Of the scenario as it is. */
 uint32_t tune_harms(const struct tune *tune);
 /* Draws two charts into the folder, PREFIX-failover and PREFIX-unplanned. */
@@ -61,40 +60,44 @@ void tune_warnings(const struct tune *tune, struct doc *doc);
 void tune_scenario_words(const struct tune *tune, bool with_settings, struct doc *doc);
 /* All settings, or the current one and those around the chosen one; and the legend. */
 void tune_table(const struct tune *tune, bool all, struct doc *doc);
+/* Prints why the timeout is not shorter or longer. */
+void tune_reasons(const struct tune *tune, bool all, struct doc *doc);
+/* Prints what was simulated, and the commands that repeat and check it. */
+void tune_method(const struct tune_report *report, bool all, struct doc *doc);
 
-/* ---- words.c ---- */
+/* ---- words.c: a function that has nothing to say returns "" ---- */
 
 /* "150-285 ms" */
-struct short_text timeout_words(const struct raft_options *timers);
+const char *timeout_words(const struct raft_options *timers);
 /* How many of the failovers had a split vote: "14.1"; "-": no leader ever rose that could crash. */
-struct short_text split_percent(const struct candidate *candidate);
+const char *split_percent(const struct candidate *candidate);
 /* "recommended"; "nearest" if it misses a demand; "now" if it is the current setting. */
 const char *chosen_label(const struct tune *tune);
-/* Adds a sentence: why this one is not recommended; nothing if it has no flaw. */
-void add_flaw(const struct tune *tune, const struct candidate *one, struct text *text);
-/* Adds which requirements conflict, if an objective or a check prevents a recommendation. */
-void add_conflict(const struct tune *tune, struct text *text);
-/* Adds the most serious harm of the scenario under its present timers, if it has any. */
-void add_harm(const struct tune *tune, struct text *text);
-/* Adds a sentence or two: what is in the way of shorter timeouts; what longer ones cost. */
-void add_why_not_shorter(const struct tune *tune, struct text *text);
-void add_why_not_longer(const struct tune *tune, struct text *text);
-/* Adds that the delays are placeholders, if they are. */
-void add_placeholders(const struct tune *tune, struct text *text);
-/* Adds a sentence for each measured delay that has too few samples for a rate per month. */
-void add_few_samples(const struct tune *tune, struct text *text);
-/* Adds why the figures may be better than the real cluster's: constant or placeholder delays. */
-void add_too_good(const struct tune *tune, struct text *text);
-/* Adds --set for a network whose latency varies, if all links are alike. */
-void add_jitter_flag(const struct tune *tune, struct text *text);
-/* Adds what the figures rest on, and what they do not know. */
-void add_basis(const struct tune *tune, struct text *text);
-/* Adds the command that makes all of it again; the one that tries the recommendation on new
+/* Returns a sentence: why this one is not recommended; nothing if it has no flaw. */
+const char *tune_flaw(const struct tune *tune, const struct candidate *one);
+/* Returns which requirements conflict, if an objective or a check prevents a recommendation. */
+const char *tune_conflict(const struct tune *tune);
+/* Returns the most serious harm of the scenario under its present timers, if it has any. */
+const char *tune_existing_harm(const struct tune *tune);
+/* Returns a sentence or two: what is in the way of shorter timeouts; what longer ones cost. */
+const char *tune_why_not_shorter(const struct tune *tune);
+const char *tune_why_not_longer(const struct tune *tune);
+/* Says that the delays are placeholders, if they are. */
+const char *tune_placeholders(const struct tune *tune);
+/* Returns a sentence for each measured delay that has too few samples for a rate per month. */
+const char *tune_few_samples(const struct tune *tune);
+/* Returns why the figures may be better than the real cluster's: constant or placeholder delays. */
+const char *tune_too_good(const struct tune *tune);
+/* Returns --set for a network whose latency varies, if all links are alike. */
+const char *tune_jitter_flag(const struct tune *tune);
+/* Returns what the figures rest on, and what they do not know. */
+const char *tune_basis(const struct tune *tune);
+/* Returns the command that makes all of it again; the one that tries the recommendation on new
  * seeds, if it is a change. */
-void add_again(const struct tune_report *report, struct text *text);
-void add_check(const struct tune_report *report, struct text *text);
-/* Adds the command that replays a needless election under the present timers, or else the
+const char *tune_again_command(const struct tune_report *report);
+const char *tune_check_command(const struct tune_report *report);
+/* Returns the command that replays a needless election under the present timers, or else the
  * longest ones, that have too many; nothing if none was sampled. */
-void add_replay(const struct tune_report *report, struct text *text);
+const char *tune_example_command(const struct tune_report *report);
 
 #endif

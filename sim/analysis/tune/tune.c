@@ -253,12 +253,9 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     } else if (shortens_timeouts(tune->scenario, &plan) && !candidate->adds) {
         veto_deposing(&trial->runs, candidate);
     }
-    if (trial->verdict.rating == RATING_WORSE) {
-        struct text loss = {0};
-        text_add(&loss, "%s", change_loss_text(&trial->verdict, "now"));
-        snprintf(candidate->loss, sizeof candidate->loss, "%s", text_of(&loss));
-        text_close(&loss);
-    }
+    if (trial->verdict.rating == RATING_WORSE)
+        snprintf(candidate->loss, sizeof candidate->loss, "%s",
+                 change_loss_text(&trial->verdict, "now"));
     change_trial_free(trial);
     bool is_eligible = candidate->present || (meets_demands(candidate, &tune->demands) &&
                                               !candidate->adds && !candidate->undecides);

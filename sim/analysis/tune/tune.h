@@ -111,8 +111,8 @@ uint32_t candidates_extend(const struct scenario *scenario, const struct demands
 bool is_system_limit(const struct scenario *scenario, const struct raft_options *timers,
                      bool longer);
 
-/* Adds " --set cluster.raft.KEY=VALUE" for each. */
-void add_timer_flags(struct text *text, const struct raft_options *timers);
+/* Returns "--set cluster.raft.KEY=VALUE" for each. */
+const char *timer_flags(const struct raft_options *timers);
 
 /* ---- the plans that are run (plans.c) ---- */
 

@@ -7,31 +7,27 @@
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/notes.h"
 
-static struct short_text timeout_range_text(const struct candidate *one)
+static const char *timeout_range_text(const struct candidate *one)
 {
     return timeout_words(&one->timers);
 }
 
-static struct short_text failover_p99_text(const struct candidate *one)
+static const char *failover_p99_text(const struct candidate *one)
 {
-    return one->p99.at.known ? short_span_ms(one->p99.at.number) : (struct short_text){"never"};
+    return one->p99.at.known ? str_span_ms(one->p99.at.number) : "never";
 }
 
 /* Formats the candidate setting's needless elections per month. */
-static struct short_text needless_elections_text(const struct candidate *one)
+static const char *needless_elections_text(const struct candidate *one)
 {
-    struct short_text value = per_month(one->needless.rate);
-    struct text text = {0};
-    text_add(&text, "%s", needless_rate_text(&one->needless));
     if (!needless_is_measured(&one->needless) || one->needless.rate * DAYS_A_MONTH < 0.01)
-        snprintf(value.text, sizeof value.text, "%s", text_of(&text));
-    text_close(&text);
-    return value;
+        return needless_rate_text(&one->needless);
+    return str("%s", per_month(one->needless.rate).text);
 }
 
 static const struct {
     const char *title, *note;
-    struct short_text (*value_text)(const struct candidate *one);
+    const char *(*value_text)(const struct candidate *one);
 } tiles[] = {
     {"Election timeout", "Each node picks a random timeout in this range.", timeout_range_text},
     {"Failover p99", "From the leader's crash to the next leader's first commit.",
@@ -46,12 +42,10 @@ static void add_tiles(const struct tune *tune, struct doc *doc)
     const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
     doc_print(doc, "<div class=\"tiles\">\n");
     for (size_t i = 0; i < countof(tiles); i++) {
-        struct short_text values[2] = {tiles[i].value_text(chosen),
-                                       tiles[i].value_text(now ? now : chosen)};
         struct web_tile tile = {.title = tiles[i].title, .note = tiles[i].note};
-        tile.numbers[0] = (struct web_number){values[0].text, chosen_label(tune)};
+        tile.numbers[0] = (struct web_number){tiles[i].value_text(chosen), chosen_label(tune)};
         if (now && now != chosen)
-            tile.numbers[1] = (struct web_number){values[1].text, "now"};
+            tile.numbers[1] = (struct web_number){tiles[i].value_text(now), "now"};
         web_tile(doc, &tile);
     }
     doc_print(doc, "</div>\n");
@@ -71,13 +65,9 @@ static void add_charts(const char *folder, const char *prefix, struct doc *doc)
          .caption = "Each point is one timeout: a faster failover costs more needless elections. "
                     "A ring is an upper bound. Settings whose rate is unknown are left out."}};
     doc_print(doc, "<div class=\"figures\">\n");
-    for (size_t i = 0; i < countof(figures); i++) {
-        struct text name = {0};
-        text_add(&name, "%s-%s", prefix, figures[i].name);
-        web_figure(
-            doc, &(struct web_figure){folder, text_of(&name), figures[i].alt, figures[i].caption});
-        text_close(&name);
-    }
+    for (size_t i = 0; i < countof(figures); i++)
+        web_figure(doc, &(struct web_figure){folder, str("%s-%s", prefix, figures[i].name),
+                                             figures[i].alt, figures[i].caption});
     doc_print(doc, "</div>\n");
 }
 
@@ -89,7 +79,8 @@ static struct charted_configurations candidates_with_objectives(const struct tun
     for (uint32_t i = 0; i < tune->count; i++) {
         if (!tune->candidates[i].objectives.count)
             continue;
-        settings.names[settings.count] = timeout_range_text(&tune->candidates[i]);
+        snprintf(settings.names[settings.count].text, sizeof settings.names->text, "%s",
+                 timeout_range_text(&tune->candidates[i]));
         settings.answers[settings.count++] = &tune->candidates[i].objectives;
     }
     return settings;
@@ -108,19 +99,15 @@ static bool add_recommendation(const struct tune_report *report, const char *fol
     bool drawn = draw_objective_charts(&judged, folder, prefix, doc, error);
     add_charts(folder, prefix, doc);
     if (!tune->candidates[tune->chosen].present)
-        web_section(doc, "options", "How to set it");
+        DOC_SECTION(doc, "How to set it", .anchor = "options");
     tune_options(tune, true, doc);
-    web_section(doc, "settings", "The settings that were tried");
+    DOC_SECTION(doc, "The settings that were tried", .anchor = "settings");
     tune_table(tune, true, doc);
-    web_section(doc, "why", "Why not shorter or longer");
-    add_why_not_shorter(tune, doc_paragraph(doc, "", 0));
-    add_why_not_longer(tune, doc_paragraph(doc, "", 0));
-    web_section(doc, "basis", "What was simulated");
+    DOC_SECTION(doc, "Why not shorter or longer", .anchor = "why");
+    tune_reasons(tune, true, doc);
+    DOC_SECTION(doc, "What was simulated", .anchor = "basis");
     tune_scenario_words(tune, true, doc);
-    add_basis(tune, doc_paragraph(doc, "", 0));
-    add_again(report, doc_command(doc, "", 0));
-    add_check(report, doc_command(doc, "", 0));
-    add_replay(report, doc_command(doc, "", 0));
+    tune_method(report, true, doc);
     return drawn;
 }
 
@@ -130,16 +117,13 @@ static bool write_page(const struct tune_report *report, const char *folder, con
 {
     const struct tune *tune = report->tune;
     struct doc doc = {.format = DOC_HTML};
-    struct text words = {0};
     tune_print_advice(tune, &doc);
     bool drawn = tune->broken || add_recommendation(report, folder, prefix, &doc, error);
-    text_add(&words, "%s/index.html", folder);
-    bool ok = web_write(&(struct web_page){.path = text_of(&words),
+    bool ok = web_write(&(struct web_page){.path = str("%s/index.html", folder),
                                            .kind = "tune",
                                            .name = tune->scenario->name,
                                            .description = tune->scenario->description},
                         &doc, error);
-    text_close(&words);
     return ok && drawn;
 }
 

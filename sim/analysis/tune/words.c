@@ -12,18 +12,15 @@
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/objectives.h"
 
-struct short_text timeout_words(const struct raft_options *timers)
+const char *timeout_words(const struct raft_options *timers)
 {
-    uint64_t unit_ns = timer_unit_ns(timers);
-    struct short_text high = short_duration(timers->election_max * unit_ns), text;
-    struct short_text low = short_duration(timers->election_min * unit_ns);
+    const char *low = str_duration(timers->election_min * timer_unit_ns(timers));
+    const char *high = str_duration(timers->election_max * timer_unit_ns(timers));
     if (timers->election_min == timers->election_max)
         return low;
-    const char *unit = strchr(low.text, ' ');
-    bool same = strcmp(unit, strchr(high.text, ' ')) == 0;
-    snprintf(text.text, sizeof text.text, "%.*s-%.20s", same ? (int)(unit - low.text) : 15,
-             low.text, high.text);
-    return text;
+    const char *unit = strchr(low, ' ');
+    bool same = strcmp(unit, strchr(high, ' ')) == 0;
+    return same ? str("%.*s-%s", (int)(unit - low), low, high) : str("%s-%s", low, high);
 }
 
 static const struct candidate *chosen_of(const struct tune *tune)
@@ -37,78 +34,73 @@ const char *chosen_label(const struct tune *tune)
     return chosen->present ? "now" : chosen->flaw == FLAW_NONE ? "recommended" : "nearest";
 }
 
-struct short_text split_percent(const struct candidate *candidate)
+const char *split_percent(const struct candidate *candidate)
 {
     if (!candidate->crashes)
-        return (struct short_text){"-"};
-    return short_number(100 * (double)candidate->split / (double)candidate->crashes, 1);
+        return "-";
+    return str_number(100 * (double)candidate->split / (double)candidate->crashes, 1);
 }
 
-void add_flaw(const struct tune *tune, const struct candidate *one, struct text *text)
+/* Returns what goes wrong with this setting, as the end of a sentence. */
+static const char *consequence(const struct tune *tune, const struct candidate *one)
+{
+    if (one->flaw == FLAW_HARM && !one->adds)
+        return "some runs are undecided, for example because a fault starts before the first "
+               "leader is elected or the run ends too soon";
+    if (one->flaw == FLAW_HARM) {
+        enum harm_id id = harms_first_in_table(one->adds);
+        return str("%s: %s",
+                   tune->harms[id].runs[1] ? "an existing harm gets worse" : "a new harm appears",
+                   harm_at(id)->title);
+    }
+    if (one->flaw == FLAW_OBJECTIVE || one->flaw == FLAW_CHECK)
+        return str("the scenario misses %s (%s)", one->missed.name, one->missed.value);
+    if (one->flaw == FLAW_UNDECIDED)
+        return str("raftsim cannot decide %s",
+                   objective_name_text(objectives_find(&one->objectives, OBJECTIVE_UNDECIDED)));
+    if (one->flaw == FLAW_WORSE)
+        return str("the results are worse: %s", one->loss);
+    if (one->flaw == FLAW_REFUSED)
+        return str("%s would not start", tune->scenario->preset);
+    if (one->flaw == FLAW_UNENDED)
+        return str("some crashes leave no leader for %d timeouts%s", CRASH_TIMEOUTS,
+                   IF(tune->scenario->max_events, ", or their runs were cut off by --max-events"));
+    return str("a leader that pauses for %s is replaced (--stall). Garbage collection or a busy "
+               "host can cause such a pause",
+               str_duration(tune->demands.stall_ns));
+}
+
+const char *tune_flaw(const struct tune *tune, const struct candidate *one)
 {
     if (one->flaw == FLAW_NONE)
-        return;
-    if (one->flaw == FLAW_VETOED) {
-        text_add(text, "%s", one->veto);
-        return;
-    }
+        return "";
+    if (one->flaw == FLAW_VETOED)
+        return one->veto;
     if (one->flaw == FLAW_FLOOR) {
-        timeout_is_below_recommended(tune->scenario, least_timeout_ns(&one->timers), text);
-        return;
+        struct text why = {0};
+        timeout_is_below_recommended(tune->scenario, least_timeout_ns(&one->timers), &why);
+        return str_take(&why);
     }
-    if (one->flaw == FLAW_UNPLANNED || one->flaw == FLAW_UNKNOWN) {
-        text_add(text, "A timeout of %s ", timeout_words(&one->timers).text);
-        text_add(text, "%s", needless_text(&one->needless, true));
-        return;
-    }
-    text_add(text, "At %s, ", timeout_words(&one->timers).text);
-    if (one->flaw == FLAW_HARM && !one->adds) {
-        text_add(text, "some runs are undecided, for example because a fault starts before the "
-                       "first leader is elected or the run ends too soon");
-    } else if (one->flaw == FLAW_HARM) {
-        text_add(text, "%s: %s",
-                 tune->harms[harms_first_in_table(one->adds)].runs[1]
-                     ? "an existing harm gets worse"
-                     : "a new harm appears",
-                 harm_at(harms_first_in_table(one->adds))->title);
-    } else if (one->flaw == FLAW_OBJECTIVE || one->flaw == FLAW_CHECK) {
-        text_add(text, "the scenario misses %s (%s)", one->missed.name, one->missed.value);
-    } else if (one->flaw == FLAW_UNDECIDED) {
-        text_add(text, "raftsim cannot decide ");
-        text_add(text, "%s",
-                 objective_name_text(objectives_find(&one->objectives, OBJECTIVE_UNDECIDED)));
-    } else if (one->flaw == FLAW_WORSE) {
-        text_add(text, "the results are worse: %s", one->loss);
-    } else if (one->flaw == FLAW_REFUSED) {
-        text_add(text, "%s would not start", tune->scenario->preset);
-    } else if (one->flaw == FLAW_UNENDED) {
-        text_add(text, "some crashes leave no leader for %d timeouts%s", CRASH_TIMEOUTS,
-                 tune->scenario->max_events ? ", or their runs were cut off by --max-events" : "");
-    } else {
-        text_add(text,
-                 "a leader that pauses for %s is replaced (--stall). Garbage collection or a busy "
-                 "host can cause such a pause",
-                 short_duration(tune->demands.stall_ns).text);
-    }
-    text_add(text, ".");
+    const char *timeout = timeout_words(&one->timers);
+    if (one->flaw == FLAW_UNPLANNED || one->flaw == FLAW_UNKNOWN)
+        return str("A timeout of %s %s", timeout, needless_text(&one->needless, true));
+    return str("At %s, %s.", timeout, consequence(tune, one));
 }
 
-/* Adds the requirement that rules a setting out, unless that is only `except`. */
-static void add_requirement(const struct tune *tune, const struct candidate *one,
-                            const char *except, struct text *text)
+/* Returns the requirement that rules a setting out, unless that is only `except`. */
+static const char *requirement(const struct tune *tune, const struct candidate *one,
+                               const char *except)
 {
     enum flaw flaw = missed_demand(one, &tune->demands);
     if (flaw == FLAW_UNPLANNED || flaw == FLAW_UNKNOWN)
-        text_add(text, NEEDLESS_OBJECTIVE " <= %s", per_month(tune->demands.a_day).text);
-    else if (flaw == FLAW_FLOOR)
-        text_add(text, "the minimum timeout of %s on these links", tune->scenario->preset);
-    else if (flaw == FLAW_STALL)
-        text_add(text, "surviving a pause of %s (--stall)",
-                 short_duration(tune->demands.stall_ns).text);
-    else if (one->flaw == FLAW_VETOED)
-        text_add(text, "the rule against risky short timeouts");
-    else if (strcmp(one->missed.name, except) != 0)
-        text_add(text, "%s", one->missed.name);
+        return str(NEEDLESS_OBJECTIVE " <= %s", per_month(tune->demands.a_day).text);
+    if (flaw == FLAW_FLOOR)
+        return str("the minimum timeout of %s on these links", tune->scenario->preset);
+    if (flaw == FLAW_STALL)
+        return str("surviving a pause of %s (--stall)", str_duration(tune->demands.stall_ns));
+    if (one->flaw == FLAW_VETOED)
+        return "the rule against risky short timeouts";
+    return strcmp(one->missed.name, except) == 0 ? "" : one->missed.name;
 }
 
 /* Was it judged, and is that limit not among those that it misses? */
@@ -123,59 +115,63 @@ static bool is_known_to_meet(const struct candidate *one, const char *name)
            (!*one->missed.name || objectives_find(&one->objectives, OBJECTIVE_MISSED));
 }
 
-void add_conflict(const struct tune *tune, struct text *text)
+const char *tune_conflict(const struct tune *tune)
 {
     const struct candidate *end = tune->candidates + tune->count;
     const struct candidate *missing = tune->candidates;
     while (missing < end && !(*missing->missed.name && meets_demands(missing, &tune->demands)))
         missing++;
     if (chosen_of(tune)->flaw >= FLAW_UNDECIDED || missing == end)
-        return;
+        return "";
     const char *name = missing->missed.name;
-    struct text other = {0};
-    for (const struct candidate *one = tune->candidates; one < end && !other.count; one++)
-        if (is_known_to_meet(one, name))
-            add_requirement(tune, one, name, &other);
-    if (other.count) {
-        text_add(text, "Two requirements conflict: %s, and %s.", name, text_of(&other));
-    } else {
-        text_add(text, "No acceptable timeout meets %s.", name);
-        if (missing > tune->candidates)
-            add_requirement(tune, missing - 1, name, &other);
-        if (other.count)
-            text_add(text, " Shorter timeouts conflict with %s.", text_of(&other));
+    const char *advice =
+        IF(chosen_of(tune)->flaw == FLAW_CHECK,
+           "With the nearest setting, raftsim test %s until you relax sweep.expect.",
+           is_partly_checked(chosen_of(tune)) ? "may fail" : "fails");
+    for (const struct candidate *one = tune->candidates; one < end; one++) {
+        const char *other = is_known_to_meet(one, name) ? requirement(tune, one, name) : "";
+        if (*other)
+            return SENTENCES(str("Two requirements conflict: %s, and %s.", name, other), advice);
     }
-    if (chosen_of(tune)->flaw == FLAW_CHECK)
-        text_add(text, " With the nearest setting, raftsim test %s until you relax sweep.expect.",
-                 is_partly_checked(chosen_of(tune)) ? "may fail" : "fails");
-    text_close(&other);
+    const char *shorter = missing > tune->candidates ? requirement(tune, missing - 1, name) : "";
+    return SENTENCES(str("No acceptable timeout meets %s.", name),
+                     IF(*shorter, "Shorter timeouts conflict with %s.", shorter), advice);
 }
 
-void add_harm(const struct tune *tune, struct text *text)
+const char *tune_existing_harm(const struct tune *tune)
 {
     enum harm_id id = harms_most_serious(tune_harms(tune), tune->outweighed);
     if (id == HARM_COUNT)
-        return;
+        return "";
     const struct harm_change *harm = &tune->harms[id];
-    text_add(text,
-             "The scenario already shows %s: %s in %s of %s runs. This advice does not fix that "
-             "problem. To see its cause, run raftsim explain with --seed %" PRIu64 ".",
-             harm->unexpected ? "harm" : "expected harm", harm_at(id)->title,
-             short_count(harm->runs[1]).text, short_count(tune->whole_runs).text, harm->seed);
+    return str("The scenario already shows %s: %s in %s of %s runs. This advice does not fix that "
+               "problem. To see its cause, run raftsim explain with --seed %" PRIu64 ".",
+               harm->unexpected ? "harm" : "expected harm", harm_at(id)->title,
+               str_count(harm->runs[1]), str_count(tune->whole_runs), harm->seed);
 }
 
-void add_why_not_shorter(const struct tune *tune, struct text *text)
+static const char *split_vote_risk(const struct tune *tune)
+{
+    const struct candidate *shortest = tune->candidates;
+    while (!shortest->crashes && shortest < chosen_of(tune))
+        shortest++;
+    const char *share =
+        str("%s %% of failovers at %s", split_percent(shortest), timeout_words(&shortest->timers));
+    if (scenario_is_kraft(tune->scenario))
+        return str("The fetch timeout is not randomised, so votes can split at any value (%s).",
+                   share);
+    return str("Short timeouts also risk split votes (%s), because collecting votes takes %s.",
+               share, str_span(answer_ns(tune->scenario)));
+}
+
+const char *tune_why_not_shorter(const struct tune *tune)
 {
     const struct candidate *chosen = chosen_of(tune), *shortest = tune->candidates, *flawed = NULL;
     const struct candidate *between = NULL;
-    if (!system_can_set_election_timeout(tune->scenario->preset)) {
-        text_add(text, "Timeouts are not configurable in %s.", tune->scenario->preset);
-        return;
-    }
-    if (tune->placeholders && chosen == shortest) {
-        text_add(text, "Shorter timeouts were not tried, because the delays were not measured.");
-        return;
-    }
+    if (!system_can_set_election_timeout(tune->scenario->preset))
+        return str("Timeouts are not configurable in %s.", tune->scenario->preset);
+    if (tune->placeholders && chosen == shortest)
+        return "Shorter timeouts were not tried, because the delays were not measured.";
     for (const struct candidate *one = shortest; one < chosen; one++) {
         if (one->present || least_timeout_ns(&one->timers) >= least_timeout_ns(&chosen->timers))
             continue;
@@ -185,70 +181,47 @@ void add_why_not_shorter(const struct tune *tune, struct text *text)
     }
     if (!flawed && shortest < chosen && shortest->flaw != FLAW_NONE)
         flawed = shortest;
-    if (flawed) {
-        add_flaw(tune, flawed, text);
-        text_add(text, " ");
-    }
-    if (between)
-        text_add(text, "A timeout of %s gains less than 25 %% and leaves less margin. ",
-                 timeout_words(&between->timers).text);
-    if (!flawed && is_system_limit(tune->scenario, &shortest->timers, false))
-        text_add(text, "The search stopped at %s, the shortest timeout that %s allows. ",
-                 timeout_words(&shortest->timers).text, tune->scenario->preset);
-    while (!shortest->crashes && shortest < chosen)
-        shortest++;
-    if (scenario_is_kraft(tune->scenario)) {
-        text_add(text,
-                 "The fetch timeout is not randomised, so votes can split at any value (%s %% of "
-                 "failovers at %s).",
-                 split_percent(shortest).text, timeout_words(&shortest->timers).text);
-        return;
-    }
-    text_add(text,
-             "Short timeouts also risk split votes (%s %% of failovers at %s), because collecting "
-             "votes takes %s.",
-             split_percent(shortest).text, timeout_words(&shortest->timers).text,
-             short_span(answer_ns(tune->scenario)).text);
+    bool at_limit = !flawed && is_system_limit(tune->scenario, &shortest->timers, false);
+    return SENTENCES(flawed ? tune_flaw(tune, flawed) : "",
+                     IF(between, "A timeout of %s gains less than 25 %% and leaves less margin.",
+                        timeout_words(&between->timers)),
+                     IF(at_limit, "The search stopped at %s, the shortest timeout that %s allows.",
+                        timeout_words(&shortest->timers), tune->scenario->preset),
+                     split_vote_risk(tune));
 }
 
-void add_why_not_longer(const struct tune *tune, struct text *text)
+const char *tune_why_not_longer(const struct tune *tune)
 {
     const struct candidate *chosen = chosen_of(tune), *end = tune->candidates + tune->count;
     const struct candidate *one = chosen + 1;
     const struct candidate *harmful = one;
     while (harmful < end && !meets_demands(harmful, &tune->demands))
         harmful++;
-    if (!flaw_passes(chosen->flaw) && harmful < end) {
-        text_add(text, "A timeout of %s would meet the %srequirements, but was ruled out. ",
-                 timeout_words(&harmful->timers).text, harmful->flaw == FLAW_HARM ? "" : "other ");
-        add_flaw(tune, harmful, text);
-        if (!harmful->adds && harmful->undecides)
-            text_add(
-                text,
-                " To evaluate this timeout, start the faults later and make the scenario longer.");
-        return;
-    }
-    if (system_can_set_election_timeout(tune->scenario->preset) &&
-        (chosen->flaw != FLAW_NONE || one == end)) {
-        text_add(text, "The longest timeout tried was %s", timeout_words(&end[-1].timers).text);
-        if (is_system_limit(tune->scenario, &end[-1].timers, true))
-            text_add(text, ", the most that %s allows", tune->scenario->preset);
-        text_add(text, ". ");
-    }
+    if (!flaw_passes(chosen->flaw) && harmful < end)
+        return SENTENCES(
+            str("A timeout of %s would meet the %srequirements, but was ruled out.",
+                timeout_words(&harmful->timers), harmful->flaw == FLAW_HARM ? "" : "other "),
+            tune_flaw(tune, harmful),
+            IF(!harmful->adds && harmful->undecides,
+               "To evaluate this timeout, start the faults later and make the scenario longer."));
+    bool ran_out = system_can_set_election_timeout(tune->scenario->preset) &&
+                   (chosen->flaw != FLAW_NONE || one == end);
     for (const struct candidate *other = one; other < end; other++)
         if (other->present)
             one = other;
-    if (one < end && one->p99.at.known && chosen->p99.at.known)
-        text_add(text, "At %s%s, failover p99 is %s, or %s times as long. ",
-                 timeout_words(&one->timers).text, one->present ? " (the current setting)" : "",
-                 short_span_ms(one->p99.at.number).text,
-                 short_number(one->p99.at.number / chosen->p99.at.number, 1).text);
-    text_add(
-        text,
+    bool can_compare = one < end && one->p99.at.known && chosen->p99.at.known;
+    return SENTENCES(
+        IF(ran_out, "The longest timeout tried was %s%s.", timeout_words(&end[-1].timers),
+           IF(is_system_limit(tune->scenario, &end[-1].timers, true), ", the most that %s allows",
+              tune->scenario->preset)),
+        IF(can_compare, "At %s%s, failover p99 is %s, or %s times as long.",
+           timeout_words(&one->timers), IF(one->present, " (the current setting)"),
+           str_span_ms(one->p99.at.number),
+           str_number(one->p99.at.number / chosen->p99.at.number, 1)),
         "A longer timeout slows failover, because no election starts until a follower times out.");
 }
 
-static void add_left_out(const struct tune *tune, struct text *text)
+static const char *left_out_faults(const struct tune *tune)
 {
     const struct scenario *scenario = tune->scenario;
     uint32_t timeline = 0, stays = 0, goes = 0;
@@ -259,12 +232,11 @@ static void add_left_out(const struct tune *tune, struct text *text)
         else
             *(is_everyday_fault(scenario, item) ? &stays : &goes) += 1;
     }
-    if (stays)
-        text_add(text, " Slowdowns and short cuts from \"chaos\" are included.");
-    if (timeline || goes)
-        text_add(text, " raftsim used the scenario's %s%s%s only to check for new problems.",
-                 timeline ? "timeline" : "", timeline && goes ? " and the " : "",
-                 goes ? "chaos faults that cause outages" : "");
+    const char *unused =
+        JOIN(" and the ", IF(timeline, "timeline"), IF(goes, "chaos faults that cause outages"));
+    return SENTENCES(
+        IF(stays, "Slowdowns and short cuts from \"chaos\" are included."),
+        IF(*unused, "raftsim used the scenario's %s only to check for new problems.", unused));
 }
 
 /* Does the latency between voters vary? */
@@ -282,91 +254,84 @@ static bool has_jitter(const struct scenario *scenario)
     return false;
 }
 
-void add_placeholders(const struct tune *tune, struct text *text)
+const char *tune_placeholders(const struct tune *tune)
 {
-    if (!tune->placeholders)
-        return;
-    text_add(text, "%s", placeholders_text(tune->scenario));
-    text_add(text, " Until then, these results may not apply to your cluster, and raftsim does not "
-                   "recommend shorter timeouts.");
+    return IF(tune->placeholders,
+              "%s Until then, these results may not apply to your cluster, and raftsim does not "
+              "recommend shorter timeouts.",
+              placeholders_text(tune->scenario));
 }
 
 /* A cluster draws a delay about once per heartbeat; samples show none that is rarer than one of
  * them. */
-void add_few_samples(const struct tune *tune, struct text *text)
+const char *tune_few_samples(const struct tune *tune)
 {
     const struct scenario *scenario = tune->scenario;
     const struct raft_options *timers = &scenario->nodes[1].options;
     uint64_t heartbeat_ns = timers->heartbeat * timer_unit_ns(timers);
     double needed = (double)DAY_NS / tune->demands.a_day / (double)heartbeat_ns;
+    struct strs sentences = {0};
     for (size_t i = 0; i < scenario->measurement_count; i++) {
         const struct measurement *one = &scenario->measurements[i];
         if (one->open_ended)
-            text_add(
-                text,
-                "%sSome samples of \"%s\" are above the last bucket, %s, and may be of any length.",
-                text->count ? " " : "", one->what, short_duration(one->longest_ns).text);
+            strs_add(&sentences, str("Some samples of \"%s\" are above the last bucket, %s, and "
+                                     "may be of any length.",
+                                     one->what, str_duration(one->longest_ns)));
         else if (one->count && (double)one->count < needed)
-            text_add(text,
-                     "%s\"%s\" has %s, too few to estimate a monthly rate. The longest is %s, but "
-                     "the real cluster may see longer delays.",
-                     text->count ? " " : "", one->what, short_counted(one->count, "sample").text,
-                     short_span(one->longest_ns).text);
+            strs_add(&sentences,
+                     str("\"%s\" has %s, too few to estimate a monthly rate. The longest is %s, "
+                         "but the real cluster may see longer delays.",
+                         one->what, str_counted(one->count, "sample"), str_span(one->longest_ns)));
     }
+    return strs_join(sentences, " ");
 }
 
-void add_too_good(const struct tune *tune, struct text *text)
+const char *tune_too_good(const struct tune *tune)
 {
     if (tune->placeholders)
-        add_placeholders(tune, text);
-    else if (raft_set_count(&tune->scenario->members.voters) > 1 && !has_jitter(tune->scenario))
-        text_add(text, "The scenario's network has no jitter: no heartbeat is ever late, so short "
-                       "timeouts look safer than they are.");
+        return tune_placeholders(tune);
+    return IF(raft_set_count(&tune->scenario->members.voters) > 1 && !has_jitter(tune->scenario),
+              "The scenario's network has no jitter: no heartbeat is ever late, so short "
+              "timeouts look safer than they are.");
 }
 
-void add_jitter_flag(const struct tune *tune, struct text *text)
+const char *tune_jitter_flag(const struct tune *tune)
 {
     uint64_t ns = distribution_median(&tune->scenario->classes[0].latency);
-    if (tune->scenario->class_count == 1 && ns)
-        text_add(text,
-                 "--set 'network={%s\"latency\": {\"lognormal\": [\"%s\", 0.2]}, \"loss\": 0.001}'",
-                 tune->scenario->tcp ? "\"transport\": \"tcp\", " : "", duration_write(ns).text);
+    return IF(tune->scenario->class_count == 1 && ns,
+              "--set 'network={%s\"latency\": {\"lognormal\": [\"%s\", 0.2]}, \"loss\": 0.001}'",
+              tune->scenario->tcp ? "\"transport\": \"tcp\", " : "", duration_write(ns).text);
 }
 
-void add_basis(const struct tune *tune, struct text *text)
+const char *tune_basis(const struct tune *tune)
 {
     const struct candidate *chosen = chosen_of(tune);
-    text_add(text, "The chosen setting was tested with %s leader crashes",
-             short_count(chosen->crashes ? chosen->crashes : tune->last - tune->first + 1).text);
-    if (chosen->needless.tilted_runs)
-        text_add(text, " and %s with long delays",
-                 short_counted(chosen->needless.tilted_runs, "run").text);
-    text_add(text, ". %s", NEEDLESS_ASSUMPTIONS);
-    add_left_out(tune, text);
-    if (tune->scenario->elector)
-        text_add(text, " This tunes controller elections, not partition leader elections.");
+    uint64_t crashes = chosen->crashes ? chosen->crashes : tune->last - tune->first + 1;
+    uint64_t tilted = chosen->needless.tilted_runs;
+    return SENTENCES(str("The chosen setting was tested with %s leader crashes%s.",
+                         str_count(crashes),
+                         IF(tilted, " and %s with long delays", str_counted(tilted, "run"))),
+                     NEEDLESS_ASSUMPTIONS, left_out_faults(tune),
+                     IF(tune->scenario->elector,
+                        "This tunes controller elections, not partition leader elections."));
 }
 
-void add_again(const struct tune_report *report, struct text *text)
+const char *tune_again_command(const struct tune_report *report)
 {
-    text_add(text, "%s", settings_command(report->settings, report->program, "tune", report->file));
-    text_add(text, "%s", report->flags);
+    return str("%s%s", settings_command(report->settings, report->program, "tune", report->file),
+               report->flags);
 }
 
-void add_check(const struct tune_report *report, struct text *text)
+const char *tune_check_command(const struct tune_report *report)
 {
     const struct tune *tune = report->tune;
-    if (chosen_of(tune)->present)
-        return;
-    text_shell(text, report->program);
-    text_add(text, " compare ");
-    text_shell(text, report->file);
-    text_add(text, "%s", settings_flags_as(report->settings, "--both"));
-    add_timer_flags(text, &chosen_of(tune)->timers);
-    text_add(text, " --seeds %" PRIu64 "..%" PRIu64, tune->last + 1, tune->last + 2000);
+    return IF(!chosen_of(tune)->present, "%s compare %s%s %s --seeds %" PRIu64 "..%" PRIu64,
+              str_shell(report->program), str_shell(report->file),
+              settings_flags_as(report->settings, "--both"), timer_flags(&chosen_of(tune)->timers),
+              tune->last + 1, tune->last + 2000);
 }
 
-void add_replay(const struct tune_report *report, struct text *text)
+const char *tune_example_command(const struct tune_report *report)
 {
     const struct tune *tune = report->tune;
     const struct candidate *shown = NULL;
@@ -376,9 +341,7 @@ void add_replay(const struct tune_report *report, struct text *text)
             !(shown && shown->present))
             shown = one;
     if (!shown)
-        return;
-    add_again(report, text);
-    if (!shown->present)
-        add_timer_flags(text, &shown->timers);
-    text_add(text, " --needless");
+        return "";
+    return JOIN(" ", tune_again_command(report), shown->present ? "" : timer_flags(&shown->timers),
+                "--needless");
 }
