@@ -6,6 +6,7 @@
 #include "sim/analysis/explore/page.h"
 #include "sim/base/file.h"
 #include "sim/base/json.h"
+#include "sim/base/object.h"
 #include "sim/show/json/tree.h"
 
 enum { NAME_SIZE = 100 };
@@ -29,26 +30,16 @@ static void name_of(const struct discovery *one, char *name, size_t size)
 
 static cJSON *plan_of(const struct discovery *one, const char *name)
 {
-    char about[sizeof one->detail + CAUSE_SIZE + 64];
     struct json json; /* keeps numbers as they are written: a seed is no float */
     struct error error;
-    cJSON *plan = cJSON_CreateObject();
     bool known = json_open(&json, one->name, one->text, strlen(one->text), &error);
     must(known);
     cJSON *found = cJSON_Duplicate(json.root, true);
     json_close(&json);
-    snprintf(about, sizeof about, "Found by raftsim explore in schedule %s: %s.", one->name,
-             one->detail);
-    cJSON_AddStringToObject(plan, "name", name);
-    cJSON_AddStringToObject(plan, "description", about);
+    const char *about = str("Found by raftsim explore in schedule %s: %s.", one->name, one->detail);
     cJSON_DeleteItemFromObjectCaseSensitive(found, "name");
     cJSON_DeleteItemFromObjectCaseSensitive(found, "description");
-    while (found->child) {
-        cJSON *part = cJSON_DetachItemViaPointer(found, found->child);
-        cJSON_AddItemToObject(plan, part->string, part);
-    }
-    cJSON_Delete(found);
-    return plan;
+    return OBJECT(KEY("name", name), KEY("description", about), KEYS_OF(found));
 }
 
 static bool write_one(const struct discovery *one, const char *name, const char *path,

@@ -8,6 +8,7 @@
 #include "sim/analysis/schedule/draw.h"
 #include "sim/analysis/schedule/schedule.h"
 #include "sim/base/json.h"
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
 #include "sim/observe/judge/liveness.h"
@@ -130,9 +131,8 @@ static cJSON *copy_plan(const struct steps *steps)
         cJSON_DeleteItemFromObjectCaseSensitive(copy, gone[i]);
     if (!steps->scenario.duration_given || steps->scenario.duration_ns < steps->duration_ns)
         replace_text(copy, "duration", duration_write(steps->duration_ns).text);
-    cJSON *expect = cJSON_AddObjectToObject(copy, "expect");
-    cJSON_AddStringToObject(expect, "safety", "holds");
-    cJSON_AddStringToObject(expect, "liveness", "holds:outsiders");
+    ADD_KEYS(copy,
+             KEY("expect", OBJECT(KEY("safety", "holds"), KEY("liveness", "holds:outsiders"))));
     if (!json_member(copy, "timeline"))
         cJSON_AddArrayToObject(copy, "timeline");
     return copy;
@@ -206,26 +206,20 @@ static const char *name_of(const struct steps *steps, uint64_t id)
 
 static cJSON *item_at(const char *action, uint64_t at_ns)
 {
-    cJSON *item = cJSON_CreateObject();
-    cJSON_AddStringToObject(item, "at", duration_write(at_ns).text);
-    cJSON_AddStringToObject(item, "do", action);
-    cJSON_AddTrueToObject(item, "optional");
-    return item;
+    return OBJECT(KEY("at", duration_write(at_ns).text), KEY("do", action),
+                  KEY("optional", (bool)true));
 }
 
 static void add_lose(const struct steps *steps, cJSON *timeline, uint64_t id, uint64_t at_ns)
 {
-    cJSON *item = item_at("disk-lose", at_ns);
-    cJSON_AddStringToObject(item, "node", name_of(steps, id));
-    cJSON_AddItemToArray(timeline, item);
+    ADD_ITEM(timeline, ADD_KEYS(item_at("disk-lose", at_ns), KEY("node", name_of(steps, id))));
 }
 
 static void add_link(const struct steps *steps, cJSON *item, uint64_t link)
 {
     uint64_t others = steps->scenario.node_count - 1;
     uint64_t from = link / others + 1, to = link % others + 1;
-    cJSON_AddStringToObject(item, "from", name_of(steps, from));
-    cJSON_AddStringToObject(item, "to", name_of(steps, to + (to >= from)));
+    ADD_KEYS(item, KEY("from", name_of(steps, from)), KEY("to", name_of(steps, to + (to >= from))));
 }
 
 /* Number 0 .. singles - 1: the step, then the harm, then whom. */

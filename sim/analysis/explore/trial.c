@@ -9,6 +9,7 @@
 #include "sim/analysis/shrink/shrink.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/base/text.h"
 #include "sim/cluster/faults.h"
 #include "sim/cluster/world/transport.h"
@@ -183,28 +184,30 @@ static void subscribe(void *context, const struct cluster_state *cluster)
 }
 
 /* The harms of that set in the account's words, each followed by `end`. */
-static void add_harms(const struct run *run, uint32_t harms, const char *end, struct text *text)
+static const char *harm_words(const struct run *run, uint32_t harms, const char *end)
 {
-    for (harms &= run->account.harms; harms; harms &= harms - 1) {
-        text_add(text, "%s", account_harm_text(run, harms_first_in_table(harms)));
-        text_add(text, "%s", end);
-    }
+    struct strs words = {0};
+    for (harms &= run->account.harms; harms; harms &= harms - 1)
+        strs_add(&words, str("%s%s", account_harm_text(run, harms_first_in_table(harms)), end));
+    return strs_join(words, "");
 }
 
-static void add_missed(const struct run *run, struct text *text)
+static const char *missed_recovery(const struct run *run)
 {
     const struct expectation_result *finding = run->findings;
     while (finding->held || finding->unchecked)
         finding++;
-    text_add(text, "the cluster did not recover after the storm: wanted %s, got %s",
-             finding->bound ? finding->bound->text : finding->expectation->word, finding->got_text);
+    return str("the cluster did not recover after the storm: wanted %s, got %s",
+               finding->bound ? finding->bound->text : finding->expectation->word,
+               finding->got_text);
 }
 
 static void judge(struct testbed *bed, struct trial *trial)
 {
     const struct run *run = bed->run;
     const struct cluster_state *cluster = run->cluster;
-    struct text detail = {0};
+    struct str_scope scope = str_scope_begin();
+    const char *detail = "";
     trial->events = cluster->events;
     trial->simulated_ns = cluster->now_ns;
     trial->harms = harms_not_explained_by_faults(run);
@@ -219,33 +222,33 @@ static void judge(struct testbed *bed, struct trial *trial)
         trial->end = EXPLORE_SAFETY;
         trial->failure = failure_of_rule(&cluster->stream->judge);
         snprintf(trial->rule, sizeof trial->rule, "%s", cluster->stream->judge.rule);
-        text_add(&detail, "%s", cluster->stream->judge.detail);
+        detail = cluster->stream->judge.detail;
         trial->last_output = run->last_output;
     } else if (run->liveness_absent) {
         trial->end = EXPLORE_LIVENESS;
         snprintf(trial->rule, sizeof trial->rule, "liveness");
-        add_harms(run, HARM_BIT(no_leader) - 1, "; liveness ", &detail);
-        text_add(&detail, "%s", run_liveness(run).text);
+        detail = str("%s%s", harm_words(run, HARM_BIT(no_leader) - 1, "; liveness "),
+                     run_liveness(run).text);
     } else if (run->end == RUN_LIMIT) {
         trial->end = EXPLORE_UNDECIDED;
         snprintf(trial->rule, sizeof trial->rule, "limit of events");
-        text_add(&detail, "undecided: the limit of %s events was reached at %s",
-                 short_count(cluster->popped).text, short_at(cluster->now_ns).text);
+        detail = str("undecided: the limit of %s events was reached at %s",
+                     str_count(cluster->popped), str_at(cluster->now_ns));
     } else if (bed->style == STYLE_RECOVERY && run->verdict == VERDICT_EXPECTATION) {
         trial->end = EXPLORE_EXPECTATION;
         trial->failure = run_failure(run);
         snprintf(trial->rule, sizeof trial->rule, "%s", trial->failure.key);
-        add_missed(run, &detail);
+        detail = missed_recovery(run);
     } else if (trial->harms) {
         trial->end = EXPLORE_HARMED;
-        add_harms(run, 1U << bed->aim, "", &detail);
-        if (bed->aim == HARM_no_leader && !run->liveness_holds)
-            text_add(&detail, "; liveness %s", run_liveness(run).text);
+        detail = str("%s%s", harm_words(run, 1U << bed->aim, ""),
+                     IF(bed->aim == HARM_no_leader && !run->liveness_holds, "; liveness %s",
+                        run_liveness(run).text));
     }
     if (trial->end == EXPLORE_UNDECIDED)
         snprintf(trial->cause, sizeof trial->cause, "this schedule");
-    snprintf(trial->detail, sizeof trial->detail, "%s", text_of(&detail));
-    text_close(&detail);
+    snprintf(trial->detail, sizeof trial->detail, "%s", detail);
+    str_scope_end(scope);
 }
 
 static void run_scenario(struct testbed *bed, const struct scenario *scenario, struct trial *trial)
@@ -339,32 +342,27 @@ static bool has_hazard(const cJSON *schedule, const struct hazard *hazard)
     return has;
 }
 
-static void add_cause(struct text *text, const char *name)
-{
-    text_add(text, "%s%s", text->count ? ", " : "", name);
-}
-
 /* Actions in the table's order, each once, then what hosts do wrong and unsafe options. */
 static void name_cause(const cJSON *schedule, struct trial *trial)
 {
-    struct text text = {0};
+    struct strs causes = {0};
     for (size_t i = 0; i < action_count(); i++) {
         uint32_t count = count_of(json_member(schedule, "timeline"), action_at(i)->name) +
                          count_of(json_member(schedule, "chaos"), action_at(i)->name);
         if (count == 0 || strcmp(action_at(i)->name, "heal") == 0)
             continue;
-        add_cause(&text, action_at(i)->name);
+        strs_add(&causes, action_at(i)->name);
         trial->faults += count;
         trial->needs |= UINT64_C(1) << i;
     }
     must(action_count() + unsafe_option_count() <= 64);
     for (size_t i = 0; i < unsafe_option_count(); i++)
         if (has_hazard(schedule, unsafe_option_at(i))) {
-            add_cause(&text, unsafe_option_at(i)->option);
+            strs_add(&causes, unsafe_option_at(i)->option);
             trial->needs |= UINT64_C(1) << (action_count() + i);
         }
-    snprintf(trial->cause, sizeof trial->cause, "%s", text.count ? text_of(&text) : "no fault");
-    text_close(&text);
+    snprintf(trial->cause, sizeof trial->cause, "%s",
+             causes.count ? strs_join(causes, ", ") : "no fault");
 }
 
 /* What was wrong becomes what is expected, so that the file is a test of a known failure. */
