@@ -7,6 +7,7 @@
 #include "sim/analysis/shrink/parts.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/cluster/world/world.h"
 
 /* One deed as an item of the timeline. */
@@ -112,12 +113,8 @@ static bool is_timing(const cJSON *item, const cJSON *member)
 /* The first turn keeps its id, and with it the chance of what it does. */
 static void put_id(cJSON *value, const cJSON *item, uint32_t turn)
 {
-    struct text id = {0};
-    text_add(&id, "%s", json_member(item, "id")->valuestring);
-    if (turn > 0)
-        text_add(&id, "-%u", turn + 1);
-    tree_put(value, "id", text_of(&id));
-    text_close(&id);
+    const char *id = json_member(item, "id")->valuestring;
+    tree_put(value, "id", turn > 0 ? str("%s-%u", id, turn + 1) : id);
 }
 
 static cJSON *happened(const struct cluster_state *cluster, const cJSON *item,

@@ -7,6 +7,7 @@
 #include "sim/analysis/schedule/random_scenario.h"
 #include "sim/analysis/shrink/parts.h"
 #include "sim/backends/library.h"
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 #include "sim/base/suggest.h"
 #include "sim/scenario/find.h"
@@ -31,15 +32,12 @@ static void expect_failure(struct shrink *shrink)
 {
     const struct shrink_trial *first = &shrink->first;
     cJSON *expect = cJSON_CreateObject();
-    struct text broken = {0};
-    text_add(&broken, "broken:%s", first->rule);
     if (*first->rule)
-        tree_put(expect, "safety", text_of(&broken));
+        tree_put(expect, "safety", str("broken:%s", first->rule));
     if (first->absent)
         tree_put(expect, "liveness", absent_word(shrink->plan));
     if (failure_kind_of_trial(first) == VERDICT_EXPECTATION)
         tree_put(expect, first->key, first->turned);
-    text_close(&broken);
     cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "sweep");
     cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, STRICT_KEY);
     if (failure_kind_of_trial(first) != VERDICT_PASS) /* they decide which waits are harms */
@@ -56,17 +54,14 @@ static void expect_failure(struct shrink *shrink)
 
 static void write_seed(struct shrink *shrink)
 {
-    struct text number = {0};
     int position = 0;
-    text_add(&number, "%" PRIu64, shrink->seed);
     for (const cJSON *member = shrink->plan->child; member; member = member->next) {
         if (strcmp(member->string, "name") != 0 && strcmp(member->string, "description") != 0 &&
             strcmp(member->string, "$schema") != 0)
             break;
         position++;
     }
-    tree_insert(shrink->plan, "seed", cJSON_CreateRaw(text_of(&number)), position);
-    text_close(&number);
+    tree_insert(shrink->plan, "seed", tree_of_count(shrink->seed), position);
 }
 
 /* ---- opening ---- */
@@ -304,40 +299,32 @@ cJSON *shrink_schedule(const char *file, const cJSON *schedule, struct shrink_go
 
 /* ---- what came of it ---- */
 
-static void add_sentence(const struct shrink *shrink, struct text *text)
+static const char *kept_failure(const struct shrink *shrink)
 {
     const struct shrink_trial *first = &shrink->first;
-    text_add(text, SHRUNK_MARK "%" PRIu64 ": ", shrink->seed);
     switch (failure_kind_of_trial(first)) {
     case VERDICT_SAFETY:
-        text_add(text, "%s is broken.", first->rule);
-        break;
+        return str("%s is broken.", first->rule);
     case VERDICT_LIVENESS:
-        text_add(text, "no leader was elected although a healthy quorum was connected.");
-        break;
+        return "no leader was elected although a healthy quorum was connected.";
     case VERDICT_EXPECTATION:
-        text_add(text, "%s is not %s.", first->key, first->wanted);
-        break;
+        return str("%s is not %s.", first->key, first->wanted);
     case VERDICT_UNDECIDED:
-        text_add(text, "undecided.");
-        break;
+        return "undecided.";
     case VERDICT_PASS:
-        text_add(text, "%s.", harm_at(shrink->harm)->title);
-        break;
+        return str("%s.", harm_at(shrink->harm)->title);
     case VERDICT_NONDETERMINISTIC:
     case VERDICT_COUNT:
         break;
     }
+    return "";
 }
 
 /* Replaces the description, which may name faults and nodes that are gone. */
 static void describe(const struct shrink *shrink, cJSON *plan)
 {
-    struct text text = {0};
-    add_sentence(shrink, &text);
-    tree_insert(plan, "description", cJSON_CreateString(text_of(&text)),
-                json_member(plan, "name") ? 1 : 0);
-    text_close(&text);
+    const char *words = str(SHRUNK_MARK "%" PRIu64 ": %s", shrink->seed, kept_failure(shrink));
+    tree_insert(plan, "description", tree_of_text(words), json_member(plan, "name") ? 1 : 0);
 }
 
 char *shrink_text(const struct shrink *shrink)

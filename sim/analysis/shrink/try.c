@@ -7,6 +7,7 @@
 #include <xxhash.h>
 
 #include "sim/analysis/shrink/parts.h"
+#include "sim/base/str.h"
 #include "sim/base/workers.h"
 #include "sim/observe/run/account.h"
 
@@ -97,14 +98,13 @@ static const struct judge *aimed_break(const struct run *run)
 static void note_harms(const struct run *run, struct shrink_trial *outcome)
 {
     const struct account *account = &run->account;
-    struct text words = {0};
+    struct str_scope scope = str_scope_begin();
     outcome->harms = account->harms;
     outcome->expected = account->expected;
     outcome->outweighed = account->outweighed;
-    if (account->harms)
-        text_add(&words, "%s", account_harm_text(run, shrink_main_harm(outcome)));
-    snprintf(outcome->harm_text, sizeof outcome->harm_text, "%s", text_of(&words));
-    text_close(&words);
+    snprintf(outcome->harm_text, sizeof outcome->harm_text, "%s",
+             account->harms ? account_harm_text(run, shrink_main_harm(outcome)) : "");
+    str_scope_end(scope);
 }
 
 static void note(const struct run *run, struct shrink_trial *outcome)
