@@ -5,11 +5,11 @@
 #include "sim/analysis/schedule/schedule.h"
 #include "sim/backends/backend.h"
 #include "sim/base/json.h"
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/groups.h"
 #include "sim/scenario/preset.h"
 #include "sim/scenario/read.h"
-#include "sim/show/json/tree.h"
 
 static cJSON *cluster_of(const struct draft *draft)
 {
@@ -65,11 +65,11 @@ static void put_members(struct draft *draft, cJSON *cluster, bool may_change)
                                     3, 3, 4, 4, 5, 5, 5, 5, 6, 7, 8, 9};
     uint64_t size = sizes[between(draft, 0, countof(sizes) - 1)];
     uint64_t spares = may_change && once_in(draft, 3) ? between(draft, 1, 2) : 0;
-    tree_add_count(cluster, "nodes", size + spares);
+    ADD_KEYS(cluster, KEY("nodes", size + spares));
     if (spares)
-        tree_add_count(cluster, "voters", size);
+        ADD_KEYS(cluster, KEY("voters", size));
     else if (may_change && size > 1 && once_in(draft, 5))
-        tree_add_count(cluster, "learners", between(draft, 1, size - 1));
+        ADD_KEYS(cluster, KEY("learners", between(draft, 1, size - 1)));
 }
 
 /* The backend is named, so that the reader refuses what it lacks and does not run another. */
@@ -82,10 +82,9 @@ static void begin_cluster(struct draft *draft, const char *name)
     draft->plan = cJSON_CreateObject();
     cJSON *cluster = cJSON_AddObjectToObject(draft->plan, "cluster");
     put_members(draft, cluster, !(backend->lacks >> RAFT_CONFIGURE & 1));
-    cJSON_AddStringToObject(cluster, "backend", name);
-    cJSON *raft = cJSON_AddObjectToObject(cluster, "raft");
-    cJSON_AddStringToObject(raft, "preset", any_preset(draft, backend->fetches));
-    cJSON_AddTrueToObject(raft, "step_down_on_removal");
+    const char *preset = any_preset(draft, backend->fetches);
+    ADD_KEYS(cluster, KEY("backend", name),
+             KEY("raft", OBJECT(KEY("preset", preset), KEY("step_down_on_removal", (bool)true))));
     swarm_read(draft->file, draft->plan, &draft->cluster);
 }
 
@@ -174,10 +173,9 @@ static void put_snapshots(struct draft *draft)
 {
     static const uint8_t intervals[] = {1, 2, 10, 100};
     const struct snapshot_options preset = draft->cluster.nodes[1].host.snapshot;
-    cJSON *snapshot = cJSON_CreateObject();
     uint64_t every = intervals[between(draft, 0, countof(intervals) - 1)];
-    tree_add_count(snapshot, "every", every);
-    tree_add_count(snapshot, "keep", once_in(draft, 2) ? 0 : between(draft, 1, every));
+    uint64_t keep = once_in(draft, 2) ? 0 : between(draft, 1, every);
+    cJSON *snapshot = OBJECT(KEY("every", every), KEY("keep", keep));
     if (!offer_option(draft, "snapshot", snapshot))
         return;
     /* KRaft fetches a snapshot in chunks of 1 MiB. Over TCP so many packets would take too long. */
@@ -208,8 +206,7 @@ static void put_tcp(struct draft *draft, cJSON *network)
     if (!once_in(draft, 3))
         return;
     size_t style = (size_t)between(draft, 0, connection_style_count() - 1);
-    cJSON *connections = cJSON_CreateObject();
-    cJSON_AddStringToObject(connections, "like", connection_style_at(style)->name);
+    cJSON *connections = OBJECT(KEY("like", connection_style_at(style)->name));
     draft_try_set(draft, network, "connections", connections);
 }
 
@@ -297,11 +294,10 @@ static void put_reader(struct draft *draft)
     if (way == 0)
         offer_option(draft, "read", cJSON_CreateString("local"));
     bool safe_lease = (way == 1 || way == 2) && put_lease(draft);
-    cJSON *read = cJSON_CreateObject();
-    if (options_of(draft)->read != RAFT_READ_INDEX && !safe_lease)
-        cJSON_AddStringToObject(read, "consistency", "eventual");
-    if (once_in(draft, 3))
-        cJSON_AddStringToObject(read, "ask", "any");
+    bool may_be_stale = options_of(draft)->read != RAFT_READ_INDEX && !safe_lease;
+    bool asks_any = once_in(draft, 3);
+    cJSON *read =
+        OBJECT(KEY_IF(may_be_stale, "consistency", "eventual"), KEY_IF(asks_any, "ask", "any"));
     read = add_client(draft, "read", read, timeout_ns >> between(draft, 1, 4));
     if (read)
         draft_randomise_some_fields(draft, read, read_fields, timeout_ns);
@@ -315,8 +311,7 @@ static cJSON *any_elector(struct draft *draft, uint64_t timeout_ns)
     do
         rules = elector_at((size_t)between(draft, 0, elector_count() - 1));
     while (!rules->epochs);
-    cJSON *elector = cJSON_CreateObject();
-    cJSON_AddStringToObject(elector, "rules", rules->name);
+    cJSON *elector = OBJECT(KEY("rules", rules->name));
     put_time(elector, "timeout", timeout_ns);
     put_time(elector, "heartbeat", timeout_ns / 4);
     put_time(elector, "replica_lag", timeout_ns << between(draft, 0, 2));
@@ -340,19 +335,16 @@ static void put_producer(struct draft *draft)
 {
     uint64_t timeout_ns = swarm_timeout_ns(&draft->cluster);
     uint64_t replicas = between(draft, 1, min_u64(draft->cluster.node_count, 4));
-    cJSON *topic = cJSON_CreateObject();
-    cJSON_AddStringToObject(topic, "name", "t");
-    tree_add_count(topic, "partitions", between(draft, 1, 3));
-    tree_add_count(topic, "replication_factor", replicas);
-    tree_add_count(topic, "min_insync_replicas", between(draft, 1, replicas));
-    cJSON_AddBoolToObject(topic, "flush_each_record", once_in(draft, 2));
-    cJSON *topics = cJSON_CreateArray();
-    cJSON_AddItemToArray(topics, topic);
+    uint64_t partitions = between(draft, 1, 3);
+    uint64_t min_insync = between(draft, 1, replicas);
+    bool flushes = once_in(draft, 2);
+    cJSON *topics = LIST(
+        OBJECT(KEY("name", "t"), KEY("partitions", partitions), KEY("replication_factor", replicas),
+               KEY("min_insync_replicas", min_insync), KEY("flush_each_record", flushes)));
     if (!draft_try_set(draft, draft->plan, "topics", topics))
         return;
     draft_try_set(draft, draft->plan, "elector", any_elector(draft, timeout_ns));
-    cJSON *produce = cJSON_CreateObject();
-    cJSON_AddStringToObject(produce, "topic", "t");
+    cJSON *produce = OBJECT(KEY("topic", "t"));
     put_time(produce, "timeout", timeout_ns);
     put_time(produce, "give_up", 4 * timeout_ns);
     if (add_client(draft, "produce", produce, timeout_ns >> between(draft, 0, 3)) &&

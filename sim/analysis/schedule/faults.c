@@ -2,10 +2,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "raft/membership.h"
 #include "sim/analysis/schedule/draw.h"
 #include "sim/backends/ability.h"
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
-#include "sim/show/json/tree.h"
 
 /* ---- texts ---- */
 
@@ -235,7 +236,7 @@ static void fill_timeout(struct draw *draw, cJSON *item)
 static void fill_propose(struct draw *draw, cJSON *item)
 {
     fill_node(draw, item);
-    tree_add_count(item, "count", dice_between(&draw->dice, 1, 8));
+    ADD_KEYS(item, KEY("count", dice_between(&draw->dice, 1, 8)));
 }
 
 static void fill_transfer(struct draw *draw, cJSON *item)
@@ -334,7 +335,7 @@ static void fill_required(struct draw *draw, cJSON *item, const struct action *a
         else if (field->kind == FIELD_PROBABILITY)
             put_share(item, field->name, dice_between(&draw->dice, 5, 95));
         else if (field->kind == FIELD_FACTOR)
-            tree_add_count(item, field->name, dice_between(&draw->dice, 2, 100));
+            ADD_KEYS(item, KEY(field->name, dice_between(&draw->dice, 2, 100)));
         else
             must(false); /* an action with a required parameter of another kind needs a recipe */
     }
@@ -444,7 +445,7 @@ static void put_condition(struct draw *draw, cJSON *item)
     size_t count = has_spares(draw->cluster) ? countof(records) : countof(records) - 1;
     const char *record = records[dice_between(&draw->dice, 0, count - 1)];
     cJSON_AddStringToObject(when, "record", record);
-    tree_add_count(when, "count", dice_between(&draw->dice, 1, 6));
+    ADD_KEYS(when, KEY("count", dice_between(&draw->dice, 1, 6)));
     if (dice_once_in(&draw->dice, 2))
         put_time(item, "after", dice_between(&draw->dice, 1, draw->timeout_ns / 20));
 }

@@ -5,8 +5,8 @@
 #include "sim/analysis/schedule/template.h"
 #include "sim/backends/library.h"
 #include "sim/base/json.h"
+#include "sim/base/object.h"
 #include "sim/scenario/settings.h"
-#include "sim/show/json/tree.h"
 
 /* ---- clusters ---- */
 
@@ -264,7 +264,7 @@ cJSON *generate_scenario_with_topics(struct draft *draft, const struct swarm *sw
     uint64_t last_ns = heal_ns + (loss == LOSS_LATER ? REPAIR_SESSIONS * session_ns : 0);
     uint64_t end_ns = last_ns + CALM_SESSIONS * session_ns + elector->lag_ns;
     cJSON *plan = cJSON_Duplicate(draft->plan, true);
-    tree_add_count(plan, "seed", seed);
+    ADD_KEYS(plan, KEY("seed", seed));
     set_key_from_template(draft, plan, "duration", (struct json_template){"+0", end_ns, 0});
     for (const struct alternatives *group = faults; group < faults + countof(faults); group++)
         template_append_entries(

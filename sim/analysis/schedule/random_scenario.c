@@ -9,9 +9,9 @@
 #include "sim/analysis/schedule/partitions.h"
 #include "sim/analysis/schedule/random_scenario_tables.h"
 #include "sim/backends/ability.h"
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/settings.h"
-#include "sim/show/json/tree.h"
 
 enum {
     ATTEMPTS = 50, /* tries to find a random cluster that fits the --set changes */
@@ -281,10 +281,10 @@ static void vary_snapshots(struct draft *draft)
     cJSON *overrides = before ? cJSON_Duplicate(before, true) : cJSON_CreateObject();
     for (uint32_t id = 1; id <= draft->cluster.node_count; id++) {
         const char *name = draft->cluster.nodes[id].name;
-        cJSON *node = json_member(overrides, name), *snapshot = cJSON_CreateObject();
-        tree_add_count(snapshot, "every",
-                       intervals[dice_between(&draft->dice, 0, countof(intervals) - 1)]);
-        tree_add_count(snapshot, "keep", kept[dice_between(&draft->dice, 0, countof(kept) - 1)]);
+        uint64_t every = intervals[dice_between(&draft->dice, 0, countof(intervals) - 1)];
+        uint64_t keep = kept[dice_between(&draft->dice, 0, countof(kept) - 1)];
+        cJSON *node = json_member(overrides, name);
+        cJSON *snapshot = OBJECT(KEY("every", every), KEY("keep", keep));
         put_value(node ? node : cJSON_AddObjectToObject(overrides, name), "snapshot", snapshot);
     }
     draft_try_set(draft, cluster, "overrides", overrides);
@@ -567,7 +567,7 @@ static cJSON *generate_schedule(struct schedule *schedule)
         schedule->brief ? schedule->faults_ns + BRIEF_CALM_TIMEOUTS * timeout_ns : full_ns;
     set_run_duration(plan, end_ns);
     if (!json_member(plan, "max_events"))
-        tree_add_count(plan, "max_events", choose_max_events(schedule, end_ns));
+        ADD_KEYS(plan, KEY("max_events", choose_max_events(schedule, end_ns)));
     add_expectations(schedule, end_ns);
     return plan;
 }

@@ -3,10 +3,11 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "raft/membership.h"
 #include "sim/analysis/schedule/schedule.h"
 #include "sim/backends/backend.h"
 #include "sim/base/json.h"
-#include "sim/show/json/tree.h"
+#include "sim/base/object.h"
 
 enum { TRIGGERS_MAX = 4 };
 
@@ -38,10 +39,9 @@ static void set_random_membership(struct draft *draft, cJSON *cluster, bool may_
     bool newcomer = dice_once_in(&draft->dice, 6) && may_change && !size.learners;
     uint64_t learners = may_change ? size.learners : 0, spares = may_change ? size.spares : 0;
     uint64_t count = size.voters + learners + spares + newcomer;
-    tree_add_count(cluster, "nodes", count);
+    ADD_KEYS(cluster, KEY("nodes", count));
     if (count > size.voters)
-        tree_add_count(cluster, learners ? "learners" : "voters",
-                       learners ? learners : size.voters);
+        ADD_KEYS(cluster, KEY(learners ? "learners" : "voters", learners ? learners : size.voters));
     if (!newcomer)
         return;
     struct text name = {0};
@@ -66,10 +66,8 @@ void choose_small_cluster(struct draft *draft, const char *backend)
     } else if (backend_find(backend)->declared.heartbeat_ns) {
         cJSON_AddStringToObject(raft, "preset", "paper");
     } else {
-        cJSON_AddStringToObject(raft, "preset", "paper");
-        cJSON_AddStringToObject(raft, "tick", "100ms");
-        tree_add_count(raft, "election_ticks", 5);
-        tree_add_count(raft, "heartbeat_ticks", 1);
+        ADD_KEYS(raft, KEY("preset", "paper"), KEY("tick", "100ms"), KEY("election_ticks", 5U),
+                 KEY("heartbeat_ticks", 1U));
     }
     cJSON_AddTrueToObject(raft, "step_down_on_removal");
     swarm_read(draft->file, draft->plan, &draft->cluster);

@@ -10,12 +10,12 @@
 #include "sim/backends/backend.h"
 #include "sim/backends/library.h"
 #include "sim/base/json.h"
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 #include "sim/cluster/world/deed.h"
 #include "sim/observe/judge/liveness.h"
 #include "sim/scenario/preset.h"
 #include "sim/scenario/settings.h"
-#include "sim/show/json/tree.h"
 
 enum { FAULTS_MAX = 64, WEIGHTS = 6, CHANGES_MAX = 4 };
 
@@ -270,7 +270,7 @@ static void add_schedule(const struct swarm *swarm, cJSON *plan, const struct sc
 {
     struct draw draw;
     draw_open(&draw, cluster, chance_draw(seed, 2));
-    tree_add_count(plan, "seed", seed);
+    ADD_KEYS(plan, KEY("seed", seed));
     put_duration(plan, cluster, draw.span_ns);
     cJSON *timeline = cJSON_AddArrayToObject(plan, "timeline");
     add_faults(swarm, &draw, timeline);
@@ -355,7 +355,7 @@ static void change_once(const struct swarm *swarm, struct draw *draw, cJSON *sch
         change_length(draw, item);
     } else {
         cJSON_DeleteItemFromObjectCaseSensitive(schedule, "seed");
-        tree_add_count(schedule, "seed", dice_between(&draw->dice, 0, WHOLE_MAX));
+        ADD_KEYS(schedule, KEY("seed", dice_between(&draw->dice, 0, WHOLE_MAX)));
     }
 }
 
