@@ -18,16 +18,19 @@
 
 static cJSON *new_row(const char *name, const char *help)
 {
-    cJSON *row = cJSON_CreateObject();
-    cJSON_AddStringToObject(row, "name", name);
-    cJSON_AddStringToObject(row, "help", help);
-    return row;
+    return OBJECT(KEY("name", name), KEY_IF(help, "help", help));
+}
+#define ROW(name, help, ...) ADD_KEYS(new_row(name, help), __VA_ARGS__)
+
+/* These two leave out a key whose value is empty. */
+static cJSON *if_text(const char *text)
+{
+    return text && *text ? tree_of_text(text) : NULL;
 }
 
-static void add(cJSON *row, const char *key, const char *text)
+static cJSON *if_any(struct strs texts)
 {
-    if (text && *text)
-        cJSON_AddStringToObject(row, key, text);
+    return texts.count ? tree_of_texts(texts) : NULL;
 }
 
 /* ---- actions ---- */
@@ -35,55 +38,39 @@ static void add(cJSON *row, const char *key, const char *text)
 /* "required; a node, ..." */
 static cJSON *parameter_row(const struct field *field)
 {
-    cJSON *row = new_row(field->name, field->help);
-    if (field->required)
-        cJSON_AddTrueToObject(row, "required");
-    add(row, "type", field_kind_info(field->kind)->name);
-    if (field->choices) {
-        cJSON *choices = cJSON_AddArrayToObject(row, "choices");
-        for (size_t i = 0; field->choices[i]; i++)
-            cJSON_AddItemToArray(choices, cJSON_CreateString(field->choices[i]));
-    }
-    return row;
+    struct strs choices = {0};
+    for (size_t i = 0; field->choices && field->choices[i]; i++)
+        strs_add(&choices, field->choices[i]);
+    return ROW(field->name, field->help, KEY_IF(field->required, "required", cJSON_CreateTrue()),
+               KEY("type", if_text(field_kind_info(field->kind)->name)),
+               KEY("choices", if_any(choices)));
 }
 
 /* The action's example as a whole item of a timeline. */
 static cJSON *example_item(const struct action *action)
 {
-    cJSON *item = cJSON_CreateObject(), *parameters = cJSON_Parse(action->example);
-    add(item, "at", "5s");
-    add(item, "do", action->name);
-    for (const cJSON *member = parameters->child; member; member = member->next)
-        cJSON_AddItemToObject(item, member->string, cJSON_Duplicate(member, true));
-    cJSON_Delete(parameters);
-    return item;
+    return OBJECT(KEY("at", "5s"), KEY("do", action->name), KEYS_OF(cJSON_Parse(action->example)));
 }
 
 static cJSON *action_row(size_t index)
 {
     const struct action *action = action_at(index);
-    cJSON *row = new_row(action->name, action->help);
-    add(row, "ends_by", action->ends_by);
-    cJSON *parameters = cJSON_AddArrayToObject(row, "parameters");
+    cJSON *parameters = cJSON_CreateArray();
     for (const struct field *field = action->fields; field && field->name; field++)
-        cJSON_AddItemToArray(parameters, parameter_row(field));
-    cJSON_AddItemToObject(row, "example", example_item(action));
-    return row;
+        ADD_ITEM(parameters, parameter_row(field));
+    return ROW(action->name, action->help, KEY("ends_by", if_text(action->ends_by)),
+               KEY("parameters", parameters), KEY("example", example_item(action)));
 }
 
 /* ---- what is measured and judged ---- */
 
 /* "messages.vote.sent" is one of "messages.KIND.sent", as a list shows them. */
-static void add_group(cJSON *row, const char *name)
+static const char *group_of(const char *name)
 {
     static const char messages[] = "messages.";
     const char *last = strrchr(name, '.');
-    struct text group = {0};
-    if (strncmp(name, messages, strlen(messages)) != 0 || last < name + strlen(messages))
-        return;
-    text_add(&group, "%sKIND%s", messages, last);
-    add(row, "group", text_of(&group));
-    text_close(&group);
+    return IF(starts_with(name, messages) && last >= name + strlen(messages), "%sKIND%s", messages,
+              last);
 }
 
 static const char *worse_name(enum worse worse)
@@ -138,23 +125,13 @@ static cJSON *metric_row(size_t index)
                                           [METRIC_EPISODE] = {"startup", "failover[CAUSE]"},
                                           [METRIC_PARTITION] = {"partition[CAUSE]"},
                                           [METRIC_REQUEST] = {NULL}};
-    struct text name = {0};
-    text_add(&name, "%s%s", ahead[metric->kind], metric->name);
-    cJSON *row = new_row(text_of(&name), metric->help);
-    add_group(row, text_of(&name));
-    text_close(&name);
-    add(row, "unit", units[metric->unit]);
-    add(row, "of", of[metric->kind]);
-    add(row, "worse", worse_name(metric->worse));
-    if (!also[metric->kind][0])
-        return row;
-    cJSON *names = cJSON_AddArrayToObject(row, "also_as");
-    for (size_t i = 0; also[metric->kind][i]; i++) {
-        text_add(&name, "%s.%s", also[metric->kind][i], metric->name);
-        cJSON_AddItemToArray(names, cJSON_CreateString(text_of(&name)));
-        text_close(&name);
-    }
-    return row;
+    const char *name = str("%s%s", ahead[metric->kind], metric->name);
+    struct strs other_names = {0};
+    for (size_t i = 0; also[metric->kind][i]; i++)
+        strs_add(&other_names, str("%s.%s", also[metric->kind][i], metric->name));
+    return ROW(name, metric->help, KEY("group", if_text(group_of(name))),
+               KEY("unit", if_text(units[metric->unit])), KEY("of", of[metric->kind]),
+               KEY("worse", worse_name(metric->worse)), KEY("also_as", if_any(other_names)));
 }
 
 static size_t cause_count(void)
@@ -175,19 +152,14 @@ static size_t harm_count(void)
 static cJSON *harm_row(size_t index)
 {
     const struct harm *harm = harm_at((enum harm_id)index);
-    cJSON *row = new_row(harm->name, harm->help);
-    add(row, "title", harm->title);
-    add(row, "predicate", harm->predicate);
-    add(row, "metric", harm->metric);
-    return row;
+    return ROW(harm->name, harm->help, KEY("title", harm->title), KEY("predicate", harm->predicate),
+               KEY("metric", if_text(harm->metric)));
 }
 
 static cJSON *invariant_row(size_t index)
 {
     const struct invariant *invariant = invariant_at(index);
-    cJSON *row = new_row(invariant->name, invariant->help);
-    add(row, "source", invariant->source);
-    return row;
+    return ROW(invariant->name, invariant->help, KEY("source", if_text(invariant->source)));
 }
 
 static cJSON *backend_row(size_t index)
@@ -197,15 +169,12 @@ static cJSON *backend_row(size_t index)
 
 /* ---- connections ---- */
 
-static void add_channels(cJSON *row, const struct channel_rule *rules, size_t most)
+static struct strs channels_of(const struct channel_rule *rules, size_t most)
 {
-    cJSON *lines = cJSON_AddArrayToObject(row, "channels");
-    for (size_t i = 0; i < most && rules[i].name; i++) {
-        struct text line = {0};
-        text_add(&line, "%s: %s", rules[i].name, rules[i].source);
-        cJSON_AddItemToArray(lines, cJSON_CreateString(text_of(&line)));
-        text_close(&line);
-    }
+    struct strs lines = {0};
+    for (size_t i = 0; i < most && rules[i].name; i++)
+        strs_add(&lines, str("%s: %s", rules[i].name, rules[i].source));
+    return lines;
 }
 
 static size_t connection_count(void)
@@ -215,20 +184,14 @@ static size_t connection_count(void)
 
 static cJSON *connection_row(size_t index)
 {
-    if (index == connection_style_count()) {
-        cJSON *common = new_row(
-            "common", "the connections of clients and brokers, which are the same for all systems");
-        add_channels(common, common_channels, COMMON_CHANNELS);
-        return common;
-    }
+    if (index == connection_style_count())
+        return ROW("common",
+                   "the connections of clients and brokers, which are the same for all systems",
+                   KEY("channels", channels_of(common_channels, COMMON_CHANNELS)));
     const struct connection_style *style = connection_style_at(index);
-    cJSON *row = new_row(style->name, style->help);
-    struct text systems = {0};
-    text_add(&systems, "%s", preset_family_text(style->systems));
-    add(row, "systems", text_of(&systems));
-    text_close(&systems);
-    add_channels(row, style->channels, STYLE_CHANNELS_MAX);
-    return row;
+    return ROW(style->name, style->help,
+               KEY("systems", if_text(preset_family_text(style->systems))),
+               KEY("channels", channels_of(style->channels, STYLE_CHANNELS_MAX)));
 }
 
 /* ---- raft options and presets ---- */
@@ -236,91 +199,64 @@ static cJSON *connection_row(size_t index)
 static cJSON *option_row(size_t index)
 {
     struct field field = *option_at(index);
-    struct text help = {0};
-    text_add(&help, "%s", option_describe(index));
-    field.help = text_of(&help);
-    cJSON *row = parameter_row(&field), *flavors = cJSON_AddArrayToObject(row, "flavors");
+    field.help = option_describe(index);
+    struct strs flavors = {0};
     for (enum flavor flavor = 0; flavor < FLAVOR_COUNT; flavor++)
         if (flavor_has_option(flavor, index))
-            cJSON_AddItemToArray(flavors, cJSON_CreateString(flavor_name(flavor)));
-    text_close(&help);
-    return row;
+            strs_add(&flavors, flavor_name(flavor));
+    return ADD_KEYS(parameter_row(&field), KEY("flavors", flavors));
 }
 
-/* A list of its lines. */
-static void add_lines(cJSON *row, const char *key, const char *text)
+static struct strs lines_of(const char *text)
 {
-    cJSON *lines = cJSON_AddArrayToObject(row, key);
+    struct strs lines = {0};
     while (*text) {
         size_t size = strcspn(text, "\n");
-        struct text line = {0};
-        text_bytes(&line, text, size);
-        cJSON_AddItemToArray(lines, cJSON_CreateString(text_of(&line)));
-        text_close(&line);
+        strs_add(&lines, str("%.*s", (int)size, text));
         text += size + (text[size] == '\n');
     }
+    return lines;
 }
 
 /* "SIGTERM of a leader transfers its leadership -> stop_hands_over = true" */
-static void add_hosts(cJSON *row, const char *preset)
+static struct strs host_lines(const char *preset)
 {
-    cJSON *lines = cJSON_CreateArray();
-    for (const struct preset_host *host = NULL; (host = preset_host_next(preset, host));) {
-        struct text line = {0};
-        text_add(&line, "%s -> %s = %s", host->what, host->option, host->value);
-        cJSON_AddItemToArray(lines, cJSON_CreateString(text_of(&line)));
-        text_close(&line);
-    }
-    if (lines->child)
-        cJSON_AddItemToObject(row, "its_host", lines);
-    else
-        cJSON_Delete(lines);
+    struct strs lines = {0};
+    for (const struct preset_host *host = NULL; (host = preset_host_next(preset, host));)
+        strs_add(&lines, str("%s -> %s = %s", host->what, host->option, host->value));
+    return lines;
 }
 
 /* "durability: the log is synced unless ..." */
-static void add_checked_defaults(cJSON *row, const char *preset)
+static struct strs checked_defaults(const char *preset)
 {
-    struct text lines = {0};
+    struct strs lines = {0};
     for (enum behaviour behaviour = 0; behaviour < BEHAVIOURS; behaviour++) {
         const char *source = preset_source_of_default(preset, behaviour);
-        if (source)
-            text_add(&lines, "%s: %s\n", behaviour_name(behaviour), source);
+        strs_add(&lines, IF(source, "%s: %s", behaviour_name(behaviour), source));
     }
-    if (lines.count)
-        add_lines(row, "defaults_checked", text_of(&lines));
-    text_close(&lines);
+    return lines;
 }
 
 /* "cluster.startup = ..." */
-static void add_times(cJSON *row, const char *preset)
+static struct strs time_lines(const struct preset_times *times)
 {
-    const struct preset_times *times = preset_times_of(preset);
-    const char *const values[][2] = {
-        {"step", times->step}, {"startup", times->startup}, {"shutdown", times->shutdown}};
-    struct text lines = {0};
-    for (size_t i = 0; i < countof(values); i++)
-        if (values[i][1])
-            text_add(&lines, "cluster.%s = %s\n", values[i][0], values[i][1]);
-    if (lines.count)
-        add_lines(row, "its_times", text_of(&lines));
-    add(row, "times_measured_on", times->measured);
-    text_close(&lines);
+    return STRS(IF(times->step, "cluster.step = %s", times->step),
+                IF(times->startup, "cluster.startup = %s", times->startup),
+                IF(times->shutdown, "cluster.shutdown = %s", times->shutdown));
 }
 
 /* "election-timeout: etcd 3.5.33, embed/config.go" */
-static void add_checked(cJSON *row, const char *preset)
+static struct strs checked_settings(const char *preset)
 {
-    struct text lines = {0};
-    for (size_t i = 0; i < system_setting_count(); i++)
-        if (system_setting_name(preset, i))
-            text_add(
-                &lines, "%s: %s\n", system_setting_name(preset, i),
-                system_setting_source(i)
-                    ? system_setting_source(i)
-                    : "not checked against the source, so raftsim never recommends changing it");
-    if (lines.count)
-        add_lines(row, "settings_checked_in", text_of(&lines));
-    text_close(&lines);
+    static const char unchecked[] =
+        "not checked against the source, so raftsim never recommends changing it";
+    struct strs lines = {0};
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        const char *name = system_setting_name(preset, i), *source = system_setting_source(i);
+        strs_add(&lines, IF(name, "%s: %s", name, source ? source : unchecked));
+    }
+    return lines;
 }
 
 /* "alias" is the last of a preset's aliases. */
@@ -339,21 +275,21 @@ static void add_aliases(cJSON *row, const char *preset)
 static cJSON *preset_row(size_t index)
 {
     const struct preset *preset = preset_at(index);
+    const struct preset_times *times = preset_times_of(preset->name);
+    const struct connection_style *style = connection_style_of(preset->name);
     cJSON *row = new_row(preset->name, preset->help);
     add_aliases(row, preset->name);
     preset_evidence_add_json(row, preset);
-    cJSON_AddItemToObject(row, "settings", cJSON_Parse(preset->settings));
-    add_lines(row, "its_own_options", preset->names);
-    add_hosts(row, preset->name);
-    add_checked_defaults(row, preset->name);
-    add_times(row, preset->name);
-    add(row, "source", preset->source);
-    add_checked(row, preset->name);
-    const struct connection_style *style = connection_style_of(preset->name);
-    add(row, "connections", style->name);
-    add(row, "over_tcp", style->help);
-    add_channels(row, style->channels, STYLE_CHANNELS_MAX);
-    return row;
+    return ADD_KEYS(row, KEY("settings", cJSON_Parse(preset->settings)),
+                    KEY("its_own_options", lines_of(preset->names)),
+                    KEY("its_host", if_any(host_lines(preset->name))),
+                    KEY("defaults_checked", if_any(checked_defaults(preset->name))),
+                    KEY("its_times", if_any(time_lines(times))),
+                    KEY("times_measured_on", if_text(times->measured)),
+                    KEY("source", if_text(preset->source)),
+                    KEY("settings_checked_in", if_any(checked_settings(preset->name))),
+                    KEY("connections", style->name), KEY("over_tcp", style->help),
+                    KEY("channels", channels_of(style->channels, STYLE_CHANNELS_MAX)));
 }
 
 /* ---- records, messages, distributions, targets ---- */
@@ -379,13 +315,9 @@ static cJSON *record_row(size_t index)
                                           [DETAIL_DISCONNECT] = "why",
                                           [DETAIL_COORDINATOR] = "why"};
     const struct record_info *info = record_info((enum record_kind)index);
-    cJSON *row = new_row(info->name, info->help);
-    add(row, "peer", info->peer);
-    add(row, "index", info->index);
-    add(row, "value", info->value);
-    add(row, "detail", details[info->detail]);
-    cJSON_AddBoolToObject(row, "hashed", info->hashed);
-    return row;
+    return ROW(info->name, info->help, KEY("peer", if_text(info->peer)),
+               KEY("index", if_text(info->index)), KEY("value", if_text(info->value)),
+               KEY("detail", if_text(details[info->detail])), KEY("hashed", info->hashed));
 }
 
 static size_t message_count(void)
@@ -488,26 +420,24 @@ static cJSON *target_row(size_t index)
 
 /* ---- partition electors ---- */
 
-static void add_time(cJSON *row, const char *key, uint64_t ns)
+static const char *time_or_never(uint64_t ns)
 {
-    add(row, key, ns ? short_duration(ns).text : "never");
+    return ns ? str_duration(ns) : "never";
 }
 
 static cJSON *elector_row(size_t index)
 {
     const struct elector_rules *rules = elector_at(index);
     const struct elector_options *options = &rules->options;
-    cJSON *row = new_row(rules->name, rules->help);
-    add_time(row, "check", options->check_ns);
-    add_time(row, "timeout", options->timeout_ns);
-    add_time(row, "heartbeat", options->heartbeat_ns);
-    add_time(row, "replica_lag", options->lag_ns);
-    add_time(row, "rebalance", options->rebalance_ns);
-    add_time(row, "retry", options->retry_ns);
-    add(row, "elr", options->elr ? "true" : "false");
-    add(row, "initialise", options->at_start ? "at-start" : "with-leader");
-    add(row, "source", rules->source);
-    return row;
+    return ROW(rules->name, rules->help, KEY("check", time_or_never(options->check_ns)),
+               KEY("timeout", time_or_never(options->timeout_ns)),
+               KEY("heartbeat", time_or_never(options->heartbeat_ns)),
+               KEY("replica_lag", time_or_never(options->lag_ns)),
+               KEY("rebalance", time_or_never(options->rebalance_ns)),
+               KEY("retry", time_or_never(options->retry_ns)),
+               KEY("elr", options->elr ? "true" : "false"),
+               KEY("initialise", options->at_start ? "at-start" : "with-leader"),
+               KEY("source", if_text(rules->source)));
 }
 
 /* ---- scenarios ---- */
@@ -536,14 +466,10 @@ static cJSON *scenario_rows(void)
         stable_sort((void *)paths.items, paths.count, sizeof *paths.items, by_name);
     for (size_t i = 0; i < paths.count; i++) {
         const char *path = paths.items[i], *begin = path;
-        struct text name = {0};
         for (const char *next; (next = strstr(begin, folder)) != NULL;)
             begin = next + strlen(folder);
-        text_bytes(&name, begin, scenario_stem_size(begin));
-        cJSON *row = new_row(text_of(&name), "");
-        add(row, "file", path);
-        cJSON_AddItemToArray(rows, row);
-        text_close(&name);
+        const char *name = str("%.*s", (int)scenario_stem_size(begin), begin);
+        ADD_ITEM(rows, ROW(name, "", KEY("file", path)));
     }
     paths_close(&paths);
     return rows;
@@ -640,6 +566,6 @@ cJSON *catalogue_rows(const struct catalogue *catalogue)
         return catalogue->rows();
     cJSON *rows = cJSON_CreateArray();
     for (size_t i = 0; i < catalogue->count(); i++)
-        cJSON_AddItemToArray(rows, catalogue->row(i));
+        ADD_ITEM(rows, catalogue->row(i));
     return rows;
 }

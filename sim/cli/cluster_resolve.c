@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/histogram.h"
 #include "sim/scenario/settings.h"
@@ -131,12 +132,9 @@ static bool check_count_in_range(const struct spec_origin *origin, uint64_t coun
 {
     if (count >= 1 && count <= most)
         return true;
-    struct text place = {0};
-    text_add(&place, "%s", spec_origin_text(origin));
-    refuse(error, "%.300s: expected at %s %" PRIu64 "%s, got %" PRIu64, text_of(&place),
-           count ? "most" : "least", count ? most : 1, what, count);
-    text_close(&place);
-    return false;
+    return refuse(error, "%.300s: expected at %s %" PRIu64 "%s, got %" PRIu64,
+                  spec_origin_text(origin), count ? "most" : "least", count ? most : 1, what,
+                  count);
 }
 
 /* Takes the number of voters from --nodes, the settings file or a default, and checks its range. */
@@ -163,10 +161,7 @@ static void note_contradiction(struct resolved_cluster *cluster, struct spec_ori
     struct text *text = &cluster->contradiction;
     if (text->count)
         return;
-    text_add(text, "%s", spec_origin_text(&origin));
-    text_add(text, ": ");
-    text_escape(text, subject);
-    text_add(text, " %s", problem);
+    text_add(text, "%s: %s %s", spec_origin_text(&origin), str_escaped(subject), problem);
     cluster->cluster_spec.contradiction = text_of(text);
 }
 
@@ -194,11 +189,9 @@ static uint64_t fit_to_brokers(struct resolved_cluster *cluster, uint64_t replic
     uint64_t brokers = cluster->cluster_spec.brokers;
     if (replicas <= brokers)
         return replicas;
-    struct text problem = {0};
-    text_add(&problem, "needs %" PRIu64 " replicas, but the cluster has %s", replicas,
-             short_counted(brokers, "broker").text);
-    note_contradiction(cluster, origin, subject, text_of(&problem));
-    text_close(&problem);
+    const char *problem = str("needs %" PRIu64 " replicas, but the cluster has %s", replicas,
+                              str_counted(brokers, "broker"));
+    note_contradiction(cluster, origin, subject, problem);
     return brokers;
 }
 
@@ -213,8 +206,8 @@ static void add_declared_topic(struct resolved_cluster *cluster, const struct cl
     snprintf(subject, sizeof subject, "topic %s", declared->name);
     topic.replicas = declared->replicas.value ? declared->replicas.value : spec->replicas;
     if (flags->replicas && topic.replicas > spec->brokers) {
-        shape_add_overridden(&cluster->found.shape, subject,
-                             short_counted(topic.replicas, "replica").text, 0);
+        shape_add_overridden(&cluster->found.shape, subject, str_counted(topic.replicas, "replica"),
+                             0);
         topic.replicas = flags->replicas;
     }
     topic.replicas = fit_to_brokers(cluster, topic.replicas, topic.origin, subject);
@@ -438,10 +431,8 @@ static bool resolve_client(struct cluster_spec *cluster_spec, const struct clust
 
 static void append_flag_if_given(struct text *text, const char *name, const char *value)
 {
-    if (!value)
-        return;
-    text_add(text, " --%s ", name);
-    text_shell(text, value);
+    if (value)
+        text_add(text, " --%s %s", name, str_shell(value));
 }
 
 /* Builds the command-line flags that reproduce this cluster. Includes --nodes even if the number

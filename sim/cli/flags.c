@@ -1,12 +1,12 @@
 #include "sim/cli/flags.h"
 
-#include <ctype.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/paths.h"
+#include "sim/base/str.h"
 #include "sim/base/suggest.h"
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
@@ -97,7 +97,7 @@ static void print_short_help(const struct usage *usage)
     struct text text = {0};
     const char *purpose = command_find(usage->command)->help;
     add_usage_line(usage, &text);
-    text_add(&text, "%c%s.\n", toupper((unsigned char)*purpose), purpose + 1);
+    text_add(&text, "%s.\n", str_capital(purpose));
     add_examples(usage, SHORT_EXAMPLES, &text);
     text_add(&text, "\n");
     for (size_t i = 0; i < USAGE_MAIN_FLAGS_MAX && usage->main_flags[i]; i++) {
@@ -107,8 +107,7 @@ static void print_short_help(const struct usage *usage)
     }
     add_flag_row(&(struct flag){.name = "help", .help = "print the full help, with all flags"},
                  &text);
-    fputs(text_of(&text), stdout);
-    text_close(&text);
+    fputs(str_take(&text), stdout);
 }
 
 static void print_full_help(const struct usage *usage)
@@ -131,8 +130,7 @@ static void print_full_help(const struct usage *usage)
         text_add(&text, "  %d", row->status);
         text_wrap(&text, EXIT_COLUMN, terminal_columns(), row->meaning);
     }
-    fputs(text_of(&text), stdout);
-    text_close(&text);
+    fputs(str_take(&text), stdout);
 }
 
 static enum flags_end wrong(const struct usage *usage, const char *sentence)
@@ -143,18 +141,13 @@ static enum flags_end wrong(const struct usage *usage, const char *sentence)
 }
 
 /* "report and compare"; nothing if no command has the flag. */
-static void add_commands_with(const char *name, struct text *text)
+static const char *commands_with(const char *name)
 {
-    const char *last = NULL;
-    for (size_t i = 0; i < command_count(); i++) {
-        if (!find_flag(command_at(i)->usage, name))
-            continue;
-        if (last)
-            text_add(text, "%s%s", text->count ? ", " : "", last);
-        last = command_at(i)->name;
-    }
-    if (last)
-        text_add(text, "%s%s", text->count ? " and " : "", last);
+    struct strs commands = {0};
+    for (size_t i = 0; i < command_count(); i++)
+        if (find_flag(command_at(i)->usage, name))
+            strs_add(&commands, command_at(i)->name);
+    return strs_and(commands);
 }
 
 static enum flags_end unknown_flag(const struct usage *usage, const char *word)
@@ -171,15 +164,10 @@ static enum flags_end unknown_flag(const struct usage *usage, const char *word)
     const char *nearest = nearest_of(bare, names, count);
     for (size_t i = 0; !nearest && strlen(bare) > 1 && i < count; i++) /* an ambiguous prefix */
         nearest = strncmp(names[i], bare, strlen(bare)) == 0 ? names[i] : NULL;
-    struct text owners = {0}, hints = {0};
-    add_commands_with(bare, &owners);
-    if (owners.count)
-        text_add(&hints, ", which works with %s", text_of(&owners));
-    if (nearest)
-        text_add(&hints, "; did you mean %s%s?", dashes_of(nearest), nearest);
-    refuse(&error, "unknown flag %s%s%s", dashes_of(bare), bare, text_of(&hints));
-    text_close(&owners);
-    text_close(&hints);
+    const char *owners = commands_with(bare);
+    refuse(&error, "unknown flag %s%s%s%s", dashes_of(bare), bare,
+           IF(*owners, ", which works with %s", owners),
+           IF(nearest, "; did you mean %s%s?", dashes_of(nearest), nearest));
     return wrong(usage, error.text);
 }
 

@@ -12,6 +12,7 @@
 #include "sim/base/file.h"
 #include "sim/base/input.h"
 #include "sim/base/interrupt.h"
+#include "sim/base/object.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/scenario/deployed.h"
@@ -107,8 +108,10 @@ struct job {
 struct baseline_output {
     cJSON *json;
     struct doc doc;
-    struct judgement most_serious;
-    int status; /* of `most_serious` */
+    /* The most serious judgement. Its reason outlives the string scope of its file. */
+    enum judgement_word word;
+    struct text reason;
+    int status;
     uint32_t judged;
 };
 
@@ -123,17 +126,15 @@ static int more_serious(int one, int other)
     return one != STATUS_HELD ? one : other;
 }
 
-/* Takes ownership of the judgement. */
 static void keep_if_most_serious(struct baseline_output *output, struct judgement judgement,
                                  int status)
 {
     if (output->judged++ == 0 || more_serious(output->status, status) != output->status ||
-        (output->most_serious.word == JUDGED_PASS && judgement.word == JUDGED_WARN)) {
-        judgement_close(&output->most_serious);
-        output->most_serious = judgement;
+        (output->word == JUDGED_PASS && judgement.word == JUDGED_WARN)) {
+        output->word = judgement.word;
         output->status = status;
-    } else {
-        judgement_close(&judgement);
+        text_clear(&output->reason);
+        text_add(&output->reason, "%s", judgement_reason(&judgement));
     }
 }
 
@@ -170,16 +171,11 @@ static void print_user_failures(const struct runs *runs)
 static void print_saved(const struct job *job, const struct runs *runs, const char *path,
                         const char *metric, struct baseline_output *output)
 {
-    struct text seeds = {0}, shown = {0};
     const struct harm_comparison harms = harms_compare(runs, 0, 0, 0);
-    text_add(&seeds, "%" PRIu64 "..%" PRIu64, runs->first, runs->last);
-    text_escape(&shown, path);
+    const char *seeds = str("%" PRIu64 "..%" PRIu64, runs->first, runs->last);
     if (job->given->json) {
-        cJSON *object = cJSON_CreateObject();
-        cJSON_AddStringToObject(object, "scenario", job->scenario.given_name);
-        cJSON_AddStringToObject(object, "baseline", path);
-        cJSON_AddStringToObject(object, "seeds", text_of(&seeds));
-        cJSON_AddStringToObject(object, "metric", metric);
+        cJSON *object = OBJECT(KEY("scenario", job->scenario.given_name), KEY("baseline", path),
+                               KEY("seeds", seeds), KEY_IF(metric, "metric", metric));
         objectives_add_json(object, &job->objectives);
         baseline_add_harms(object, &harms,
                            objectives_verdict(&job->objectives, VERDICT_PASS) == VERDICT_PASS);
@@ -187,20 +183,17 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         cJSON_AddItemToArray(output->json, object);
     } else {
         struct doc *doc = &output->doc;
-        doc_print(doc, "saved %s: seeds %s, %s\n", text_of(&shown), text_of(&seeds), metric);
+        doc_print(doc, "saved %s: seeds %s, %s\n", str_escaped(path), seeds, metric);
         objectives_write(&job->objectives, NULL, doc);
         notes_print(&job->scenario, NULL, doc);
-        text_add(doc_paragraph(doc, "", 4), "%s", settings_caveat(&job->scenario));
+        DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
         for (uint32_t place = 0; place < HARM_ROWS; place++) {
             uint32_t row = harms_row_by_seriousness(&harms, place);
             if (harms.rows[row].runs[1])
                 doc_print(doc, "    harm    %s in %s of %s\n", harm_row_title(row),
-                          short_count(harms.rows[row].runs[1]).text,
-                          short_counted(harms.seeds, "run").text);
+                          str_count(harms.rows[row].runs[1]), str_counted(harms.seeds, "run"));
         }
     }
-    text_close(&seeds);
-    text_close(&shown);
 }
 
 /* A new baseline that checks less than the one it replaces makes the gate weaker. */
@@ -210,29 +203,27 @@ static void warn_if_weaker(const struct job *job, const struct baseline *old, ui
     uint64_t old_seeds = old->last - old->first + 1;
     struct doc doc = doc_terminal();
     if (seeds < old_seeds)
-        text_add(doc_paragraph(&doc, "warning:", 9),
-                 "The old baseline had %s, and the new one has only %s.",
-                 short_counted(old_seeds, "seed").text, short_count(seeds).text);
-    if (extra && (!metric || strcmp(metric, extra) != 0)) {
-        struct text *text = doc_paragraph(&doc, "warning:", 9);
-        text_add(text,
-                 "The old baseline checked an extra metric. To keep it, save again with --metric ");
-        text_shell(text, extra);
-    }
+        DOC_SAY(&doc,
+                str("The old baseline had %s, and the new one has only %s.",
+                    str_counted(old_seeds, "seed"), str_count(seeds)),
+                .label = "warning:", .indent = 9);
+    if (extra && (!metric || strcmp(metric, extra) != 0))
+        DOC_SAY(
+            &doc,
+            str("The old baseline checked an extra metric. To keep it, save again with --metric %s",
+                str_shell(extra)),
+            .label = "warning:", .indent = 9);
     doc_write(&doc, stderr);
 }
 
 static void print_not_saved(struct job *job, const struct runs *runs, const char *path)
 {
-    struct text why = {0};
-    if (status_of(runs) == STATUS_HELD)
-        text_add(&why, "%s", baseline_failed_runs_text(runs, 0));
-    else
-        text_add(&why, runs->lost ? "raftsim crashed on a seed" : "interrupted");
-    refuse(&job->error, "%s: not saved: %s", path, text_of(&why));
+    const char *why = status_of(runs) == STATUS_HELD ? baseline_failed_runs_text(runs, 0)
+                      : runs->lost                   ? "raftsim crashed on a seed"
+                                                     : "interrupted";
+    refuse(&job->error, "%s: not saved: %s", path, why);
     print_errors(&job->scenario, &job->error);
     print_user_failures(runs);
-    text_close(&why);
 }
 
 /* Saving has a verdict only if an objective is not met. Returns the exit status. */
@@ -240,11 +231,10 @@ static int judge_saved(const struct job *job, struct baseline_output *output)
 {
     int status = verdict_status(objectives_verdict(&job->objectives, VERDICT_PASS));
     if (status != STATUS_HELD) {
-        struct judgement judgement = {.word = judgement_word_for(status, LIGHT_RED)};
-        text_add(&judgement.reason, "%s: ", job->scenario.name);
-        text_add(&judgement.reason, "%s",
-                 objective_reason_text(deciding_objective(&job->objectives)));
-        keep_if_most_serious(output, judgement, status);
+        const char *reason = str("%s: %s", job->scenario.name,
+                                 objective_reason_text(deciding_objective(&job->objectives)));
+        keep_if_most_serious(output, judgement_of(judgement_word_for(status, LIGHT_RED), reason),
+                             status);
     }
     return status;
 }
@@ -305,26 +295,21 @@ static void print_check(const struct job *job, const struct baseline_check *chec
 {
     if (check->runs->added)
         doc_print(doc, "    Added %s, as the baseline has too few to judge this change.\n",
-                  short_counted(check->runs->added, "seed").text);
+                  str_counted(check->runs->added, "seed"));
     objectives_write(&check->objectives, NULL, doc);
     notes_print(&job->scenario, NULL, doc);
-    text_add(doc_paragraph(doc, "", 4), "%s", settings_caveat(&job->scenario));
-    text_add(doc_paragraph(doc, "", 4), "%s", baseline_veto_text(check));
+    DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
+    DOC_SAY(doc, baseline_veto_text(check), .indent = 4);
     if (!is_broken(check->verdict))
         baseline_write_changes(check, doc);
-    text_add(doc_paragraph(doc, "", 4), "%s", text_of(&check->upgrade));
+    DOC_SAY(doc, text_of(&check->upgrade), .indent = 4);
     if (!is_broken(check->verdict) && !objectives_find(&check->objectives, OBJECTIVE_MISSED) &&
-        (check->verdict != VERDICT_PASS || check->change.rating == RATING_BETTER)) {
-        struct text command = {0};
-        text_add(&command, "%s",
-                 settings_command(&job->given->settings.settings, job->program, "baseline save",
-                                  job->file));
-        text_add(&command, "%s", baseline_save_flags(check));
-        doc_print(doc, "    %s  %s\n",
+        (check->verdict != VERDICT_PASS || check->change.rating == RATING_BETTER))
+        doc_print(doc, "    %s  %s%s\n",
                   check->model_changed && check->why ? "save again" : "to accept",
-                  text_of(&command));
-        text_close(&command);
-    }
+                  settings_command(&job->given->settings.settings, job->program, "baseline save",
+                                   job->file),
+                  baseline_save_flags(check));
 }
 
 static int report_check(struct job *job, struct baseline_output *output)
@@ -333,9 +318,8 @@ static int report_check(struct job *job, struct baseline_output *output)
     baseline_check_retry_undecided(check);
     struct judgement judgement = baseline_judgement(check);
     if (job->given->json) {
-        cJSON *object = baseline_check_to_json(check);
-        judgement_add_json(&judgement, object);
-        cJSON_AddItemToArray(output->json, object);
+        ADD_ITEM(output->json, ADD_KEYS(baseline_check_to_json(check),
+                                        KEY("judgement", tree_of_judgement(judgement))));
     } else {
         judgement_print(&judgement, &output->doc);
         print_check(job, check, &output->doc);
@@ -403,14 +387,20 @@ static int run_jobs(const char *program, const struct paths *files,
     struct paths exercised = {0};
     size_t begun = 0, ended = 0;
     int status = STATUS_HELD;
+    struct str_scope scope = str_scope_begin();
     while (begun < files->count && status < STATUS_SIGNAL) {
         jobs[begun] = (struct job){.program = program, .file = files->items[begun], .given = given};
         status = more_serious(status, begin_job(&jobs[begun++], saves, &exercised, output));
         if (!jobs[ended].check.change.unexercised.count)
             status = more_serious(status, end_job(&jobs[ended++], output));
+        if (ended == begun) { /* a job that waits still needs its strings */
+            str_scope_end(scope);
+            scope = str_scope_begin();
+        }
     }
     while (ended < begun)
         status = more_serious(status, end_job(&jobs[ended++], output));
+    str_scope_end(scope);
     paths_close(&exercised);
     free(jobs);
     return status;
@@ -418,17 +408,16 @@ static int run_jobs(const char *program, const struct paths *files,
 
 static struct judgement judge_all(const struct baseline_output *output, int status)
 {
-    struct judgement all = {
-        .word = judgement_word_for(status, judgement_word_light(output->most_serious.word))};
+    enum judgement_word word = judgement_word_for(status, judgement_word_light(output->word));
     if (status >= STATUS_SIGNAL)
-        text_add(&all.reason, "raftsim was interrupted before it finished all scenarios");
-    else if (status != output->status)
-        text_add(&all.reason, "a scenario or baseline could not be used; see the error message");
-    else if (all.word == JUDGED_PASS && output->judged > 1)
-        text_add(&all.reason, "none of %u scenarios is worse than its baseline", output->judged);
-    else
-        text_add(&all.reason, "%s", text_of(&output->most_serious.reason));
-    return all;
+        return judgement_of(word, "raftsim was interrupted before it finished all scenarios");
+    if (status != output->status)
+        return judgement_of(word,
+                            "a scenario or baseline could not be used; see the error message");
+    if (word == JUDGED_PASS && output->judged > 1)
+        return judgement_of(word,
+                            str("none of %u scenarios is worse than its baseline", output->judged));
+    return judgement_of(word, text_of(&output->reason));
 }
 
 /* Prints and frees the results. `status` is the command's exit status. */
@@ -436,13 +425,10 @@ static void print_results(struct baseline_output *output, int status, bool saves
                           const struct baseline_flags *given)
 {
     struct judgement all = judge_all(output, status);
-    cJSON *object = cJSON_CreateObject();
-    cJSON_AddStringToObject(object, "schema", "raftsim-baseline/1");
-    if (output->judged)
-        judgement_add_json(&all, object);
-    if (!saves)
-        tree_add_value(object, "tolerance", (struct value){true, given->tolerance});
-    cJSON_AddItemToObject(object, saves ? "saved" : "checks", output->json);
+    cJSON *object = OBJECT(KEY("schema", "raftsim-baseline/1"),
+                           KEY_IF(output->judged, "judgement", tree_of_judgement(all)),
+                           KEY_IF(!saves, "tolerance", given->tolerance),
+                           KEY(saves ? "saved" : "checks", output->json));
     bool begins_with_verdict = !saves && output->judged == 1 && status == output->status;
     if (given->json) {
         tree_print(object, stdout);
@@ -454,8 +440,7 @@ static void print_results(struct baseline_output *output, int status, bool saves
     }
     doc_write(&output->doc, stdout);
     cJSON_Delete(object);
-    judgement_close(&all);
-    judgement_close(&output->most_serious);
+    text_close(&output->reason);
 }
 
 static bool can_have_baseline(const struct suite_files *found, bool saves, struct error *error)
@@ -476,7 +461,7 @@ static bool can_have_baseline(const struct suite_files *found, bool saves, struc
 static void print_warning(struct error sentence)
 {
     struct doc doc = doc_terminal();
-    text_add(doc_paragraph(&doc, "", 0), "%s", sentence.text);
+    DOC_SAY(&doc, sentence.text);
     doc_write(&doc, stderr);
 }
 
@@ -496,7 +481,7 @@ static bool add_scenarios(struct paths *files, const struct suite_files *found, 
                       found->path);
     if (skipped > 0) {
         refuse(error, "%.300s: skipped %s without a baseline", found->path,
-               short_counted(skipped, "scenario").text);
+               str_counted(skipped, "scenario"));
         fprintf(stderr, "%s\n", error->text);
     }
     return true;

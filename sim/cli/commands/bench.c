@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "sim/analysis/sweep/sweep.h"
+#include "sim/base/object.h"
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
 #include "sim/base/terminal.h"
@@ -13,6 +14,7 @@
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/observe/run/run.h"
+#include "sim/show/grid.h"
 #include "sim/show/json/tree.h"
 
 /* How far it is, for a user at a terminal. */
@@ -119,21 +121,24 @@ static uint64_t leaders_changed(struct run *run)
     return (uint64_t)measure_value(run->measures, &ref, 0).number;
 }
 
+static void read_plan(struct scenario *scenario, const char *text)
+{
+    struct error error;
+    bool ok = scenario_parse(scenario, "bench", text, strlen(text), &error);
+    if (!ok)
+        fprintf(stderr, "%s\n", error.text);
+    must(ok);
+}
+
 static struct partitions_figures measure_partitions(const struct partition_size *size,
                                                     const char *every)
 {
     struct scenario scenario;
-    struct error error;
-    struct text text = {0};
     struct run *run = run_new();
     uint64_t before = process_peak_rss_bytes();
     double from_s = processor_s();
-    text_add(&text, partitions_plan, size->simulated_s, size->brokers, size->brokers - 5,
-             size->partitions, every);
-    bool ok = scenario_parse(&scenario, "bench", text_of(&text), text.count, &error);
-    if (!ok)
-        fprintf(stderr, "%s\n", error.text);
-    must(ok);
+    read_plan(&scenario, str(partitions_plan, size->simulated_s, size->brokers, size->brokers - 5,
+                             size->partitions, every));
     run_execute(run, &scenario, 1, NULL);
     struct partitions_figures figures = {.brokers = size->brokers,
                                          .partitions = size->partitions,
@@ -143,7 +148,6 @@ static struct partitions_figures measure_partitions(const struct partition_size 
                                          .bytes = process_peak_rss_bytes() - before};
     run_free(run);
     scenario_close(&scenario);
-    text_close(&text);
     figures.seconds = processor_s() - from_s;
     return figures;
 }
@@ -193,21 +197,37 @@ static uint32_t bench_partitions(struct partitions_figures figures[BENCH_PARTITI
     return count;
 }
 
+static struct grid table_of_numbers(struct strs titles)
+{
+    struct grid grid = {.indent = 2};
+    for (size_t i = 0; i < titles.count; i++)
+        grid_add_column(&grid, (struct grid_column){titles.items[i], .right = true});
+    return grid;
+}
+
+static void print_table(const struct grid *grid)
+{
+    struct doc doc = doc_terminal();
+    doc_grid(&doc, grid);
+    doc_write(&doc, stdout);
+}
+
 static void bench_partitions_print(const struct partitions_figures *figures, uint32_t count)
 {
     printf("\nPartitions: kraft rules, 3 replicas, a broker dies every 20 s for 10 s, 200 records\n"
            "per second with acks=all. Rate is partitions x simulated seconds per second.\n"
-           "Bytes is the peak memory during 30 s without records, including the cluster.\n\n"
-           "  brokers  partitions          rate    x real time   elected     bytes/partition\n");
+           "Bytes is the peak memory during 30 s without records, including the cluster.\n\n");
+    struct grid grid = table_of_numbers(
+        STRS("brokers", "partitions", "rate", "x real time", "elected", "bytes/partition"));
     for (uint32_t i = 0; i < count; i++) {
         const struct partitions_figures *one = &figures[i];
         double rate = (double)one->simulated_s / one->seconds;
-        printf("  %7" PRIu64 "  %10s  %12s  %13s  %8s  %18s\n", one->brokers,
-               short_count(one->partitions).text,
-               short_count((uint64_t)((double)one->partitions * rate)).text,
-               short_number(rate, rate < 10 ? 1 : 0).text, short_count(one->changed).text,
-               short_count(one->bytes / one->partitions).text);
+        GRID_ROW(&grid, str_count(one->brokers), str_count(one->partitions),
+                 str_count((uint64_t)((double)one->partitions * rate)),
+                 str_number(rate, rate < 10 ? 1 : 0), str_count(one->changed),
+                 str_count(one->bytes / one->partitions));
     }
+    print_table(&grid);
 }
 
 /* ---- runs ---- */
@@ -277,22 +297,11 @@ struct report {
     uint32_t count;           /* of steadies */
 };
 
-static void read_plan(struct scenario *scenario, const struct text *text)
-{
-    struct error error;
-    bool ok = scenario_parse(scenario, "bench", text_of(text), text->count, &error);
-    if (!ok)
-        fprintf(stderr, "%s\n", error.text);
-    must(ok);
-}
-
 static struct figures run_steady(struct run *run, uint64_t nodes, uint64_t seconds, uint64_t events)
 {
     struct scenario scenario;
-    struct text text = {0};
     struct metric_ref failovers;
-    text_add(&text, steady, events ? 1000000000 : seconds, nodes);
-    read_plan(&scenario, &text);
+    read_plan(&scenario, str(steady, events ? 1000000000 : seconds, nodes));
     double from_s = processor_s();
     run_execute(run, &scenario, 1, &(struct run_options){.event_limit = events});
     struct figures figures = {.nodes = nodes,
@@ -303,7 +312,6 @@ static struct figures run_steady(struct run *run, uint64_t nodes, uint64_t secon
     double elected = measure_value(run->measures, &failovers, 0).number;
     figures.failovers = elected > 0 ? (uint64_t)elected - 1 : 0;
     scenario_close(&scenario);
-    text_close(&text);
     return figures;
 }
 
@@ -311,10 +319,8 @@ static struct figures run_trials(struct run *run, uint64_t nodes, uint64_t count
                                  struct sweep_costs *sweep)
 {
     struct scenario scenario;
-    struct text text = {0};
     struct figures figures = {.nodes = nodes, .failovers = count};
-    text_add(&text, trial, nodes);
-    read_plan(&scenario, &text);
+    read_plan(&scenario, str(trial, nodes));
     run_execute(run, &scenario, 1, NULL);
     double from_s = processor_s();
     for (uint64_t seed = 1; seed <= count; seed++) {
@@ -325,7 +331,6 @@ static struct figures run_trials(struct run *run, uint64_t nodes, uint64_t count
     figures.seconds = processor_s() - from_s;
     *sweep = bench_sweep(run, &scenario, count);
     scenario_close(&scenario);
-    text_close(&text);
     return figures;
 }
 
@@ -337,17 +342,20 @@ static double ns_an_event(const struct figures *figures)
 static void print_text(const struct report *report)
 {
     const struct figures *trials = &report->trials, *tenfold = &report->tenfold;
-    printf("One core, all %zu safety rules, measures and the trace hash on. The leader dies every\n"
-           "5 s; raft-rs, tick 100 ms, election 10-19 ticks, heartbeat 2 ticks, one-way 1-5 ms.\n\n"
-           "  nodes    events/s    ns/event    x real time    failovers/s\n",
-           invariants_judging(NULL));
+    printf(
+        "One core, all %zu safety rules, measures and the trace hash on. The leader dies every\n"
+        "5 s; raft-rs, tick 100 ms, election 10-19 ticks, heartbeat 2 ticks, one-way 1-5 ms.\n\n",
+        invariants_judging(NULL));
+    struct grid grid =
+        table_of_numbers(STRS("nodes", "events/s", "ns/event", "x real time", "failovers/s"));
     for (uint32_t i = 0; i < report->count; i++) {
         const struct figures *one = &report->steadies[i];
-        printf("  %5" PRIu64 "  %10s  %10.1f  %13s  %13s\n", one->nodes,
-               short_count((uint64_t)((double)one->events / one->seconds)).text, ns_an_event(one),
-               short_count((uint64_t)(one->simulated_s / one->seconds)).text,
-               short_count((uint64_t)((double)one->failovers / one->seconds)).text);
+        GRID_ROW(
+            &grid, str_count(one->nodes), str_count((uint64_t)((double)one->events / one->seconds)),
+            str("%.1f", ns_an_event(one)), str_count((uint64_t)(one->simulated_s / one->seconds)),
+            str_count((uint64_t)((double)one->failovers / one->seconds)));
     }
+    print_table(&grid);
     printf("\n  a run of %" PRIu64 " nodes ten times as long: %.1f ns/event\n", tenfold->nodes,
            ns_an_event(tenfold));
     printf("  a trial of %" PRIu64
@@ -358,49 +366,38 @@ static void print_text(const struct report *report)
            report->sweep.pack_us, report->sweep.store_us, report->sweep.report_us);
 }
 
-static void add_rate(cJSON *object, const char *name, double amount, double seconds)
-{
-    tree_add_value(object, name, (struct value){true, amount / seconds});
-}
-
 static cJSON *steady_tree(const struct figures *figures)
 {
-    cJSON *item = cJSON_CreateObject();
-    tree_add_count(item, "nodes", figures->nodes);
-    add_rate(item, "events_per_s", (double)figures->events, figures->seconds);
-    add_rate(item, "times_real", figures->simulated_s, figures->seconds);
-    add_rate(item, "failovers_per_s", (double)figures->failovers, figures->seconds);
-    return item;
+    return OBJECT(KEY("nodes", figures->nodes),
+                  KEY("events_per_s", (double)figures->events / figures->seconds),
+                  KEY("times_real", figures->simulated_s / figures->seconds),
+                  KEY("failovers_per_s", (double)figures->failovers / figures->seconds));
 }
 
 static cJSON *tree_of_partitions(const struct partitions_figures *figures, uint32_t count)
 {
     cJSON *list = cJSON_CreateArray();
     for (uint32_t i = 0; i < count; i++) {
-        cJSON *item = cJSON_CreateObject();
-        tree_add_count(item, "brokers", figures[i].brokers);
-        tree_add_count(item, "partitions", figures[i].partitions);
-        add_rate(item, "partition_seconds_per_s",
-                 (double)(figures[i].partitions * figures[i].simulated_s), figures[i].seconds);
-        tree_add_count(item, "bytes_per_partition", figures[i].bytes / figures[i].partitions);
-        cJSON_AddItemToArray(list, item);
+        const struct partitions_figures *one = &figures[i];
+        double rate = (double)(one->partitions * one->simulated_s) / one->seconds;
+        ADD_ITEM(list, OBJECT(KEY("brokers", one->brokers), KEY("partitions", one->partitions),
+                              KEY("partition_seconds_per_s", rate),
+                              KEY("bytes_per_partition", one->bytes / one->partitions)));
     }
     return list;
 }
 
 static void print_json(const struct report *report, cJSON *partitions)
 {
-    cJSON *object = cJSON_CreateObject();
-    cJSON_AddStringToObject(object, "schema", "raftsim-bench/1");
-    cJSON *list = cJSON_AddArrayToObject(object, "steady");
+    cJSON *list = cJSON_CreateArray();
     for (uint32_t i = 0; i < report->count; i++)
         cJSON_AddItemToArray(list, steady_tree(&report->steadies[i]));
-    cJSON_AddItemToObject(object, "ten_times_as_long", steady_tree(&report->tenfold));
-    cJSON_AddItemToObject(object, "partitions", partitions);
-    add_rate(object, "trial_us", report->trials.seconds * 1e6, (double)report->trials.failovers);
-    add_rate(object, "pack_us", report->sweep.pack_us, 1);
-    add_rate(object, "store_us", report->sweep.store_us, 1);
-    add_rate(object, "report_us", report->sweep.report_us, 1);
+    cJSON *object = OBJECT(
+        KEY("schema", "raftsim-bench/1"), KEY("steady", list),
+        KEY("ten_times_as_long", steady_tree(&report->tenfold)), KEY("partitions", partitions),
+        KEY("trial_us", report->trials.seconds * 1e6 / (double)report->trials.failovers),
+        KEY("pack_us", report->sweep.pack_us), KEY("store_us", report->sweep.store_us),
+        KEY("report_us", report->sweep.report_us));
     tree_print(object, stdout);
     cJSON_Delete(object);
 }

@@ -8,6 +8,7 @@
 #include "sim/analysis/sweep/page.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
+#include "sim/base/object.h"
 #include "sim/base/stopwatch.h"
 #include "sim/cli/cluster_flags.h"
 #include "sim/cli/command.h"
@@ -43,12 +44,10 @@ struct compare_flags {
 static bool take_deployed(void *field, const char *argument, struct error *error)
 {
     struct deployed_flag *flag = field;
-    struct text text = {0};
     if (flag->count == countof(flag->items))
         return refuse(error,
                       "expected at most two files, the current and the proposed configuration");
-    text_add(&text, SETTING_DEPLOYED "%s", argument);
-    flag->items[flag->count++] = text.data;
+    flag->items[flag->count++] = copy_text(str(SETTING_DEPLOYED "%s", argument));
     return true;
 }
 
@@ -247,10 +246,8 @@ static void print_result(const struct compare_report *report, const struct matri
     } else if (format == SWEEP_JSON) {
         cJSON *tree = compare_tree(report);
         struct judgement judgement = matrix ? matrix_judgement(matrix) : compare_judgement(report);
-        judgement_add_json(&judgement, tree);
-        judgement_close(&judgement);
-        if (matrix)
-            cJSON_AddItemToObject(tree, "study", matrix_to_json(matrix));
+        ADD_KEYS(tree, KEY("judgement", tree_of_judgement(judgement)),
+                 KEY_IF(matrix, "study", matrix_to_json(matrix)));
         tree_print(tree, stdout);
         cJSON_Delete(tree);
     } else if (matrix) {
@@ -312,7 +309,7 @@ static int check_and_compare(struct compare_report *report, const struct compare
     struct text name = {0};
     text_file_name(&name, report->variants[0].scenario.given_name);
     text_add(&name, "-compared");
-    struct drawing_wanted page = {.command = "compare", .folder = &folder, .name = text_of(&name)};
+    struct drawing_wanted page = {.command = "compare", .folder = &folder, .name = str_take(&name)};
     if (report->axis_count)
         matrix_declare_files(&folder, page.name, given->metrics.items,
                              given->metrics.settings.count);
@@ -322,7 +319,6 @@ static int check_and_compare(struct compare_report *report, const struct compare
     if (status == STATUS_HELD)
         status = compare(report, given, &page);
     out_folder_close(&folder);
-    text_close(&name);
     return status;
 }
 
@@ -477,8 +473,7 @@ static bool resolve_side(struct resolved_cluster *sides, int side,
     if (!cluster_resolve_facts(cluster, &given->cluster, &given->both.settings, error))
         return refuse_side(side, error);
     if (cluster->found.is_empty) { /* `new` accepts such a file only beside another */
-        text_add(&cluster->flags, " --also-for ");
-        text_shell(&cluster->flags, sides[!side].cluster_spec.file);
+        text_add(&cluster->flags, " --also-for %s", str_shell(sides[!side].cluster_spec.file));
         cluster->cluster_spec.flags = text_of(&cluster->flags);
     }
     note_overridden(&given->cluster, cluster);

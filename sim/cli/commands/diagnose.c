@@ -84,10 +84,9 @@ static const struct usage usage = {
 static void print_scenario_summary(const char *program, const char *path, const char *summary)
 {
     struct doc doc = doc_terminal();
-    text_add(doc_paragraph(&doc, "\nscenario", 11), "%s", summary);
-    struct text *command = doc_command(&doc, "explain", 11);
-    text_add(command, "%s explain ", program);
-    text_shell(command, path);
+    DOC_SAY(&doc, summary, .label = "scenario", .indent = 11, .gap = true);
+    DOC_COMMAND(&doc, str("%s explain %s", program, str_shell(path)), .label = "explain",
+                .indent = 11);
     doc_write(&doc, stdout);
 }
 
@@ -107,27 +106,27 @@ static void print_skipped(const struct logs *logs, const char *folder, FILE *out
 {
     enum { NAMED_MAX = 10 };
     struct doc doc = doc_terminal();
-    struct text *text = NULL;
+    struct strs names = {0}; /* of consecutive files with the same reason */
+    const char *label = "skipped";
     size_t count = min_u64(logs->skipped_count, NAMED_MAX);
     for (size_t i = 0; i < count; i++) {
         const struct skipped *file = &logs->skipped[i];
-        text = text ? text : doc_paragraph(&doc, i ? "" : "skipped", 11);
-        text_escape(text, path_within(file->path, folder));
-        if (i + 1 < count && strcmp(file->why, file[1].why) == 0) {
-            text_add(text, ", ");
-        } else {
-            text_add(text, ": %s", file->why);
-            text = NULL;
-        }
+        strs_add(&names, str_escaped(path_within(file->path, folder)));
+        if (i + 1 < count && strcmp(file->why, file[1].why) == 0)
+            continue;
+        DOC_SAY(&doc, str("%s: %s", strs_join(names, ", "), file->why), .label = label,
+                .indent = 11);
+        names = (struct strs){0};
+        label = "";
     }
     if (logs->skipped_count > NAMED_MAX)
-        text_add(doc_paragraph(&doc, "", 11), "and %s more",
-                 short_count(logs->skipped_count - NAMED_MAX).text);
+        DOC_SAY(&doc, str("and %s more", str_count(logs->skipped_count - NAMED_MAX)), .indent = 11);
     if (logs->unowned_count)
-        text_add(doc_paragraph(&doc, "\nleft out", 11),
-                 "%s line%s could not be attributed to a member. Use one file per member, or "
-                 "prefix each line with the member's name.",
-                 short_count(logs->unowned_count).text, logs->unowned_count == 1 ? "" : "s");
+        DOC_SAY(&doc,
+                str("%s could not be attributed to a member. Use one file per member, or "
+                    "prefix each line with the member's name.",
+                    str_counted(logs->unowned_count, "line")),
+                .label = "left out", .indent = 11, .gap = true);
     doc_write(&doc, out);
 }
 
@@ -151,16 +150,10 @@ static bool write_scenario(const char *path, const struct text *scenario, struct
 static bool write_html_timeline(const struct incident *incident, const char *path, char **argv,
                                 struct error *error)
 {
-    struct text command = {0};
-    text_shell(&command, argv[0]);
-    text_add(&command, " diagnose");
-    for (char **word = argv + 1; *word; word++) {
-        text_add(&command, " ");
-        text_shell(&command, *word);
-    }
-    bool written = write_diagnosis_html(incident, text_of(&command), path, error);
-    text_close(&command);
-    return written;
+    struct strs command = STRS(str_shell(argv[0]), "diagnose");
+    for (char **word = argv + 1; *word; word++)
+        strs_add(&command, str_shell(*word));
+    return write_diagnosis_html(incident, strs_join(command, " "), path, error);
 }
 
 /* Returns true if neither --since nor --until was given, or if a logged event falls between
@@ -178,12 +171,8 @@ static bool has_events_in_window(const struct incident *incident)
 /* Sets `error` to say that no election event falls between --since and --until. Returns false. */
 static bool refuse_empty_window(const struct logs *logs, struct error *error)
 {
-    struct text window = {0};
-    text_add(&window, "%s", since_and_until_flags(logs));
-    refuse(error, "no election events were logged%s (--since, --until); the logs cover %s",
-           text_of(&window), date_range_text(logs).text);
-    text_close(&window);
-    return false;
+    return refuse(error, "no election events were logged%s (--since, --until); the logs cover %s",
+                  since_and_until_flags(logs), date_range_text(logs).text);
 }
 
 /* Reconstructs the cluster's history from the logs, prints the diagnosis, and writes the requested

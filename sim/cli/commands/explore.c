@@ -11,6 +11,7 @@
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
 #include "sim/base/stopwatch.h"
+#include "sim/base/str.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
@@ -138,12 +139,11 @@ static enum workers_stop tick(void *context)
 /* ---- what is searched ---- */
 
 /* What repeats the search, but for FILE, seeds and schedule. */
-static void add_flags(const struct explore_flags *given, struct text *text)
+static const char *given_flags(const struct explore_flags *given)
 {
-    text_add(text, "%s%s%s%s", given->systematic ? " --systematic" : "",
-             given->pairs ? " --pairs" : "", given->hosts ? " --hosts" : "",
-             given->strict ? " --strict" : "");
-    text_add(text, "%s", settings_flags_as(&given->settings.settings, "--set"));
+    return JOIN("", IF(given->systematic, " --systematic"), IF(given->pairs, " --pairs"),
+                IF(given->hosts, " --hosts"), IF(given->strict, " --strict"),
+                settings_flags_as(&given->settings.settings, "--set"));
 }
 
 static bool check_flags(const struct explore_flags *given, const char *file, struct error *error)
@@ -293,7 +293,6 @@ static int search(struct explore *explore, const struct explore_flags *given,
 {
     struct error error;
     char searched[160] = "random fault schedules";
-    struct text words = {0}, backends = {0};
     cJSON *base = plan ? swarm_base(plan) : NULL;
     int status = STATUS_USAGE;
     explore->swarm.file = report->file ? report->file : "swarm";
@@ -306,10 +305,8 @@ static int search(struct explore *explore, const struct explore_flags *given,
         if (explore->steps)
             steps_text(explore->steps, searched, sizeof searched);
     }
-    add_flags(given, &words);
-    text_add(&backends, "%s", settings_backend_flags(&given->settings.settings));
-    report->flags = text_of(&words);
-    report->backends = text_of(&backends);
+    report->flags = given_flags(given);
+    report->backends = settings_backend_flags(&given->settings.settings);
     report->searched = searched;
     if (explore->mode == EXPLORE_DRAWN ? !base || swarm_check_base(&explore->swarm, &error)
                                        : explore->steps != NULL)
@@ -319,8 +316,6 @@ static int search(struct explore *explore, const struct explore_flags *given,
     if (explore->steps)
         steps_close(explore->steps);
     cJSON_Delete(base);
-    text_close(&words);
-    text_close(&backends);
     return status;
 }
 

@@ -4,11 +4,10 @@
 #include <string.h>
 
 #include "sim/base/json.h"
+#include "sim/base/object.h"
 #include "sim/base/paths.h"
-#include "sim/base/str.h"
 #include "sim/base/suggest.h"
 #include "sim/base/terminal.h"
-#include "sim/base/text.h"
 #include "sim/cli/catalogue.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
@@ -70,23 +69,20 @@ static void add_json(struct text *text, size_t column, const cJSON *value)
         quoted ^= *at == '"';
         text_add(&spaced, !quoted && (*at == ',' || *at == ':') ? "%c " : "%c", *at);
     }
-    add_wrapped(text, column, text_of(&spaced));
-    text_close(&spaced);
+    add_wrapped(text, column, str_take(&spaced));
     free(printed);
 }
 
 /* "parameters: sides (required), one_way, reset, for", and the example below. */
 static void add_usage(struct text *text, const cJSON *action)
 {
-    struct text names = {0};
+    struct strs names = {0};
     for (const cJSON *row = json_member(action, "parameters")->child; row; row = row->next)
-        text_add(&names, "%s %s%s", names.count ? "," : "parameters:", string_of(row, "name"),
-                 json_member(row, "required") ? " (required)" : "");
-    if (string_of(action, "ends_by"))
-        text_add(&names, "%s for", names.count ? "," : "parameters:");
-    add_wrapped(text, HELP_COLUMN, text_of(&names));
+        strs_add(&names,
+                 JOIN(" ", string_of(row, "name"), IF(json_member(row, "required"), "(required)")));
+    strs_add(&names, IF(string_of(action, "ends_by"), "for"));
+    add_wrapped(text, HELP_COLUMN, IF(names.count, "parameters: %s", strs_join(names, ", ")));
     add_json(text, DESCRIPTION_COLUMN, json_member(action, "example"));
-    text_close(&names);
 }
 
 /* "  name      help" */
@@ -94,18 +90,13 @@ static void add_row(struct text *text, const cJSON *row)
 {
     const char *group = string_of(row, "group");
     text_add(text, "  %s", group ? group : string_of(row, "name"));
-    struct text help = {0};
-    if (json_member(row, "required"))
-        text_add(&help, "(required) ");
-    if (json_member(row, "measured_on_stand_in"))
-        text_add(&help, "(measured indirectly) ");
-    else if (string_of(row, "measured_against"))
-        text_add(&help, "(measured) ");
-    if (string_of(row, "approximation"))
-        text_add(&help, "(approximation) ");
-    text_add(&help, "%s", string_of(row, "help"));
-    add_wrapped(text, HELP_COLUMN, text_of(&help));
-    text_close(&help);
+    const char *measured = json_member(row, "measured_on_stand_in")
+                               ? "(measured indirectly)"
+                               : IF(string_of(row, "measured_against"), "(measured)");
+    add_wrapped(text, HELP_COLUMN,
+                JOIN(" ", IF(json_member(row, "required"), "(required)"), measured,
+                     IF(string_of(row, "approximation"), "(approximation)"),
+                     string_of(row, "help")));
     if (json_member(row, "example"))
         add_usage(text, row);
 }
@@ -113,12 +104,9 @@ static void add_row(struct text *text, const cJSON *row)
 /* A member of a row: a text, a switch, a list of texts or rows, or settings. */
 static void add_member(struct text *text, const cJSON *member)
 {
-    struct text name = {0};
-    text_add(&name, "  %s", member->string);
-    for (char *at = name.data; *at; at++)
-        *at = *at == '_' ? ' ' : *at;
-    text_add(text, "%s", text_of(&name));
-    text_close(&name);
+    text_add(text, "  ");
+    for (const char *at = member->string; *at; at++)
+        text_add(text, "%c", *at == '_' ? ' ' : *at);
     if (cJSON_IsString(member)) {
         add_wrapped(text, HELP_COLUMN, member->valuestring);
         return;
@@ -171,12 +159,9 @@ static cJSON *all_rows(const struct catalogue *catalogue)
 static cJSON *all_catalogues(void)
 {
     cJSON *rows = cJSON_CreateArray();
-    for (size_t i = 0; i < catalogue_count(); i++) {
-        cJSON *row = cJSON_CreateObject();
-        cJSON_AddStringToObject(row, "name", catalogue_at(i)->name);
-        cJSON_AddStringToObject(row, "help", catalogue_at(i)->help);
-        cJSON_AddItemToArray(rows, row);
-    }
+    for (size_t i = 0; i < catalogue_count(); i++)
+        ADD_ITEM(rows,
+                 OBJECT(KEY("name", catalogue_at(i)->name), KEY("help", catalogue_at(i)->help)));
     return rows;
 }
 
@@ -227,8 +212,7 @@ static void print_text(const cJSON *tree)
     for (const cJSON *row = tree->child; row && cJSON_IsArray(tree); row = row->next)
         if (!is_told(tree, row))
             add_row(&text, row);
-    fputs(text_of(&text), stdout);
-    text_close(&text);
+    fputs(str_take(&text), stdout);
 }
 
 static void print_tree(cJSON *tree, bool json)
@@ -251,14 +235,13 @@ static int unknown(const struct catalogue *catalogue, const struct suggestion *s
 
 static int unknown_table(const struct suggestion *suggestion)
 {
-    struct text known = {0};
+    struct strs known = {0};
     struct error error;
     for (size_t i = 0; i < catalogue_count(); i++)
-        text_add(&known, "%s%s", i ? ", " : "", catalogue_at(i)->name);
-    refuse(&error, "raftsim list: expected one of %s, got '%.60s'%s", text_of(&known),
+        strs_add(&known, catalogue_at(i)->name);
+    refuse(&error, "raftsim list: expected one of %s, got '%.60s'%s", strs_join(known, ", "),
            suggestion->word, suggest_hint(suggestion).text);
     fprintf(stderr, "%s\n", error.text);
-    text_close(&known);
     return STATUS_USAGE;
 }
 
@@ -268,14 +251,10 @@ static int unknown_table(const struct suggestion *suggestion)
 static void add_summary(struct text *text, const cJSON *row)
 {
     static const char more[] = "...";
-    struct text line = {0}, sentence = {0};
-    text_add(&line, "  ");
-    text_escape(&line, string_of(row, "name"));
-    text_escape(&sentence, string_of(row, "help"));
-    const char *words = text_of(&sentence), *stop = strstr(words, ". ");
-    size_t size = stop ? (size_t)(stop - words) : sentence.count - ends_with(words, ".");
-    size_t used = text_width(text_of(&line)) + 2;
-    used = used > SUMMARY_COLUMN ? used : SUMMARY_COLUMN;
+    const char *name = str("  %s", str_escaped(string_of(row, "name")));
+    const char *words = str_escaped(string_of(row, "help")), *stop = strstr(words, ". ");
+    size_t size = stop ? (size_t)(stop - words) : strlen(words) - ends_with(words, ".");
+    size_t used = max_u64(text_width(name) + 2, SUMMARY_COLUMN);
     size_t room = terminal_columns() > used ? terminal_columns() - used : 0;
     bool cut = size > text_fitting(words, room);
     if (cut) {
@@ -283,32 +262,21 @@ static void add_summary(struct text *text, const cJSON *row)
         while (size && words[size] != ' ')
             size--;
     }
-    if (size) {
-        text_column(&line, used, 0);
-        text_bytes(&line, words, size);
-        text_add(&line, "%s", cut ? more : "");
-    }
-    text_add(text, "%s\n", text_of(&line));
-    text_close(&sentence);
-    text_close(&line);
+    int gap = (int)(used - text_width(name));
+    text_add(text, "%s%s\n", name,
+             IF(size, "%*s%.*s%s", gap, "", (int)size, words, cut ? more : ""));
 }
 
 /* The name, with the whole description below it, and the file if that is wanted. */
 static void add_description(struct text *text, const cJSON *row, bool with_file)
 {
-    struct text words = {0};
-    text_add(text, "  ");
-    text_escape(text, string_of(row, "name"));
-    text_add(text, "\n");
-    text_escape(&words, string_of(row, "help"));
-    if (words.count)
-        text_wrap(text, DESCRIPTION_COLUMN, terminal_columns(), text_of(&words));
-    text_close(&words);
-    if (!with_file)
-        return;
-    text_add(text, "%*sfile: ", DESCRIPTION_COLUMN, "");
-    text_escape(text, string_of(row, "file"));
-    text_add(text, "\n");
+    const char *words = str_escaped(string_of(row, "help"));
+    text_add(text, "  %s\n", str_escaped(string_of(row, "name")));
+    if (*words)
+        text_wrap(text, DESCRIPTION_COLUMN, terminal_columns(), words);
+    if (with_file)
+        text_add(text, "%*sfile: %s\n", DESCRIPTION_COLUMN, "",
+                 str_escaped(string_of(row, "file")));
 }
 
 /* Lower case without hyphens, so that "prevote" finds "Pre-vote". */
@@ -439,10 +407,10 @@ static int list(int argc, char **argv)
     const struct catalogue *catalogue = find_catalogue(suggestion.word, &suggestion);
     if (operands < argc && !catalogue)
         return unknown_table(&suggestion);
-    struct text words = {0};
+    struct strs words = {0};
     for (int i = operands + 1; i < argc; i++)
-        text_add(&words, "%s%s", words.count ? " " : "", argv[i]);
-    suggestion = (struct suggestion){.word = text_of(&words)};
+        strs_add(&words, argv[i]);
+    suggestion = (struct suggestion){.word = strs_join(words, " ")};
     int status = STATUS_HELD;
     if (!catalogue)
         print_tree(all_catalogues(), given.json);
@@ -456,7 +424,6 @@ static int list(int argc, char **argv)
         print_tree(all_rows(catalogue), given.json);
     else
         status = unknown(catalogue, &suggestion);
-    text_close(&words);
     return status;
 }
 

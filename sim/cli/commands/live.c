@@ -114,14 +114,6 @@ static int report_early_end(enum live_end end, const struct text *trouble)
                                                                   : STATUS_OWN_FAULT);
 }
 
-static void append_flag_if_given(struct text *text, const char *name, const char *value)
-{
-    if (!value)
-        return;
-    text_add(text, " --%s ", name);
-    text_shell(text, value);
-}
-
 /* Checks that --keep can save a run's logs, faults and trace in the folder `path`. Returns 0 if so,
  * or if `path` is NULL. Otherwise prints the reason and returns the exit status. */
 static int check_folder_for_saved_logs(const struct prepared *prepared, const char *path)
@@ -162,14 +154,13 @@ static int run_once(const struct prepared *prepared)
     int status = check_folder_for_saved_logs(prepared, given->keep.path);
     if (status != STATUS_HELD)
         return status;
-    struct text replay_flags = {0};
     struct live_trial trial = {.plan = prepared->plan,
                                .scenario = &prepared->scenario,
                                .seed = seed_of(&given->seed, &prepared->scenario),
                                .folder = given->keep.path};
     if (terminal_can_rewrite_line())
         fprintf(stderr, "running for %s of real time ..\r",
-                short_duration(prepared->scenario.duration_ns).text);
+                str_duration(prepared->scenario.duration_ns));
     enum live_end end = live_trial_run(&trial);
     if (end == LIVE_RAN && trial.outcome.real.count) {
         outcomes_compare(&trial.outcome, 1, trial.scenario, OUTCOME_SEEDS);
@@ -177,8 +168,8 @@ static int run_once(const struct prepared *prepared)
     }
     if (terminal_can_rewrite_line())
         fputs("\033[K", stderr);
-    append_flag_if_given(&replay_flags, "server", given->server);
-    append_flag_if_given(&replay_flags, "data", given->data);
+    const char *replay_flags = JOIN("", IF(given->server, " --server %s", str_shell(given->server)),
+                                    IF(given->data, " --data %s", str_shell(given->data)));
     struct report report = {.run = trial.run,
                             .strip = trial.strip,
                             .evidence = trial.evidence,
@@ -187,7 +178,7 @@ static int run_once(const struct prepared *prepared)
                             .simulated = &prepared->settings,
                             .program = prepared->program,
                             .settings = &given->settings.settings,
-                            .flags = text_of(&replay_flags),
+                            .flags = replay_flags,
                             .columns = (uint32_t)terminal_columns(),
                             .colour = colour_wanted(given->colour)};
     if (end == LIVE_RAN)
@@ -195,7 +186,6 @@ static int run_once(const struct prepared *prepared)
     status = end == LIVE_RAN ? verdict_status(run_verdict_with_objectives(trial.run))
                              : report_early_end(end, &trial.trouble);
     live_trial_close(&trial);
-    text_close(&replay_flags);
     return status;
 }
 
@@ -204,16 +194,12 @@ static int run_once(const struct prepared *prepared)
 static bool draw_comparison_chart(const struct drawing_wanted *chart,
                                   const struct live_flags *given, struct doc *doc)
 {
-    struct text path = {0};
     bool drawn = draw_wanted(chart);
-    text_add(&path, "%s/%s.png", chart->folder->path, chart->name);
-    if (access(text_of(&path), F_OK) != 0) { /* no PNG if gnuplot lacks cairo, so use the SVG */
-        path.count -= strlen("png");
-        text_add(&path, "svg");
-    }
-    if (drawn && !given->json && access(text_of(&path), F_OK) == 0)
-        text_shell(doc_command(doc, "chart", 7), text_of(&path));
-    text_close(&path);
+    const char *path = str("%s/%s.png", chart->folder->path, chart->name);
+    if (access(path, F_OK) != 0) /* no PNG if gnuplot lacks cairo, so use the SVG */
+        path = str("%s/%s.svg", chart->folder->path, chart->name);
+    if (drawn && !given->json && access(path, F_OK) == 0)
+        DOC_COMMAND(doc, str_shell(path), .label = "chart", .indent = 7);
     return drawn;
 }
 
@@ -268,7 +254,7 @@ static int run_repeatedly_and_compare(const struct prepared *prepared)
     if (folder.path)
         reserve_output_name(study.scenario, study.scenario->file, folder.path, &name);
     text_add(&name, "-live-%s", study.plan.server->system->name);
-    const struct drawing_wanted chart = {"live", &folder, text_of(&name), &study, live_study_draw};
+    const struct drawing_wanted chart = {"live", &folder, str_take(&name), &study, live_study_draw};
     draw_file_names(&folder.declared, "%s", chart.name);
     int status = check_seed_folders_are_usable(prepared, &study);
     if (status == STATUS_HELD)
@@ -276,7 +262,6 @@ static int run_repeatedly_and_compare(const struct prepared *prepared)
     if (status == STATUS_HELD)
         status = run_seeds_and_report(&study, given, &chart);
     out_folder_close(&folder);
-    text_close(&name);
     return status;
 }
 
@@ -285,7 +270,7 @@ static bool check_flags(const struct live_flags *given, struct error *error)
     if (given->settings.max_events && !given->runs)
         return refuse(error, "--max-events limits only the simulated runs of --runs");
     if (given->runs > RUNS_MAX)
-        return refuse(error, "--runs: expected at most %s", short_count(RUNS_MAX).text);
+        return refuse(error, "--runs: expected at most %s", str_count(RUNS_MAX));
     if (!given->runs && (given->out.path || given->jobs))
         return refuse(error, "%s needs --runs", given->out.path ? "--out" : "--jobs");
     return true;

@@ -48,16 +48,9 @@ static void print_files(const char *folder, const char *name, enum drawn drawn)
     static const char *const endings[] = {"html", "dat", "gp", "svg", "png", "pdf"};
     static const size_t written[] = {
         [DRAWN] = 6, [DRAWN_NO_PNG] = 4, [DRAWN_NO_PICTURES] = 3, [DRAWN_FAILED] = 0};
-    struct text lines = {0}, script = {0};
-    for (size_t i = 0; i < written[drawn]; i++) {
-        text_escape(&lines, folder);
-        text_add(&lines, "/%s.%s\n", name, endings[i]);
-    }
-    text_add(&script, "./%s.gp", name);
-    text_add(&lines, "%s", draw_advice(drawn, folder, text_of(&script)));
-    fputs(text_of(&lines), stdout);
-    text_close(&lines);
-    text_close(&script);
+    for (size_t i = 0; i < written[drawn]; i++)
+        printf("%s/%s.%s\n", str_escaped(folder), name, endings[i]);
+    fputs(draw_advice(drawn, folder, str("./%s.gp", name)), stdout);
 }
 
 struct plotted_run {
@@ -96,17 +89,16 @@ static int run_and_plot(const struct picture_plan *page, struct out_folder *fold
     print_files(folder->path, name, drawn);
     struct doc doc = doc_terminal();
     const struct judge *failure = stream_find_violation(run->cluster->stream, LIBRARY_FAILED);
-    if (failure) {
-        struct text *warning = doc_paragraph(&doc, "warning: ", 0);
-        text_add(warning, "%s", broken_rule_text(page->scenario, LIBRARY_FAILED));
-        text_add(warning, ": %s", failure->detail);
-    }
+    if (failure)
+        DOC_SAY(&doc,
+                str("%s: %s", broken_rule_text(page->scenario, LIBRARY_FAILED), failure->detail),
+                .label = "warning: ");
     last_output_print(run->last_output.text, &doc);
     struct objective_answers answers = run_objectives(run);
     objectives_write(&answers, NULL, &doc);
     notes_print(page->scenario, NULL, &doc);
     action_notes_print(run, &doc);
-    text_add(doc_paragraph(&doc, "", 0), "%s", settings_caveat(page->scenario));
+    DOC_SAY(&doc, settings_caveat(page->scenario));
     doc_write(&doc, stderr); /* stdout has the paths of files */
     strip_free(strip);
     run_free(run);
@@ -117,22 +109,20 @@ static int plot_scenario(const char *program, const struct scenario *scenario, c
 {
     const struct plot_flags *given = context;
     struct out_folder folder = {.path = given->folder.path ? given->folder.path : "reports/out"};
-    struct text prefix = {0}, name = {0};
+    struct text prefix = {0};
     reserve_output_name(scenario, scenario->file, folder.path, &prefix);
     const struct picture_plan page = {.scenario = scenario,
                                       .seed = seed_of(&given->seed, scenario),
                                       .program = program,
                                       .settings = &given->settings.settings,
-                                      .name = text_of(&prefix)};
-    text_add(&name, "%s-seed%" PRIu64, page.name, page.seed);
-    out_folder_declare(&folder, "%s.html", text_of(&name));
-    draw_file_names(&folder.declared, "%s", text_of(&name));
+                                      .name = str_take(&prefix)};
+    const char *name = str("%s-seed%" PRIu64, page.name, page.seed);
+    out_folder_declare(&folder, "%s.html", name);
+    draw_file_names(&folder.declared, "%s", name);
     int status = check_output_folder(&folder, &given->folder);
     if (status == STATUS_HELD)
-        status = run_and_plot(&page, &folder, text_of(&name));
+        status = run_and_plot(&page, &folder, name);
     out_folder_close(&folder);
-    text_close(&prefix);
-    text_close(&name);
     return status;
 }
 

@@ -102,7 +102,7 @@ struct request {
     const char *program, *file;
     const struct report_flags *given;
     struct study study;
-    struct text path, name, store, again; /* path: of the folder; name: of the main chart */
+    const char *chart; /* the name of the main chart */
     struct out_folder folder;
     struct run_cache cache;
 };
@@ -134,17 +134,16 @@ static int check_folder(struct request *request, const char *scenario_file)
     const struct report_flags *given = request->given;
     const struct scenario *scenario = &request->study.own.scenario;
     bool is_matrix = given->matrix.settings.count > 0;
-    if (given->folder.path) {
-        text_add(&request->path, "%s", given->folder.path);
-    } else {
-        text_add(&request->path, "reports/out/");
-        reserve_output_name(scenario, scenario_file, "reports/out", &request->path);
-        text_add(&request->path, "%s", is_matrix ? "/matrix" : "");
+    struct text name = {0};
+    request->folder.path = given->folder.path;
+    if (!given->folder.path) {
+        reserve_output_name(scenario, scenario_file, "reports/out", &name);
+        request->folder.path = str("reports/out/%s%s", str_take(&name), IF(is_matrix, "/matrix"));
     }
-    request->folder.path = text_of(&request->path);
-    text_file_name(&request->name, is_matrix ? scenario->given_name : "distribution");
+    text_file_name(&name, is_matrix ? scenario->given_name : "distribution");
+    request->chart = str_take(&name);
     if (is_matrix)
-        matrix_declare_files(&request->folder, text_of(&request->name), given->metrics.items,
+        matrix_declare_files(&request->folder, request->chart, given->metrics.items,
                              given->metrics.settings.count);
     else
         report_declare_files(&request->folder, scenario);
@@ -189,13 +188,11 @@ static int sweep_plan_of(struct request *request, struct error *error)
     int status = check_folder(request, own->scenario.file);
     if (status != STATUS_HELD)
         return status;
-    if (given->store)
-        text_add(&request->store, "%s", given->store);
-    else
-        text_add(&request->store, "%s/" RUN_CACHE_NAME, request->folder.path);
+    const char *store =
+        given->store ? given->store : str("%s/" RUN_CACHE_NAME, request->folder.path);
     request->study.report.settings = settings;
-    status = status_of(source_make(own, text_of(&request->store),
-                                   given->store ? NULL : &request->cache, settings, error));
+    status =
+        status_of(source_make(own, store, given->store ? NULL : &request->cache, settings, error));
     return status == STATUS_HELD ? run_missing(&request->study, given->jobs, error) : status;
 }
 
@@ -251,19 +248,13 @@ static bool check_runs(const struct study *study, struct error *error)
 /* Prints the page's path, and says where the PDF files are if the main chart has one. */
 static void print_files(const struct request *request)
 {
-    struct text path = {0};
-    text_add(&path, "%s/%s.pdf", request->folder.path, text_of(&request->name));
-    if (access(text_of(&path), R_OK) == 0) {
+    if (access(str("%s/%s.pdf", request->folder.path, request->chart), R_OK) == 0) {
         struct doc doc = {.columns = COLUMNS_USUAL};
-        text_add(doc_paragraph(&doc, "", 0),
-                 "Each chart is also saved as a PDF next to the page, such as %s.pdf.",
-                 text_of(&request->name));
+        DOC_SAY(&doc, str("Each chart is also saved as a PDF next to the page, such as %s.pdf.",
+                          request->chart));
         doc_write(&doc, stderr);
     }
-    text_clear(&path);
-    text_escape(&path, request->folder.path);
-    printf("%s/index.html\n", text_of(&path));
-    text_close(&path);
+    printf("%s/index.html\n", str_escaped(request->folder.path));
 }
 
 /* On stderr: stdout is the path of the page, for programs. */
@@ -271,7 +262,7 @@ static void print_verdict(const struct study *study)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
     report_print_verdict(study, &doc);
-    text_add(doc_paragraph(&doc, "", 0), "%s", settings_caveat(&study->own.scenario));
+    DOC_SAY(&doc, settings_caveat(&study->own.scenario));
     print_results_briefly(study->sweep.results, sweep_harms(&study->sweep), &doc);
     sweep_harm_commands(&study->report, &doc);
     for (uint32_t i = 0; i < study->report.finding_count; i++) {
@@ -289,13 +280,11 @@ static void print_verdict(const struct study *study)
 static void name_commands(struct request *request)
 {
     struct study *study = &request->study;
-    text_add(&request->again, " --seeds %" PRIu64 "..%" PRIu64, study->own.range.first,
-             study->own.range.last);
-    for (uint32_t i = 0; i < study->other_count; i++) {
-        text_add(&request->again, " --with ");
-        text_shell(&request->again, shown_path(study->others[i].path));
-    }
-    study->again = text_of(&request->again);
+    struct strs with = {0};
+    for (uint32_t i = 0; i < study->other_count; i++)
+        strs_add(&with, str(" --with %s", str_shell(shown_path(study->others[i].path))));
+    study->again = str(" --seeds %" PRIu64 "..%" PRIu64 "%s", study->own.range.first,
+                       study->own.range.last, strs_join(with, ""));
     study->report.program = shown_path(request->program);
     study->report.file = study->own.scenario.file;
 }
@@ -303,7 +292,6 @@ static void name_commands(struct request *request)
 static int write_report(struct request *request, struct error *error)
 {
     struct study *study = &request->study;
-    struct text advice = {0};
     name_commands(request);
     if (!study_read(study)) {
         refuse(error, "%s", store_error(study->own.store));
@@ -320,9 +308,7 @@ static int write_report(struct request *request, struct error *error)
         return status_with_files(STATUS_HELD, false);
     print_verdict(study);
     print_files(request);
-    text_add(&advice, "%s", draw_advice(drawn, request->folder.path, "*.gp"));
-    fputs(text_of(&advice), stderr);
-    text_close(&advice);
+    fputs(draw_advice(drawn, request->folder.path, "*.gp"), stderr);
     return sweep_status(&study->sweep, study->findings, study->report.finding_count);
 }
 
@@ -335,10 +321,6 @@ static int close_request(struct request *request, int status, struct error *erro
         ok = source_close(&study->others[i], error) && ok;
     run_cache_record_final_hash(&request->cache);
     out_folder_close(&request->folder);
-    text_close(&request->path);
-    text_close(&request->name);
-    text_close(&request->store);
-    text_close(&request->again);
     free(request);
     return ok ? status : STATUS_OUTPUT;
 }
@@ -380,8 +362,8 @@ static int write_matrix(struct request *request, struct compare_report *report)
     struct matrix *matrix = matrix_new(report, base);
     matrix_print(matrix, &doc);
     doc_write(&doc, stderr);
-    bool drawn = draw_wanted(&(struct drawing_wanted){
-        "report", &request->folder, text_of(&request->name), matrix, matrix_write_html_report});
+    bool drawn = draw_wanted(&(struct drawing_wanted){"report", &request->folder, request->chart,
+                                                      matrix, matrix_write_html_report});
     if (drawn)
         print_files(request);
     int status = report->runs->lost ? STATUS_OWN_FAULT : verdict_status(matrix_verdict(matrix));

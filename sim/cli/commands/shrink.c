@@ -7,13 +7,14 @@
 #include "sim/analysis/shrink/shrink.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
+#include "sim/base/object.h"
 #include "sim/base/stopwatch.h"
 #include "sim/base/terminal.h"
-#include "sim/base/text.h"
 #include "sim/cli/command.h"
 #include "sim/cli/outputs.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/scenario/settings.h"
+#include "sim/show/grid.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 #include "sim/show/notes.h"
@@ -95,44 +96,32 @@ static bool go_on(const struct shrink *shrink)
 
 /* ---- what is said ---- */
 
-static void add_row(struct doc *doc, const char *label, const char *before, const char *after)
+static const char *failure_words(const struct shrink *shrink)
 {
-    doc_row(doc, label);
-    doc_cell(doc, before);
-    doc_cell(doc, after);
-}
-
-static void add_counts(struct doc *doc, const char *label, uint64_t before, uint64_t after)
-{
-    add_row(doc, label, short_count(before).text, short_count(after).text);
+    const struct shrink_trial *first = &shrink->first;
+    enum verdict failure = failure_kind_of_trial(first);
+    if (failure == VERDICT_SAFETY)
+        return str("%s at %s%s", broken_rule_text(&shrink->given, first->rule),
+                   short_instant(first->broken_ns).text,
+                   IF(strcmp(first->rule, LIBRARY_FAILED) == 0, ": %s", first->why));
+    if (failure == VERDICT_LIVENESS)
+        return "liveness was violated";
+    if (failure == VERDICT_EXPECTATION)
+        return str("%s: %s; the %s %s", first->key, first->got,
+                   first->of_objective ? "objective is" : "check expects", first->wanted);
+    return failure == VERDICT_UNDECIDED ? first->why : "";
 }
 
 /* shrink judges nothing, so it names the failure that it kept without a verdict. */
 static void add_failure(struct doc *doc, const struct shrink *shrink)
 {
     const struct shrink_trial *first = &shrink->first;
-    enum verdict failure = failure_kind_of_trial(first);
-    struct text *text = doc_paragraph(doc, "Reduced: ", 0);
-    if (shrink->harm < HARM_COUNT)
-        text_add(text, "%s: %s%s", harm_at(shrink->harm)->name, first->harm_text,
-                 failure == VERDICT_PASS ? "" : "; ");
-    if (failure == VERDICT_SAFETY) {
-        text_add(text, "%s", broken_rule_text(&shrink->given, first->rule));
-        text_add(text, " at %s", short_instant(first->broken_ns).text);
-        if (strcmp(first->rule, LIBRARY_FAILED) == 0)
-            text_add(text, ": %s", first->why);
+    const char *harm =
+        IF(shrink->harm < HARM_COUNT, "%s: %s", harm_at(shrink->harm)->name, first->harm_text);
+    DOC_SAY(doc, JOIN("; ", harm, failure_words(shrink)), .label = "Reduced: ");
+    if (failure_kind_of_trial(first) == VERDICT_SAFETY)
         last_output_print(first->last_output.text, doc);
-    } else if (failure == VERDICT_LIVENESS) {
-        text_add(text, "liveness was violated");
-    } else if (failure == VERDICT_EXPECTATION) {
-        text_add(text, "%s: %s; the %s %s", first->key, first->got,
-                 first->of_objective ? "objective is" : "check expects", first->wanted);
-    } else if (failure == VERDICT_UNDECIDED) {
-        text_add(text, "%s", first->why);
-    }
-    text = doc_text(doc);
-    text_escape(text, shrink->file);
-    text_add(text, ", seed %" PRIu64 "\n", shrink->seed);
+    doc_print(doc, "%s, seed %" PRIu64 "\n", str_escaped(shrink->file), shrink->seed);
     notes_print(&shrink->given, NULL, doc);
     doc_print(doc, "\n");
 }
@@ -141,28 +130,23 @@ static void add_sizes(struct doc *doc, const struct shrink *shrink)
 {
     struct shrink_size now = shrink_size_now(shrink);
     const struct shrink_size *before = &shrink->before;
-    struct short_text first = short_at(before->simulated_ns), second = short_at(now.simulated_ns);
-    static const struct doc_column columns[] = {{"", .at = 2},
-                                                {"before", .at = 28, .right = true},
-                                                {"after", .at = 40, .right = true},
-                                                {0}};
-    doc_table(doc, columns);
-    add_counts(doc, "faults", before->faults, now.faults);
-    add_counts(doc, "nodes", before->nodes, now.nodes);
-    add_counts(doc, "events", before->events, now.events);
-    add_row(doc, "simulated", first.text, second.text);
-    add_counts(doc, "bytes", before->bytes, now.bytes);
+    struct grid grid = {
+        .indent = 2,
+        .columns = {{.title = ""}, {"before", .right = true}, {"after", .right = true}}};
+    GRID_ROW(&grid, "faults", str_count(before->faults), str_count(now.faults));
+    GRID_ROW(&grid, "nodes", str_count(before->nodes), str_count(now.nodes));
+    GRID_ROW(&grid, "events", str_count(before->events), str_count(now.events));
+    GRID_ROW(&grid, "simulated", str_at(before->simulated_ns), str_at(now.simulated_ns));
+    GRID_ROW(&grid, "bytes", str_count(before->bytes), str_count(now.bytes));
+    doc_grid(doc, &grid);
 }
 
 /* "raftsim run min.json" */
-static void command_text(const struct shrink *shrink, const char *name, const char *out,
-                         struct text *text)
+static const char *command_text(const struct shrink *shrink, const char *name, const char *out)
 {
     const struct watch *watch = shrink->context;
-    text_shell(text, watch->program);
-    text_add(text, " %s ", name);
-    text_shell(text, out);
-    text_add(text, "%s", settings_backend_flags(watch->settings));
+    return str("%s %s %s%s", str_shell(watch->program), name, str_shell(out),
+               settings_backend_flags(watch->settings));
 }
 
 static void print_page(const struct shrink *shrink, const char *out)
@@ -171,8 +155,8 @@ static void print_page(const struct shrink *shrink, const char *out)
     struct doc doc = doc_terminal();
     add_failure(&doc, shrink);
     add_sizes(&doc, shrink);
-    doc_print(&doc, "\n%s runs in %s; %s\n", short_count(shrink->runs).text,
-              short_span(wall_ns() - watch->since_ns).text,
+    doc_print(&doc, "\n%s runs in %s; %s\n", str_count(shrink->runs),
+              str_span(wall_ns() - watch->since_ns),
               shrink->ended_early
                   ? "the search ended early, so a longer --budget may find a smaller scenario"
                   : "nothing more can be removed");
@@ -193,60 +177,45 @@ static void print_page(const struct shrink *shrink, const char *out)
             "The reduced scenario expects this failure and passes until the cause is fixed.\n");
     else if (shrink->lists_harms)
         doc_print(&doc, "The reduced scenario lists this problem under \"expected_harms\".\n");
-    command_text(shrink, "explain", out, doc_command(&doc, "why", 9));
+    DOC_COMMAND(&doc, command_text(shrink, "explain", out), .label = "why", .indent = 9);
     doc_write(&doc, stdout);
 }
 
-static void add_size(cJSON *object, const char *name, const struct shrink_size *size)
+static cJSON *tree_of_size(struct shrink_size size)
 {
-    cJSON *item = cJSON_AddObjectToObject(object, name);
-    tree_add_count(item, "faults", size->faults);
-    tree_add_count(item, "nodes", size->nodes);
-    tree_add_count(item, "events", size->events);
-    tree_add_ms(item, "simulated_ms", size->simulated_ns);
-    tree_add_count(item, "bytes", size->bytes);
+    return OBJECT(KEY("faults", size.faults), KEY("nodes", size.nodes), KEY("events", size.events),
+                  KEY("simulated_ms", tree_of_ms(size.simulated_ns)), KEY("bytes", size.bytes));
 }
 
 /* Of the run that was shrunk. */
-static void add_harms(cJSON *object, const struct shrink *shrink)
+static cJSON *tree_of_harms(const struct shrink_trial *first)
 {
-    const struct shrink_trial *first = &shrink->first;
-    enum light light = light_of(first->verdict == VERDICT_PASS, first->harms);
-    cJSON_AddStringToObject(object, "light", light_name(light));
-    cJSON *list = cJSON_AddArrayToObject(object, "harms");
+    cJSON *list = cJSON_CreateArray();
     for (uint32_t left = first->harms; left;) {
         enum harm_id id = harms_pop_most_serious(&left, first->outweighed);
         cJSON_AddItemToArray(list, tree_of_harm(id, harms_have(first->expected, id)));
     }
-    tree_add_text(object, "harm", shrink->harm < HARM_COUNT ? harm_at(shrink->harm)->name : NULL);
+    return list;
 }
 
 static void print_json(const struct shrink *shrink, const char *out)
 {
-    struct shrink_size now = shrink_size_now(shrink);
     const struct shrink_trial *first = &shrink->first;
     enum verdict failure = failure_kind_of_trial(first);
-    cJSON *object = cJSON_CreateObject();
-    struct text replay = {0};
-    command_text(shrink, "run", out, &replay);
-    cJSON_AddStringToObject(object, "schema", "raftsim-shrink/1");
-    cJSON_AddStringToObject(object, "file", shrink->file);
-    tree_add_count(object, "seed", shrink->seed);
-    cJSON_AddStringToObject(object, "verdict",
-                            verdict_name(failure == VERDICT_PASS ? first->verdict : failure));
-    cJSON_AddStringToObject(object, "rule",
-                            failure == VERDICT_EXPECTATION ? first->key : first->rule);
-    add_harms(object, shrink);
+    cJSON *object = OBJECT(
+        KEY("schema", "raftsim-shrink/1"), KEY("file", shrink->file), KEY("seed", shrink->seed),
+        KEY("verdict", verdict_name(failure == VERDICT_PASS ? first->verdict : failure)),
+        KEY("rule", failure == VERDICT_EXPECTATION ? first->key : first->rule),
+        KEY("light", light_name(light_of(first->verdict == VERDICT_PASS, first->harms))),
+        KEY("harms", tree_of_harms(first)),
+        KEY_OR_NULL(shrink->harm < HARM_COUNT, "harm", harm_at(shrink->harm)->name));
     notes_add_json(object, &shrink->given);
-    add_size(object, "before", &shrink->before);
-    add_size(object, "after", &now);
-    tree_add_count(object, "runs", shrink->runs);
-    cJSON_AddBoolToObject(object, "ended_early", shrink->ended_early);
-    cJSON_AddStringToObject(object, "out", out);
-    cJSON_AddStringToObject(object, "replay", text_of(&replay));
+    ADD_KEYS(object, KEY("before", tree_of_size(shrink->before)),
+             KEY("after", tree_of_size(shrink_size_now(shrink))), KEY("runs", shrink->runs),
+             KEY("ended_early", shrink->ended_early), KEY("out", out),
+             KEY("replay", command_text(shrink, "run", out)));
     tree_print(object, stdout);
     cJSON_Delete(object);
-    text_close(&replay);
 }
 
 /* ---- the command ---- */

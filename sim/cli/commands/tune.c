@@ -99,7 +99,7 @@ static const struct usage usage = {
 
 /* ---- what is printed ---- */
 
-static void add_flags(const struct tune_flags *given, struct text *text)
+static const char *given_flags(const struct tune_flags *given)
 {
     const struct {
         const char *name;
@@ -107,11 +107,13 @@ static void add_flags(const struct tune_flags *given, struct text *text)
     } times[] = {{"spurious", given->once_in_ns, defaults.once_in_ns},
                  {"stall", given->stall_ns, defaults.stall_ns},
                  {"budget", given->budget_ns, defaults.budget_ns}};
+    struct strs words = {0};
     for (size_t i = 0; i < countof(times); i++)
         if (times[i].ns != times[i].usual_ns)
-            text_add(text, " --%s %s", times[i].name, duration_write(times[i].ns).text);
-    if (given->seeds.given)
-        text_add(text, " --seeds %" PRIu64 "..%" PRIu64, given->seeds.first, given->seeds.last);
+            strs_add(&words, str(" --%s %s", times[i].name, duration_write(times[i].ns).text));
+    strs_add(&words, IF(given->seeds.given, " --seeds %" PRIu64 "..%" PRIu64, given->seeds.first,
+                        given->seeds.last));
+    return strs_join(words, "");
 }
 
 static int status_of(const struct tune *tune)
@@ -142,14 +144,13 @@ static int search(struct tune *tune, const struct tune_report *report,
     struct text name = {0};
     text_file_name(&name, tune->scenario->given_name);
     text_add(&name, "-tune");
-    const struct drawing_wanted page = {"tune", &folder, text_of(&name), report, tune_web};
+    const struct drawing_wanted page = {"tune", &folder, str_take(&name), report, tune_web};
     tune_declare_files(&folder, page.name);
     int status = check_output_folder(&folder, &given->folder);
     if (status == STATUS_HELD)
         status = tune_run(tune) ? print_result(report, given, &page)
                                 : STATUS_SIGNAL + interrupt_signal();
     out_folder_close(&folder);
-    text_close(&name);
     return status;
 }
 
@@ -194,7 +195,6 @@ static double allowed_per_day(const struct tune_flags *given, const struct scena
 static int tune_scenario(const char *program, const struct scenario *scenario, const void *context)
 {
     const struct tune_flags *given = context;
-    struct text more = {0};
     struct error error;
     struct tune tune = {.scenario = scenario,
                         .first = given->seeds.first,
@@ -217,17 +217,14 @@ static int tune_scenario(const char *program, const struct scenario *scenario, c
     if (scenario->seeds_given && !given->needless)
         objectives_warn_of_too_few_runs(scenario, scenario->sweep_last - scenario->sweep_first + 1);
     interrupt_watch();
-    add_flags(given, &more);
     struct tune_report report = {.tune = &tune,
                                  .program = program,
                                  .file = scenario->file,
                                  .settings = &given->settings.settings,
-                                 .flags = text_of(&more),
+                                 .flags = given_flags(given),
                                  .verbose = given->verbose,
                                  .colour = colour_wanted(given->colour)};
-    int status = given->needless ? print_needless(&report, given) : search(&tune, &report, given);
-    text_close(&more);
-    return status;
+    return given->needless ? print_needless(&report, given) : search(&tune, &report, given);
 }
 
 static int command(int argc, char **argv)
