@@ -7,37 +7,24 @@
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
-static void add_setting(void *doc, const char *path, const char *value)
-{
-    doc_row(doc, path);
-    doc_cell(doc, value);
-}
-
 /* In small print, to leave room for the first chart. */
 void part_cluster(const struct report_page *report_page, struct doc *doc)
 {
-    struct text words = {0};
-    text_add(&words, "%s", settings_words(&report_page->study->own.scenario));
-    doc_print(doc, "<p class=\"lead\" style=\"font-size: .82rem\">");
-    html_add_escaped(doc_text(doc), text_of(&words));
-    doc_print(doc, "</p>\n");
-    text_close(&words);
+    doc_print(doc, "<p class=\"lead\" style=\"font-size: .82rem\">%s</p>\n",
+              str_html(settings_words(&report_page->study->own.scenario)));
 }
 
 void part_plan(const struct report_page *report_page, struct doc *doc)
 {
-    static const struct doc_column columns[] = {{.title = "key"}, {.title = "value"}, {0}};
-    text_add(doc_paragraph(doc, "", 0), "%s", settings_words(&report_page->study->own.scenario));
-    text_add(doc_paragraph(doc, "", 0), "%s",
-             early_stop_warning(&report_page->study->own.scenario));
-    text_add(doc_paragraph(doc, "", 0), "%s",
-             system_start_warning(&report_page->study->own.scenario));
-    text_add(doc_paragraph(doc, "", 0), "%s",
-             transport_warning(&report_page->study->own.scenario, "--set"));
+    const struct scenario *scenario = &report_page->study->own.scenario;
+    const struct grid settings = plan_settings(scenario);
+    DOC_SAY(doc, settings_words(scenario));
+    DOC_SAY(doc, early_stop_warning(scenario));
+    DOC_SAY(doc, system_start_warning(scenario));
+    DOC_SAY(doc, transport_warning(scenario, "--set"));
     doc_print(doc,
               "<details class=\"settings\">\n<summary>All settings of the scenario</summary>\n");
-    doc_table(doc, columns);
-    plan_settings(&report_page->study->own.scenario, add_setting, doc);
+    doc_grid(doc, &settings);
     doc_print(doc, "</details>");
 }
 
@@ -51,19 +38,14 @@ void part_again(const struct report_page *report_page, struct doc *doc)
               "machine. The combined hash of all runs is <code>%016" PRIx64
               "</code> (raftsim %s).</p>\n",
               study->sweep.hash, RAFTSIM_VERSION);
-    struct text *again = doc_command(doc, "", 0);
-    text_add(again, "%s", sweep_command(&study->report, "report"));
-    text_add(again, "%s", study->again);
+    DOC_COMMAND(doc, str("%s%s", sweep_command(&study->report, "report"), study->again));
     for (uint32_t i = 0; i < study->other_count; i++) {
         const struct source *other = &study->others[i];
         doc_print(doc, "<p>This command produced the runs used for comparison:</p>\n");
-        struct text *command = doc_command(doc, "", 0);
-        text_add(command, "%s",
-                 settings_command(&other->plan.settings, study->report.program, "sweep",
-                                  other->scenario.file));
-        text_add(command, " --seeds %" PRIu64 "..%" PRIu64 " --store ", other->range.first,
-                 other->range.last);
-        text_shell(command, other->path);
+        const char *sweep = settings_command(&other->plan.settings, study->report.program, "sweep",
+                                             other->scenario.file);
+        DOC_COMMAND(doc, str("%s --seeds %" PRIu64 "..%" PRIu64 " --store %s", sweep,
+                             other->range.first, other->range.last, str_shell(other->path)));
     }
     doc_print(doc, "<p>This page's folder also has the charts as image files, with their data and "
                    "gnuplot scripts.</p>");

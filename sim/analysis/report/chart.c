@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/statistics.h"
 
@@ -83,11 +84,9 @@ struct drawn_samples chart_samples(const struct sweep *sweep, const char *metric
 
 struct drawn_samples failover_samples(const struct study *study, const char *cause, bool partitions)
 {
-    struct text metric = {0};
-    text_add(&metric, partitions ? "partition[%s].failover_ms" : "failover[%s].outage_ms", cause);
-    struct drawn_samples samples = chart_samples(&study->sweep, text_of(&metric));
-    text_close(&metric);
-    return samples;
+    return chart_samples(
+        &study->sweep,
+        str(partitions ? "partition[%s].failover_ms" : "failover[%s].outage_ms", cause));
 }
 
 double sample_at(const struct drawn_samples *samples, uint64_t percent)
@@ -124,12 +123,10 @@ struct latency chart_latency(const struct study *study)
 /* With the settings that differ, if the key has room for them. */
 static void add_name(const struct study *study, const struct source *source, struct text *name)
 {
-    struct text difference = {0};
+    const char *difference = plan_difference(&study->own.scenario, &source->scenario);
     draw_clipped(text_of(&source->name), NAME_COLUMNS, name);
-    plan_difference(&study->own.scenario, &source->scenario, &difference);
-    if (source != &study->own && study->other_count == 1 && difference.count <= NAME_COLUMNS)
-        text_add(name, " (%s)", text_of(&difference));
-    text_close(&difference);
+    if (source != &study->own && study->other_count == 1 && strlen(difference) <= NAME_COLUMNS)
+        text_add(name, " (%s)", difference);
 }
 
 void curves_open(struct curves *curves, const struct study *study)

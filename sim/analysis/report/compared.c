@@ -19,7 +19,7 @@ static void add_source(const struct study *study, const struct source *source, s
     if (source == &study->own)
         doc_cell(doc, "this scenario");
     else
-        plan_difference(&study->own.scenario, &source->scenario, doc_cell(doc, ""));
+        doc_cell(doc, plan_difference(&study->own.scenario, &source->scenario));
     bool harmless = !sweep_harms(sweep) && !sweep->harms_unknown;
     text_add(doc_cell(doc, harmless ? "none" : ""), "%s", sweep_harms_text(sweep));
     doc_paint(doc, harmless ? PAINT_GOOD : PAINT_WARN);

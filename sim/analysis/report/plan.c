@@ -18,25 +18,20 @@ static bool is_setting(const char *name)
 }
 
 /* "cluster.raft", "timeline[0]" */
-static struct text path_of(const char *path, const cJSON *member, int position)
+static const char *path_of(const char *path, const cJSON *member, int position)
 {
-    struct text text = {0};
-    if (member->string)
-        text_add(&text, "%s%s%s", path, *path ? "." : "", member->string);
-    else
-        text_add(&text, "%s[%d]", path, position);
-    return text;
+    return member->string ? JOIN(".", path, member->string) : str("%s[%d]", path, position);
 }
 
 /* The value as --set takes it: a text without its quotes. Samples by the thousand are cut short. */
-static char *words_of(const cJSON *value)
+static const char *words_of(const cJSON *value)
 {
     enum { COLUMNS = 1000 };
     struct text words = {0};
     char *whole = cJSON_IsString(value) ? copy_text(value->valuestring) : json_text(value);
     draw_clipped(whole, COLUMNS, &words);
     free(whole);
-    return words.data;
+    return str_take(&words);
 }
 
 static cJSON *tree_of(const struct scenario *scenario, struct json *json)
@@ -49,11 +44,6 @@ static cJSON *tree_of(const struct scenario *scenario, struct json *json)
 
 /* ---- one plan ---- */
 
-struct listing {
-    void (*each)(void *context, const char *path, const char *value);
-    void *context;
-};
-
 /* A law with its numbers, {"uniform": ["1ms", "5ms"]}, is one value; so is an item of a list. */
 static bool is_value(const char *path, const cJSON *value)
 {
@@ -63,65 +53,58 @@ static bool is_value(const char *path, const cJSON *value)
            (value->child && !value->child->next && cJSON_IsArray(value->child));
 }
 
-static void list(const struct listing *listing, const char *path, const cJSON *value)
+static void list(struct grid *grid, const char *path, const cJSON *value)
 {
     int position = 0;
     if (*path && is_value(path, value)) {
-        char *text = words_of(value);
-        listing->each(listing->context, path, text);
-        free(text);
+        GRID_ROW(grid, path, words_of(value));
         return;
     }
-    for (const cJSON *member = value->child; member; member = member->next) {
-        struct text name = path_of(path, member, position++);
+    for (const cJSON *member = value->child; member; member = member->next, position++)
         if (*path || is_setting(member->string))
-            list(listing, text_of(&name), member);
-        text_close(&name);
-    }
+            list(grid, path_of(path, member, position), member);
 }
 
-void plan_settings(const struct scenario *scenario,
-                   void (*each)(void *context, const char *path, const char *value), void *context)
+struct grid plan_settings(const struct scenario *scenario)
 {
     struct json json;
-    list(&(struct listing){each, context}, "", tree_of(scenario, &json));
+    struct grid grid = {.columns = {{.title = "key"}, {.title = "value"}}};
+    list(&grid, "", tree_of(scenario, &json));
     json_close(&json);
+    return grid;
 }
 
 /* ---- two plans ---- */
 
-static void add_change(struct text *text, const char *path, const cJSON *value)
+static void add_change(struct strs *changes, const char *path, const cJSON *value)
 {
-    char *words = value ? words_of(value) : copy_text("(not given)");
-    text_add(text, "%s%s=%s", text->count ? ", " : "", path, words);
-    free(words);
+    strs_add(changes, str("%s=%s", path, value ? words_of(value) : "(not given)"));
 }
 
-static void compare(const cJSON *first, const cJSON *second, const char *path, struct text *text);
+static void compare(const cJSON *first, const cJSON *second, const char *path,
+                    struct strs *changes);
 
 static void compare_members(const cJSON *first, const cJSON *second, const char *path,
-                            struct text *text)
+                            struct strs *changes)
 {
     int position = 0;
     for (const cJSON *member = first->child; member; member = member->next) {
         const cJSON *other = member->string ? json_member(second, member->string)
                                             : cJSON_GetArrayItem(second, position);
-        struct text name = path_of(path, member, position++);
+        const char *name = path_of(path, member, position++);
         if (*path || is_setting(member->string))
-            compare(member, other, text_of(&name), text);
-        text_close(&name);
+            compare(member, other, name, changes);
     }
     for (const cJSON *member = second->child; member; member = member->next) {
         if (!member->string || json_member(first, member->string))
             continue;
-        struct text name = path_of(path, member, 0);
+        const char *name = path_of(path, member, 0);
         if (*path || is_setting(member->string))
-            add_change(text, text_of(&name), member);
-        text_close(&name);
+            add_change(changes, name, member);
     }
 }
 
-static void compare(const cJSON *first, const cJSON *second, const char *path, struct text *text)
+static void compare(const cJSON *first, const cJSON *second, const char *path, struct strs *changes)
 {
     bool both = second && cJSON_IsObject(first) && cJSON_IsObject(second);
     both = both || (second && cJSON_IsArray(first) && cJSON_IsArray(second) &&
@@ -131,18 +114,17 @@ static void compare(const cJSON *first, const cJSON *second, const char *path, s
     free(one);
     free(other);
     if (!same && both)
-        compare_members(first, second, path, text);
+        compare_members(first, second, path, changes);
     else if (!same)
-        add_change(text, path, second);
+        add_change(changes, path, second);
 }
 
-void plan_difference(const struct scenario *first, const struct scenario *second, struct text *text)
+const char *plan_difference(const struct scenario *first, const struct scenario *second)
 {
     struct json one, other;
-    struct text changes = {0};
+    struct strs changes = {0};
     compare(tree_of(first, &one), tree_of(second, &other), "", &changes);
-    text_add(text, "%s", changes.count ? text_of(&changes) : "the same settings");
-    text_close(&changes);
     json_close(&one);
     json_close(&other);
+    return changes.count ? strs_join(changes, ", ") : "the same settings";
 }

@@ -26,18 +26,15 @@ static const struct part {
 static bool write_page(const struct report_page *report_page, struct error *error)
 {
     const struct scenario *scenario = &report_page->study->own.scenario;
-    struct text path = {0};
     struct doc doc = {.format = DOC_HTML};
     for (size_t i = 0; i < countof(parts); i++) {
         if (parts[i].id)
-            web_section(&doc, parts[i].id, parts[i].title);
+            DOC_SECTION(&doc, parts[i].title, .anchor = parts[i].id);
         parts[i].add(report_page, &doc);
     }
-    text_add(&path, "%s/index.html", report_page->pictures->folder);
-    struct web_page page = {text_of(&path), "report", scenario->name, scenario->description};
-    bool ok = web_write(&page, &doc, error);
-    text_close(&path);
-    return ok;
+    const char *path = str("%s/index.html", report_page->pictures->folder);
+    struct web_page page = {path, "report", scenario->name, scenario->description};
+    return web_write(&page, &doc, error);
 }
 
 /* Returns false and sets `error` if a query on any results file failed. */
@@ -57,12 +54,11 @@ void report_declare_files(struct out_folder *folder, const struct scenario *scen
     struct text name = {0};
     text_file_name(&name, scenario->given_name);
     out_folder_declare(folder, "index.html");
-    out_folder_declare(folder, "runs/%s-seed[0-9]*.html", text_of(&name));
+    out_folder_declare(folder, "runs/%s-seed[0-9]*.html", str_take(&name));
     for (size_t i = 0; i < chart_count(); i++)
         draw_file_names(&folder->declared, "%s", chart_at(i)->name);
     draw_file_names(&folder->retired, "tail");
     draw_file_names(&folder->retired, "recovery");
-    text_close(&name);
 }
 
 enum drawn report_write(const void *of, const char *folder, const char *name, struct error *error)

@@ -18,9 +18,8 @@ static const struct run_page *find_page(const struct run_pages *pages, uint64_t 
 bool run_pages_write(struct run_pages *pages, const struct study *study, const char *parent,
                      struct error *error)
 {
-    struct text folder = {0};
-    text_add(&folder, "%s/runs", parent);
-    bool ok = directories_make(text_of(&folder), error);
+    const char *folder = str("%s/runs", parent);
+    bool ok = directories_make(folder, error);
     while (ok && pages->count < study->kept_count) {
         struct run_page *page = &pages->items[pages->count];
         page->seed = study->kept[pages->count++];
@@ -28,11 +27,12 @@ bool run_pages_write(struct run_pages *pages, const struct study *study, const c
                                     .seed = page->seed,
                                     .program = study->report.program,
                                     .settings = study->report.settings,
-                                    .folder = text_of(&folder),
+                                    .folder = folder,
                                     .name = study->own.scenario.given_name};
+        struct str_scope scope = str_scope_begin();
         ok = picture_write(&plan, &page->name, error);
+        str_scope_end(scope);
     }
-    text_close(&folder);
     return ok;
 }
 
@@ -81,9 +81,8 @@ static void add_run_picker(const struct report_page *report_page, const struct s
     add_figures(report_page, PLACE_SCATTER, doc);
     doc_print(doc, "<div class=\"cursor\" hidden></div>\n<div>\n"
                    "<p role=\"status\">This command plots any seed:</p>\n");
-    text_add(
-        doc_command(doc, "", 0), "%s",
-        sweep_seed_command(&report_page->study->report, "plot", report_page->study->worst->seed));
+    DOC_COMMAND(doc, sweep_seed_command(&report_page->study->report, "plot",
+                                        report_page->study->worst->seed));
 }
 
 static void add_outage_length(const struct worst *worst, struct doc *doc)
@@ -112,8 +111,7 @@ void part_runs(const struct report_page *report_page, struct doc *doc)
         doc_print(doc, "</li>\n");
     }
     doc_print(doc, "</ul>\n<p>This command explains the %s:</p>\n", study->worst_name);
-    text_add(doc_command(doc, "", 0), "%s",
-             sweep_seed_command(&study->report, "explain", study->worst->seed));
+    DOC_COMMAND(doc, sweep_seed_command(&study->report, "explain", study->worst->seed));
     doc_print(doc, "%s", drawn ? "</div>\n</div>\n" : "");
     add_pictures(report_page, PLACE_WORST, doc);
     free(scatter.dots);

@@ -34,15 +34,12 @@ static bool comes_before(const struct group *group, const struct group *other)
 
 static void add_group(struct study *study, const char *kind, const char *cause, struct group group)
 {
-    struct text metric = {0};
     snprintf(group.name, sizeof group.name, *cause ? "%s[%s]" : "%s", kind, cause);
-    text_add(&metric, "%s.total_ms", group.name);
     const struct elector_rules *rules = study->own.scenario.elector;
     group.what = group.partitions             ? "Partition failover"
                  : rules && rules->controller ? "Time without a controller"
                                               : "Time without a leader";
-    group.total = sweep_find(&study->sweep, text_of(&metric));
-    text_close(&metric);
+    group.total = sweep_find(&study->sweep, str("%s.total_ms", group.name));
     group.count = group.total ? group.total->count + group.total->unended : 0;
     uint32_t at = study->group_count;
     if (group.count == 0)
@@ -59,15 +56,14 @@ static void add_group(struct study *study, const char *kind, const char *cause, 
 }
 
 /* The cause "crash" is every end of a process. `crash_words` fit only a real crash. */
-static const char *ending_words_of(struct study *study, bool partitions, const char *crash_words)
+static const char *ending_words_of(const struct study *study, bool partitions,
+                                   const char *crash_words)
 {
     uint32_t endings = ways_leader_process_can_end(&study->own.scenario, partitions);
-    struct text *words = &study->ended[partitions];
     if (endings == 1U << ENDING_CRASH)
         return crash_words;
-    text_add(words, "after the leader%s ", partitions ? "'s broker" : "");
-    text_add(words, "%s", describe_how_processes_ended(endings));
-    return text_of(words);
+    return str("after the leader%s %s", IF(partitions, "'s broker"),
+               describe_how_processes_ended(endings));
 }
 
 /* A sweep without any loss is about the start. */
@@ -228,7 +224,5 @@ void study_close(struct study *study)
     }
     if (study->sweep.scenario)
         sweep_close(&study->sweep);
-    text_close(&study->ended[0]);
-    text_close(&study->ended[1]);
     free(study->findings);
 }

@@ -6,6 +6,7 @@
 #include "sim/analysis/sweep/page.h"
 #include "sim/observe/timeline/strip.h"
 #include "sim/show/gnuplot/diagram.h"
+#include "sim/show/grid.h"
 
 /* A store with the plan of its runs. It must not be moved while it is open. */
 struct source {
@@ -55,7 +56,6 @@ struct study {
     struct group groups[GROUPS_MAX];     /* of partitions, then of the cluster; the slowest first */
     uint32_t group_count;
     struct short_text compared; /* the metric that `others` are compared by; "": none */
-    struct text ended[2];       /* words of the groups "crash", [group.partitions] */
     const char *compared_words; /* "after a crash" */
     struct run *worst;          /* the least seed of the gravest failure, else the longest outage */
     const char *worst_name;     /* why it is the worst: "longest outage" */
@@ -84,11 +84,9 @@ bool study_keeps(const struct study *study, uint64_t seed);
 
 /* ---- plan.c ---- */
 
-/* Calls `each` with the plan's settings, as --set takes them: path and value. */
-void plan_settings(const struct scenario *scenario,
-                   void (*each)(void *context, const char *path, const char *value), void *context);
-/* Adds how the second plan differs from the first: "cluster.raft.pre_vote=false, ..". */
-void plan_difference(const struct scenario *first, const struct scenario *second,
-                     struct text *text);
+/* Returns a table of the plan's settings, as --set takes them: path and value. */
+struct grid plan_settings(const struct scenario *scenario);
+/* Returns how the second plan differs from the first: "cluster.raft.pre_vote=false, ..". */
+const char *plan_difference(const struct scenario *first, const struct scenario *second);
 
 #endif

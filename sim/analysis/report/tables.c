@@ -11,32 +11,21 @@ void part_tiles(const struct report_page *report_page, struct doc *doc)
 {
     const struct results *results = &report_page->study->sweep.results;
     doc_print(doc, "<div class=\"tiles\">\n");
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        struct short_text figure = results_main_value(results, kind);
-        struct text caption = {0};
-        text_add(&caption, "%s", results_caption(results, kind));
-        web_tile(doc,
-                 &(struct web_tile){result_name(kind), {{figure.text, ""}}, text_of(&caption)});
-        text_close(&caption);
-    }
-    if (results->waits.count) {
-        struct short_text figure = result_time_text(results->waits.p50);
-        struct text caption = {0};
-        text_add(&caption, "%s", results_wait_caption(results));
-        web_tile(doc, &(struct web_tile){
-                          results_wait_name(results), {{figure.text, ""}}, text_of(&caption)});
-        text_close(&caption);
-    }
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
+        web_tile(doc, &(struct web_tile){result_name(kind),
+                                         {{results_main_value(results, kind).text, ""}},
+                                         results_caption(results, kind)});
+    if (results->waits.count)
+        web_tile(doc, &(struct web_tile){results_wait_name(results),
+                                         {{result_time_text(results->waits.p50).text, ""}},
+                                         results_wait_caption(results)});
     doc_print(doc, "</div>\n");
 }
 
 /* All that the terminal says of a result. */
 static void add_result(const struct study *study, enum result_kind kind, struct doc *doc)
 {
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "%s: ", result_name(kind));
-    text_add(text, "%s", results_text(&study->sweep.results, kind));
-    text_add(text, ".");
+    DOC_SAY(doc, str("%s: %s.", result_name(kind), results_text(&study->sweep.results, kind)));
 }
 
 /* Lost records, snapshots and outages of partitions. Only text keeps the labels of these lines. */
@@ -54,10 +43,8 @@ static void add_outage_lines(const struct study *study, struct doc *doc)
 
 static void add_table(const struct study *study, const struct group *group, struct doc *doc)
 {
-    struct text caption = {0};
-    text_add(&caption, "%s %s", group->what, group->words);
-    sweep_phases_table(&study->sweep, group->name, text_of(&caption), doc);
-    text_close(&caption);
+    const char *caption = str("%s %s, all outages", group->what, group->words);
+    sweep_phases_table(&study->sweep, group->name, caption, doc);
 }
 
 /* Rare beside the usual, or never over: a sentence says it all. */
@@ -71,14 +58,10 @@ static bool has_table(const struct study *study, const struct group *group)
 static void add_sentence(const struct group *group, struct doc *doc)
 {
     const struct summary *total = group->total;
-    doc_print(doc, "<p>%s ", group->what);
-    html_add_escaped(doc_text(doc), group->words);
-    if (total->count == 0)
-        doc_print(doc, ": n = %s, all unfinished at the end of the run.</p>\n",
-                  short_count(group->count).text);
-    else
-        doc_print(doc, ": n = %s, shortest %s.</p>\n", short_count(group->count).text,
-                  short_span_ms(total->min.number).text);
+    const char *length = total->count ? str("shortest %s", str_span_ms(total->min.number))
+                                      : "all unfinished at the end of the run";
+    DOC_SAY(doc,
+            str("%s %s: n = %s, %s.", group->what, group->words, str_count(group->count), length));
 }
 
 void part_times(const struct report_page *report_page, struct doc *doc)
@@ -105,15 +88,16 @@ void part_times(const struct report_page *report_page, struct doc *doc)
 
 /* ---- terms ---- */
 
-static void add_rate(struct doc *doc, const struct run_hits *sums)
+static void add_rate(struct grid *grid, const struct run_hits *sums, const struct doc *doc)
 {
     struct confidence rate = hit_rate_interval(sums);
-    text_add(doc_cell(doc, ""), "%s %%",
-             short_number(100 * (double)sums->hits / (double)sums->count, 2).text);
-    doc_interval(doc, short_number(100 * rate.low, 2).text, short_number(100 * rate.high, 2).text);
+    GRID_CELL(
+        grid, str("%s %%", str_number(100 * (double)sums->hits / (double)sums->count, 2)),
+        .below = grid_interval(doc, str_number(100 * rate.low, 2), str_number(100 * rate.high, 2)));
 }
 
-static void add_terms(const struct study *study, const struct group *group, struct doc *doc)
+static void add_terms(struct grid *grid, const struct study *study, const struct group *group,
+                      const struct doc *doc)
 {
     const struct pool *pool = study->sweep.pool;
     const struct metric_ref ref = metric_beside(&group->total->ref, "terms"),
@@ -137,11 +121,10 @@ static void add_terms(const struct study *study, const struct group *group, stru
         run_hits_add(&rates[1], with_split, elections);
     }
     if (rates[0].count > 0) {
-        doc_row(doc, group->words);
-        doc_cell(doc, short_count(rates[0].count).text);
-        add_rate(doc, &rates[0]);
-        add_rate(doc, &rates[1]);
-        doc_cell(doc, short_number(most, 0).text);
+        GRID_ROW(grid, group->words, str_count(rates[0].count));
+        add_rate(grid, &rates[0], doc);
+        add_rate(grid, &rates[1], doc);
+        GRID_CELL(grid, str_number(most, 0));
     }
     free(terms);
     free(splits);
@@ -151,25 +134,20 @@ static void add_terms(const struct study *study, const struct group *group, stru
 
 void part_terms(const struct report_page *report_page, struct doc *doc)
 {
-    static const struct doc_column columns[] = {{.title = "elections"},
-                                                {"n", .right = true},
-                                                {"more than one term", .right = true},
-                                                {"a split vote", .right = true},
-                                                {"most terms", .right = true},
-                                                {0}};
+    struct grid grid = {.columns = {{.title = "elections"},
+                                    {"n", .right = true},
+                                    {"more than one term", .right = true},
+                                    {"a split vote", .right = true},
+                                    {"most terms", .right = true}}};
     const struct study *study = report_page->study;
     add_result(study, RESULT_CHURN, doc);
     add_pictures(report_page, PLACE_TERMS, doc);
-    doc_table(doc, columns);
     for (uint32_t i = 0; i < study->group_count; i++)
         if (!study->groups[i].partitions)
-            add_terms(study, &study->groups[i], doc);
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "Terms with no winner, across all runs: ");
-    text_add(text, "%s", sweep_failed_terms_text(&study->sweep));
-    text_add(text, ".");
-    text = doc_paragraph(doc, "", 0);
-    text_add(text, "Elections that replaced a healthy leader: ");
-    text_add(text, "%s", sweep_unplanned(&study->sweep));
-    text_add(text, ".");
+            add_terms(&grid, study, &study->groups[i], doc);
+    doc_grid(doc, &grid);
+    DOC_SAY(doc, str("Terms with no winner, across all runs: %s.",
+                     sweep_failed_terms_text(&study->sweep)));
+    DOC_SAY(doc,
+            str("Elections that replaced a healthy leader: %s.", sweep_unplanned(&study->sweep)));
 }

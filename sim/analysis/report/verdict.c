@@ -16,20 +16,15 @@ static void add_harm(const struct report_page *report_page, enum harm_id id, str
 {
     const struct study *study = report_page->study;
     uint64_t seed = study->sweep.news[id].seed;
-    struct text words = {0};
     if (run->scenario == NULL || run->seed != seed)
         run_execute(run, &study->own.scenario, seed, NULL);
-    if (harms_have(run->account.harms, id))
-        text_add(&words, "%s", account_harm_text(run, id));
-    else
-        text_add(&words, "%s", harm_at(id)->title);
+    const char *words =
+        harms_have(run->account.harms, id) ? account_harm_text(run, id) : harm_at(id)->title;
     doc_print(doc, "<li>");
     add_seed(report_page, seed, doc);
-    doc_print(doc, ": ");
-    html_add_escaped(doc_text(doc), text_of(&words));
-    text_add(doc_command(doc, "", 0), "%s", sweep_seed_command(&study->report, "run", seed));
+    doc_print(doc, ": %s", str_html(words));
+    DOC_COMMAND(doc, sweep_seed_command(&study->report, "run", seed));
     doc_print(doc, "</li>\n");
-    text_close(&words);
 }
 
 void part_harms(const struct report_page *report_page, struct doc *doc)
@@ -38,7 +33,7 @@ void part_harms(const struct report_page *report_page, struct doc *doc)
     if (!sweep_harms(sweep))
         return;
     struct run *run = run_new();
-    web_section(doc, "harms", "Harms");
+    DOC_SECTION(doc, "Harms", .anchor = "harms");
     doc_print(doc, "<ul class=\"harms\">\n");
     for (uint32_t left = sweep_primary_harms(sweep); left;)
         add_harm(report_page, harms_pop_most_serious(&left, sweep->outweighed), run, doc);
@@ -48,14 +43,11 @@ void part_harms(const struct report_page *report_page, struct doc *doc)
 
 void report_print_verdict(const struct study *study, struct doc *doc)
 {
-    struct text lost = {0};
+    const char *lost = sweep_describe_lost_records(&study->sweep);
     sweep_print_verdict(&study->report, doc);
-    text_add(&lost, "%s", sweep_describe_lost_records(&study->sweep));
-    if (lost.count)
-        text_add(doc_paragraph(doc, "", 0), "Lost: %s.", text_of(&lost));
-    text_add(doc_paragraph(doc, "", 0), "%s", sweep_describe_liveness_checks(&study->sweep));
+    DOC_SAY(doc, IF(*lost, "Lost: %s.", lost));
+    DOC_SAY(doc, sweep_describe_liveness_checks(&study->sweep));
     notes_print(&study->own.scenario, NULL, doc);
-    text_close(&lost);
 }
 
 void part_verdict(const struct report_page *report_page, struct doc *doc)
@@ -69,7 +61,6 @@ void part_limit(const struct report_page *report_page, struct doc *doc)
     struct judgement judgement = sweep_judgement(&study->report);
     print_default_limit_if_green(&study->own.scenario, &study->sweep.results,
                                  judgement_word_light(judgement.word), doc);
-    judgement_close(&judgement);
 }
 
 /* ---- expectations ---- */
@@ -108,12 +99,10 @@ static void add_failure(const struct report_page *report_page, const struct fail
                                         [VERDICT_EXPECTATION] = "A check failed",
                                         [VERDICT_UNDECIDED] = "Undecided",
                                         [VERDICT_DIED] = "raftsim crashed"};
-    struct text words = {0};
     bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
-    text_add(&words, "%s in %s run%s", own_code ? "Your code failed" : kinds[group->verdict],
-             short_count(group->runs).text, group->runs == 1 ? "" : "s");
-    text_add(&words, "%s", sweep_group_text(group));
-    html_element(doc_text(doc), "h3", text_of(&words));
+    const char *title = str("%s in %s%s", own_code ? "Your code failed" : kinds[group->verdict],
+                            str_counted(group->runs, "run"), sweep_group_text(group));
+    html_element(doc_text(doc), "h3", title);
     if (group->verdict == VERDICT_EXPECTATION)
         add_missed(report_page->study, group->seed, doc);
     else
@@ -122,21 +111,16 @@ static void add_failure(const struct report_page *report_page, const struct fail
     doc_print(doc, "<p>The first such run: ");
     add_seed(report_page, group->seed, doc);
     doc_print(doc, "</p>\n");
-    text_add(doc_command(doc, "", 0), "%s",
-             sweep_seed_command(&report_page->study->report, "run", group->seed));
-    text_close(&words);
+    DOC_COMMAND(doc, sweep_seed_command(&report_page->study->report, "run", group->seed));
 }
 
 static void add_later_rule(const struct report_page *report_page, const struct later_rule *later,
                            struct doc *doc)
 {
-    struct text words = {0};
-    text_add(&words, "Also violated later in %s run%s: %s", short_count(later->runs).text,
-             later->runs == 1 ? "" : "s", later->rule);
-    html_element(doc_text(doc), "h3", text_of(&words));
-    text_add(doc_command(doc, "", 0), "%s",
-             sweep_seed_command(&report_page->study->report, "run", later->seed));
-    text_close(&words);
+    const char *title =
+        str("Also violated later in %s: %s", str_counted(later->runs, "run"), later->rule);
+    html_element(doc_text(doc), "h3", title);
+    DOC_COMMAND(doc, sweep_seed_command(&report_page->study->report, "run", later->seed));
 }
 
 void part_failures(const struct report_page *report_page, struct doc *doc)

@@ -38,12 +38,8 @@ static uint32_t find_extra_curves(const struct study *study, struct curve *other
 /* Marks the point (`ms`, `percent`) with `name` and the duration. Does nothing if `ms` is NaN. */
 static void add_time_mark(struct diagram *diagram, const char *name, double ms, double percent)
 {
-    struct text words = {0};
-    if (isnan(ms))
-        return;
-    text_add(&words, "%s %s", name, short_span_ms(ms).text);
-    diagram_mark(diagram, (double[]){ms, percent}, BLUE, text_of(&words));
-    text_close(&words);
+    if (!isnan(ms))
+        diagram_mark(diagram, (double[]){ms, percent}, BLUE, str("%s %s", name, str_span_ms(ms)));
 }
 
 static void add_percentile_marks(struct diagram *diagram, const struct drawn_samples *samples)
@@ -88,10 +84,9 @@ static void fill_latency_percentile_chart(const struct study *study, struct diag
         return;
     text_add(&diagram->title, "%s: percentiles", latency.title);
     chart_note(study, diagram);
-    text_add(&diagram->note, ", n = %s", short_count(samples->all).text);
+    text_add(&diagram->note, ", n = %s", str_count(samples->all));
     if (samples->count < samples->all)
-        text_add(&diagram->note, ", %s unfinished",
-                 short_count(samples->all - samples->count).text);
+        text_add(&diagram->note, ", %s unfinished", str_count(samples->all - samples->count));
     diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
     add_curves_and_fit_x_axis(study, &latency, diagram);
     add_percentile_marks(diagram, samples);
@@ -101,7 +96,8 @@ static void fill_latency_percentile_chart(const struct study *study, struct diag
 const struct chart chart_distribution = {
     .name = "distribution",
     .caption = "The steeper the curve, the more predictable the time. The marks refer to the blue "
-               "curve. If there is a wait curve, it shows the longest wait in each run.",
+               "curve, which shows all outages with one cause. If there is a wait curve, it shows "
+               "the longest wait in each run.",
     .place = PLACE_LEAD,
     .fill = fill_latency_percentile_chart,
 };

@@ -94,7 +94,7 @@ static void draw_bars(struct diagram *diagram, const struct bar *bars, uint32_t 
     }
     text_add(&diagram->x.ticks, "'0' 0");
     for (uint32_t i = 0; i < count; i++)
-        text_add(&diagram->x.ticks, ", '%s' %u", short_number(bars[i].to / 10.0, 1).text, i + 1);
+        text_add(&diagram->x.ticks, ", '%s' %u", str_number(bars[i].to / 10.0, 1), i + 1);
     diagram->x.to = count;
 }
 
@@ -109,7 +109,10 @@ static void fill(const struct study *study, struct diagram *diagram)
     struct drawn_samples totals = chart_samples(&study->sweep, group->total->name);
     uint32_t count = find_bars(&totals, bars);
     add_up(study->sweep.pool, &group->total->ref, bars);
-    text_add(&diagram->title, "Where the time went");
+    const struct results *results = &study->sweep.results;
+    const char *leader = results->controller ? "controller" : "Raft leader";
+    text_add(&diagram->title, "Where the time went%s",
+             IF(results->partitions.cause_count, ": %s", leader));
     chart_note(study, diagram);
     text_add(&diagram->note, ", %s", group->words);
     diagram->x.label = "percentile of the total time (%)";
