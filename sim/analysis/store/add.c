@@ -51,10 +51,9 @@ enum { HASH_DIGITS = 16 };
 /* An empty text is not null, which is what an older store has. */
 static void bind_harms(sqlite3_stmt *statement, int at, uint32_t harms, uint32_t outweighed)
 {
-    struct text names = {0};
-    text_add(&names, "%s", harms_text(harms, outweighed));
-    sqlite3_bind_text(statement, at, text_of(&names), -1, SQLITE_TRANSIENT);
-    text_close(&names);
+    struct str_scope scope = str_scope_begin();
+    sqlite3_bind_text(statement, at, harms_text(harms, outweighed), -1, SQLITE_TRANSIENT);
+    str_scope_end(scope);
 }
 
 static bool add_run(struct store *store, const struct result *result)

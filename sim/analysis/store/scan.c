@@ -169,8 +169,10 @@ bool store_each_run(struct store *store, const char *where,
     open_cursor(&scan, &scan.partition, "partition_block", where, "seed, first_number");
     open_cursor(&scan, &scan.asked, "asked", where, "seed");
     for (; scan.run.has_row && !store->failed; advance_cursor(&scan, &scan.run)) {
+        struct str_scope scope = str_scope_begin();
         pack_stored_run(&scan, scan.run.row);
         each(context, unpack_run(&store->unpacking, store->columns, &scan.packed));
+        str_scope_end(scope);
     }
     sqlite3_finalize(scan.run.row);
     sqlite3_finalize(scan.episode.row);

@@ -91,9 +91,7 @@ bool store_check_format(sqlite3 *handle, const char *path, struct error *error)
 
 static bool is_digest(sqlite3_stmt *statement, int column, uint64_t digest)
 {
-    char text[20];
-    snprintf(text, sizeof text, "%016" PRIx64, digest);
-    return strcmp(store_text(statement, column), text) == 0;
+    return strcmp(store_text(statement, column), str("%016" PRIx64, digest)) == 0;
 }
 
 /* Of this plan? Results of another program or with other tables are older. */
@@ -140,21 +138,12 @@ static bool set_up(struct store *store)
     return store_exec(store, "BEGIN EXCLUSIVE; PRAGMA locking_mode = EXCLUSIVE; COMMIT");
 }
 
-static void add_marks(struct text *sql, const char *table, uint32_t count)
-{
-    text_add(sql, "INSERT INTO %s VALUES (?", table);
-    for (uint32_t i = 1; i < count; i++)
-        text_add(sql, ",?");
-    text_add(sql, ")");
-}
-
 static sqlite3_stmt *prepare_insert(struct store *store, const char *table, uint32_t count)
 {
-    struct text sql = {0};
-    add_marks(&sql, table, count);
-    sqlite3_stmt *statement = store_prepare(store, "%s", text_of(&sql));
-    text_close(&sql);
-    return statement;
+    struct strs marks = {0};
+    while (marks.count < count)
+        strs_add(&marks, "?");
+    return store_prepare(store, "INSERT INTO %s VALUES (%s)", table, strs_join(marks, ","));
 }
 
 static bool prepare_inserts(struct store *store)

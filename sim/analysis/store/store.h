@@ -7,7 +7,7 @@
 #define SIM_ANALYSIS_STORE_STORE_H
 
 #include "sim/analysis/store/sql.h"
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/observe/pool/columns.h"
 
 /* How an attempt ended: a file that is none of ours is the user's mistake (exit 2), a disk that
@@ -34,7 +34,7 @@ bool store_ask(struct store *store, uint64_t first, uint64_t last);
 bool store_each_seed(struct store *store, uint64_t first, uint64_t last,
                      void (*each)(void *context, uint64_t seed), void *context);
 /* Calls `each` with the runs that `where` (SQL about `seed`) selects, in the order of seeds. Only
- * their `events` are not stored. */
+ * their `events` are not stored. Each call is a scope of str.h. */
 bool store_each_run(struct store *store, const char *where,
                     void (*each)(void *context, const struct result *run), void *context);
 /* Runs that are added from now on lack the successful first elections of partitions, unless
