@@ -27,12 +27,10 @@ static void add_failure_once_per_kind(const struct added_runs *added, enum suite
         if (one->failures[i].kind == kind)
             return;
     struct doc doc = {.columns = COLUMNS_USUAL};
-    struct text *words = doc_paragraph(&doc, "", 4);
-    text_add(words, "Found after seeds were added: ");
-    text_escape(words, key);
-    struct text *again = suite_command_line("again", &doc);
-    suite_command(added->suite, one, "sweep", again);
-    text_add(again, " --seeds %" PRIu64 "..%" PRIu64, runs->first, runs->last);
+    const char *sweep = suite_command(added->suite, one, "sweep");
+    DOC_SAY(&doc, str("Found after seeds were added: %s", str_escaped(key)), .indent = 4);
+    suite_command_line(
+        "again", str("%s --seeds %" PRIu64 "..%" PRIu64, sweep, runs->first, runs->last), &doc);
     struct suite_failure *failure =
         suite_add_failure(one, kind, runs->sides->plan ? SUITE_OF_SWEEP : SUITE_OF_BASELINE, key);
     failure->runs = runs->done;
@@ -59,10 +57,7 @@ static void report_missed_objective(const struct added_runs *added)
 static void report_unexpected_harm(const struct added_runs *added, enum harm_id id, uint64_t seed)
 {
     struct suite_case *one = added->one;
-    struct text words = {0};
-    text_add(&words, "an added run %s", harm_at(id)->predicate);
-    suite_set_harm(one, id, text_of(&words), seed);
-    text_close(&words);
+    suite_set_harm(one, id, str("an added run %s", harm_at(id)->predicate), seed);
     one->unexpected |= 1U << id;
     if (one->scenario.strict && one->seeds)
         add_failure_once_per_kind(added, SUITE_HARM, harm_at(id)->name, seed);

@@ -39,9 +39,8 @@ void suite_baseline_open(struct suite *suite, struct suite_case *one)
         find_shared_seeds(one);
         return;
     }
-    struct text detail = {0};
-    text_add(&detail, "    %s\n", error.text);
-    suite_add_failure(one, SUITE_REFUSED, SUITE_OF_BASELINE, error.text)->detail = detail.data;
+    suite_add_failure(one, SUITE_REFUSED, SUITE_OF_BASELINE, error.text)->detail =
+        copy_text(str("    %s\n", error.text));
     suite_baseline_close(one);
 }
 
@@ -82,16 +81,14 @@ static void describe_change_from_baseline(struct suite_case *one)
     one->change = identical ? "identical" : rating_name(is_open ? RATING_UNSURE : change->rating);
     if (identical || change->rating == RATING_UNSAFE)
         return;
-    if (change->reason)
-        text_add(&one->change_words, "%s", change_reason_text(change, "in the baseline"));
-    else if (change->harms.verdict != RATING_SAME)
-        text_add(&one->change_words, "%s",
-                 harm_change_text(&change->harms, harms_headline_row(&change->harms),
-                                  "in the baseline"));
-    else
-        text_add(&one->change_words, "%s", compare_text(change->deciding));
-    if (change->harms.gone && check->verdict == VERDICT_PASS)
-        text_add(&one->change_words, "; a symptom that the scenario checks for is gone");
+    const struct harm_comparison *harms = &change->harms;
+    const char *words = change->reason ? change_reason_text(change, "in the baseline")
+                        : harms->verdict != RATING_SAME
+                            ? harm_change_text(harms, harms_headline_row(harms), "in the baseline")
+                            : compare_text(change->deciding);
+    bool gone = harms->gone && check->verdict == VERDICT_PASS;
+    one->change_words =
+        copy_text(JOIN("; ", words, IF(gone, "a symptom that the scenario checks for is gone")));
 }
 
 /* Prints a safety or liveness failure that the baseline check found, with its seed and a replay
@@ -102,7 +99,7 @@ static void print_safety_or_liveness_failure(const struct suite *suite,
     uint64_t seed = worst_seed(one->baseline);
     doc_print(doc, "    %s at seed %" PRIu64 " of the baseline\n",
               sweep_failure_words(one->baseline->verdict), seed);
-    suite_seed_line(suite, one, seed, "again", doc);
+    suite_command_line("again", suite_seed_command(suite, one, seed), doc);
 }
 
 /* Returns the details of a failed baseline check, with commands to run next. The caller frees
@@ -117,21 +114,24 @@ static char *describe_failure(const struct suite *suite, const struct suite_case
         if (one->baseline->why)
             doc_print(&doc, "    %s\n", one->baseline->why);
         baseline_write_changes(one->baseline, &doc);
-        suite_command(suite, one, "baseline check", suite_command_line("again", &doc));
-        struct text *accept = suite_command_line("accept", &doc);
-        suite_command(suite, one, "baseline save", accept);
-        text_add(accept, "%s", baseline_save_flags(one->baseline));
+        const char *save = suite_command(suite, one, "baseline save");
+        suite_command_line("again", suite_command(suite, one, "baseline check"), &doc);
+        suite_command_line("accept", str("%s%s", save, baseline_save_flags(one->baseline)), &doc);
     }
     return doc_take(&doc);
 }
 
-/* Adds a short name for the failure: why the check is undecided, or else what became worse. */
-static void add_failure_key(const struct baseline_check *check, struct text *key)
+/* Returns a short name for the failure: why the check is undecided, or else what became worse. */
+static const char *failure_key(const struct baseline_check *check)
 {
     if (check->why)
-        text_add(key, "%s", check->why);
-    else if (check->verdict == VERDICT_EXPECTATION)
-        text_add(key, "%s", baseline_worst_regression_text(check));
+        return check->why;
+    return check->verdict == VERDICT_EXPECTATION ? baseline_worst_regression_text(check) : "";
+}
+
+static char *copy_unless_empty(const char *words)
+{
+    return words && *words ? copy_text(words) : NULL;
 }
 
 bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one)
@@ -155,20 +155,17 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
     baseline_check_retry_undecided(check);
     suite_added_seeds_finish(suite, one);
     describe_change_from_baseline(one);
-    text_add(&one->veto, "%s", baseline_veto_text(check));
-    text_add(&one->upgrade, "%s", text_of(&check->upgrade));
+    one->veto = copy_unless_empty(baseline_veto_text(check));
+    one->upgrade = copy_unless_empty(text_of(&check->upgrade));
     if (check->verdict != VERDICT_PASS) {
-        struct text key = {0};
         enum suite_kind kind =
             check->verdict == VERDICT_EXPECTATION ? SUITE_WORSE : suite_kind_of(check->verdict);
-        add_failure_key(check, &key);
         struct suite_failure *failure =
-            suite_add_failure(one, kind, SUITE_OF_BASELINE, text_of(&key));
+            suite_add_failure(one, kind, SUITE_OF_BASELINE, failure_key(check));
         failure->detail = describe_failure(suite, one);
-        text_add(&failure->reason, "%s", baseline_reason(check));
+        failure->reason = copy_unless_empty(baseline_reason(check));
         failure->runs = check->runs->done;
         failure->seed = worst_seed(check);
-        text_close(&key);
     }
     suite_baseline_close(one);
 }

@@ -21,18 +21,15 @@ struct report suite_report(const struct suite *suite, const struct run *run,
                            .columns = COLUMNS};
 }
 
-struct text *suite_command_line(const char *label, struct doc *doc)
+void suite_command_line(const char *label, const char *command, struct doc *doc)
 {
-    doc_print(doc, "    ");
-    return doc_command(doc, label, 11);
+    DOC_COMMAND(doc, command, .label = str("    %s", label), .indent = 11);
 }
 
-void suite_write_place(const struct scenario *scenario, const struct place *place, struct doc *doc)
+const char *suite_place(const struct scenario *scenario, const struct place *place)
 {
-    doc_print(doc, "    ");
-    text_escape(doc_text(doc), place->line ? scenario->file : "--set");
-    if (place->line)
-        doc_print(doc, ":%u:%u", place->line, place->column);
+    return place->line ? str("%s:%u:%u", str_escaped(scenario->file), place->line, place->column)
+                       : "--set";
 }
 
 /* ---- an expectation ---- */
@@ -45,27 +42,23 @@ static bool is_missed(const struct expectation_result *finding)
 void suite_write_finding(const struct expectation_result *finding, struct doc *doc)
 {
     const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
-    struct text text = {0};
-    if (finding->runs_needed)
-        text_add(&text, "needs %s to check %s", short_counted(finding->runs_needed, "run").text,
-                 wanted);
-    else
-        text_add(&text, "wanted %s, got %s", wanted, finding->got_text);
+    const char *outcome =
+        finding->runs_needed
+            ? str("needs %s to check %s", str_counted(finding->runs_needed, "run"), wanted)
+            : str("wanted %s, got %s", wanted, finding->got_text);
     doc_print(doc, "    %s", finding->expectation->text);
-    doc_item(doc, 8, 3, text_of(&text));
+    doc_item(doc, 8, 3, outcome);
     doc_print(doc, "\n");
     suggest_objectives_if_no_failover(finding, 1, doc);
-    text_close(&text);
 }
 
 /* A schedule of the swarm has no file to point to. */
 static void write_missed(const struct suite_case *one, const struct expectation_result *finding,
                          struct doc *doc)
 {
-    if (!one->swarm) {
-        suite_write_place(&one->scenario, &finding->expectation->place, doc);
-        doc_print(doc, "  $.expect\n");
-    }
+    if (!one->swarm)
+        doc_print(doc, "    %s  $.expect\n",
+                  suite_place(&one->scenario, &finding->expectation->place));
     suite_write_finding(finding, doc);
 }
 
@@ -81,11 +74,17 @@ static const struct episode *slowest(const struct run *run, const struct metric_
     return found;
 }
 
-static void add_phase(struct text *text, const char *name, uint64_t from_ns, uint64_t to_ns)
+static const char *describe_phases(const struct episode *episode)
 {
-    if (from_ns != UINT64_MAX && to_ns != UINT64_MAX && to_ns >= from_ns)
-        text_add(text, "%s %s %s", text->data[text->count - 1] == ':' ? "" : ",", name,
-                 short_span(to_ns - from_ns).text);
+    struct strs phases = {0};
+    for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
+        uint64_t from_ns = phase_begins_ns(episode, phase),
+                 to_ns = phase_begins_ns(episode, phase + 1);
+        bool occurred = phase != PHASE_NO_QUORUM || episode->quorum_ns > episode->begin_ns;
+        if (occurred && to_ns != UINT64_MAX && to_ns >= from_ns)
+            strs_add(&phases, str("%s %s", phase_words(phase), str_span(to_ns - from_ns)));
+    }
+    return IF(phases.count, "Time per phase: %s.", strs_join(phases, ", "));
 }
 
 /* Where the time went, when it is about a time without a leader. */
@@ -93,22 +92,18 @@ static void write_slowest(const struct page *page, const struct expectation_resu
 {
     struct metric_ref ref;
     const char *statistic;
-    struct text *text = doc_paragraph(page->doc, "", 4);
     bool known = finding->bound && expectation_resolve(finding->expectation, &ref, &statistic);
     if (!known || ref.metric->kind != METRIC_EPISODE || ref.metric->unit != UNIT_MS)
         return;
     const struct episode *episode = slowest(page->report->run, &ref);
     if (!episode)
         return;
-    text_add(text, "The slowest outage began at %s (cause: %s). Time per phase:",
-             short_at(episode->begin_ns).text, cause_name(episode->cause));
-    for (enum phase phase = 0; phase < PHASE_COUNT; phase++)
-        if (phase != PHASE_NO_QUORUM || episode->quorum_ns > episode->begin_ns)
-            add_phase(text, phase_words(phase), phase_begins_ns(episode, phase),
-                      phase_begins_ns(episode, phase + 1));
-    if (episode->outcome == OUTCOME_OPEN)
-        text_add(text, ". It had not ended when the run did");
-    text_add(text, ".");
+    const char *words =
+        SENTENCES(str("The slowest outage began at %s (cause: %s).", str_at(episode->begin_ns),
+                      cause_name(episode->cause)),
+                  describe_phases(episode),
+                  IF(episode->outcome == OUTCOME_OPEN, "It had not ended when the run did."));
+    DOC_SAY(page->doc, words, .indent = 4);
 }
 
 static void write_all_missed(const struct suite_case *one, const struct page *page)
@@ -138,29 +133,29 @@ static void write_account(const struct page *page)
     doc_print(page->doc, "    On seed %" PRIu64 ":\n", page->report->run->seed);
     for (const char *at = text_of(&account), *end; *at; at = *end ? end + 2 : end) {
         end = strstr(at, "; ") ? strstr(at, "; ") : strchr(at, '\0');
-        text_add(doc_paragraph(page->doc, "    -", 6), "%.*s", (int)(end - at), at);
+        DOC_SAY(page->doc, str("%.*s", (int)(end - at), at), .label = "    -", .indent = 6);
     }
     text_close(&account);
 }
 
 static void write_harms(const struct page *page)
 {
-    const struct run *run = page->report->run;
+    const struct account *account = &page->report->run->account;
+    uint32_t unexpected = account->harms & account_unexpected(account);
+    struct strs names = {0};
+    for (uint32_t left = unexpected & ~harms_implied(unexpected); left;)
+        strs_add(&names, harm_at(harms_pop_most_serious(&left, account->outweighed))->name);
     write_account(page);
-    struct text *text = doc_paragraph(page->doc, "", 4);
-    text_add(text, "If that is intended, add");
-    uint32_t unexpected = run->account.harms & account_unexpected(&run->account);
-    for (uint32_t left = unexpected & ~harms_implied(unexpected); left;) {
-        enum harm_id id = harms_pop_most_serious(&left, run->account.outweighed);
-        text_add(text, " \"%s\"%s", harm_at(id)->name, left ? "," : "");
-    }
-    text_add(text, " to the scenario's \"expected_harms\".");
+    DOC_SAY(page->doc,
+            str("If that is intended, add \"%s\" to the scenario's \"expected_harms\".",
+                strs_join(names, "\", \"")),
+            .indent = 4);
 }
 
 /* ---- an item that hit nothing, or a limit ---- */
 
 /* Who had which role when the run ended. */
-static void add_roles(const struct page *page, struct text *text)
+static const char *describe_roles(const struct page *page)
 {
     const struct cluster_state *cluster = page->report->run->cluster;
     struct raft_set leaders = {{0}}, candidates = {{0}}, stopped = {{0}};
@@ -173,76 +168,52 @@ static void add_roles(const struct page *page, struct text *text)
         else if (role == RAFT_CANDIDATE || role == RAFT_PRE_CANDIDATE)
             raft_set_add(&candidates, id);
     }
-    text_add(text, ". At that time, ");
-    text_add(text, "%s", page_set(page, &leaders, 30));
-    text_add(text, "%s was leader", raft_set_count(&leaders) ? "" : "no node");
-    if (raft_set_count(&candidates)) {
-        text_add(text, ". Candidates: ");
-        text_add(text, "%s", page_set(page, &candidates, 30));
-    }
-    if (raft_set_count(&stopped)) {
-        text_add(text, ". Down or blocked: ");
-        text_add(text, "%s", page_set(page, &stopped, 30));
-    }
-    text_add(text, ".");
+    return SENTENCES(
+        str("At that time, %s was leader.",
+            raft_set_count(&leaders) ? page_set(page, &leaders, 30) : "no node"),
+        IF(raft_set_count(&candidates), "Candidates: %s.", page_set(page, &candidates, 30)),
+        IF(raft_set_count(&stopped), "Down or blocked: %s.", page_set(page, &stopped, 30)));
 }
 
 static void write_undecided(const struct page *page)
 {
     const struct run *run = page->report->run;
+    const char *why = run->why;
     if (run->end == RUN_MISSED_TARGET) {
-        suite_write_place(run->scenario, &run->scenario->items[run->cluster->missed_item - 1].place,
-                          page->doc);
-        doc_print(page->doc, "\n");
+        const struct place *place = &run->scenario->items[run->cluster->missed_item - 1].place;
+        doc_print(page->doc, "    %s\n", suite_place(run->scenario, place));
+        why = str("%s. %s", why, describe_roles(page));
     }
-    struct text *text = doc_paragraph(page->doc, "", 4);
-    text_add(text, "%s", run->why);
-    if (run->end == RUN_MISSED_TARGET)
-        add_roles(page, text);
+    DOC_SAY(page->doc, why, .indent = 4);
 }
 
 /* ---- the commands ---- */
 
-/* Begins a command that reads the scenario's file. A schedule of the swarm has none until it is
- * written. */
-static struct text *file_command(const struct suite *suite, const struct suite_case *one,
-                                 const struct page *page, const char *label)
+static const char *shrink_command(const struct page *page)
 {
-    struct text *text = doc_command(page->doc, label, 11);
-    if (one->swarm) {
-        suite_seed_command(suite, one, page->report->run->seed, text);
-        text_add(text, " >/dev/null; ");
-    }
-    return text;
+    const struct stream *stream = page->report->run->cluster->stream;
+    const struct judge *loss = stream_find_loss(stream);
+    return str("%s%s --out min.json", page_seed_command(page, "shrink"),
+               IF(loss && loss != &stream->judge, " --rule %s", loss->rule));
 }
 
 static void write_commands(const struct suite *suite, const struct suite_case *one,
                            const struct page *page)
 {
-    enum verdict verdict = page->report->run->verdict;
-    struct text *again = doc_command(page->doc, "    again", 11);
-    if (one->swarm) {
-        suite_seed_command(suite, one, page->report->run->seed, again);
-    } else {
-        text_add(again, "%s", report_replay(page->report));
-        text_add(again, "%s", verdict == VERDICT_NONDETERMINISTIC ? " --verify" : "");
-    }
-    if (verdict == VERDICT_SAFETY && suite->can_shrink) {
-        struct text *small = file_command(suite, one, page, "    shrink");
-        const struct stream *stream = page->report->run->cluster->stream;
-        const struct judge *loss = stream_find_loss(stream);
-        text_add(small, "%s", page_seed_command(page, "shrink"));
-        if (loss && loss != &stream->judge)
-            text_add(small, " --rule %s", loss->rule);
-        text_add(small, " --out min.json");
-    }
-    if (!suite->can_explain || verdict == VERDICT_NONDETERMINISTIC)
-        return;
+    const struct run *run = page->report->run;
+    bool varies = run->verdict == VERDICT_NONDETERMINISTIC;
+    const char *again = one->swarm ? suite_seed_command(suite, one, run->seed)
+                                   : JOIN(" ", report_replay(page->report), IF(varies, "--verify"));
+    /* A schedule of the swarm has no file until that command writes it. */
+    const char *save = IF(one->swarm, "%s >/dev/null", again);
     struct report lenient = *page->report; /* explain judges nothing */
     lenient.settings = &suite->lenient;
-    struct text *why = file_command(suite, one, page, "    why");
-    text_add(why, "%s", report_command(&lenient, "explain"));
-    text_add(why, " --seed %" PRIu64, lenient.run->seed);
+    const char *explain = str("%s --seed %" PRIu64, report_command(&lenient, "explain"), run->seed);
+    suite_command_line("again", again, page->doc);
+    if (run->verdict == VERDICT_SAFETY && suite->can_shrink)
+        suite_command_line("shrink", JOIN("; ", save, shrink_command(page)), page->doc);
+    if (suite->can_explain && !varies)
+        suite_command_line("why", JOIN("; ", save, explain), page->doc);
 }
 
 void suite_write_failure(const struct suite *suite, const struct suite_case *one,
@@ -253,11 +224,11 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
     const struct judge *loss = stream_find_loss(run->cluster->stream);
     print_node_behaviour_warning(silent_node_find(run->silence, run->cluster), doc);
     if (one->swarm)
-        text_add(doc_paragraph(doc, "", 4), "%s", run->scenario->description);
+        DOC_SAY(doc, run->scenario->description, .indent = 4);
     switch (run->verdict) {
     case VERDICT_SAFETY:
         if (loss)
-            text_add(doc_paragraph(doc, "", 4), "Data was lost: see rule %s below.", loss->rule);
+            DOC_SAY(doc, str("Data was lost: see rule %s below.", loss->rule), .indent = 4);
         page_broken_rules(&page);
         break;
     case VERDICT_EXPECTATION:
@@ -270,10 +241,10 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
         write_undecided(&page);
         break;
     case VERDICT_LIVENESS:
-        text_add(doc_paragraph(doc, "", 4), "%s", run_liveness(run).text);
+        DOC_SAY(doc, run_liveness(run).text, .indent = 4);
         break;
     case VERDICT_NONDETERMINISTIC:
-        text_add(doc_paragraph(doc, "", 4), "%s", run->why);
+        DOC_SAY(doc, run->why, .indent = 4);
         break;
     case VERDICT_PASS:
     case VERDICT_COUNT:

@@ -7,19 +7,17 @@
 #include "sim/analysis/suite/parts.h"
 #include "sim/base/file.h"
 
-enum { HEAD_LINES = 2, LINE_MAX_WIDTH = 200 };
+enum { HEAD_LINES = 2, LINE_MAX_WIDTH = 199 };
 
 /* The text's line of that number, from 0, without its end; "nothing" beyond the last. */
-static void line_of(const char *text, uint32_t number, char line[LINE_MAX_WIDTH])
+static const char *line_of(const char *text, uint32_t number)
 {
     while (number-- > 0 && text) {
         text = strchr(text, '\n');
         text = text ? text + 1 : NULL;
     }
-    if (text && *text)
-        snprintf(line, LINE_MAX_WIDTH, "%.*s", (int)strcspn(text, "\n"), text);
-    else
-        snprintf(line, LINE_MAX_WIDTH, "nothing");
+    return text && *text ? str("%.*s", (int)min_u64(strcspn(text, "\n"), LINE_MAX_WIDTH), text)
+                         : "nothing";
 }
 
 static uint32_t line_count(const char *text)
@@ -30,29 +28,18 @@ static uint32_t line_count(const char *text)
     return count;
 }
 
-static void write_pair(const char *accepted, const char *now, uint32_t number, struct doc *doc)
-{
-    char line[LINE_MAX_WIDTH];
-    line_of(accepted, number, line);
-    doc_print(doc, "        accepted  %s\n", line);
-    line_of(now, number, line);
-    doc_print(doc, "        now       %s\n", line);
-}
-
 /* What happened comes before the line that counts it. */
 static void write_difference(const char *accepted, const char *now, struct doc *doc)
 {
     uint32_t lines = line_count(accepted), lines_now = line_count(now);
-    char before[LINE_MAX_WIDTH], after[LINE_MAX_WIDTH];
     lines = lines > lines_now ? lines : lines_now;
     for (uint32_t i = 1; i < lines; i++) {
         uint32_t number = i + 1 < lines ? i + 1 : HEAD_LINES - 1;
-        line_of(accepted, number, before);
-        line_of(now, number, after);
+        const char *before = line_of(accepted, number), *after = line_of(now, number);
         if (strcmp(before, after) == 0)
             continue;
         doc_print(doc, "    first difference between the summaries\n");
-        write_pair(accepted, now, number, doc);
+        doc_print(doc, "        accepted  %s\n        now       %s\n", before, after);
         return;
     }
     doc_print(doc, "    The summaries are identical, so only messages or disk writes changed.\n");
@@ -67,19 +54,12 @@ static bool is_builds_own(const struct suite *suite, const char *file)
 static void write_commands(const struct suite *suite, const struct report *report, const char *path,
                            struct doc *doc)
 {
-    struct text *text = suite_command_line("diff", doc);
-    text_add(text, "%s", report_command(report, "run"));
-    text_add(text, " --format golden | diff ");
-    text_shell(text, path);
-    text_add(text, " -");
-    text = suite_command_line("accept", doc);
-    if (is_builds_own(suite, report->run->scenario->file)) {
-        text_add(text, "make bless   (then read its diff)");
-        return;
-    }
-    text_add(text, "%s", report_command(report, "run"));
-    text_add(text, " --format golden > ");
-    text_shell(text, path);
+    const char *golden = str("%s --format golden", report_command(report, "run"));
+    const char *accept = is_builds_own(suite, report->run->scenario->file)
+                             ? "make bless   (then read its diff)"
+                             : str("%s > %s", golden, str_shell(path));
+    suite_command_line("diff", str("%s | diff %s -", golden, str_shell(path)), doc);
+    suite_command_line("accept", accept, doc);
 }
 
 /* Goldens name their version from 0.7.0 on. */
@@ -88,10 +68,11 @@ static void note_other_version(const char *accepted, struct doc *doc)
     char version[32] = "0.6.0 or earlier";
     if (sscanf(accepted, "seed %*s trace %*s hash %*s raftsim %31[-.0-9a-z]", version) < 1 ||
         strcmp(version, RAFTSIM_VERSION) != 0)
-        text_add(doc_paragraph(doc, "", 4),
-                 "That run was accepted with raftsim %s, and this is " RAFTSIM_VERSION
-                 ". The upgrade may have changed it; see the changelog.",
-                 version);
+        DOC_SAY(doc,
+                str("That run was accepted with raftsim %s, and this is " RAFTSIM_VERSION
+                    ". The upgrade may have changed it; see the changelog.",
+                    version),
+                .indent = 4);
 }
 
 void suite_write_change(const struct suite *suite, const struct report *report, struct doc *doc)

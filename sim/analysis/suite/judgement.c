@@ -26,64 +26,58 @@ const char *suite_case_word(const struct suite *suite, const struct suite_case *
     return one->kind == SUITE_SKIPPED ? "skipped" : judgement_word_name(word_of(suite, one));
 }
 
-static void add_failure(const struct suite_case *one, struct text *text)
+static const char *failure_reason(const struct suite_case *one)
 {
     const struct suite_failure *failure = one->failures;
-    if (failure->reason.count)
-        text_add(text, "%s", text_of(&failure->reason));
-    else if (failure->kind == SUITE_OBJECTIVE)
-        text_add(text, "%s", objective_reason_text(deciding_objective(&one->objectives)));
-    else
-        text_add(text, "%s%s%s", suite_kind_name(failure->kind), *failure->key ? ": " : "",
-                 failure->key);
+    if (failure->reason)
+        return failure->reason;
+    if (failure->kind == SUITE_OBJECTIVE)
+        return objective_reason_text(deciding_objective(&one->objectives));
+    return JOIN(": ", suite_kind_name(failure->kind), failure->key);
 }
 
-static void add_outcome(const struct suite_case *one, struct text *text)
+static const char *outcome_reason(const struct suite_case *one)
 {
     if (one->failure_count)
-        add_failure(one, text);
-    else if (one->kind == SUITE_AMBER)
-        text_add(text, "%s", one->harm[harms_most_serious(one->unexpected, one->outweighed)].words);
-    else if (one->kind == SUITE_AS_EXPECTED)
-        text_add(text, "as expected, %s",
-                 one->harm[harms_most_serious(one->harms, one->outweighed)].words);
-    else if (one->kind == SUITE_EXCUSED)
-        text_add(text, "it " EXCUSED_PREDICATE);
-    else if (one->kind == SUITE_VETOED)
-        text_add(text, "a timeout is shorter than in the baseline, which is not advised");
-    else if (one->kind == SUITE_UPGRADED)
-        text_add(text, "the upgrade of raftsim changed the results, so the baseline is outdated");
-    else if (objectives_find(&one->objectives, OBJECTIVE_MET) ||
-             objectives_amber_reason(&one->objectives))
-        text_add(text, "%s", objective_reason_text(deciding_objective(&one->objectives)));
-    else
-        text_add(text, "no check failed%s", one->swarm ? "" : ", and no harm was found");
-    if (one->kind == SUITE_PASSED)
-        text_add(text, "%s", unjudged_objective_text(&one->objectives));
+        return failure_reason(one);
+    if (one->kind == SUITE_AMBER)
+        return one->harm[harms_most_serious(one->unexpected, one->outweighed)].words;
+    if (one->kind == SUITE_AS_EXPECTED)
+        return str("as expected, %s",
+                   one->harm[harms_most_serious(one->harms, one->outweighed)].words);
+    if (one->kind == SUITE_EXCUSED)
+        return "it " EXCUSED_PREDICATE;
+    if (one->kind == SUITE_VETOED)
+        return "a timeout is shorter than in the baseline, which is not advised";
+    if (one->kind == SUITE_UPGRADED)
+        return "the upgrade of raftsim changed the results, so the baseline is outdated";
+    if (objectives_find(&one->objectives, OBJECTIVE_MET) ||
+        objectives_amber_reason(&one->objectives))
+        return objective_reason_text(deciding_objective(&one->objectives));
+    return one->swarm ? "no check failed" : "no check failed, and no harm was found";
 }
 
-static void add_case(const struct suite_case *one, struct text *text)
+static const char *case_reason(const struct suite_case *one)
 {
-    if (one->refusal && starts_with(one->refusal, suite_name(one))) {
-        text_add(text, "%s", one->refusal);
-        return;
-    }
-    text_escape(text, suite_name(one));
-    if (one->refusal || !one->over) {
-        text_add(text, ": %s", one->refusal ? one->refusal : "the test stopped before it finished");
-        return;
-    }
-    text_add(text, " (");
-    suite_describe_seeds(one, text);
-    text_add(text, "): ");
-    add_outcome(one, text);
+    const char *name = str_escaped(suite_name(one));
+    if (one->refusal && starts_with(one->refusal, suite_name(one)))
+        return one->refusal;
+    if (one->refusal || !one->over)
+        return str("%s: %s", name,
+                   one->refusal ? one->refusal : "the test stopped before it finished");
+    return str("%s (%s): %s%s", name, suite_describe_seeds(one), outcome_reason(one),
+               one->kind == SUITE_PASSED ? unjudged_objective_text(&one->objectives) : "");
 }
 
 struct judgement suite_case_judgement(const struct suite *suite, const struct suite_case *one)
 {
-    struct judgement judgement = {.word = word_of(suite, one)};
-    add_case(one, &judgement.reason);
-    return judgement;
+    return judgement_of(word_of(suite, one), case_reason(one));
+}
+
+const char *suite_case_line(const struct suite *suite, const struct suite_case *one)
+{
+    const struct judgement judgement = suite_case_judgement(suite, one);
+    return judgement_line(&judgement);
 }
 
 /* ---- the whole suite ---- */
@@ -110,63 +104,53 @@ static uint32_t count_cases(const struct suite *suite, enum judgement_word word)
     return count;
 }
 
-/* Adds how many cases have the same verdict as `deciding`, and how many more would fail CI. */
-static void add_count(const struct suite *suite, const struct suite_case *deciding,
-                      struct text *text)
+/* Says how many cases have the same verdict as `deciding`, and how many more would fail CI. */
+static const char *describe_count(const struct suite *suite, const struct suite_case *deciding)
 {
     enum judgement_word word = word_of(suite, deciding);
     uint32_t count = count_cases(suite, word), undecided = count_cases(suite, JUDGED_UNDECIDED);
-    text_add(text, "%u of %u scenarios ", count, suite->count);
-    if (word == JUDGED_FAIL && undecided)
-        text_add(text, "failed, and %u more %s undecided; ", undecided,
-                 undecided == 1 ? "is" : "are");
-    else if (word == JUDGED_FAIL)
-        text_add(text, "failed; ");
-    else if (word == JUDGED_WARN)
-        text_add(text, "%s a warning; ", count == 1 ? "has" : "have");
-    else
-        text_add(text, "%s undecided; ", count == 1 ? "is" : "are");
+    const char *these = str("%u of %u scenarios", count, suite->count);
+    if (word == JUDGED_FAIL)
+        return str(
+            "%s failed%s", these,
+            IF(undecided, ", and %u more %s undecided", undecided, undecided == 1 ? "is" : "are"));
+    if (word == JUDGED_WARN)
+        return str("%s %s a warning", these, count == 1 ? "has" : "have");
+    return str("%s %s undecided", these, count == 1 ? "is" : "are");
 }
 
-static void add_pass(const struct suite *suite, struct text *text)
+static const char *pass_reason(const struct suite *suite)
 {
     uint32_t skipped = suite_count(suite, SUITE_SKIPPED);
     bool deselected = false;
     for (uint32_t i = 0; i < suite->count; i++)
         deselected |= suite->cases[i].deselected;
     if (suite->accepted_count)
-        text_add(text, "no check failed, but the accepted rule %s was violated in %s",
-                 suite->accepted->rule, short_counted(suite->accepted->runs, "run").text);
-    else if (suite->count == 1)
-        add_case(suite->cases, text);
-    else if (settings_have_backend(suite->settings) && !deselected)
-        text_add(text, "your library passed every scenario%s", skipped ? " that it supports" : "");
-    else if (skipped)
-        text_add(text, "%u of %u scenarios passed, and %u %s skipped", suite_count_passed(suite),
-                 suite->count, skipped, skipped == 1 ? "was" : "were");
-    else
-        text_add(text, "all %u scenarios passed their checks, and no harm was found", suite->count);
-    size_t length = text->count;
-    for (uint32_t i = 0; suite->count > 1 && i < suite->count && text->count == length; i++)
-        text_add(text, "%s", unjudged_objective_text(&suite->cases[i].objectives));
+        return str("no check failed, but the accepted rule %s was violated in %s",
+                   suite->accepted->rule, str_counted(suite->accepted->runs, "run"));
+    if (suite->count == 1)
+        return case_reason(suite->cases);
+    if (settings_have_backend(suite->settings) && !deselected)
+        return str("your library passed every scenario%s", IF(skipped, " that it supports"));
+    if (skipped)
+        return str("%u of %u scenarios passed, and %u %s skipped", suite_count_passed(suite),
+                   suite->count, skipped, skipped == 1 ? "was" : "were");
+    return str("all %u scenarios passed their checks, and no harm was found", suite->count);
 }
 
 struct judgement suite_judgement(const struct suite *suite, int status)
 {
     const struct suite_case *deciding = suite_deciding_case(suite);
-    struct judgement judgement = {.word =
-                                      judgement_word_for(status, light_of(true, deciding != NULL))};
-    struct text *reason = &judgement.reason;
+    enum judgement_word word = judgement_word_for(status, light_of(true, deciding != NULL));
+    const char *stopped = "", *unjudged = "";
     if (status != suite_kind_status(suite_most_serious(suite)))
-        text_add(reason, "%s%s",
-                 judgement.word == JUDGED_UNDECIDED ? "the test was interrupted"
-                                                    : "raftsim could not write its results",
-                 deciding ? "; " : "");
-    else if (!deciding)
-        add_pass(suite, reason);
-    if (deciding && suite->count > 1)
-        add_count(suite, deciding, reason);
+        stopped = word == JUDGED_UNDECIDED ? "the test was interrupted"
+                                           : "raftsim could not write its results";
     if (deciding)
-        add_case(deciding, reason);
-    return judgement;
+        return judgement_of(word, JOIN("; ", stopped,
+                                       suite->count > 1 ? describe_count(suite, deciding) : "",
+                                       case_reason(deciding)));
+    for (uint32_t i = 0; suite->count > 1 && i < suite->count && !*unjudged; i++)
+        unjudged = unjudged_objective_text(&suite->cases[i].objectives);
+    return judgement_of(word, *stopped ? stopped : str("%s%s", pass_reason(suite), unjudged));
 }

@@ -7,11 +7,13 @@
 
 /* Returns the word of the case's judgement, or "skipped". */
 const char *suite_case_word(const struct suite *suite, const struct suite_case *one);
-/* The reason begins with the case's name. The caller closes the judgement. */
+/* The reason begins with the case's name. */
 struct judgement suite_case_judgement(const struct suite *suite, const struct suite_case *one);
+/* The same as one line. */
+const char *suite_case_line(const struct suite *suite, const struct suite_case *one);
 /* Returns the case that gives the suite its verdict, or NULL if none fails or warns. */
 const struct suite_case *suite_deciding_case(const struct suite *suite);
-/* `status` is the command's exit status. The caller closes the judgement. */
+/* `status` is the command's exit status. */
 struct judgement suite_judgement(const struct suite *suite, int status);
 
 #endif

@@ -19,7 +19,7 @@ static enum junit_outcome suite_kind_outcome(enum suite_kind kind)
 }
 
 /* Folders as packages: "scenarios.incidents" of scenarios/incidents/acks-1.json. */
-static struct text class_of(const char *file)
+static const char *class_of(const char *file)
 {
     struct text name = {0};
     const char *end = strrchr(file, '/');
@@ -29,8 +29,7 @@ static struct text class_of(const char *file)
         file++;
     for (; end && file < end; file++)
         text_bytes(&name, *file == '/' ? "." : file, 1);
-    text_add(&name, "%s", name.count ? "" : "scenarios");
-    return name;
+    return name.count ? str_take(&name) : "scenarios";
 }
 
 /* CI systems identify a case by class and name, and keep its history under them. So the file is
@@ -38,51 +37,32 @@ static struct text class_of(const char *file)
 static const char *name_of(const struct suite *suite, const struct suite_case *one,
                            const char *class)
 {
-    bool unique = true;
-    for (uint32_t i = 0; i < suite->count && unique; i++) {
-        const struct suite_case *other = &suite->cases[i];
-        if (other == one || strcmp(suite_plain_name(other), suite_plain_name(one)) != 0)
-            continue;
-        struct text other_class = class_of(other->scenario.file);
-        unique = strcmp(text_of(&other_class), class) != 0;
-        text_close(&other_class);
-    }
-    return unique ? suite_plain_name(one) : suite_name(one);
-}
-
-static void add_message(const struct suite *suite, const struct suite_case *one, struct text *line)
-{
-    if (one->kind == SUITE_SKIPPED) {
-        text_add(line, "skipped: %s", one->refusal);
-        return;
-    }
-    struct judgement judgement = suite_case_judgement(suite, one);
-    text_add(line, "%s", judgement_line(&judgement));
-    judgement_close(&judgement);
+    for (const struct suite_case *other = suite->cases; other < suite->cases + suite->count;
+         other++)
+        if (other != one && strcmp(suite_plain_name(other), suite_plain_name(one)) == 0 &&
+            strcmp(class_of(other->scenario.file), class) == 0)
+            return suite_name(one);
+    return suite_plain_name(one);
 }
 
 static void add_case(struct junit *junit, const struct suite *suite, const struct suite_case *one)
 {
+    struct str_scope scope = str_scope_begin();
     enum junit_outcome outcome = suite_kind_outcome(one->kind);
-    struct text class = class_of(one->scenario.file);
-    struct text message = {0};
-    struct text detail = {0};
-    if (outcome != JUNIT_PASSED)
-        add_message(suite, one, &message);
-    if (suite_kind_fails(one->kind))
-        suite_detail(suite, one, &detail);
-    junit_add_case(junit, &(struct junit_case){.class = text_of(&class),
-                                               .name = name_of(suite, one, text_of(&class)),
+    const char *class = class_of(one->scenario.file);
+    const char *message =
+        one->kind == SUITE_SKIPPED ? str("skipped: %s", one->refusal) : suite_case_line(suite, one);
+    const char *detail = suite_kind_fails(one->kind) ? suite_detail(suite, one) : "";
+    junit_add_case(junit, &(struct junit_case){.class = class,
+                                               .name = name_of(suite, one, class),
                                                .file = one->scenario.file,
                                                .line = suite_failure_line(one),
                                                .work_ns = one->work_ns,
                                                .outcome = outcome,
-                                               .message = text_of(&message),
+                                               .message = outcome == JUNIT_PASSED ? "" : message,
                                                .type = suite_outcome_name(one),
-                                               .detail = text_of(&detail)});
-    text_close(&class);
-    text_close(&message);
-    text_close(&detail);
+                                               .detail = detail});
+    str_scope_end(scope);
 }
 
 /* ---- harms: not all schemas of JUnit let a case that passed have children ---- */
@@ -92,15 +72,10 @@ static void add_harms(struct junit *junit, const struct suite *suite, enum harm_
 {
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[i];
-        if (!harms_have(one->harms, id))
-            continue;
-        struct text name = {0}, value = {0};
-        text_add(&name, "%sharm.%s", harms_have(one->unexpected, id) ? "" : "expected_",
-                 harm_at(id)->name);
-        text_add(&value, "%s: %s", one->scenario.file, one->harm[id].words);
-        junit_add_property(junit, text_of(&name), text_of(&value));
-        text_close(&name);
-        text_close(&value);
+        const char *kind = harms_have(one->unexpected, id) ? "harm" : "expected_harm";
+        if (harms_have(one->harms, id))
+            junit_add_property(junit, str("%s.%s", kind, harm_at(id)->name),
+                               str("%s: %s", one->scenario.file, one->harm[id].words));
     }
 }
 
@@ -120,20 +95,15 @@ static void add_properties(const struct suite *suite, struct junit *junit)
 static void add_output(const struct suite *suite, struct text *lines)
 {
     uint32_t *order = suite_most_serious_first(suite);
-    text_add(lines, "%s", suite_describe_scope(suite, ""));
-    text_add(lines, "%s", lines->count ? "\n" : "");
-    for (size_t i = 0; i < suite->accepted_count; i++)
-        text_add(lines, "The accepted rule %s was violated in %s.\n", suite->accepted[i].rule,
-                 short_counted(suite->accepted[i].runs, "run").text);
+    const char *scope =
+        JOIN("\n", suite_describe_scope(suite), strs_join(suite_describe_accepted(suite), "\n"));
+    if (*scope)
+        text_add(lines, "%s\n", scope);
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[order[i]];
-        if (!suite_kind_passes(one->kind) ||
-            (!one->harms && !one->veto.count && !one->upgrade.count &&
-             !suite_scenario_with_notes(one)))
-            continue;
-        add_message(suite, one, lines);
-        text_add(lines, "\n");
-        suite_detail(suite, one, lines);
+        if (suite_kind_passes(one->kind) &&
+            (one->harms || one->veto || one->upgrade || suite_scenario_with_notes(one)))
+            text_add(lines, "%s\n%s", suite_case_line(suite, one), suite_detail(suite, one));
     }
     free(order);
 }

@@ -14,7 +14,6 @@
 #include "sim/scenario/edits.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/comment.h"
-#include "sim/show/notes.h"
 
 /* CI pages take 1 MiB per step. */
 enum { DETAILS_SIZE_MAX = 900 << 10, ROWS_MAX = 600 };
@@ -23,19 +22,11 @@ enum { UNFOLDED_MAX = 12 };
 
 static void add_details(const struct suite *suite, const struct suite_case *one, struct text *text)
 {
-    struct text detail = {0};
-    suite_detail(suite, one, &detail);
     text_add(text, "\n<details><summary>");
-    struct judgement judgement = suite_case_judgement(suite, one);
-    struct text line = {0};
-    text_add(&line, "%s", judgement_line(&judgement));
-    markdown_escape_pre(text, text_of(&line));
-    text_close(&line);
-    judgement_close(&judgement);
+    markdown_escape_pre(text, suite_case_line(suite, one));
     text_add(text, "</summary>\n\n<pre>\n");
-    markdown_escape_pre(text, text_of(&detail));
+    markdown_escape_pre(text, suite_detail(suite, one));
     text_add(text, "</pre>\n\n</details>\n");
-    text_close(&detail);
 }
 
 /* Most serious first, so that a page that is cut off loses only the minor failures. */
@@ -43,7 +34,7 @@ static void add_all_details(const struct overview *overview, struct text *text)
 {
     for (size_t i = 0; i < overview->noted && text->count < DETAILS_SIZE_MAX; i++) {
         const struct suite_case *one = &overview->suite->cases[overview->order[i]];
-        if (suite_kind_fails(one->kind) || one->veto.count || one->upgrade.count)
+        if (suite_kind_fails(one->kind) || one->veto || one->upgrade)
             add_details(overview->suite, one, text);
     }
     if (text->count >= DETAILS_SIZE_MAX)
@@ -67,15 +58,13 @@ static void add_table(const struct overview *overview, struct doc *doc)
 
 static void add_harms(const struct suite *suite, struct doc *doc)
 {
-    const char *gap = "\n";
+    struct strs lines = {0};
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         uint32_t count = suite_count_harm(suite, id);
-        if (count == 0)
-            continue;
-        doc_print(doc, "%s- %s: %s\n", gap, harm_at(id)->title,
-                  short_counted(count, "scenario").text);
-        gap = "";
+        strs_add(&lines, IF(count, "- %s: %s", harm_at(id)->title, str_counted(count, "scenario")));
     }
+    if (lines.count)
+        doc_print(doc, "\n%s\n", strs_join(lines, "\n"));
 }
 
 /* Reads the scenario as its baseline has it, or else as its file has it without the flags. */
@@ -125,11 +114,8 @@ static void add_edits(const struct suite *suite, bool of_baselines, struct doc *
     }
     for (const cJSON *edit = edits->child; edit; edit = edit->next) {
         uint32_t count = (uint32_t)cJSON_GetArraySize(edit);
-        text_add(&lines, "%s", edit->string);
-        if (count < suite->count)
-            text_add(&lines, " (in %s)",
-                     count == 1 ? edit->child->valuestring : short_counted(count, "scenario").text);
-        text_add(&lines, "\n");
+        const char *where = count == 1 ? edit->child->valuestring : str_counted(count, "scenario");
+        text_add(&lines, "%s%s\n", edit->string, IF(count < suite->count, " (in %s)", where));
     }
     pr_comment_add_list(doc, of_baselines ? "Changed since the baseline" : "Changed by flags",
                         &lines);
@@ -165,17 +151,15 @@ void suite_markdown(const struct overview *overview, const struct suite_end *end
     doc_print(&doc, "## raftsim: test\n\n");
     judgement_print(&overview->judgement, &doc);
     add_harms(suite, &doc);
-    for (uint32_t i = 0; i < suite->count; i++)
-        notes_print(suite_scenario_with_notes(&suite->cases[i]), suite_name(&suite->cases[i]),
-                    &doc);
+    suite_print_notes(suite, &doc);
     add_edits(suite, true, &doc);
     add_edits(suite, false, &doc);
     add_objectives(overview, &doc);
     add_table(overview, &doc);
-    struct text *scope = doc_paragraph(&doc, "", 0);
-    text_add(scope, "%s in %s, raftsim %s.", short_counted(suite->ended, "run").text,
-             short_span_ms(end->elapsed_s * 1e3).text, RAFTSIM_VERSION);
-    overview_caveats(suite, scope);
+    DOC_SAY(&doc,
+            SENTENCES(str("%s in %s, raftsim " RAFTSIM_VERSION ".",
+                          str_counted(suite->ended, "run"), str_span_ms(end->elapsed_s * 1e3)),
+                      overview_caveats(suite)));
     pr_comment_begin_collapsed(&doc, "Legend and limits");
     table_legend(&overview->table, &doc);
     suite_default_limits(suite, &doc);

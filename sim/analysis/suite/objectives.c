@@ -1,7 +1,6 @@
 /* Turns missed or undecided objectives into failures of a test case, and prints the table of
  * objectives. */
 #include <inttypes.h>
-#include <stdio.h>
 
 #include "sim/analysis/batch/needless.h"
 #include "sim/analysis/suite/parts.h"
@@ -17,26 +16,23 @@ static void add_objective_failure(const struct suite *suite, struct suite_case *
     struct suite_failure *failure =
         suite_add_failure(one, missed ? SUITE_OBJECTIVE : SUITE_UNDECIDED,
                           one->seeds ? SUITE_OF_SWEEP : SUITE_OF_RUNS, objective->text);
-    if (objective->place.line) {
-        suite_write_place(&one->scenario, &objective->place, &doc);
-        doc_print(&doc, "  $.objectives\n");
-    }
+    if (objective->place.line)
+        doc_print(&doc, "    %s  $.objectives\n", suite_place(&one->scenario, &objective->place));
     if (!one->seeds || (missed && answer->has_seed)) {
         failure->seed = one->seeds ? answer->seed : one->scenario.seed;
-        suite_seed_line(suite, one, failure->seed, one->seeds ? "worst" : "again", &doc);
+        suite_command_line(one->seeds ? "worst" : "again",
+                           suite_seed_command(suite, one, failure->seed), &doc);
     }
     if (one->seeds) {
-        struct text *again = suite_command_line("again", &doc);
         uint64_t first = suite_seed_of(one, one->first_job + 1);
-        suite_command(suite, one, "sweep", again);
-        if (one->added_seeds)
-            text_add(again, " --seeds %" PRIu64 "..%" PRIu64, first,
-                     first + one->objectives.runs - 1);
+        const char *seeds = IF(one->added_seeds, "--seeds %" PRIu64 "..%" PRIu64, first,
+                               first + one->objectives.runs - 1);
+        suite_command_line("again", JOIN(" ", suite_command(suite, one, "sweep"), seeds), &doc);
     }
-    text_add(&failure->reason, "%s", objective_reason_text(answer));
+    failure->reason = copy_text(objective_reason_text(answer));
     failure->runs_needed = answer->runs_needed;
     if (answer->runs_needed)
-        snprintf(failure->needs.text, sizeof failure->needs.text, "%.30s", answer->reason);
+        failure->needs = copy_text(answer->reason);
     failure->line = objective->place.line;
     failure->detail = doc_take(&doc);
 }

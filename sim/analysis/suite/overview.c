@@ -29,19 +29,30 @@ static enum light outcome_traffic_light(enum suite_kind kind)
 static bool needs_more_runs(const struct suite_case *one)
 {
     for (uint32_t i = 0; i < one->failure_count; i++)
-        if (!*one->failures[i].needs.text)
+        if (!one->failures[i].needs)
             return false;
     return one->failure_count > 0;
 }
 
-/* Adds how many runs each check needs. A check with two bounds appears twice in one->failures, but
+/* Says how many runs each check needs. A check with two bounds appears twice in one->failures, but
  * is listed only once. */
-static void add_runs_needed(const struct suite_case *one, struct text *text)
+static const char *describe_runs_needed(const struct suite_case *one)
 {
+    struct strs checks = {0};
     for (uint32_t i = 0; i < one->failure_count; i++)
         if (i == 0 || strcmp(one->failures[i].key, one->failures[i - 1].key) != 0)
-            text_add(text, "%s %s %s", i ? " and" : ", but", one->failures[i].key,
-                     one->failures[i].needs.text);
+            strs_add(&checks, str("%s %s", one->failures[i].key, one->failures[i].needs));
+    return strs_join(checks, " and ");
+}
+
+static const char *row_details(const struct suite_case *one)
+{
+    const char *outcome = one->refusal ? one->refusal : one->over ? suite_describe_seeds(one) : "";
+    if (needs_more_runs(one))
+        outcome = str("%s, but %s", outcome, describe_runs_needed(one));
+    else if (one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
+        outcome = JOIN(": ", outcome, suite_failure_key(one));
+    return JOIN("; ", outcome, one->change_words, suite_describe_harms(one));
 }
 
 static void add_case_row(struct overview *overview, const struct suite_case *one)
@@ -54,20 +65,9 @@ static void add_case_row(struct overview *overview, const struct suite_case *one
     text_add(&row->verdict, "%s%s", suite_outcome_name(one),
              suite_case_lost_data(one) ? ", data lost" : "");
     text_add(&row->change, "%s", one->change ? one->change : "");
-    if (one->refusal)
-        text_add(&row->details, "%s", one->refusal);
-    else if (one->over)
-        suite_describe_seeds(one, &row->details);
-    if (needs_more_runs(one))
-        add_runs_needed(one, &row->details);
-    else if (*suite_failure_key(one) && one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
-        text_add(&row->details, ": %s", suite_failure_key(one));
-    if (one->change_words.count)
-        text_add(table_begin_detail(row), "%s", text_of(&one->change_words));
-    if (one->harms)
-        suite_describe_harms(one, table_begin_detail(row));
+    text_add(&row->details, "%s", row_details(one));
     if (one->kind < SUITE_PASSED)
-        suite_add_replay_command(overview->suite, one, &row->command);
+        text_add(&row->command, "%s", suite_replay_command(overview->suite, one));
 }
 
 struct overview overview_open(const struct suite *suite, int status)
@@ -88,7 +88,6 @@ struct overview overview_open(const struct suite *suite, int status)
 void overview_close(struct overview *overview)
 {
     table_close(&overview->table);
-    judgement_close(&overview->judgement);
     free(overview->order);
 }
 
@@ -102,70 +101,61 @@ static enum light suite_traffic_light(const struct suite *suite)
                     suite_count(suite, SUITE_PASSED) < suite->count);
 }
 
-void overview_caveats(const struct suite *suite, struct text *text)
+const char *overview_caveats(const struct suite *suite)
 {
-    uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);
-    uint32_t baselines = 0;
-    uint32_t unsupported = 0;
-    if (not_run)
-        text_add(text, " The test stopped early, so %s %s not completed.",
-                 short_counted(not_run, "scenario").text, not_run == 1 ? "was" : "were");
+    uint32_t not_run = suite_count(suite, SUITE_NOT_RUN), baselines = 0, unsupported = 0;
     for (uint32_t i = 0; i < suite->count; i++) {
         baselines += suite->cases[i].has_baseline;
         unsupported += suite->cases[i].kind == SUITE_SKIPPED && !suite->cases[i].left_out &&
                        !suite->cases[i].deselected;
     }
-    if (unsupported)
-        text_add(text, " Skipped because your code lacks a required feature: %u.", unsupported);
-    suite_describe_ignored(suite, " ", text);
-    text_add(text, "%s", suite_describe_scope(suite, " "));
-    for (size_t i = 0; i < suite->accepted_count; i++)
-        text_add(text, " The accepted rule %s was violated in %s.", suite->accepted[i].rule,
-                 short_counted(suite->accepted[i].runs, "run").text);
-    if (baselines)
-        text_add(text, " Baselines checked: %u.", baselines);
+    return SENTENCES(
+        IF(not_run, "The test stopped early, so %s %s not completed.",
+           str_counted(not_run, "scenario"), not_run == 1 ? "was" : "were"),
+        IF(unsupported, "Skipped because your code lacks a required feature: %u.", unsupported),
+        suite_describe_ignored(suite), suite_describe_scope(suite),
+        strs_join(suite_describe_accepted(suite), " "),
+        IF(baselines, "Baselines checked: %u.", baselines));
+}
+
+static cJSON *row_to_json(const struct overview *overview, uint32_t index)
+{
+    struct str_scope scope = str_scope_begin();
+    const struct suite_case *one = &overview->suite->cases[overview->order[index]];
+    cJSON *row = ADD_KEYS(table_row_to_json(&overview->table, &overview->table.rows[index]),
+                          KEY_IF(one->kind != SUITE_SKIPPED, "judgement",
+                                 tree_of_judgement(suite_case_judgement(overview->suite, one))),
+                          KEY("file", one->scenario.file),
+                          KEY("exit_status", (int64_t)suite_kind_status(one->kind)));
+    objectives_add_json(row, &one->objectives);
+    cJSON *harms = cJSON_AddArrayToObject(row, "harms");
+    for (uint32_t left = one->harms; left;) {
+        enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
+        ADD_ITEM(harms, tree_of_harm(id, !harms_have(one->unexpected, id)));
+    }
+    if (suite_scenario_with_notes(one))
+        notes_add_json(row, suite_scenario_with_notes(one));
+    add_node_behaviour_warning_json(row, one->silence);
+    str_scope_end(scope);
+    return row;
 }
 
 cJSON *overview_to_json(const struct overview *overview)
 {
     const struct suite *suite = overview->suite;
-    struct text headline = {0};
-    cJSON *object = cJSON_CreateObject();
-    text_add(&headline, "%s", judgement_line(&overview->judgement));
-    text_add(&headline, "%s", ends_with(text_of(&headline), ".") ? "" : ".");
-    overview_caveats(suite, &headline);
-    tree_add_text(object, "schema", "raftsim-test/1");
-    tree_add_text(object, "headline", text_of(&headline));
-    judgement_add_json(&overview->judgement, object);
-    tree_add_text(object, "light", light_name(suite_traffic_light(suite)));
-    tree_add_count(object, "passed", suite_count_passed(suite));
-    tree_add_count(object, "failed", suite_count_failed(suite));
-    tree_add_count(object, "skipped", suite_count(suite, SUITE_SKIPPED));
-    tree_add_count(object, "not_run", suite_count(suite, SUITE_NOT_RUN));
-    cJSON *rows = cJSON_AddArrayToObject(object, "rows");
-    for (uint32_t i = 0; i < suite->count; i++) {
-        const struct suite_case *one = &suite->cases[overview->order[i]];
-        cJSON *row = table_row_to_json(&overview->table, &overview->table.rows[i]);
-        if (one->kind != SUITE_SKIPPED) {
-            struct judgement judgement = suite_case_judgement(suite, one);
-            judgement_add_json(&judgement, row);
-            judgement_close(&judgement);
-        }
-        tree_add_text(row, "file", one->scenario.file);
-        tree_add_count(row, "exit_status", (uint64_t)suite_kind_status(one->kind));
-        objectives_add_json(row, &one->objectives);
-        cJSON *harms = cJSON_AddArrayToObject(row, "harms");
-        for (uint32_t left = one->harms; left;) {
-            enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
-            cJSON_AddItemToArray(harms, tree_of_harm(id, !harms_have(one->unexpected, id)));
-        }
-        if (suite_scenario_with_notes(one))
-            notes_add_json(row, suite_scenario_with_notes(one));
-        add_node_behaviour_warning_json(row, one->silence);
-        cJSON_AddItemToArray(rows, row);
-    }
-    text_close(&headline);
-    return object;
+    const char *line = judgement_line(&overview->judgement);
+    const char *headline =
+        SENTENCES(ends_with(line, ".") ? line : str("%s.", line), overview_caveats(suite));
+    cJSON *rows = cJSON_CreateArray();
+    for (uint32_t i = 0; i < suite->count; i++)
+        ADD_ITEM(rows, row_to_json(overview, i));
+    return OBJECT(KEY("schema", "raftsim-test/1"), KEY("headline", headline),
+                  KEY("judgement", tree_of_judgement(overview->judgement)),
+                  KEY("light", light_name(suite_traffic_light(suite))),
+                  KEY("passed", suite_count_passed(suite)),
+                  KEY("failed", suite_count_failed(suite)),
+                  KEY("skipped", suite_count(suite, SUITE_SKIPPED)),
+                  KEY("not_run", suite_count(suite, SUITE_NOT_RUN)), KEY("rows", rows));
 }
 
 /* ---- the page ---- */
@@ -190,28 +180,25 @@ static bool find_worst_seed(const struct suite_case *one, uint64_t *seed)
 static bool write_pictures(struct overview *overview, const char *folder, struct error *error)
 {
     const struct suite *suite = overview->suite;
-    struct text runs = {0};
+    const char *runs = str("%s/runs", folder);
     bool ok = true;
-    text_add(&runs, "%s/runs", folder);
     for (size_t i = 0, count = 0;
          ok && i < overview->noted && count < PICTURES_MAX && !interrupt_signal(); i++) {
         const struct suite_case *one = &suite->cases[overview->order[i]];
         struct picture_plan plan = {&one->scenario, .program = suite->program,
-                                    .settings = suite->settings, .folder = text_of(&runs)};
+                                    .settings = suite->settings, .folder = runs};
         if (!find_worst_seed(one, &plan.seed))
             continue;
-        struct text name = {0};
         struct text file = {0};
-        text_add(&name, "%zu-%s", i + 1, one->scenario.given_name);
-        plan.name = text_of(&name);
+        struct str_scope scope = str_scope_begin();
+        plan.name = str("%zu-%s", i + 1, one->scenario.given_name);
         ok = directories_make(plan.folder, error) && picture_write(&plan, &file, error);
+        str_scope_end(scope);
         if (ok)
             text_add(&overview->table.rows[i].link, "runs/%s", text_of(&file));
         count++;
-        text_close(&name);
         text_close(&file);
     }
-    text_close(&runs);
     return ok;
 }
 
@@ -220,21 +207,14 @@ static bool write_pictures(struct overview *overview, const char *folder, struct
 static void add_failure_details(const struct overview *overview, struct doc *doc)
 {
     if (overview->noted)
-        web_section(doc, "details", "Details");
+        DOC_SECTION(doc, "Details", .anchor = "details");
     for (size_t i = 0; i < overview->noted; i++) {
         const struct suite_case *one = &overview->suite->cases[overview->order[i]];
-        struct text words = {0};
-        struct judgement judgement = suite_case_judgement(overview->suite, one);
-        text_add(&words, "%s", judgement_line(&judgement));
-        judgement_close(&judgement);
         doc_print(doc, "<details>");
-        html_element(doc_text(doc), "summary", text_of(&words));
-        text_clear(&words);
-        suite_detail(overview->suite, one, &words);
+        html_element(doc_text(doc), "summary", suite_case_line(overview->suite, one));
         doc_print(doc, "<pre>");
-        html_lines(doc_text(doc), text_of(&words));
+        html_lines(doc_text(doc), suite_detail(overview->suite, one));
         doc_print(doc, "</pre></details>\n");
-        text_close(&words);
     }
 }
 
@@ -244,36 +224,26 @@ static bool write_page(struct overview *overview, const char *folder, struct err
 {
     const struct suite *suite = overview->suite;
     struct doc doc = {.format = DOC_HTML};
-    struct text path = {0};
     if (!write_pictures(overview, folder, error))
         return false;
     judgement_print(&overview->judgement, &doc);
-    struct text *scope = doc_paragraph(&doc, "", 0);
-    text_add(scope, "%s.", short_counted(suite->ended, "run").text);
-    overview_caveats(suite, scope);
+    DOC_SAY(&doc, SENTENCES(str("%s.", str_counted(suite->ended, "run")), overview_caveats(suite)));
     suite_objectives_table(suite, overview->order, &doc);
     suite_default_limits(suite, &doc);
-    for (uint32_t i = 0; i < suite->count; i++)
-        notes_print(suite_scenario_with_notes(&suite->cases[i]), suite_name(&suite->cases[i]),
-                    &doc);
+    suite_print_notes(suite, &doc);
     bool has_links = false;
     for (size_t i = 0; i < overview->noted; i++)
         has_links |= overview->table.rows[i].link.count > 0;
     if (has_links)
-        doc_print(
-            &doc,
-            "<p>Click an underlined verdict to see a picture of the scenario's worst run.</p>\n");
+        DOC_SAY(&doc, "Click an underlined verdict to see a picture of the scenario's worst run.");
     table_print(&overview->table, 0, overview->table.count, &doc);
     table_legend(&overview->table, &doc);
     web_table_links(&doc);
     add_failure_details(overview, &doc);
-    text_add(&path, "%s/index.html", folder);
-    const struct web_page page = {text_of(&path), "test", "Regression run",
+    const struct web_page page = {str("%s/index.html", folder), "test", "Regression run",
                                   "raftsim " RAFTSIM_VERSION};
-    bool ok = web_write(&page, &doc, error) &&
-              web_write_table(folder, &overview->table, overview_to_json(overview), error);
-    text_close(&path);
-    return ok;
+    return web_write(&page, &doc, error) &&
+           web_write_table(folder, &overview->table, overview_to_json(overview), error);
 }
 
 /* Registers the page's file names with the output folder, which uses them to delete stale

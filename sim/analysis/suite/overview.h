@@ -17,8 +17,8 @@ struct overview {
 /* Builds the table of scenarios, most serious first. `status` is the command's exit status. */
 struct overview overview_open(const struct suite *suite, int status);
 void overview_close(struct overview *overview);
-/* Adds sentences on what was not run or not checked, each preceded by a space. */
-void overview_caveats(const struct suite *suite, struct text *text);
+/* Returns sentences on what was not run or not checked. */
+const char *overview_caveats(const struct suite *suite);
 /* Returns the overview as JSON, which the caller owns. */
 struct cJSON *overview_to_json(const struct overview *overview);
 /* Writes index.html, results.csv, results.json and the pictures in runs/, and links the rows to the

@@ -1,12 +1,11 @@
 #include "sim/analysis/suite/page.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "sim/analysis/suite/parts.h"
 #include "sim/analysis/suite/words.h"
 #include "sim/scenario/settings.h"
-#include "sim/show/document.h"
+#include "sim/show/grid.h"
 
 void suite_page_verdict(const struct overview *overview, FILE *out)
 {
@@ -14,25 +13,25 @@ void suite_page_verdict(const struct overview *overview, FILE *out)
     struct doc doc = doc_terminal();
     judgement_print(&overview->judgement, &doc);
     if (deciding && !deciding->refusal && overview->suite->count > 1)
-        suite_add_replay_command(overview->suite, deciding, suite_command_line("again", &doc));
+        suite_command_line("again", suite_replay_command(overview->suite, deciding), &doc);
     doc_write(&doc, out);
 }
 
 static void print_skipped(const struct suite_case *one, struct doc *doc)
 {
-    struct text *text = doc_paragraph(doc, "skipped", strlen("skipped  "));
-    text_escape(text, path_basename(one->scenario.file));
-    text_add(text, ": %s", one->refusal);
+    DOC_SAY(doc, str("%s: %s", str_escaped(path_basename(one->scenario.file)), one->refusal),
+            .label = "skipped", .indent = strlen("skipped  "));
 }
 
 /* The verdict of a suite with one case already is that case's verdict. */
 static void print_case(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
+    struct str_scope scope = str_scope_begin();
     struct judgement judgement = suite_case_judgement(suite, one);
     if (suite->count > 1)
         judgement_print(&judgement, doc);
-    suite_detail(suite, one, doc_text(doc));
-    judgement_close(&judgement);
+    doc_print(doc, "%s", suite_detail(suite, one));
+    str_scope_end(scope);
 }
 
 static bool needs_look(const struct suite *suite, const struct suite_case *one)
@@ -62,62 +61,36 @@ void suite_page_cases(const struct overview *overview, bool verbose, FILE *out)
     doc_write(&doc, out);
 }
 
-static void print_losses(const struct suite *suite, FILE *out)
+static void print_losses(const struct suite *suite, struct doc *doc)
 {
-    struct doc doc = doc_terminal();
-    struct text *names = NULL;
-    for (uint32_t i = 0; i < suite->count; i++) {
-        const struct suite_case *one = &suite->cases[i];
-        if (!suite_case_lost_data(one) && !harms_have(one->unexpected, HARM_data_lost))
-            continue;
-        if (names)
-            text_add(names, ", ");
-        else
-            names = doc_paragraph(&doc, "Data was lost in", 17);
-        text_escape(names, suite_name(one));
-    }
-    doc_write(&doc, out);
+    struct strs names = {0};
+    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
+        if (suite_case_lost_data(one) || harms_have(one->unexpected, HARM_data_lost))
+            strs_add(&names, str_escaped(suite_name(one)));
+    DOC_SAY(doc, strs_join(names, ", "), .label = "Data was lost in", .indent = 17);
 }
 
-static void print_untested(const struct suite *suite, FILE *out)
+static void print_accepted(const struct suite *suite, struct doc *doc)
 {
-    struct doc doc = doc_terminal();
-    struct text *text = doc_paragraph(&doc, "", 0);
-    suite_describe_ignored(suite, "", text);
-    text_add(text, "%s", suite_describe_scope(suite, text->count ? " " : ""));
-    doc_write(&doc, out);
-}
-
-static void print_accepted(const struct suite *suite, FILE *out)
-{
-    struct doc doc = doc_terminal();
     for (size_t i = 0; i < suite->accepted_count; i++) {
         const struct suite_accepted *known = &suite->accepted[i];
         const struct suite_case *one = &suite->cases[suite_case_of(suite, known->job)];
-        text_add(doc_paragraph(&doc, "ACCEPTED", 11), "%s was violated in %s", known->rule,
-                 short_counted(known->runs, "run").text);
-        suite_seed_line(suite, one, suite_seed_of(one, known->job), "again", &doc);
+        DOC_SAY(doc, str("%s was violated in %s", known->rule, str_counted(known->runs, "run")),
+                .label = "ACCEPTED", .indent = 11);
+        suite_command_line("again", suite_seed_command(suite, one, suite_seed_of(one, known->job)),
+                           doc);
     }
-    doc_write(&doc, out);
 }
 
-static void print_harms(const struct suite *suite, FILE *out)
+static void print_harms(const struct suite *suite, struct doc *doc)
 {
-    static const struct doc_column columns[] = {
-        {"unexpected harm", .at = 2}, {"scenarios", .at = 35, .right = true}, {0}};
-    struct doc doc = doc_terminal();
-    bool any = false;
-    doc_table(&doc, columns);
-    for (enum harm_id id = 0; suite->count > 1 && id < HARM_COUNT; id++) {
-        if (suite_count_harm(suite, id) == 0)
-            continue;
-        if (!any)
-            doc_print(&doc, "\n");
-        any = true;
-        doc_row(&doc, harm_at(id)->name);
-        text_add(doc_cell(&doc, ""), "%u", suite_count_harm(suite, id));
-    }
-    doc_write(&doc, out);
+    struct grid grid = {.indent = 2,
+                        .columns = {{.title = "unexpected harm"}, {"scenarios", .right = true}}};
+    for (enum harm_id id = 0; suite->count > 1 && id < HARM_COUNT; id++)
+        if (suite_count_harm(suite, id))
+            GRID_ROW(&grid, harm_at(id)->name, str_count(suite_count_harm(suite, id)));
+    doc_print(doc, "%s", grid.count ? "\n" : "");
+    doc_grid(doc, &grid);
 }
 
 static const struct suite_case *slowest(const struct suite *suite)
@@ -129,45 +102,39 @@ static const struct suite_case *slowest(const struct suite *suite)
     return found;
 }
 
+static void print_effort(const struct suite *suite, const struct suite_end *end, struct doc *doc)
+{
+    const struct suite_case *slow = suite->count > 1 ? slowest(suite) : NULL;
+    doc_print(doc, "%s, %s, raftsim " RAFTSIM_VERSION "%s\n", str_counted(suite->count, "scenario"),
+              str_counted(end->workers, "worker"),
+              IF(!end->verbose && suite->count != 1, " (-v lists all)"));
+    doc_print(doc, "%s in %s%s\n", str_counted(suite->ended, "run"),
+              str_span((uint64_t)(end->elapsed_s * 1e9)),
+              IF(slow && slow->work_ns, " (slowest scenario: %s)", str_escaped(suite_name(slow))));
+}
+
 void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE *out)
 {
-    const struct suite_case *slow = slowest(suite);
-    struct text text = {0};
-    uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);
-    print_harms(suite, out);
-    fputc('\n', out);
-    print_losses(suite, out);
-    print_accepted(suite, out);
-    print_untested(suite, out);
-    struct doc limits = doc_terminal();
+    uint32_t not_run = suite_count(suite, SUITE_NOT_RUN),
+             skipped = suite_count(suite, SUITE_SKIPPED);
+    struct doc doc = doc_terminal();
+    print_harms(suite, &doc);
+    doc_print(&doc, "\n");
+    print_losses(suite, &doc);
+    print_accepted(suite, &doc);
+    DOC_SAY(&doc, SENTENCES(suite_describe_ignored(suite), suite_describe_scope(suite)));
     if (end->verbose)
-        suite_default_limits(suite, &limits);
-    doc_write(&limits, out);
-    text_add(&text, "%s, %s, raftsim %s%s\n", short_counted(suite->count, "scenario").text,
-             short_counted(end->workers, "worker").text, RAFTSIM_VERSION,
-             end->verbose || suite->count == 1 ? "" : " (-v lists all)");
-    text_add(&text, "%s in %s", short_counted(suite->ended, "run").text,
-             short_span((uint64_t)(end->elapsed_s * 1e9)).text);
-    if (suite->count > 1 && slow && slow->work_ns > 0) {
-        text_add(&text, " (slowest scenario: ");
-        text_escape(&text, suite_name(slow));
-        text_add(&text, ")");
-    }
-    text_add(&text, "\n");
+        suite_default_limits(suite, &doc);
+    print_effort(suite, end, &doc);
     for (size_t i = 0; i < countof(end->files); i++)
-        if (end->files[i]) {
-            text_escape(&text, end->files[i]);
-            text_add(&text, " written\n");
-        }
-    fputs(text_of(&text), out);
+        if (end->files[i])
+            doc_print(&doc, "%s written\n", str_escaped(end->files[i]));
     if (not_run > 0)
-        fprintf(out, "%s: %u of %u scenarios did not finish\n",
-                end->signal ? "interrupted" : "stopped", not_run, suite->count);
+        doc_print(&doc, "%s: %u of %u scenarios did not finish\n",
+                  end->signal ? "interrupted" : "stopped", not_run, suite->count);
     else if (end->signal)
-        fputs("interrupted: further runs may show other failures\n", out);
-    fprintf(out, "%u passed, %u failed", suite_count_passed(suite), suite_count_failed(suite));
-    if (suite_count(suite, SUITE_SKIPPED))
-        fprintf(out, ", %u skipped", suite_count(suite, SUITE_SKIPPED));
-    fputc('\n', out);
-    text_close(&text);
+        doc_print(&doc, "interrupted: further runs may show other failures\n");
+    doc_print(&doc, "%u passed, %u failed%s\n", suite_count_passed(suite),
+              suite_count_failed(suite), IF(skipped, ", %u skipped", skipped));
+    doc_write(&doc, out);
 }

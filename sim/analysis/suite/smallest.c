@@ -59,27 +59,20 @@ static void print_shrunk_scenario(const struct suite *suite, const struct suite_
 {
     const struct shrink_trial *first = &shrink->first;
     struct doc doc = doc_terminal();
-    struct text command = {0};
     char *scenario = shrink_failing_text(shrink);
-    doc_print(&doc, "\n");
-    struct text *words = doc_paragraph(&doc, "SHRUNK", 11);
-    text_add(words, "The failure on seed %" PRIu64 " of ", shrink->seed);
-    text_escape(words, suite_name(one));
-    text_add(words, " (%s) was reduced to %s and %s.%s This command replays it:",
-             *first->rule    ? first->rule
-             : first->absent ? "liveness"
-                             : first->key,
-             short_counted(shrink->outcome.nodes, "node").text,
-             short_counted(shrink->outcome.faults, "action").text,
-             shrink->ended_early ? " `raftsim shrink` may reduce it further." : "");
+    const char *failure = *first->rule ? first->rule : first->absent ? "liveness" : first->key;
+    const char *words = SENTENCES(
+        str("The failure on seed %" PRIu64 " of %s (%s) was reduced to %s and %s.", shrink->seed,
+            str_escaped(suite_name(one)), failure, str_counted(shrink->outcome.nodes, "node"),
+            str_counted(shrink->outcome.faults, "action")),
+        IF(shrink->ended_early, "`raftsim shrink` may reduce it further."),
+        "This command replays it:");
+    DOC_SAY(&doc, words, .label = "SHRUNK", .indent = 11, .gap = true);
+    doc_print(&doc, "%s run -%s <<'EOF'\n", str_shell(suite->program),
+              settings_backend_flags(suite->settings));
+    text_escape_lines(doc_text(&doc), scenario);
+    doc_print(&doc, "%sEOF\n", ends_with(scenario, "\n") ? "" : "\n");
     doc_write(&doc, out);
-    text_shell(&command, suite->program);
-    text_add(&command, " run -");
-    text_add(&command, "%s", settings_backend_flags(suite->settings));
-    text_add(&command, " <<'EOF'\n");
-    text_escape_lines(&command, scenario);
-    fprintf(out, "%s%sEOF\n", text_of(&command), ends_with(scenario, "\n") ? "" : "\n");
-    text_close(&command);
     free(scenario);
 }
 

@@ -1,7 +1,6 @@
 #include "sim/analysis/suite/words.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/baseline/baseline.h"
@@ -16,67 +15,48 @@
 /* `sweep` lists the other failures of a scenario, but not those of the swarm. */
 enum { FAILURES_SHOWN = 3, SWARM_FAILURES_SHOWN = 30 };
 
-void suite_command(const struct suite *suite, const struct suite_case *one, const char *command,
-                   struct text *text)
+const char *suite_command(const struct suite *suite, const struct suite_case *one,
+                          const char *command)
 {
-    bool of_baseline = strncmp(command, "baseline", strlen("baseline")) == 0;
-    text_add(text, "%s",
-             settings_command(of_baseline ? &suite->lenient : suite->settings, suite->program,
-                              command, one->scenario.file));
+    const char *line =
+        settings_command(starts_with(command, "baseline") ? &suite->lenient : suite->settings,
+                         suite->program, command, one->scenario.file);
     if (strcmp(command, "baseline check") == 0 &&
         (suite->tolerance < BASELINE_TOLERANCE || suite->tolerance > BASELINE_TOLERANCE))
-        text_add(text, " --tolerance %g%%", 100 * suite->tolerance);
+        return str("%s --tolerance %g%%", line, 100 * suite->tolerance);
     if (suite->runs == 0 || strcmp(command, "sweep") != 0)
-        return;
+        return line;
     if (suite->first_seed == 1)
-        text_add(text, " --runs %" PRIu64, suite->runs);
-    else
-        text_add(text, " --seeds %" PRIu64 "..%" PRIu64, suite->first_seed,
-                 suite->first_seed + suite->runs - 1);
+        return str("%s --runs %" PRIu64, line, suite->runs);
+    return str("%s --seeds %" PRIu64 "..%" PRIu64, line, suite->first_seed,
+               suite->first_seed + suite->runs - 1);
 }
 
-void suite_seed_command(const struct suite *suite, const struct suite_case *one, uint64_t seed,
-                        struct text *text)
+const char *suite_seed_command(const struct suite *suite, const struct suite_case *one,
+                               uint64_t seed)
 {
-    if (one->swarm) {
-        text_shell(text, suite->program);
-        text_add(text, " test --schedule %" PRIu64, seed);
-        text_add(text, "%s", settings_flags(suite->settings));
-    } else {
-        suite_command(suite, one, "run", text);
-        text_add(text, " --seed %" PRIu64, seed);
-    }
+    if (one->swarm)
+        return str("%s test --schedule %" PRIu64 "%s", str_shell(suite->program), seed,
+                   settings_flags(suite->settings));
+    return str("%s --seed %" PRIu64, suite_command(suite, one, "run"), seed);
 }
 
-struct text *suite_seed_line(const struct suite *suite, const struct suite_case *one, uint64_t seed,
-                             const char *label, struct doc *doc)
+const char *suite_replay_command(const struct suite *suite, const struct suite_case *one)
 {
-    struct text *text = suite_command_line(label, doc);
-    suite_seed_command(suite, one, seed, text);
-    return text;
-}
-
-void suite_add_replay_command(const struct suite *suite, const struct suite_case *one,
-                              struct text *text)
-{
-    static const char *const commands[] = {"run", "sweep", "baseline check"};
     const struct suite_failure *failure = one->failure_count ? &one->failures[0] : NULL;
+    uint32_t harms = one->unexpected ? one->unexpected : one->harms;
     if (one->left_out) /* nothing ran */
-        return;
-    if (failure && failure->source == SUITE_OF_RUNS) {
-        suite_seed_command(suite, one, failure->seed, text);
-        return;
-    }
-    enum suite_source source = failure ? failure->source
-                               : one->kind == SUITE_VETOED || one->kind == SUITE_UPGRADED
-                                   ? SUITE_OF_BASELINE
-                                   : SUITE_OF_RUNS;
-    suite_command(suite, one, commands[source], text);
-    if (source == SUITE_OF_RUNS && one->harms)
-        text_add(text, " --seed %" PRIu64,
-                 one->harm[harms_most_serious(one->unexpected ? one->unexpected : one->harms,
-                                              one->outweighed)]
-                     .seed);
+        return "";
+    if (failure && failure->source == SUITE_OF_RUNS)
+        return suite_seed_command(suite, one, failure->seed);
+    if (failure && failure->source == SUITE_OF_SWEEP)
+        return suite_command(suite, one, "sweep");
+    if (failure || one->kind == SUITE_VETOED || one->kind == SUITE_UPGRADED)
+        return suite_command(suite, one, "baseline check");
+    if (!harms)
+        return suite_command(suite, one, "run");
+    return suite_seed_command(suite, one,
+                              one->harm[harms_most_serious(harms, one->outweighed)].seed);
 }
 
 static const char *name_of(const struct suite_failure *failure)
@@ -91,92 +71,57 @@ const char *suite_outcome_name(const struct suite_case *one)
     return one->kind == SUITE_HARM ? suite_failure_key(one) : suite_kind_name(one->kind);
 }
 
-void suite_describe_harms(const struct suite_case *one, struct text *text)
+const char *suite_describe_harms(const struct suite_case *one)
 {
-    const char *gap = "";
-    for (uint32_t left = one->harms; left; gap = "; ")
-        text_add(text, "%s%s", gap,
-                 one->harm[harms_pop_most_serious(&left, one->outweighed)].words);
+    struct strs harms = {0};
+    for (uint32_t left = one->harms; left;)
+        strs_add(&harms, one->harm[harms_pop_most_serious(&left, one->outweighed)].words);
+    return strs_join(harms, "; ");
 }
 
-/* What was read from each settings file, and which of its settings were not used. */
-static void add_deployed(const struct suite *suite, const char *before, struct text *text)
+static void add_once(struct strs *sentences, const char *sentence)
 {
-    for (uint32_t i = 0; i < suite->count; i++) {
-        const char *deployed = suite->cases[i].refusal ? NULL : suite->cases[i].scenario.deployed;
-        if (deployed && !strstr(text_of(text), deployed))
-            text_add(text, "%sUsing settings from %s.", text->count ? " " : before, deployed);
-    }
+    for (size_t i = 0; i < sentences->count; i++)
+        if (strstr(sentences->items[i], sentence))
+            return;
+    strs_add(sentences, sentence);
 }
 
-static void add_declared_timeouts(const struct suite *suite, const char *before, struct text *text)
-{
-    for (uint32_t i = 0; i < suite->count; i++) {
-        struct text note = {0};
-        text_add(&note, "%s", settings_declared_timeouts(&suite->cases[i].scenario));
-        if (!strstr(text_of(text), text_of(&note)))
-            text_add(text, "%s%s", text->count ? " " : before, text_of(&note));
-        text_close(&note);
-    }
-}
-
-void suite_describe_ignored(const struct suite *suite, const char *before, struct text *text)
+const char *suite_describe_ignored(const struct suite *suite)
 {
     struct ignored_options all = {.bits = {0}};
-    struct text names = {0};
-    for (uint32_t i = 0; i < suite->count; i++)
+    struct strs timeouts = {0}, deployed = {0};
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct scenario *scenario = &suite->cases[i].scenario;
         for (size_t option = 0; option < option_count(); option++)
-            if (ignored_options_have(&suite->cases[i].scenario.ignored, option))
+            if (ignored_options_have(&scenario->ignored, option))
                 ignored_options_add(&all, option);
-    text_add(&names, "%s", ignored_options_text(&all, ""));
-    if (names.count > 0)
-        text_add(text, "%sThese options were not tested, because the library ignores them: %s.",
-                 before, text_of(&names));
-    text_close(&names);
-    add_declared_timeouts(suite, before, text);
-    add_deployed(suite, before, text);
+        add_once(&timeouts, settings_declared_timeouts(scenario));
+        if (!suite->cases[i].refusal && scenario->deployed)
+            add_once(&deployed, str("Using settings from %s.", scenario->deployed));
+    }
+    const char *names = ignored_options_text(&all, "");
+    return SENTENCES(
+        IF(*names, "These options were not tested, because the library ignores them: %s.", names),
+        strs_join(timeouts, " "), strs_join(deployed, " "));
 }
 
-/* Returns true if any scenario was left out by --only or --skip. */
-static bool add_deselected(const struct suite *suite, const char *before, struct text *text)
+/* Names the scenarios that were left out by --only or --skip. */
+static const char *describe_deselected(const struct suite *suite)
 {
     enum { NAMES_MAX = 20 };
+    struct strs names = {0};
     uint32_t count = 0;
-    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++) {
-        if (!one->deselected || ++count > NAMES_MAX)
-            continue;
-        text_add(text, "%s%s", count > 1 ? "" : before, count > 1 ? ", " : "Skipped on request: ");
-        text_escape(text, path_basename(one->scenario.file));
-    }
-    if (count > NAMES_MAX)
-        text_add(text, " and %u more, which -v lists", count - NAMES_MAX);
-    text_add(text, "%s", count ? "." : "");
-    return count > 0;
+    for (uint32_t i = 0; i < suite->count; i++)
+        if (suite->cases[i].deselected && ++count <= NAMES_MAX)
+            strs_add(&names, str_escaped(path_basename(suite->cases[i].scenario.file)));
+    return IF(count, "Skipped on request: %s%s.", strs_join(names, ", "),
+              IF(count > NAMES_MAX, " and %u more, which -v lists", count - NAMES_MAX));
 }
 
-const char *suite_describe_scope(const struct suite *suite, const char *before)
+static const char *describe_quick(const struct suite *suite)
 {
-    struct text *text = &(struct text){0};
     uint32_t sweeps = 0, baselines = 0;
-    if (add_deselected(suite, before, text))
-        before = " ";
-    for (size_t i = 0; i < suite->found_by_name.count; i++, before = " ") {
-        const char *path = suite->found_by_name.items[i];
-        text_add(text, "%sTested %s", before, scenario_is_shipped(path) ? "raftsim's own " : "");
-        text_escape(text, path);
-        text_add(text, ".");
-    }
-    for (uint32_t i = 0; i < suite->count; i++)
-        if (suite->cases[i].swarm && suite->cases[i].scenario.objectives.count) {
-            text_add(text, "%sObjectives were not checked in the swarm.", before);
-            before = " ";
-        }
-    uint64_t added = 0;
-    for (uint32_t i = 0; i < suite->count; i++)
-        added += suite->cases[i].added_seeds;
-    if (added)
-        text_add(text, "%sAdded %s where a change or an objective was too close to call.", before,
-                 short_counted(added, "seed").text);
     for (uint32_t i = 0; suite->quick && i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[i];
         if (one->refusal)
@@ -185,13 +130,39 @@ const char *suite_describe_scope(const struct suite *suite, const char *before)
                   one->scenario.objectives.count > 0;
         baselines += !one->swarm && baseline_exists(one->scenario.file);
     }
-    if (sweeps || baselines)
-        text_add(text, "%sBecause of --quick, raftsim skipped ", before);
-    if (sweeps)
-        text_add(text, "%s%s", short_counted(sweeps, "sweep").text, baselines ? " and " : ".");
-    if (baselines)
-        text_add(text, "%s.", short_counted(baselines, "baseline").text);
-    return str_take(text);
+    struct strs skipped = STRS(sweeps ? str_counted(sweeps, "sweep") : "",
+                               baselines ? str_counted(baselines, "baseline") : "");
+    return IF(skipped.count, "Because of --quick, raftsim skipped %s.", strs_and(skipped));
+}
+
+const char *suite_describe_scope(const struct suite *suite)
+{
+    struct strs tested = {0};
+    uint64_t added = 0;
+    for (size_t i = 0; i < suite->found_by_name.count; i++) {
+        const char *path = suite->found_by_name.items[i];
+        strs_add(&tested, str("Tested %s%s.", IF(scenario_is_shipped(path), "raftsim's own "),
+                              str_escaped(path)));
+    }
+    for (uint32_t i = 0; i < suite->count; i++) {
+        added += suite->cases[i].added_seeds;
+        if (suite->cases[i].swarm && suite->cases[i].scenario.objectives.count)
+            strs_add(&tested, "Objectives were not checked in the swarm.");
+    }
+    return SENTENCES(describe_deselected(suite), strs_join(tested, " "),
+                     IF(added, "Added %s where a change or an objective was too close to call.",
+                        str_counted(added, "seed")),
+                     describe_quick(suite));
+}
+
+struct strs suite_describe_accepted(const struct suite *suite)
+{
+    struct strs sentences = {0};
+    for (size_t i = 0; i < suite->accepted_count; i++)
+        strs_add(&sentences,
+                 str("The accepted rule %s was violated in %s.", suite->accepted[i].rule,
+                     str_counted(suite->accepted[i].runs, "run")));
+    return sentences;
 }
 
 const char *suite_plain_name(const struct suite_case *one)
@@ -201,7 +172,7 @@ const char *suite_plain_name(const struct suite_case *one)
 
 const char *suite_name(const struct suite_case *one)
 {
-    return one->qualified.count ? text_of(&one->qualified) : suite_plain_name(one);
+    return one->qualified ? one->qualified : suite_plain_name(one);
 }
 
 const char *suite_failure_key(const struct suite_case *one)
@@ -215,50 +186,37 @@ uint32_t suite_failure_line(const struct suite_case *one)
     return line ? line : 1;
 }
 
-static void add_seeds(const struct suite_case *one, const struct suite_failure *failure,
-                      struct text *text)
+static const char *failed_seeds(const struct suite_case *one, const struct suite_failure *failure)
 {
-    if (failure->source == SUITE_OF_BASELINE && failure->runs > 0)
-        text_add(text, "%s", short_counted(failure->runs, "seed").text);
-    else if (failure->source == SUITE_OF_BASELINE)
-        text_add(text, "baseline");
-    else if (failure->source == SUITE_OF_SWEEP)
-        text_add(text, "%s", short_counted(one->seeds, "seed").text);
-    else if (failure->runs > 0)
-        text_add(text, "%s of %s", short_count(failure->runs).text,
-                 short_counted(one->seeds, "seed").text);
-    else
-        text_add(text, "seed %" PRIu64, failure->seed);
+    if (failure->source == SUITE_OF_BASELINE)
+        return failure->runs ? str_counted(failure->runs, "seed") : "baseline";
+    if (failure->source == SUITE_OF_SWEEP)
+        return str_counted(one->seeds, "seed");
+    if (failure->runs)
+        return str("%s of %s", str_count(failure->runs), str_counted(one->seeds, "seed"));
+    return str("seed %" PRIu64, failure->seed);
 }
 
-void suite_describe_seeds(const struct suite_case *one, struct text *text)
+const char *suite_describe_seeds(const struct suite_case *one)
 {
     if (one->refusal)
-        return;
-    if (one->failure_count > 0) {
-        add_seeds(one, &one->failures[0], text);
-        text_add(text, "%s", one->sweep_dropped ? ", sweep skipped" : "");
-        return;
-    }
-    if (one->seeds > 0)
-        text_add(text, "%s", short_counted(one->seeds, "seed").text);
-    else
-        text_add(text, "seed %" PRIu64, one->scenario.seed);
-    text_add(text, "%s", one->has_baseline ? ", baseline" : "");
+        return "";
+    if (one->failure_count)
+        return JOIN(", ", failed_seeds(one, one->failures),
+                    IF(one->sweep_dropped, "sweep skipped"));
+    const char *seeds =
+        one->seeds ? str_counted(one->seeds, "seed") : str("seed %" PRIu64, one->scenario.seed);
+    return JOIN(", ", seeds, IF(one->has_baseline, "baseline"));
 }
 
 /* The headline names the most serious failure; this one came with it. */
-static void add_heading(const struct suite_case *one, const struct suite_failure *failure,
-                        struct text *text)
+static const char *heading_of(const struct suite_case *one, const struct suite_failure *failure)
 {
-    if (failure->source == SUITE_OF_SWEEP) {
-        text_add(text, "    Checks over all seeds (%s):\n", name_of(failure));
-        return;
-    }
-    text_add(text, "    Another failure (%s) on ", name_of(failure));
-    text_add(text, "%s", failure->source == SUITE_OF_BASELINE && !failure->runs ? "the " : "");
-    add_seeds(one, failure, text);
-    text_add(text, ":\n");
+    if (failure->source == SUITE_OF_SWEEP)
+        return str("Checks over all seeds (%s)", name_of(failure));
+    return str("Another failure (%s) on %s%s", name_of(failure),
+               IF(failure->source == SUITE_OF_BASELINE && !failure->runs, "the "),
+               failed_seeds(one, failure));
 }
 
 /* Harms that one seed shows share its command. */
@@ -266,9 +224,9 @@ static void write_replays(const struct suite *suite, const struct suite_case *on
 {
     for (uint32_t left = one->harms; left;) {
         const struct suite_harm *harm = &one->harm[harms_pop_most_serious(&left, one->outweighed)];
-        text_add(doc_paragraph(doc, "", 4), "%s", harm->words);
+        DOC_SAY(doc, harm->words, .indent = 4);
         if (!left || one->harm[harms_most_serious(left, one->outweighed)].seed != harm->seed)
-            suite_seed_line(suite, one, harm->seed, "again", doc);
+            suite_command_line("again", suite_seed_command(suite, one, harm->seed), doc);
     }
 }
 
@@ -278,43 +236,29 @@ static void write_harm_list(const struct suite_case *one, struct doc *doc)
     const char *label = "    harms";
     uint32_t named = one->kind == SUITE_SAFETY || one->kind == SUITE_LIBRARY ? HARM_BIT(safety) : 0;
     for (uint32_t left = one->harms & ~named; left; label = "")
-        text_add(doc_paragraph(doc, label, 11), "%s",
-                 one->harm[harms_pop_most_serious(&left, one->outweighed)].words);
+        DOC_SAY(doc, one->harm[harms_pop_most_serious(&left, one->outweighed)].words,
+                .label = label, .indent = 11);
 }
 
 /* A failure has commands of its own. That of a single strict run also names its harms. */
-static void add_harms(const struct suite *suite, const struct suite_case *one, struct text *text)
+static void write_harms(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
-    struct doc doc = {.columns = COLUMNS_USUAL};
     if (one->failure_count == 0)
-        write_replays(suite, one, &doc);
+        write_replays(suite, one, doc);
     else if (one->kind != SUITE_HARM || one->seeds > 0)
-        write_harm_list(one, &doc);
-    char *lines = doc_take(&doc);
-    text_add(text, "%s", lines);
-    free(lines);
-}
-
-static void add_baseline_warnings(const struct suite_case *one, struct text *text)
-{
-    struct doc doc = {.columns = COLUMNS_USUAL};
-    text_add(doc_paragraph(&doc, "", 4), "%s", text_of(&one->veto));
-    text_add(doc_paragraph(&doc, "", 4), "%s", text_of(&one->upgrade));
-    char *lines = doc_take(&doc);
-    text_add(text, "%s", lines);
-    free(lines);
+        write_harm_list(one, doc);
 }
 
 /* Names the first failing seeds, which no other command lists. The printed commands replay the
  * first. */
-static void add_schedules(const struct suite_failure *failure, struct text *text)
+static void write_schedules(const struct suite_failure *failure, struct doc *doc)
 {
-    uint64_t kept = min_u64(failure->runs, SUITE_SEEDS_KEPT);
-    for (uint64_t i = 0; i < kept; i++)
-        text_add(text, "%s%" PRIu64, i == 0 ? "    seeds  " : ", ", failure->least[i]);
-    if (failure->runs > kept)
-        text_add(text, " and %s more", short_count(failure->runs - kept).text);
-    text_add(text, "\n");
+    struct strs seeds = {0};
+    for (uint64_t i = 0; i < min_u64(failure->runs, SUITE_SEEDS_KEPT); i++)
+        strs_add(&seeds, str("%" PRIu64, failure->least[i]));
+    uint64_t more = failure->runs - seeds.count;
+    doc_print(doc, "    seeds  %s%s\n", strs_join(seeds, ", "),
+              IF(more, " and %s more", str_count(more)));
 }
 
 const struct scenario *suite_scenario_with_notes(const struct suite_case *one)
@@ -332,37 +276,48 @@ void suite_default_limits(const struct suite *suite, struct doc *doc)
     default_limits_print(limits, doc);
 }
 
-void suite_detail(const struct suite *suite, const struct suite_case *one, struct text *text)
+void suite_print_notes(const struct suite *suite, struct doc *doc)
+{
+    for (uint32_t i = 0; i < suite->count; i++)
+        notes_print(suite_scenario_with_notes(&suite->cases[i]), suite_name(&suite->cases[i]), doc);
+}
+
+static void write_failures(const struct suite_case *one, struct doc *doc)
 {
     uint32_t runs = 0, shown = one->swarm ? SWARM_FAILURES_SHOWN : FAILURES_SHOWN;
-    struct doc notes = doc_terminal();
-    objectives_write(&one->objectives, " ", &notes);
-    notes_print(suite_scenario_with_notes(one), NULL, &notes);
-    if (one->left_out)
-        text_add(doc_paragraph(&notes, "", 4), "%s", one->refusal);
-    char *lines = doc_take(&notes);
-    text_add(text, "%s", lines);
-    free(lines);
-    if (one->harms)
-        add_harms(suite, one, text);
-    if (one->veto.count || one->upgrade.count)
-        add_baseline_warnings(one, text);
-    for (const char *line = one->errors; line && *line; line += strcspn(line, "\n") + 1)
-        text_add(text, "    %.*s\n", (int)strcspn(line, "\n"), line);
-    if (one->refusal && !one->left_out && !one->errors)
-        text_add(text, "    %s\n", one->refusal);
     for (uint32_t i = 0; i < one->failure_count; i++) {
         const struct suite_failure *failure = &one->failures[i];
         if (failure->source == SUITE_OF_RUNS && runs++ >= shown)
             continue;
-        if (i > 0)
-            add_heading(one, failure, text);
-        text_add(text, "%s", failure->detail);
+        doc_print(doc, "%s%s", IF(i, "    %s:\n", heading_of(one, failure)), failure->detail);
         if (one->swarm && failure->runs > 1)
-            add_schedules(failure, text);
+            write_schedules(failure, doc);
     }
     if (runs > shown)
-        text_add(text, "    and %s of failure\n", short_counted(runs - shown, "other kind").text);
+        doc_print(doc, "    and %s of failure\n", str_counted(runs - shown, "other kind"));
+}
+
+const char *suite_detail(const struct suite *suite, const struct suite_case *one)
+{
+    struct str_scope scope = str_scope_begin();
+    struct doc doc = doc_terminal();
+    objectives_write(&one->objectives, " ", &doc);
+    notes_print(suite_scenario_with_notes(one), NULL, &doc);
+    if (one->left_out)
+        DOC_SAY(&doc, one->refusal, .indent = 4);
+    doc.columns = COLUMNS_USUAL; /* as wide as the failures, which workers have laid out */
+    write_harms(suite, one, &doc);
+    DOC_SAY(&doc, one->veto, .indent = 4);
+    DOC_SAY(&doc, one->upgrade, .indent = 4);
+    for (const char *line = one->errors; line && *line; line += strcspn(line, "\n") + 1)
+        doc_print(&doc, "    %.*s\n", (int)strcspn(line, "\n"), line);
+    if (one->refusal && !one->left_out && !one->errors)
+        doc_print(&doc, "    %s\n", one->refusal);
+    write_failures(one, &doc);
+    str_scope_end(scope);
+    const char *lines = str_take(doc_text(&doc));
+    doc_close(&doc);
+    return lines;
 }
 
 char *suite_words_of_death(const struct suite *suite, const struct suite_case *one, uint64_t seed,
@@ -370,6 +325,6 @@ char *suite_words_of_death(const struct suite *suite, const struct suite_case *o
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
     doc_print(&doc, "    raftsim crashed on seed %" PRIu64 ": %s\n", seed, why);
-    suite_seed_line(suite, one, seed, "again", &doc);
+    suite_command_line("again", suite_seed_command(suite, one, seed), &doc);
     return doc_take(&doc);
 }

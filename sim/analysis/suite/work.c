@@ -87,16 +87,13 @@ static char *words_for(const struct suite *suite, const struct suite_case *one,
     return doc_take(&doc);
 }
 
-static void add_reason(const struct run *run, enum suite_kind kind, struct text *text)
+static const char *reason_for(const struct run *run, enum suite_kind kind)
 {
-    if (kind == SUITE_CHANGED) {
-        text_add(text, "the run differs from its saved trace hash");
-        return;
-    }
-    struct judgement judgement = run_judgement(run);
-    text_add(text, "%s%s", text_of(&judgement.reason),
-             run_failure(run).loses ? ", and data was lost" : "");
-    judgement_close(&judgement);
+    if (kind == SUITE_CHANGED)
+        return "the run differs from its saved trace hash";
+    const struct judgement judgement = run_judgement(run);
+    return str("%s%s", judgement_reason(&judgement),
+               IF(run_failure(run).loses, ", and data was lost"));
 }
 
 static void watch(void *context, const struct cluster_state *cluster)
@@ -145,10 +142,8 @@ static void pack_results(struct run *run, struct bytes *result)
 static void pack_harms(const struct run *run, uint32_t harms, struct bytes *result)
 {
     for (; harms; harms &= harms - 1) {
-        struct text words = {0};
-        text_add(&words, "%s", account_harm_text(run, harms_first_in_table(harms)));
-        bytes_add(result, text_of(&words), words.count + 1);
-        text_close(&words);
+        const char *words = account_harm_text(run, harms_first_in_table(harms));
+        bytes_add(result, words, strlen(words) + 1);
     }
 }
 
@@ -186,7 +181,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
     struct suite_result head = {.own = job == one->first_job};
     uint64_t began_ns = wall_ns();
     char *detail = NULL;
-    struct text reason = {0};
+    const char *reason = "";
     now.seed = suite_seed_of(one, job);
     if (head.own) {
         head.kind = try_own(state, one, scenario, &report);
@@ -211,11 +206,10 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
             run_execute(run, scenario, now.seed, &options);
         baseline_excuse_run(one->baseline, run, now.seed);
         detail = words_for(suite, one, &report, head.kind);
-        add_reason(run, head.kind, &reason);
+        reason = reason_for(run, head.kind);
     }
     size_t head_at = result->size;
-    pack(result, &head, now.key, text_of(&reason), detail);
-    text_close(&reason);
+    pack(result, &head, now.key, reason, detail);
     if (head.own)
         pack_results(run, result);
     pack_harms(run, head.harms, result);
@@ -265,7 +259,7 @@ static void work_schedule(const struct suite *suite, struct worker_state *state,
         work_seed(suite, state, &scenario, job, result);
     } else {
         struct doc doc = {.columns = COLUMNS_USUAL};
-        text_add(doc_paragraph(&doc, "", 4), "%s", error.text);
+        DOC_SAY(&doc, error.text, .indent = 4);
         char *detail = doc_take(&doc);
         pack(result, &(struct suite_result){.kind = SUITE_REFUSED}, "", error.text, detail);
         free(detail);

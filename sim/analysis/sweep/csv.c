@@ -14,12 +14,8 @@ struct writing {
 static void write_column_titles(struct csv *csv, const char *prefix, const struct column *columns,
                                 uint32_t count, const char *suffix)
 {
-    for (uint32_t i = 0; i < count; i++) {
-        struct text title = {0};
-        text_add(&title, "%s%s%s", prefix, columns[i].name, suffix);
-        csv_write_text(csv, text_of(&title));
-        text_close(&title);
-    }
+    for (uint32_t i = 0; i < count; i++)
+        csv_write_text(csv, str("%s%s%s", prefix, columns[i].name, suffix));
 }
 
 /* Writes the header row. Metrics have the same names as in `expect`. */
@@ -41,12 +37,7 @@ static void write_header_row(struct csv *csv, const struct columns *columns)
  * file from an older raftsim version may not record all harms. */
 static void write_harms_cell(struct csv *csv, uint32_t harms, uint32_t outweighed, bool complete)
 {
-    struct text names = {0};
-    text_add(&names, "%s", harms_text(harms, outweighed));
-    if (!complete)
-        text_add(&names, "%sunknown", names.count ? " " : "");
-    csv_write_text(csv, text_of(&names));
-    text_close(&names);
+    csv_write_text(csv, JOIN(" ", harms_text(harms, outweighed), IF(!complete, "unknown")));
 }
 
 /* Writes each metric's maximum over the run's cold starts of one kind, or over its other outages.
@@ -90,8 +81,6 @@ void sweep_write_csv(const struct columns *columns, struct store *store,
                      const struct seed_range *range, FILE *out)
 {
     struct writing writing = {.csv = {.out = out}, .columns = columns};
-    struct text where = {0};
     write_header_row(&writing.csv, columns);
-    store_each_run(store, range_where(range, &where), write_run_row, &writing);
-    text_close(&where);
+    store_each_run(store, range_where(range), write_run_row, &writing);
 }

@@ -70,15 +70,12 @@ static bool are_all_harms_expected(const struct sweep *sweep)
     return sweep->runs > 0 && !sweep->harms_unknown && !sweep_unexpected_harms(sweep);
 }
 
-void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text)
+const char *sweep_runs_text(const struct sweep *sweep, uint64_t runs)
 {
     must(runs > 0 && runs <= sweep->runs);
-    if (sweep->runs == 1)
-        text_add(text, " in the only run");
-    else if (runs == sweep->runs)
-        text_add(text, " in all %s runs", short_count(runs).text);
-    else
-        text_add(text, " in %s of %s runs", short_count(runs).text, short_count(sweep->runs).text);
+    if (runs < sweep->runs)
+        return str("in %s of %s runs", str_count(runs), str_count(sweep->runs));
+    return runs == 1 ? "in the only run" : str("in all %s runs", str_count(runs));
 }
 
 bool sweep_only_library_failed(const struct sweep *sweep)
@@ -90,115 +87,85 @@ bool sweep_only_library_failed(const struct sweep *sweep)
     return runs > 0 && runs == sweep->unsafe;
 }
 
-void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text)
+const char *sweep_harm_text(const struct sweep *sweep, enum harm_id id)
 {
     /* An expected harm is marked "as expected", unless all harms are expected: then the headline
      * already says so. */
     const struct harm_runs *harm = &sweep->news[id];
-    text_add(text, "%s %s", format_runs_out_of_total(harm->runs, sweep->runs).text,
-             harm_summary_phrase(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL));
-    if (harm->unexpected == 0 && !are_all_harms_expected(sweep))
-        text_add(text, ", as expected");
-    else if (harm->unexpected > 0 && harm->unexpected < harm->runs)
-        text_add(text, " (expected in %s of them)",
-                 short_count(harm->runs - harm->unexpected).text);
+    uint64_t expected = harm->runs - harm->unexpected;
+    return str("%s %s%s", format_runs_out_of_total(harm->runs, sweep->runs).text,
+               harm_summary_phrase(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL),
+               harm->unexpected ? IF(expected, " (expected in %s of them)", str_count(expected))
+                                : IF(!are_all_harms_expected(sweep), ", as expected"));
 }
 
-/* An extra bit in a set of harms. It means that the runs were stored by an older raftsim version,
- * which did not record all harms. */
-#define UNKNOWN_HARMS (1U << HARM_COUNT)
-
-static uint32_t with_unknown_harms_bit(const struct sweep *sweep, uint32_t harms)
+/* Returns "" unless an older raftsim version stored the runs, which did not record all harms. */
+static const char *unknown_harms_text(const struct sweep *sweep)
 {
-    return sweep->harms_unknown ? harms | UNKNOWN_HARMS : harms;
-}
-
-/* Removes the most serious harm from `left`, describes it, and returns its id. Returns HARM_COUNT
- * for UNKNOWN_HARMS. */
-static enum harm_id describe_next_harm(const struct sweep *sweep, uint32_t *left, struct text *text)
-{
-    enum harm_id id = harms_pop_most_serious(left, sweep->outweighed);
-    if (id != HARM_COUNT) {
-        sweep_harm_text(sweep, id, text);
-        return id;
-    }
-    text_add(text, "%sharms are unknown", sweep_primary_harms(sweep) ? "other " : "");
-    sweep_runs_text(sweep, sweep->harms_unknown, text);
-    text_add(text,
-             " (an older raftsim did not record them; repeat the sweep with a new --store file)");
-    return id;
+    return IF(sweep->harms_unknown,
+              "%sharms are unknown %s (an older raftsim did not record them; repeat the sweep with "
+              "a new --store file)",
+              IF(sweep_primary_harms(sweep), "other "),
+              sweep_runs_text(sweep, sweep->harms_unknown));
 }
 
 void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, struct doc *doc)
 {
-    for (uint32_t left = with_unknown_harms_bit(sweep, harms); left;) {
-        struct text *text = doc_paragraph(doc, "", 0);
-        text_add(text, "%s", are_all_harms_expected(sweep) ? "As expected, " : "Also, ");
-        enum harm_id id = describe_next_harm(sweep, &left, text);
-        text_add(text, ".");
-        if (id != HARM_COUNT && !sweep->news[id].unexpected)
-            text_add(text, "%s", account_limit_text(sweep->scenario, id));
+    while (harms) {
+        enum harm_id id = harms_pop_most_serious(&harms, sweep->outweighed);
+        DOC_SAY(doc,
+                str("%s, %s.%s", are_all_harms_expected(sweep) ? "As expected" : "Also",
+                    sweep_harm_text(sweep, id),
+                    sweep->news[id].unexpected ? "" : account_limit_text(sweep->scenario, id)));
     }
+    DOC_SAY(doc, IF(sweep->harms_unknown, "Also, %s.", unknown_harms_text(sweep)));
 }
 
 const char *sweep_harms_text(const struct sweep *sweep)
 {
-    struct text *text = &(struct text){0};
-    if (sweep->runs == 0)
-        text_add(text, "there are no runs");
-    for (uint32_t left = with_unknown_harms_bit(sweep, sweep_primary_harms(sweep)); left;) {
-        describe_next_harm(sweep, &left, text);
-        text_add(text, "%s", left ? "; " : "");
-    }
-    return str_take(text);
+    struct strs harms = {0};
+    for (uint32_t left = sweep_primary_harms(sweep); left;)
+        strs_add(&harms, sweep_harm_text(sweep, harms_pop_most_serious(&left, sweep->outweighed)));
+    strs_add(&harms, unknown_harms_text(sweep));
+    return sweep->runs ? strs_join(harms, "; ") : "there are no runs";
 }
 
 const char *sweep_describe_pass_warning(const struct sweep *sweep)
 {
-    struct text *text = &(struct text){0};
     if (sweep->runs && !sweep_harms(sweep) && !sweep->harms_unknown) {
         if (objectives_amber_reason(&sweep->objectives))
-            text_add(text, "%s", objective_reason_text(deciding_objective(&sweep->objectives)));
-        else if (sweep->excused)
-            text_add(text, "%s " EXCUSED_PREDICATE,
-                     format_runs_out_of_total(sweep->excused, sweep->runs).text);
-        return str_take(text);
+            return objective_reason_text(deciding_objective(&sweep->objectives));
+        return IF(sweep->excused, "%s " EXCUSED_PREDICATE,
+                  format_runs_out_of_total(sweep->excused, sweep->runs).text);
     }
-    text_add(text, "%s", are_all_harms_expected(sweep) ? "as expected, " : "");
-    text_add(text, "%s", sweep_harms_text(sweep));
-    struct text limits = {0};
+    struct strs limits = {0};
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (sweep->news[id].runs && !sweep->news[id].unexpected)
-            text_add(&limits, "%s", account_limit_text(sweep->scenario, id));
-    text_add(text, "%s%s", limits.count ? "." : "", text_of(&limits));
-    text_close(&limits);
-    return str_take(text);
+            strs_add(&limits, account_limit_text(sweep->scenario, id));
+    return str("%s%s%s", IF(are_all_harms_expected(sweep), "as expected, "),
+               sweep_harms_text(sweep), IF(limits.count, ".%s", strs_join(limits, "")));
 }
 
 const char *sweep_describe_liveness_checks(const struct sweep *sweep)
 {
-    struct text *text = &(struct text){0};
-    if (sweep->judged + sweep->verdicts[VERDICT_DIED] == sweep->runs)
-        return str_take(text);
-    text_add(text, "%sraftsim skipped the liveness check", text->count ? " " : "");
-    sweep_runs_text(sweep, sweep->runs - sweep->judged - sweep->verdicts[VERDICT_DIED], text);
-    text_add(text, ", which ended in conditions that do not guarantee a leader.");
-    return str_take(text);
+    uint64_t skipped = sweep->runs - sweep->judged - sweep->verdicts[VERDICT_DIED];
+    return IF(skipped,
+              "raftsim skipped the liveness check %s, which ended in conditions that do not "
+              "guarantee a leader.",
+              sweep_runs_text(sweep, skipped));
 }
 
 void sweep_add_harms_to_json(cJSON *object, const struct sweep *sweep, int status)
 {
-    cJSON_AddStringToObject(object, "light", light_name(sweep_light(sweep, status)));
-    cJSON *list = cJSON_AddArrayToObject(object, "harms");
+    cJSON *harms = cJSON_CreateArray();
     for (uint32_t left = sweep_harms(sweep); left;) {
         enum harm_id id = harms_pop_most_serious(&left, sweep->outweighed);
         const struct harm_runs *harm = &sweep->harms[id];
-        cJSON *item = tree_of_harm(id, harm->unexpected == 0);
-        tree_add_count(item, "runs", harm->runs);
-        tree_add_count(item, "unexpected_runs", harm->unexpected);
-        tree_add_count(item, "seed", harm->seed);
-        cJSON_AddItemToArray(list, item);
+        ADD_ITEM(harms,
+                 ADD_KEYS(tree_of_harm(id, harm->unexpected == 0), KEY("runs", harm->runs),
+                          KEY("unexpected_runs", harm->unexpected), KEY("seed", harm->seed)));
     }
-    tree_add_count(object, "harms_unknown_runs", sweep->harms_unknown);
-    tree_add_count(object, "liveness_judged_runs", sweep->judged);
+    ADD_KEYS(object, KEY("light", light_name(sweep_light(sweep, status))), KEY("harms", harms),
+             KEY("harms_unknown_runs", sweep->harms_unknown),
+             KEY("liveness_judged_runs", sweep->judged));
 }

@@ -72,15 +72,13 @@ enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
                          const struct shards *shards, struct error *error)
 {
     struct joining joining = {.totals = totals_new(columns, &shards->range), .columns = columns};
-    struct text where = {0};
     enum join_end end = JOINED;
     for (int i = 0; i < shards->count && end == JOINED; i++)
-        end = add_shard(&joining, shards->paths[i], range_where(&shards->range, &where), error);
+        end = add_shard(&joining, shards->paths[i], range_where(&shards->range), error);
     for (size_t i = 0; i < joining.blocks.count; i++)
         free(joining.seen[i]);
     free(joining.seen);
     map_close(&joining.blocks);
-    text_close(&where);
     totals_finish(joining.totals, sweep);
     return end;
 }

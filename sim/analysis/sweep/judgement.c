@@ -5,16 +5,15 @@
 #include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
 
-void sweep_check_reason(const struct expectation_result *finding, struct text *text)
+const char *sweep_check_reason(const struct expectation_result *finding)
 {
     const char *name = finding->expectation->text;
     const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
     if (finding->runs_needed)
-        text_add(text, "the check %s %s needs %s", name, wanted,
-                 short_counted(finding->runs_needed, "run").text);
-    else
-        text_add(text, "%s%s%s; the check expects %s", name, finding->got.known ? " was " : ": ",
-                 finding->got_text, wanted);
+        return str("the check %s %s needs %s", name, wanted,
+                   str_counted(finding->runs_needed, "run"));
+    return str("%s%s%s; the check expects %s", name, finding->got.known ? " was " : ": ",
+               finding->got_text, wanted);
 }
 
 const char *sweep_failure_words(uint32_t verdict)
@@ -30,37 +29,27 @@ const char *sweep_failure_words(uint32_t verdict)
 }
 
 /* A stored run has only the name of the check that it failed. */
-static void add_failed_check(const struct scenario *scenario, const char *name, struct text *text)
+static const char *check_with_limits(const struct scenario *scenario, const char *name)
 {
-    uint32_t i = 0;
-    while (i < scenario->expect.count && strcmp(scenario->expect.items[i].text, name) != 0)
-        i++;
-    text_add(text, "the check ");
-    if (i < scenario->expect.count)
-        text_add(text, "%s", check_with_limits_text(&scenario->expect.items[i]));
-    else
-        text_add(text, "%s", name);
-    text_add(text, " failed");
+    for (uint32_t i = 0; i < scenario->expect.count; i++)
+        if (strcmp(scenario->expect.items[i].text, name) == 0)
+            return check_with_limits_text(&scenario->expect.items[i]);
+    return name;
 }
 
-static void add_group(const struct sweep *sweep, const struct failure_group *group,
-                      struct text *text)
+static const char *group_reason(const struct sweep *sweep, const struct failure_group *group)
 {
-    if (group->harm < HARM_COUNT) {
-        sweep_harm_text(sweep, group->harm, text);
-        text_add(text, "; strict mode fails on any unexpected harm");
-        return;
-    }
+    if (group->harm < HARM_COUNT)
+        return str("%s; strict mode fails on any unexpected harm",
+                   sweep_harm_text(sweep, group->harm));
     bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
+    const char *failure = sweep_failure_words(group->verdict);
     if (group->verdict == VERDICT_SAFETY)
-        text_add(text, "%s", broken_rule_text(sweep->scenario, group->rule));
+        failure = broken_rule_text(sweep->scenario, group->rule);
     else if (group->verdict == VERDICT_EXPECTATION)
-        add_failed_check(sweep->scenario, group->detail, text);
-    else
-        text_add(text, "%s", sweep_failure_words(group->verdict));
-    sweep_runs_text(sweep, group->runs, text);
-    if (own_code || group->verdict == VERDICT_UNDECIDED)
-        text_add(text, ": %s", group->detail);
+        failure = str("the check %s failed", check_with_limits(sweep->scenario, group->detail));
+    return str("%s %s%s", failure, sweep_runs_text(sweep, group->runs),
+               IF(own_code || group->verdict == VERDICT_UNDECIDED, ": %s", group->detail));
 }
 
 const struct failure_group *sweep_deciding_group(const struct sweep *sweep, int status)
@@ -87,7 +76,7 @@ static const struct expectation_result *deciding_check(const struct sweep_report
     return found;
 }
 
-static void add_failure(const struct sweep_report *report, int status, struct text *text)
+static const char *failure_reason(const struct sweep_report *report, int status)
 {
     const struct sweep *sweep = report->sweep;
     const struct failure_group *group = sweep_deciding_group(sweep, status);
@@ -99,26 +88,23 @@ static void add_failure(const struct sweep_report *report, int status, struct te
     bool needs_more_runs =
         check && check->in_doubt && objective && objective->runs_needed > check->runs_needed;
     if (missed || (!group && (!check || needs_more_runs)))
-        text_add(text, "%s", objective_reason_text(objective));
-    else if (group)
-        add_group(sweep, group, text);
-    else
-        sweep_check_reason(check, text);
+        return objective_reason_text(objective);
+    return group ? group_reason(sweep, group) : sweep_check_reason(check);
 }
 
-static void add_pass(const struct sweep *sweep, struct text *text)
+static const char *pass_reason(const struct sweep *sweep)
 {
     bool has_checks = sweep->scenario->expect.count || sweep->scenario->sweep_expect.count;
+    bool accepts = sweep->scenario->accept.count;
+    const char *runs = str_counted(sweep->runs, "run"), *reason;
     if (objectives_find(&sweep->objectives, OBJECTIVE_MET))
-        text_add(text, "%s", objective_reason_text(deciding_objective(&sweep->objectives)));
-    else if (sweep->scenario->accept.count)
-        text_add(text, "no check failed in %s", short_counted(sweep->runs, "run").text);
+        reason = objective_reason_text(deciding_objective(&sweep->objectives));
+    else if (accepts)
+        reason = str("no check failed in %s", runs);
     else
-        text_add(text, "%sno harm was found in %s", has_checks ? "every check passed, and " : "",
-                 short_counted(sweep->runs, "run").text);
-    if (sweep->scenario->accept.count)
-        text_add(text, "; accepted rules may have been violated");
-    text_add(text, "%s", unjudged_objective_text(&sweep->objectives));
+        reason = str("%sno harm was found in %s", IF(has_checks, "every check passed, and "), runs);
+    return str("%s%s%s", reason, IF(accepts, "; accepted rules may have been violated"),
+               unjudged_objective_text(&sweep->objectives));
 }
 
 struct judgement sweep_judgement(const struct sweep_report *report)
@@ -128,22 +114,13 @@ struct judgement sweep_judgement(const struct sweep_report *report)
     enum light light = sweep_light(sweep, status);
     uint64_t all = range_count(&sweep->range);
     bool whole = sweep->runs >= all && !report->signal_status;
-    struct judgement judgement = {
-        .word = judgement_word_for(report->signal_status ? report->signal_status : status,
-                                   whole ? light : LIGHT_AMBER)};
-    struct text *reason = &judgement.reason;
-    if (!whole) {
-        text_add(reason, "the sweep has only %s of %s", short_count(sweep->runs).text,
-                 short_counted(all, "run").text);
-        if (report->ended)
-            text_add(reason, " (%s)", report->ended);
-        text_add(reason, "; so far, ");
-    }
-    if (light == LIGHT_RED)
-        add_failure(report, status, reason);
-    else if (light == LIGHT_AMBER)
-        text_add(reason, "%s", sweep_describe_pass_warning(sweep));
-    else
-        add_pass(sweep, reason);
-    return judgement;
+    const char *reason = light == LIGHT_RED     ? failure_reason(report, status)
+                         : light == LIGHT_AMBER ? sweep_describe_pass_warning(sweep)
+                                                : pass_reason(sweep);
+    if (whole)
+        return judgement_of(judgement_word_for(status, light), reason);
+    return judgement_of(
+        judgement_word_for(report->signal_status ? report->signal_status : status, LIGHT_AMBER),
+        str("the sweep has only %s of %s%s; so far, %s", str_count(sweep->runs),
+            str_counted(all, "run"), IF(report->ended, " (%s)", report->ended), reason));
 }

@@ -37,38 +37,34 @@ static struct outages summarise_outages(const struct sweep *sweep)
 
 /* ---- partitions ---- */
 
-static void add_estimate(struct text *text, const char *name, struct estimate ms)
+static const char *time_text(struct estimate ms)
 {
-    text_add(
-        text, "%s %s", name,
-        result_time_text((struct result_time){ms.at.known, ms.at_least, .ms = ms.at.number}).text);
+    const struct result_time time = {ms.at.known, ms.at_least, .ms = ms.at.number};
+    return str("%s", result_time_text(time).text);
 }
 
-/* Adds the distribution, such as "p50 8.21 s, p99 9.3 s, longest 9.4 s". */
-static void add_distribution(struct text *text, const struct summary *summary)
+/* Returns the distribution, such as "p50 8.21 s, p99 9.3 s, longest 9.4 s". */
+static const char *distribution_text(const struct summary *summary)
 {
-    add_estimate(text, "p50", summary->quantiles[0]);
-    add_estimate(text, ", p99", summary->quantiles[2]);
-    add_estimate(text, ", longest", sweep_max(summary));
+    return str("p50 %s, p99 %s, longest %s", time_text(summary->quantiles[0]),
+               time_text(summary->quantiles[2]), time_text(sweep_max(summary)));
 }
 
 const char *sweep_describe_lost_records(const struct sweep *sweep)
 {
-    struct text *text = &(struct text){0};
     const struct summary *lost = sweep_find(sweep, "produce.lost");
     if (!lost || !(lost->max.number > 0))
-        return str_take(text);
+        return "";
     uint64_t records = (uint64_t)(lost->mean.number * (double)lost->count + 0.5);
-    text_add(text, "%s acknowledged record%s, up to %s per run", short_count(records).text,
-             records == 1 ? "" : "s", short_count((uint64_t)lost->max.number).text);
-    return str_take(text);
+    return str("%s, up to %s per run", str_counted(records, "acknowledged record"),
+               str_count((uint64_t)lost->max.number));
 }
 
-static void describe_partition_outages(const struct sweep *sweep, struct text *text)
+static const char *describe_partition_outages(const struct sweep *sweep)
 {
-    text_add(text, "A partition was unavailable for writes in %s of %s. Longest outage per run: ",
-             short_count(sweep->partition_outages).text, short_counted(sweep->runs, "run").text);
-    add_distribution(text, sweep_find(sweep, "partition.longest_outage_ms"));
+    return str("A partition was unavailable for writes in %s of %s. Longest outage per run: %s",
+               str_count(sweep->partition_outages), str_counted(sweep->runs, "run"),
+               distribution_text(sweep_find(sweep, "partition.longest_outage_ms")));
 }
 
 /* Returns true if the longest partition outage clearly exceeds the longest failover. Otherwise
@@ -83,21 +79,19 @@ static bool outage_outlasts_failover(const struct sweep *sweep)
 
 /* ---- followers that need a snapshot ---- */
 
-static void describe_snapshot_catch_up(const struct sweep *sweep, struct text *text)
+static const char *describe_snapshot_catch_up(const struct sweep *sweep)
 {
     const struct summary *sent = sweep_find(sweep, "snapshots.sent");
     const struct summary *behind = sweep_find(sweep, "snapshots.behind");
     const struct summary *time = sweep_find(sweep, "snapshots.catch_up_ms");
     if (!sent || !behind || !time || !(sent->max.number > 0))
-        return;
+        return "";
     uint64_t followers = (uint64_t)(behind->mean.number * (double)behind->count + 0.5);
-    if (followers)
-        text_add(text, "%s follower%s had NOT CAUGHT UP when %s ended. ",
-                 short_count(followers).text, followers == 1 ? "" : "s",
-                 followers == 1 ? "its run" : "their runs");
-    text_add(text, "Leaders sent %s per run on average. Longest catch-up per run: ",
-             short_number(sent->mean.number, 1).text);
-    add_distribution(text, time);
+    return SENTENCES(IF(followers, "%s had NOT CAUGHT UP when %s ended.",
+                        str_counted(followers, "follower"),
+                        followers == 1 ? "its run" : "their runs"),
+                     str("Leaders sent %s per run on average. Longest catch-up per run: %s",
+                         str_number(sent->mean.number, 1), distribution_text(time)));
 }
 
 /* ---- output ---- */
@@ -107,10 +101,10 @@ static void describe_snapshot_catch_up(const struct sweep *sweep, struct text *t
 static void print_outage_summary(const struct sweep *sweep, bool verbose, struct doc *doc)
 {
     enum { COLUMN = 11 };
-    text_add(doc_paragraph(doc, "LOST", COLUMN), "%s", sweep_describe_lost_records(sweep));
-    describe_snapshot_catch_up(sweep, doc_paragraph(doc, "SNAPSHOTS", COLUMN));
+    DOC_SAY(doc, sweep_describe_lost_records(sweep), .label = "LOST", .indent = COLUMN);
+    DOC_SAY(doc, describe_snapshot_catch_up(sweep), .label = "SNAPSHOTS", .indent = COLUMN);
     if (sweep->partition_outages && (verbose || outage_outlasts_failover(sweep)))
-        describe_partition_outages(sweep, doc_paragraph(doc, "OUTAGES", COLUMN));
+        DOC_SAY(doc, describe_partition_outages(sweep), .label = "OUTAGES", .indent = COLUMN);
 }
 
 void sweep_print_outages(const struct sweep *sweep, struct doc *doc)
@@ -123,27 +117,24 @@ void sweep_print_outages_briefly(const struct sweep *sweep, struct doc *doc)
     print_outage_summary(sweep, false, doc);
 }
 
-static void add_partition_outages_json(const struct sweep *sweep, cJSON *object)
+static cJSON *partition_outages_json(const struct sweep *sweep)
 {
     const struct summary *longest = sweep_find(sweep, "partition.longest_outage_ms");
     if (!longest)
-        return;
-    cJSON *item = cJSON_AddObjectToObject(object, "partition_outages");
-    tree_add_count(item, "runs", sweep->partition_outages);
-    tree_add_value(item, "median_ms", longest->quantiles[0].at);
-    tree_add_value(item, "p99_ms", longest->quantiles[2].at);
-    tree_add_value(item, "longest_ms", longest->max);
+        return NULL;
+    return OBJECT(KEY("runs", sweep->partition_outages),
+                  KEY("median_ms", tree_of_value(longest->quantiles[0].at)),
+                  KEY("p99_ms", tree_of_value(longest->quantiles[2].at)),
+                  KEY("longest_ms", tree_of_value(longest->max)));
 }
 
-void sweep_add_outages_json(const struct sweep *sweep, cJSON *object)
+cJSON *sweep_outages_json(const struct sweep *sweep)
 {
-    struct outages outages = summarise_outages(sweep);
-    add_partition_outages_json(sweep, object);
-    cJSON *item = cJSON_AddObjectToObject(object, "outages");
-    tree_add_value(item, "count", (struct value){outages.known, (double)outages.count});
-    tree_add_value(item, "not_ended", (struct value){outages.known, (double)outages.open});
-    tree_add_value(item, "median_ms", outages.median);
-    tree_add_value(item, "p99_ms", outages.p99);
-    tree_add_value(item, "longest_ms", outages.longest);
-    tree_add_value(item, "share", outages.share);
+    struct outages all = summarise_outages(sweep);
+    cJSON *of_raft = OBJECT(
+        KEY_OR_NULL(all.known, "count", all.count),
+        KEY_OR_NULL(all.known, "not_ended", (double)all.open),
+        KEY("median_ms", tree_of_value(all.median)), KEY("p99_ms", tree_of_value(all.p99)),
+        KEY("longest_ms", tree_of_value(all.longest)), KEY("share", tree_of_value(all.share)));
+    return OBJECT(KEY("partition_outages", partition_outages_json(sweep)), KEY("outages", of_raft));
 }

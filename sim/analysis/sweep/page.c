@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/default_limit.h"
 #include "sim/show/json/tree.h"
@@ -14,47 +15,38 @@
 
 const char *sweep_command(const struct sweep_report *report, const char *command)
 {
-    struct text *text = &(struct text){0};
-    text_add(text, "%s",
-             settings_command(report->settings, report->program, command, report->file));
-    return str_take(text);
+    return settings_command(report->settings, report->program, command, report->file);
 }
 
 const char *sweep_seed_command(const struct sweep_report *report, const char *command,
                                uint64_t seed)
 {
-    struct text *text = &(struct text){0};
-    text_add(text, "%s", sweep_command(report, command));
-    text_add(text, " --seed %" PRIu64, seed);
-    return str_take(text);
+    return str("%s --seed %" PRIu64, sweep_command(report, command), seed);
 }
 
 /* ---- what it is about ---- */
 
 static void print_title(const struct sweep *sweep, struct doc *doc)
 {
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "%s", scenario_title(sweep->scenario));
-    text_add(text, ", seeds %" PRIu64 "..%" PRIu64, sweep->range.first, sweep->range.last);
-    if (sweep->range.shards > 1)
-        text_add(text, ", shard %" PRIu64 " of %" PRIu64, sweep->range.shard + 1,
-                 sweep->range.shards);
+    const struct seed_range *range = &sweep->range;
+    DOC_SAY(doc, str("%s, seeds %" PRIu64 "..%" PRIu64 "%s", scenario_title(sweep->scenario),
+                     range->first, range->last,
+                     IF(range->shards > 1, ", shard %" PRIu64 " of %" PRIu64, range->shard + 1,
+                        range->shards)));
 }
 
 static void print_settings(const struct sweep *sweep, struct doc *doc)
 {
-    const struct scenario *scenario = sweep->scenario;
     doc_print(doc, "\n");
-    text_add(doc_paragraph(doc, "", 0), "%s", scenario->description);
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "%s", settings_words(scenario));
-    text_add(text, ". Tables show times in ms, with 95 %% intervals in brackets.");
+    DOC_SAY(doc, sweep->scenario->description);
+    DOC_SAY(doc, str("%s. Tables show times in ms, with 95 %% intervals in brackets.",
+                     settings_words(sweep->scenario)));
 }
 
 static void print_caveats(const struct scenario *scenario, struct doc *doc)
 {
-    text_add(doc_paragraph(doc, "", 0), "%s", early_stop_warning(scenario));
-    text_add(doc_paragraph(doc, "", 0), "%s", system_start_warning(scenario));
+    DOC_SAY(doc, early_stop_warning(scenario));
+    DOC_SAY(doc, system_start_warning(scenario));
     print_transport_warning(scenario, "", 0, doc);
 }
 
@@ -82,11 +74,8 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
         widest = max_u64(widest, news[id].runs ? strlen(harm_at(id)->name) : 0);
     for (uint32_t left = sweep_primary_harms(report->sweep); left;) {
         enum harm_id id = harms_pop_most_serious(&left, report->sweep->outweighed);
-        struct text label = {0};
-        text_add(&label, "  %s", harm_at(id)->name);
-        text_add(doc_command(doc, text_of(&label), widest + 4), "%s",
-                 sweep_seed_command(report, "run", news[id].seed));
-        text_close(&label);
+        DOC_COMMAND(doc, sweep_seed_command(report, "run", news[id].seed),
+                    .label = str("  %s", harm_at(id)->name), .indent = widest + 4);
     }
 }
 
@@ -105,7 +94,6 @@ void sweep_print_verdict(const struct sweep_report *report, struct doc *doc)
     if (status != verdict_status(VERDICT_PASS))
         sweep_print_harm_sentences(sweep, harms, doc);
     objectives_write(&sweep->objectives, NULL, doc);
-    judgement_close(&judgement);
 }
 
 /* A sweep does not count the runs that break an accepted rule, so it must not call them safe. */
@@ -147,12 +135,13 @@ enum { TERMS_COLUMN = 21 };
 static void print_terms_per_failover(const struct sweep *sweep, struct doc *doc)
 {
     const struct terms_taken *taken = &sweep->terms;
-    struct text *text = doc_paragraph(doc, "TERMS PER FAILOVER", TERMS_COLUMN);
+    struct strs counts = {0};
     for (uint32_t i = 0; i < taken->count; i++)
-        text_add(text, "%s%s took %s", i ? ", " : "", short_count(taken->rows[i].failovers).text,
-                 short_counted(taken->rows[i].terms, "term").text);
-    if (taken->more)
-        text_add(text, ", %s took more (up to %u)", short_count(taken->more).text, taken->most);
+        strs_add(&counts, str("%s took %s", str_count(taken->rows[i].failovers),
+                              str_counted(taken->rows[i].terms, "term")));
+    strs_add(&counts,
+             IF(taken->more, "%s took more (up to %u)", str_count(taken->more), taken->most));
+    DOC_SAY(doc, strs_join(counts, ", "), .label = "TERMS PER FAILOVER", .indent = TERMS_COLUMN);
 }
 
 uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure)
@@ -173,40 +162,36 @@ uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure)
 
 const char *sweep_failed_terms_text(const struct sweep *sweep)
 {
-    struct text *text = &(struct text){0};
-    size_t begin = text->count;
+    struct strs counts = {0};
     for (enum failure failure = 0; failure < FAILURE_COUNT; failure++) {
         uint64_t count = sweep_failed_terms(sweep, failure);
-        if (count)
-            text_add(text, "%s%s (%s)", text->count > begin ? ", " : "", failure_name(failure),
-                     short_count(count).text);
+        strs_add(&counts, IF(count, "%s (%s)", failure_name(failure), str_count(count)));
     }
-    if (text->count == begin)
-        text_add(text, "none");
-    return str_take(text);
+    return counts.count ? strs_join(counts, ", ") : "none";
+}
+
+/* A rate may be of any size, so its digits are grouped. */
+static const char *rate_text(double rate)
+{
+    return rate < 100 ? str_number(rate, 1) : str_count((uint64_t)(rate + 0.5));
 }
 
 /* Also when none was seen: that is what a long quiet sweep is for. */
 const char *sweep_unplanned(const struct sweep *sweep)
 {
-    struct text *text = &(struct text){0};
+    if (sweep->scenario->until_failover)
+        return "not measured, because each run stopped after its failover";
     double days = sweep->simulated_ms / 86400e3;
-    if (sweep->scenario->until_failover) {
-        text_add(text, "not measured, because each run stopped after its failover");
-        return str_take(text);
-    }
-    text_add(text, "%s in %s of simulated time", short_count(sweep->unplanned.hits).text,
-             short_span_ms(sweep->simulated_ms).text);
-    if (days > 0 && sweep->unplanned.hits == 0) {
-        text_add(text, " (below %s per day, with 95 %% confidence)",
-                 sweep_rate(count_below(0) / days).text);
-    } else if (days > 0) {
-        struct confidence interval = hit_total_interval(&sweep->unplanned);
-        text_add(text, ", or %s per day", sweep_rate((double)sweep->unplanned.hits / days).text);
-        text_add(text, " [%s,", sweep_rate(interval.low / days).text);
-        text_add(text, " %s]", sweep_rate(interval.high / days).text);
-    }
-    return str_take(text);
+    const char *seen = str("%s in %s of simulated time", str_count(sweep->unplanned.hits),
+                           str_span_ms(sweep->simulated_ms));
+    if (days <= 0)
+        return seen;
+    if (sweep->unplanned.hits == 0)
+        return str("%s (below %s per day, with 95 %% confidence)", seen,
+                   rate_text(count_below(0) / days));
+    struct confidence interval = hit_total_interval(&sweep->unplanned);
+    return str("%s, or %s per day [%s, %s]", seen, rate_text((double)sweep->unplanned.hits / days),
+               rate_text(interval.low / days), rate_text(interval.high / days));
 }
 
 /* ---- what was expected ---- */
@@ -232,39 +217,33 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc)
 
 const char *sweep_group_text(const struct failure_group *group)
 {
-    struct text *text = &(struct text){0};
-    if (group->rule)
-        text_add(text, ": %s", group->rule);
     if (group->harm < HARM_COUNT)
-        text_add(text, ": %s (an unexpected harm fails a strict run)", harm_at(group->harm)->title);
-    return str_take(text);
+        return str(": %s (an unexpected harm fails a strict run)", harm_at(group->harm)->title);
+    return IF(group->rule, ": %s", group->rule);
+}
+
+static const char *failure_sentence(const struct failure_group *group)
+{
+    bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
+    const char *failure = own_code ? "your code failed" : sweep_failure_words(group->verdict);
+    return str("%s in %s%s%s", starts_with(failure, "raftsim") ? failure : str_capital(failure),
+               str_counted(group->runs, "run"), IF(group->rule, " (%s)", group->rule),
+               group->harm == HARM_COUNT ? str(": %s", group->detail) : sweep_group_text(group));
 }
 
 static void print_failures(const struct sweep_report *report, struct doc *doc)
 {
     if (report->sweep->group_count && doc->format == DOC_JSON)
-        doc_heading(doc, "RUNS THAT DID NOT PASS");
+        DOC_SECTION(doc, "RUNS THAT DID NOT PASS");
     for (size_t i = 0; i < report->sweep->group_count; i++) {
         const struct failure_group *group = &report->sweep->groups[i];
-        struct text *text = doc_paragraph(doc, i == 0 || report->verbose ? "\n" : "", 0);
-        bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
-        text_add(text, "%s in %s",
-                 own_code ? "Your code failed" : str_capital(sweep_failure_words(group->verdict)),
-                 short_counted(group->runs, "run").text);
-        if (group->rule)
-            text_add(text, " (%s)", group->rule);
-        if (group->harm == HARM_COUNT)
-            text_add(text, ": %s", group->detail);
-        else
-            text_add(text, "%s", sweep_group_text(group));
+        DOC_SAY(doc, failure_sentence(group), .gap = i == 0 || report->verbose);
         last_output_print(group->last_output.text, doc);
-        text_add(doc_command(doc, "", 2), "%s", sweep_seed_command(report, "run", group->seed));
+        DOC_COMMAND(doc, sweep_seed_command(report, "run", group->seed), .indent = 2);
         if (group->verdict == VERDICT_SAFETY || group->verdict == VERDICT_LIVENESS)
-            text_add(doc_command(doc, "", 2), "%s",
-                     sweep_seed_command(report, "explain", group->seed));
+            DOC_COMMAND(doc, sweep_seed_command(report, "explain", group->seed), .indent = 2);
         if (report->verbose && group->verdict != VERDICT_DIED)
-            text_add(doc_command(doc, "", 2), "%s",
-                     sweep_seed_command(report, "plot", group->seed));
+            DOC_COMMAND(doc, sweep_seed_command(report, "plot", group->seed), .indent = 2);
     }
 }
 
@@ -272,24 +251,23 @@ static void print_later_rules(const struct sweep_report *report, struct doc *doc
 {
     for (size_t i = 0; i < report->sweep->later_count; i++) {
         const struct later_rule *later = &report->sweep->later[i];
-        text_add(doc_paragraph(doc, "\n", 0), "%s also broke %s after the first violation.",
-                 short_counted(later->runs, "run").text, later->rule);
-        struct text *command = doc_command(doc, "", 2);
-        text_add(command, "%s", sweep_seed_command(report, "shrink", later->seed));
-        text_add(command, " --rule ");
-        text_shell(command, later->rule);
-        text_add(command, " --out min.json");
+        DOC_SAY(doc,
+                str("%s also broke %s after the first violation.", str_counted(later->runs, "run"),
+                    later->rule),
+                .gap = true);
+        const char *shrink = sweep_seed_command(report, "shrink", later->seed);
+        DOC_COMMAND(doc, str("%s --rule %s --out min.json", shrink, str_shell(later->rule)),
+                    .indent = 2);
     }
 }
 
-void sweep_worst_text(const struct worst *worst, struct text *text)
+const char *sweep_worst_text(const struct worst *worst)
 {
-    text_add(text, "%s%s", worst->open ? "at least " : "", short_span_ms(worst->ms).text);
+    const char *time = str("%s%s", IF(worst->open, "at least "), str_span_ms(worst->ms));
     if (worst->of_partition)
-        text_add(text, " of partition outage or %s wait",
-                 worst->with_consumers ? "client" : "producer");
-    else if (!worst->open)
-        text_add(text, ", %u term%s", worst->terms, worst->terms == 1 ? "" : "s");
+        return str("%s of partition outage or %s wait", time,
+                   worst->with_consumers ? "client" : "producer");
+    return worst->open ? time : str("%s, %s", time, str_counted(worst->terms, "term"));
 }
 
 static void print_worst(const struct sweep_report *report, struct doc *doc)
@@ -299,7 +277,7 @@ static void print_worst(const struct sweep_report *report, struct doc *doc)
     if (missed && missed->has_seed) {
         doc_print(doc, "\nWORST   seed %" PRIu64 "  for %s\n", missed->seed,
                   missed->objective->metric);
-        text_add(doc_command(doc, "", 8), "%s", sweep_seed_command(report, "run", missed->seed));
+        DOC_COMMAND(doc, sweep_seed_command(report, "run", missed->seed), .indent = 8);
         return;
     }
     if (sweep->worst_count == 0 || (!report->verbose && sweep->group_count))
@@ -308,32 +286,22 @@ static void print_worst(const struct sweep_report *report, struct doc *doc)
         const struct worst *worst = &sweep->worst[i];
         bool below = doc_is_narrow(doc) || worst->of_partition;
         const char *before = i == 0 ? "\nWORST   " : below ? "\n        " : "     ";
-        doc_print(doc, "%sseed %" PRIu64 "  ", before, worst->seed);
-        sweep_worst_text(worst, doc_text(doc));
+        doc_print(doc, "%sseed %" PRIu64 "  %s", before, worst->seed, sweep_worst_text(worst));
     }
     doc_print(doc, "\n");
     if (report->verbose || !sweep_harms(sweep))
-        text_add(doc_command(doc, "", 8), "%s",
-                 sweep_seed_command(report, "run", sweep->worst[0].seed));
+        DOC_COMMAND(doc, sweep_seed_command(report, "run", sweep->worst[0].seed), .indent = 8);
     if (report->verbose)
-        text_add(doc_command(doc, "", 8), "%s",
-                 sweep_seed_command(report, "plot", sweep->worst[0].seed));
+        DOC_COMMAND(doc, sweep_seed_command(report, "plot", sweep->worst[0].seed), .indent = 8);
 }
 
 static void print_foot(const struct sweep_report *report, struct doc *doc)
 {
-    struct text left = {0};
-    text_add(&left, "trace %016" PRIx64 " (same for any --jobs, --shard)", report->sweep->hash);
-    if (doc_is_narrow(doc))
-        text_add(&left, "\n");
-    else
-        text_column(&left, 54, 2);
-    text_add(&left, "%s s", short_number(report->elapsed_s, 2).text);
-    if (report->elapsed_s > 0)
-        text_add(&left, ", %s runs/s",
-                 short_count((uint64_t)((double)report->made / report->elapsed_s)).text);
-    doc_print(doc, "\n%s\n", text_of(&left));
-    text_close(&left);
+    double seconds = report->elapsed_s;
+    doc_print(
+        doc, "\ntrace %016" PRIx64 " (same for any --jobs, --shard)%s%s s%s\n", report->sweep->hash,
+        doc_is_narrow(doc) ? "\n" : "  ", str_number(seconds, 2),
+        IF(seconds > 0, ", %s runs/s", str_count((uint64_t)((double)report->made / seconds))));
 }
 
 static void print_details(const struct sweep *sweep, struct doc *doc)
@@ -342,8 +310,7 @@ static void print_details(const struct sweep *sweep, struct doc *doc)
     sweep_tables(sweep, doc);
     doc_print(doc, "\n");
     print_terms_per_failover(sweep, doc);
-    text_add(doc_paragraph(doc, "FAILED TERMS", TERMS_COLUMN), "%s",
-             sweep_failed_terms_text(sweep));
+    DOC_SAY(doc, sweep_failed_terms_text(sweep), .label = "FAILED TERMS", .indent = TERMS_COLUMN);
 }
 
 static void print_findings(const struct sweep_report *report, struct doc *doc)
@@ -374,10 +341,10 @@ static void print_findings(const struct sweep_report *report, struct doc *doc)
     if (report->verbose)
         print_details(sweep, doc);
     else
-        text_add(doc_paragraph(doc, "", 0), "%s", settings_caveat(sweep->scenario));
+        DOC_SAY(doc, settings_caveat(sweep->scenario));
     if (report->verbose || sweep->unplanned.hits || !results_main_failover(&sweep->results))
-        text_add(doc_paragraph(doc, "UNPLANNED ELECTIONS", TERMS_COLUMN), "%s",
-                 sweep_unplanned(sweep));
+        DOC_SAY(doc, sweep_unplanned(sweep), .label = "UNPLANNED ELECTIONS",
+                .indent = TERMS_COLUMN);
     if (!report->verbose)
         sweep_main_table(sweep, doc);
     sweep_expected(report, doc);
@@ -440,7 +407,7 @@ int sweep_print(const struct sweep *sweep, struct sweep_report report, enum swee
     }
     if (sweep->lacking_starts && format != SWEEP_CSV)
         fprintf(stderr, "note: partition[start] is left out: a report stored %s without it\n",
-                short_counted(sweep->lacking_starts, "run").text);
+                str_counted(sweep->lacking_starts, "run"));
     int status = sweep_status(sweep, findings, report.finding_count);
     free(findings);
     return status;

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "sim/analysis/sweep/sweep.h"
+#include "sim/show/grid.h"
 #include "sim/show/judgement.h"
 
 struct sweep_report {
@@ -38,11 +39,11 @@ const char *sweep_seed_command(const struct sweep_report *report, const char *co
 void sweep_print_verdict(const struct sweep_report *report, struct doc *doc);
 /* For each harm that is no mere consequence of another, the command that replays a run with it. */
 void sweep_harm_commands(const struct sweep_report *report, struct doc *doc);
-/* Adds the rule or the harm that the runs of a group share, after ": "; or nothing. */
+/* Returns the rule or the harm that the runs of a group share, after ": "; or nothing. */
 const char *sweep_group_text(const struct failure_group *group);
 
 /* "3.1 s, 2 terms" or "at least 25 s". */
-void sweep_worst_text(const struct worst *worst, struct text *text);
+const char *sweep_worst_text(const struct worst *worst);
 /* Terms of all runs that elected nobody, for that reason. */
 uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure);
 /* "split vote (12), lease (3)", or "none". */
@@ -62,14 +63,13 @@ void sweep_write_csv(const struct columns *columns, struct store *store,
 
 /* ---- judgement.c ---- */
 
-/* The caller closes the judgement. */
 struct judgement sweep_judgement(const struct sweep_report *report);
 /* Names the failure of a run with this verdict, such as "liveness was violated". */
 const char *sweep_failure_words(uint32_t verdict);
 /* Returns the first group of runs that failed with this exit status, or NULL. */
 const struct failure_group *sweep_deciding_group(const struct sweep *sweep, int status);
-/* Adds why a check failed or is undecided, with its value and its limit. */
-void sweep_check_reason(const struct expectation_result *finding, struct text *text);
+/* Returns why a check failed or is undecided, with its value and its limit. */
+const char *sweep_check_reason(const struct expectation_result *finding);
 
 /* ---- tables.c: parts of the page ---- */
 
@@ -83,7 +83,7 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
 /* What operators of partitions watch, one value a run, unless it was 0 in all runs. */
 void sweep_watched_table(const struct sweep *sweep, struct doc *doc);
 /* A cell with the estimate, and its interval if it has one. */
-void sweep_cell(struct estimate estimate, struct doc *doc);
+struct grid_cell sweep_grid_cell(struct estimate estimate, const struct doc *doc);
 /* The summary of a phase ("detect_ms") of a group of episodes; NULL: there is none. */
 const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase);
 /* A quantile as every page shows it: p99.9 only where the samples bound it, and no interval for
@@ -92,16 +92,15 @@ struct estimate sweep_quantile(const struct summary *summary, size_t which);
 struct estimate sweep_max(const struct summary *summary);
 /* "1,083", "6.4": three digits and no more than one decimal. */
 struct short_text sweep_number(double number);
-/* The same of a rate, in groups of digits: it may be of any size. */
-struct short_text sweep_rate(double number);
 
 /* Prints what the three main results omit: lost records, snapshot catch-up, and the times in which
  * partitions could not acknowledge writes, even with a leader. */
 void sweep_print_outages(const struct sweep *sweep, struct doc *doc);
 /* The same without outages that the failover accounts for. */
 void sweep_print_outages_briefly(const struct sweep *sweep, struct doc *doc);
-/* Adds "7,960 acknowledged records, up to 240 per run", if any were lost. */
+/* Returns "7,960 acknowledged records, up to 240 per run", if any were lost. */
 const char *sweep_describe_lost_records(const struct sweep *sweep);
-void sweep_add_outages_json(const struct sweep *sweep, cJSON *object);
+/* Returns an object with "outages", and with "partition_outages" if there are partitions. */
+cJSON *sweep_outages_json(const struct sweep *sweep);
 
 #endif

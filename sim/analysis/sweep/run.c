@@ -108,18 +108,15 @@ bool sweep_can_run(const struct seed_range *range, struct error *error)
            refuse(error,
                   "at most %s seeds can run at a time" TERMINAL_HINT(
                       "; split them with raftsim sweep --shard"),
-                  short_count(BATCH_SEEDS_MAX).text);
+                  str_count(BATCH_SEEDS_MAX));
 }
 
 static bool has_all(struct store *store, const struct seed_range *range)
 {
-    struct text where = {0};
-    sqlite3_stmt *row =
-        store_prepare(store, "SELECT count(*) FROM run %s", range_where(range, &where));
+    sqlite3_stmt *row = store_prepare(store, "SELECT count(*) FROM run %s", range_where(range));
     bool all =
         store_step(store, row) && (uint64_t)sqlite3_column_int64(row, 0) == range_count(range);
     sqlite3_finalize(row);
-    text_close(&where);
     return all;
 }
 

@@ -11,14 +11,11 @@ uint64_t range_count(const struct seed_range *range)
     return span < range->shard ? 0 : (span - range->shard) / range->shards + 1;
 }
 
-const char *range_where(const struct seed_range *range, struct text *text)
+const char *range_where(const struct seed_range *range)
 {
-    text_clear(text);
-    text_add(text, "WHERE seed BETWEEN %" PRIu64 " AND %" PRIu64, range->first, range->last);
-    if (range->shards > 1)
-        text_add(text, " AND (seed - %" PRIu64 ") %% %" PRIu64 " = %" PRIu64, range->first,
-                 range->shards, range->shard);
-    return text_of(text);
+    return str("WHERE seed BETWEEN %" PRIu64 " AND %" PRIu64 "%s", range->first, range->last,
+               IF(range->shards > 1, " AND (seed - %" PRIu64 ") %% %" PRIu64 " = %" PRIu64,
+                  range->first, range->shards, range->shard));
 }
 
 bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store *store,
@@ -149,7 +146,7 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number,
             doubt(finding);
         if (finding->held && needed) {
             snprintf(finding->got_text, sizeof finding->got_text, "- (needs %.20s runs)",
-                     short_count(needed).text);
+                     str_count(needed));
             finding->runs_needed = needed;
             doubt(finding);
         } else if (!finding->held && sweep->cut_off &&

@@ -20,7 +20,7 @@ struct seed_range {
 /* How many seeds that is. */
 uint64_t range_count(const struct seed_range *range);
 /* "WHERE seed BETWEEN .." of them: a store may have the runs of other shards too. */
-const char *range_where(const struct seed_range *range, struct text *text);
+const char *range_where(const struct seed_range *range);
 
 /* A quantile with its distribution-free 95 % interval. */
 struct estimate {
@@ -180,24 +180,23 @@ const char *sweep_describe_passed_runs(const struct sweep *sweep);
 const char *sweep_describe_failed_runs(const struct sweep *sweep);
 /* The colour of a sweep with that exit status. Without runs, or with unknown harms, it is amber. */
 enum light sweep_light(const struct sweep *sweep, int status);
-/* Appends why the sweep passes only with a warning (amber): its harms, or else an objective that is
+/* Returns why the sweep passes only with a warning (amber): its harms, or else an objective that is
  * undecided or has a value outside its limit. */
 const char *sweep_describe_pass_warning(const struct sweep *sweep);
 /* Returns true if the sweep has unsafe runs, and in each of them the user's library failed, such as
  * by crashing, before any safety rule was broken. */
 bool sweep_only_library_failed(const struct sweep *sweep);
-/* Adds "term churn in 3 of 40 runs" for one of sweep->news. */
-void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text);
-/* Adds sweep_harm_text for each of the sweep's harms, if any, most serious first and separated by
- * semicolons. Also says what an older results file lacks. */
+/* Returns "term churn in 3 of 40 runs" for one of sweep->news. */
+const char *sweep_harm_text(const struct sweep *sweep, enum harm_id id);
+/* Returns sweep_harm_text for each of the sweep's harms, if any, most serious first and separated
+ * by semicolons. Also says what an older results file lacks. */
 const char *sweep_harms_text(const struct sweep *sweep);
 /* Prints sweep_harm_text for each of `harms`, most serious first, as a sentence on its own line. */
 void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, struct doc *doc);
-/* Adds a sentence on the runs that recovered only after their end, and one on the runs whose
- * liveness check was skipped, if there are such runs. */
+/* Returns a sentence on the runs whose liveness check was skipped, if there are such runs. */
 const char *sweep_describe_liveness_checks(const struct sweep *sweep);
-/* Adds " in 3 of 40 runs" or " in all 40 runs". */
-void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text);
+/* Returns "in 3 of 40 runs" or "in all 40 runs". */
+const char *sweep_runs_text(const struct sweep *sweep, uint64_t runs);
 /* Adds "light", "harms", "harms_unknown_runs" and "liveness_judged_runs" to a JSON object. */
 void sweep_add_harms_to_json(cJSON *object, const struct sweep *sweep, int status);
 

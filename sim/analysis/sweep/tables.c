@@ -1,6 +1,4 @@
-#include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "sim/analysis/sweep/page.h"
@@ -16,21 +14,17 @@ struct short_text sweep_number(double number)
     return short_number(number, fabs(number) < 100 ? 1 : 0);
 }
 
-struct short_text sweep_rate(double number)
-{
-    return number < 100 ? sweep_number(number) : short_count((uint64_t)(number + 0.5));
-}
-
-void sweep_cell(struct estimate estimate, struct doc *doc)
+struct grid_cell sweep_grid_cell(struct estimate estimate, const struct doc *doc)
 {
     const char *least = !estimate.at_least ? "" : doc->format == DOC_TEXT ? ">=" : "at least ";
-    if (estimate.at.known)
-        text_add(doc_cell(doc, least), "%s", sweep_number(estimate.at.number).text);
-    else
-        doc_cell(doc, "-");
+    struct grid_cell cell = {
+        .words =
+            estimate.at.known ? str("%s%s", least, sweep_number(estimate.at.number).text) : "-"};
     if (estimate.bounded)
-        doc_interval(doc, sweep_number(estimate.low).text,
-                     isfinite(estimate.high) ? sweep_number(estimate.high).text : "never");
+        cell.below =
+            grid_interval(doc, sweep_number(estimate.low).text,
+                          isfinite(estimate.high) ? sweep_number(estimate.high).text : "never");
+    return cell;
 }
 
 struct estimate sweep_quantile(const struct summary *summary, size_t which)
@@ -48,41 +42,31 @@ struct estimate sweep_max(const struct summary *summary)
     return (struct estimate){.at = summary->max, .at_least = summary->max_at_least};
 }
 
-/* At 80 columns an interval fits below each quantile. `first` is the title of a column before them.
- */
-static struct text *begin_quantiles(const char *first, struct doc *doc)
+/* `first` is the title of a column before the quantiles, or "". */
+static struct grid quantiles_grid(const char *first)
 {
-    enum { FIRST = 18, CELL = 13, MOST = 9 };
-    int lacking = doc_is_narrow(doc) ? COLUMNS_USUAL - (int)doc->columns : 0;
-    int cell = CELL - (lacking + QUANTILES - 1) / QUANTILES;
-    const struct doc_column columns[] = {{"", .at = 2},
-                                         {first, FIRST, .right = true},
-                                         {"p50", FIRST + cell, .right = true},
-                                         {"p90", FIRST + 2 * cell, .right = true},
-                                         {"p99", FIRST + 3 * cell, .right = true},
-                                         {"p99.9", FIRST + 4 * cell, .right = true},
-                                         {"max", FIRST + 4 * cell + MOST, .right = true},
-                                         {0}};
-    return doc_table(doc, columns);
+    const char *const titles[] = {first, "p50", "p90", "p99", "p99.9", "max"};
+    struct grid grid = {.indent = 2, .columns = {{.title = ""}}};
+    for (size_t i = 0; i < countof(titles); i++)
+        grid_add_column(&grid, (struct grid_column){titles[i], .right = true, .optional = i == 0});
+    return grid;
 }
 
 /* In text intervals cost a line, so only a total has them. */
-static void add_quantiles(const struct summary *summary, bool total, struct doc *doc)
+static void add_quantiles(struct grid *grid, const struct summary *summary, bool total,
+                          const struct doc *doc)
 {
     for (size_t i = 0; i < QUANTILES; i++) {
         struct estimate estimate = sweep_quantile(summary, i);
         estimate.bounded &= total || doc->format != DOC_TEXT;
-        sweep_cell(estimate, doc);
+        grid_add_cell(grid, sweep_grid_cell(estimate, doc));
     }
-    sweep_cell(sweep_max(summary), doc);
+    grid_add_cell(grid, sweep_grid_cell(sweep_max(summary), doc));
 }
 
 const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase)
 {
-    struct text name = {0};
-    text_add(&name, "%s.%s", group, phase);
-    const struct summary *summary = sweep_find(sweep, text_of(&name));
-    text_close(&name);
+    const struct summary *summary = sweep_find(sweep, str("%s.%s", group, phase));
     return summary && summary->count + summary->unended > 0 ? summary : NULL;
 }
 
@@ -90,9 +74,7 @@ const struct summary *sweep_phase(const struct sweep *sweep, const char *group, 
 static const struct summary *find_phase(const struct sweep *sweep, const char *group,
                                         enum phase phase)
 {
-    char name[32];
-    snprintf(name, sizeof name, "%s_ms", phase_name(phase));
-    const struct summary *summary = sweep_phase(sweep, group, name);
+    const struct summary *summary = sweep_phase(sweep, group, str("%s_ms", phase_name(phase)));
     bool none = summary && summary->max.known && summary->max.number <= 0;
     return phase == PHASE_NO_QUORUM && none ? NULL : summary;
 }
@@ -101,17 +83,15 @@ static const struct summary *find_phase(const struct sweep *sweep, const char *g
 static void print_means(const struct sweep *sweep, const char *group, const struct summary *total,
                         struct doc *doc)
 {
-    struct text text = {0};
-    text_add(&text, "  Mean:");
+    struct strs means = {0};
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
         const struct summary *summary = find_phase(sweep, group, phase);
         if (summary && summary->mean.known)
-            text_add(&text, "%s %s %s", text.count > 7 ? " +" : "",
-                     short_number(summary->mean.number, 0).text, phase_words(phase));
+            strs_add(&means, str("%s %s", str_number(summary->mean.number, 0), phase_words(phase)));
     }
     if (total->mean.known)
-        doc_print(doc, "%s = %s\n", text_of(&text), short_number(total->mean.number, 0).text);
-    text_close(&text);
+        doc_print(doc, "  Mean: %s = %s\n", strs_join(means, " + "),
+                  str_number(total->mean.number, 0));
 }
 
 /* What the slowest hundredth had in common: where its time went. */
@@ -120,15 +100,14 @@ static void print_slowest(const struct summary *total, struct doc *doc)
     enum { FEWEST = 500 };
     if (total->count < FEWEST || !total->quantiles[2].at.known)
         return;
-    struct text words = {0};
+    struct strs means = {0};
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
         struct value mean = total->slowest[phase];
         if (phase != PHASE_NO_QUORUM || mean.number > 0)
-            text_add(&words, "%s %s %s", words.count ? "," : "", phase_words(phase),
-                     mean.known ? short_number(mean.number, 0).text : "-");
+            strs_add(&means, str("%s %s", phase_words(phase),
+                                 mean.known ? str_number(mean.number, 0) : "-"));
     }
-    doc_print(doc, "  Mean of the slowest 1 %%:%s\n", text_of(&words));
-    text_close(&words);
+    doc_print(doc, "  Mean of the slowest 1 %%: %s\n", strs_join(means, ", "));
 }
 
 /* A share that is small is printed as a count. */
@@ -136,7 +115,7 @@ static void print_share(struct doc *doc, uint64_t runs, uint64_t all)
 {
     double percent = 100.0 * (double)runs / (double)all;
     if (runs > 0 && percent < 0.95)
-        doc_print(doc, "%6s run%s\n", short_count(runs).text, runs == 1 ? "" : "s");
+        doc_print(doc, "%6s run%s\n", str_count(runs), runs == 1 ? "" : "s");
     else
         doc_print(doc, "%6.1f %%\n", percent);
 }
@@ -157,8 +136,8 @@ static void print_histogram(const struct summary *summary, struct doc *doc)
         double from = summary->bin_from + (double)bin * summary->bin_step;
         bool last = bin + 1 == BINS;
         int length = (int)(summary->bins[bin] * room / widest);
-        doc_print(doc, "  %6s-%-6s  %-*.*s ", short_number(from, 3).text,
-                  last ? "" : short_number(from + summary->bin_step, 3).text, (int)room, length,
+        doc_print(doc, "  %6s-%-6s  %-*.*s ", str_number(from, 3),
+                  last ? "" : str_number(from + summary->bin_step, 3), (int)room, length,
                   summary->bins[bin] && !length ? "." : bar);
         print_share(doc, summary->bins[bin], summary->count);
         left -= summary->bins[bin];
@@ -166,8 +145,7 @@ static void print_histogram(const struct summary *summary, struct doc *doc)
 }
 
 /* Why the table has another n than the line "Failover" has for the same cause. */
-static void add_other_count(const struct sweep *sweep, const struct summary *total,
-                            struct text *words)
+static const char *other_count_text(const struct sweep *sweep, const struct summary *total)
 {
     bool raft = total->ref.metric->kind == METRIC_EPISODE;
     const struct leader_results *leaders = raft ? &sweep->results.raft : &sweep->results.partitions;
@@ -179,12 +157,11 @@ static void add_other_count(const struct sweep *sweep, const struct summary *tot
         if (strcmp(leaders->failover[i].name, name) != 0)
             continue;
         if (raft && there > here)
-            text_add(words, ", excluding %s where the old leader resumed",
-                     short_count(there - here).text);
+            return str(", excluding %s where the old leader resumed", str_count(there - here));
         if (!raft && here > there)
-            text_add(words, ", including %s without a leader change",
-                     short_count(here - there).text);
+            return str(", including %s without a leader change", str_count(here - there));
     }
+    return "";
 }
 
 /* `brief` omits intervals, and the phases that never took any time. */
@@ -200,22 +177,22 @@ static void print_phases(const struct sweep *sweep, const char *group, const cha
     };
     const struct summary *total = sweep_phase(sweep, group, "total_ms");
     bool means = doc->format != DOC_TEXT; /* text has them in a line below the table */
-    struct text *words = begin_quantiles(means ? "mean" : "min", doc);
-    text_add(words, "%s, n = %s", caption, short_count(total->count + total->unended).text);
-    if (total->unended)
-        text_add(words, " (%s unfinished, ranked slowest)", short_count(total->unended).text);
-    add_other_count(sweep, total, words);
-    text_add(words, "%s", total->ref.one_cause ? " (failovers with this cause)" : "");
+    struct grid grid = quantiles_grid(means ? "mean" : "min");
+    grid.caption = str(
+        "%s, n = %s%s%s%s", caption, str_count(total->count + total->unended),
+        IF(total->unended, " (%s unfinished, ranked slowest)", str_count(total->unended)),
+        other_count_text(sweep, total), IF(total->ref.one_cause, " (failovers with this cause)"));
     for (size_t i = find_phase(sweep, group, PHASE_NO_QUORUM) ? 0 : 1; i < countof(rows); i++) {
         const struct summary *summary = sweep_phase(sweep, group, rows[i].metric);
         if (!summary ||
             (brief && summary != total && summary->max.known && summary->max.number <= 0))
             continue;
-        doc_row(doc, rows[i].title);
-        doc_paint(doc, summary == total ? PAINT_TITLE : PAINT_NONE);
-        sweep_cell((struct estimate){.at = means ? summary->mean : summary->min}, doc);
-        add_quantiles(summary, summary == total && !brief, doc);
+        const struct estimate first = {.at = means ? summary->mean : summary->min};
+        GRID_ROW(&grid, rows[i].title)->paint = summary == total ? PAINT_TITLE : PAINT_NONE;
+        grid_add_cell(&grid, sweep_grid_cell(first, doc));
+        add_quantiles(&grid, summary, summary == total && !brief, doc);
     }
+    doc_grid(doc, &grid);
 }
 
 void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
@@ -232,17 +209,14 @@ static bool print_group(const struct sweep *sweep, const char *group, bool brief
         return false;
     if (brief && total->count == 0) /* none finished, so the table would be empty */
         return true;
-    struct text caption = {0};
-    text_add(&caption, "%s", group);
+    const char *caption = group;
     if (strstr(group, "[crash]")) { /* the metric has that name for every end of a process */
         uint32_t endings = ways_leader_process_can_end(sweep->scenario,
                                                        total->ref.metric->kind == METRIC_PARTITION);
         if (endings != 1U << ENDING_CRASH)
-            text_add(&caption, " (%s)", process_end_label(endings).text);
+            caption = str("%s (%s)", group, process_end_label(endings).text);
     }
-    text_add(&caption, "%s", brief ? " in ms" : "");
-    print_phases(sweep, group, text_of(&caption), brief, doc);
-    text_close(&caption);
+    print_phases(sweep, group, brief ? str("%s in ms", caption) : caption, brief, doc);
     if (brief)
         return true;
     if (!total->unended && total->ref.metric->kind == METRIC_EPISODE)
@@ -269,32 +243,29 @@ void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
     };
     bool means = doc->format != DOC_TEXT;
     bool cut_short = false;
-    struct text *caption = begin_quantiles(means ? "mean" : "", doc);
+    struct grid grid = quantiles_grid(means ? "mean" : "");
     for (size_t i = 0; i < countof(rows); i++) {
         const struct summary *summary = sweep_find(sweep, rows[i].metric);
         if (!summary || !summary->max.known || summary->max.number <= 0)
             continue;
-        if (!caption->count)
-            text_add(caption, "partition health per run, n = %s", short_count(summary->count).text);
-        doc_row(doc, rows[i].title);
-        doc_cell(doc, means ? sweep_number(summary->mean.number).text : "");
-        add_quantiles(summary, false, doc);
+        if (!grid.caption)
+            grid.caption = str("partition health per run, n = %s", str_count(summary->count));
+        GRID_ROW(&grid, rows[i].title, IF(means, "%s", sweep_number(summary->mean.number).text));
+        add_quantiles(&grid, summary, false, doc);
         cut_short |= summary->max_at_least || summary->quantiles[QUANTILES - 1].at_least;
     }
+    doc_grid(doc, &grid);
     if (cut_short && doc->format == DOC_TEXT)
-        text_add(doc_paragraph(doc, "", 2),
-                 "Values marked >= are lower bounds, because the run ended first.");
+        DOC_SAY(doc, "Values marked >= are lower bounds, because the run ended first.",
+                .indent = 2);
 }
 
 /* Returns whether the group occurred. */
 static bool print_cause(const struct sweep *sweep, bool partitions, const char *cause, bool brief,
                         struct doc *doc)
 {
-    struct text group = {0};
-    text_add(&group, "%s[%s]", partitions ? "partition" : "failover", cause);
-    bool occurred = print_group(sweep, text_of(&group), brief, doc);
-    text_close(&group);
-    return occurred;
+    return print_group(sweep, str("%s[%s]", partitions ? "partition" : "failover", cause), brief,
+                       doc);
 }
 
 /* A sweep without any outage is about the start. */

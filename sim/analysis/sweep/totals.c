@@ -282,10 +282,7 @@ void totals_add(void *context, const struct result *run)
 
 bool totals_read(struct totals *totals, struct store *store)
 {
-    struct text where = {0};
-    bool ok = store_each_run(store, range_where(&totals->sweep.range, &where), totals_add, totals);
-    text_close(&where);
-    return ok;
+    return store_each_run(store, range_where(&totals->sweep.range), totals_add, totals);
 }
 
 /* ---- all runs ---- */
