@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "sim/analysis/diagnose/diagnose.h"
+#include "sim/base/str.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -29,6 +30,7 @@ static void diagnose_in_all_formats(struct logs *logs)
     struct incident incident;
     FILE *nowhere = fopen("/dev/null", "w");
     must(nowhere != NULL);
+    struct str_scope scope = str_scope_begin();
     logs_order(logs);
     incident_reconstruct_from_logs(&incident, logs);
     prepare_outage_advice(&incident, 1);
@@ -40,6 +42,7 @@ static void diagnose_in_all_formats(struct logs *logs)
     must(write_diagnosis_html(&incident, "raftsim", "/dev/null", &(struct error){""}));
     incident_close(&incident);
     fclose(nowhere);
+    str_scope_end(scope);
 }
 
 /* Splits the input into the logs of two members. The first byte determines where the second log

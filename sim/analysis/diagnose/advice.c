@@ -12,7 +12,7 @@ enum { EVENTS_BUDGET = 2000000 }; /* events per variant; long scenarios get fewe
 struct simulation {
     uint64_t before_ns, after_ns; /* time in outages, summed over the seeds */
     uint32_t seeds;      /* seeds whose two runs had the same faults; 0 if nothing could run */
-    struct text setting; /* the change, in the real system's configuration syntax */
+    const char *setting; /* the change, in the real system's configuration syntax */
 };
 
 /* Returns the longest time for which a leader stalled, among the outages with that cause. A stall
@@ -61,7 +61,7 @@ static struct simulation simulate_fix(const struct incident *incident, enum lost
                                       uint32_t seeds)
 {
     enum { STALLED_MAX = 48 };
-    struct simulation simulation = {0};
+    struct simulation simulation = {.setting = ""};
     struct scenario logged = {0}, changed = {0};
     struct trial_variant fix = {0};
     uint64_t stalled = longest_stall_ns(incident, cause) / incident->election_ns;
@@ -76,8 +76,7 @@ static struct simulation simulate_fix(const struct incident *incident, enum lost
     if (fix.count && apply_variant(&fix, &logged, &changed)) {
         const struct raft_options *before = &typical_node(&logged)->options,
                                   *after = &typical_node(&changed)->options;
-        text_add(&simulation.setting, "%s",
-                 system_describe_raft_changes(logged.preset, before, after));
+        simulation.setting = system_describe_raft_changes(logged.preset, before, after);
         if (system_can_change_raft_options(logged.preset, before, after))
             run_before_and_after(&logged, &fix, seeds, &simulation);
     }
@@ -93,86 +92,69 @@ static bool reduces_outage_time(const struct simulation *simulation)
     return simulation->seeds && simulation->after_ns * 10 < simulation->before_ns * 9;
 }
 
-static void add_simulated_outage_times(const struct simulation *simulation, struct text *text)
+static const char *simulated_outage_times(const struct simulation *simulation)
 {
-    text_add(text, "the cluster had no working leader for %s instead of %s (mean of %s).",
-             short_span(simulation->after_ns / simulation->seeds).text,
-             short_span(simulation->before_ns / simulation->seeds).text,
-             short_counted(simulation->seeds, "run").text);
+    return str("the cluster had no working leader for %s instead of %s (mean of %s).",
+               str_span(simulation->after_ns / simulation->seeds),
+               str_span(simulation->before_ns / simulation->seeds),
+               str_counted(simulation->seeds, "run"));
 }
 
-/* Appends the advice to start the members with `flag`, and whether the simulation confirmed it.
- * Frees simulation.setting. */
-static void add_flag_advice(struct simulation simulation, const char *flag, const char *effect,
-                            struct text *text)
+/* Returns the advice to start the members with `flag`, and whether the simulation confirmed it. */
+static const char *flag_advice(struct simulation simulation, const char *flag, const char *effect)
 {
-    if (reduces_outage_time(&simulation)) {
-        text_add(text,
-                 "Start every member with %s, so that %s. In a simulation of the logged faults, ",
-                 flag, effect);
-        add_simulated_outage_times(&simulation, text);
-    } else {
-        text_add(
-            text,
-            "With %s, %s. This may help, but a simulation of the logged faults did not confirm it.",
-            flag, effect);
-    }
-    text_close(&simulation.setting);
+    if (reduces_outage_time(&simulation))
+        return str(
+            "Start every member with %s, so that %s. In a simulation of the logged faults, %s",
+            flag, effect, simulated_outage_times(&simulation));
+    return str(
+        "With %s, %s. This may help, but a simulation of the logged faults did not confirm it.",
+        flag, effect);
 }
 
-/* Appends whether a longer election timeout helped in the simulation, if one could run. Frees
- * simulation.setting. */
-static void add_timeout_advice(struct simulation simulation, struct text *text)
+/* Returns whether a longer election timeout helped in the simulation, if one could run. */
+static const char *timeout_advice(struct simulation simulation)
 {
-    if (simulation.seeds && simulation.setting.count) {
-        text_add(text, " %s In a simulation with %s, ",
-                 reduces_outage_time(&simulation)
-                     ? "A longer timeout helps, but crashes take longer to detect."
-                     : "A longer timeout does not help, because clients keep waiting "
-                       "for the stalled leader.",
-                 text_of(&simulation.setting));
-        add_simulated_outage_times(&simulation, text);
-    }
-    text_close(&simulation.setting);
+    return IF(simulation.seeds && *simulation.setting, "%s In a simulation with %s, %s",
+              reduces_outage_time(&simulation)
+                  ? "A longer timeout helps, but crashes take longer to detect."
+                  : "A longer timeout does not help, because clients keep waiting "
+                    "for the stalled leader.",
+              simulation.setting, simulated_outage_times(&simulation));
 }
 
-/* Appends the advice for outages with this cause, if there is any. A suggested flag or longer
+/* Returns the advice for outages with this cause, if there is any. A suggested flag or longer
  * timeout is first simulated on up to `seeds` seeds. */
-static void add_advice_for_cause(const struct incident *incident, enum lost_cause cause,
-                                 uint32_t seeds, struct text *text)
+static const char *advice_for_cause(const struct incident *incident, enum lost_cause cause,
+                                    uint32_t seeds)
 {
     const struct logs *logs = incident->logs;
     bool has_flags = !system_logs(logs->format->name, logs->program->name)->lacks_flags;
     switch (cause) {
     case LOST_REJOIN:
         if (has_flags && logs->format->prevote && !logs->prevote)
-            add_flag_advice(
-                simulate_fix(incident, cause, seeds), logs->format->prevote,
-                "an isolated member keeps its term and does not disrupt the leader when it rejoins",
-                text);
+            return flag_advice(simulate_fix(incident, cause, seeds), logs->format->prevote,
+                               "an isolated member keeps its term and does not disrupt the leader "
+                               "when it rejoins");
         break;
     case LOST_STARTER:
         if (has_flags && logs->format->full_timeout)
-            add_flag_advice(
+            return flag_advice(
                 simulate_fix(incident, cause, seeds), logs->format->full_timeout,
-                "a member waits a full election timeout after startup before it campaigns", text);
+                "a member waits a full election timeout after startup before it campaigns");
         break;
     case LOST_DISK:
-        text_add(text, "Put the Raft log on a faster, dedicated disk.");
-        add_timeout_advice(simulate_fix(incident, cause, seeds), text);
-        break;
+        return SENTENCES("Put the Raft log on a faster, dedicated disk.",
+                         timeout_advice(simulate_fix(incident, cause, seeds)));
     case LOST_PAUSE:
-        text_add(text, "Check for CPU starvation, memory pressure or a paused virtual machine.");
-        add_timeout_advice(simulate_fix(incident, cause, seeds), text);
-        break;
+        return SENTENCES("Check for CPU starvation, memory pressure or a paused virtual machine.",
+                         timeout_advice(simulate_fix(incident, cause, seeds)));
     case LOST_REMOVAL:
-        text_add(text, "Transfer leadership to another member before you remove the leader.");
-        break;
+        return "Transfer leadership to another member before you remove the leader.";
     case LOST_EXIT:
     case LOST_ISOLATE:
-        text_add(text, "The followers waited for their election timeout. To see whether it can be "
-                       "shorter, measure RTT and disk latency and run raftsim tune.");
-        break;
+        return "The followers waited for their election timeout. To see whether it can be "
+               "shorter, measure RTT and disk latency and run raftsim tune.";
     case LOST_STOP:
     case LOST_TRANSFER:
     case LOST_RESTART:
@@ -181,6 +163,7 @@ static void add_advice_for_cause(const struct incident *incident, enum lost_caus
     case LOST_COUNT:
         break;
     }
+    return "";
 }
 
 void prepare_outage_advice(struct incident *incident, uint32_t seeds)
@@ -190,11 +173,11 @@ void prepare_outage_advice(struct incident *incident, uint32_t seeds)
         occurs[outage_sole_possible_cause(&incident->outages[i])] = true;
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (occurs[cause])
-            add_advice_for_cause(incident, cause, seeds, &incident->advice[cause]);
+            incident->advice[cause] = copy_text(advice_for_cause(incident, cause, seeds));
 }
 
-void append_outage_advice(const struct incident *incident, const struct logged_outage *outage,
-                          struct text *text)
+const char *logged_outage_advice(const struct incident *incident,
+                                 const struct logged_outage *outage)
 {
     enum lost_cause cause = outage_sole_possible_cause(outage);
     /* After a crash or an isolation, suggest a shorter timeout only if a new leader was elected
@@ -202,6 +185,6 @@ void append_outage_advice(const struct incident *incident, const struct logged_o
     bool waited =
         outage->after && elapsed_ns(leader_loss_time(outage), next_leader_time(incident, outage)) <
                              4 * incident->election_ns;
-    if (cause != LOST_COUNT && (waited || (cause != LOST_EXIT && cause != LOST_ISOLATE)))
-        text_add(text, "%s", text_of(&incident->advice[cause]));
+    bool applies = cause != LOST_COUNT && (waited || (cause != LOST_EXIT && cause != LOST_ISOLATE));
+    return applies && incident->advice[cause] ? incident->advice[cause] : "";
 }

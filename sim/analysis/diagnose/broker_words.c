@@ -2,7 +2,6 @@
  * sections PARTITIONS and BROKERS of the text output, and in JSON. A "handover" is any event in
  * which a broker loses the leadership of its partitions, such as being fenced or shut down. */
 #include <inttypes.h>
-#include <stdio.h>
 
 #include "sim/analysis/diagnose/broker_words.h"
 #include "sim/analysis/diagnose/dates.h"
@@ -10,7 +9,6 @@
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/quantity.h"
 #include "sim/logs/stamp.h"
-#include "sim/show/json/tree.h"
 
 enum { TEXT_COLUMN = 16, HANDOVERS_SHOWN = 8, PARTITIONS_SHOWN = 3, NAMES_SHOWN = 4 };
 
@@ -28,7 +26,7 @@ static const char *const health_names[] = {
 #undef X
 };
 
-static struct short_text log_line_time_text(const struct logs *logs, const struct fact *fact)
+static const char *log_line_time_text(const struct logs *logs, const struct fact *fact)
 {
     return time_text(logs, log_line_time_range(fact));
 }
@@ -37,18 +35,6 @@ static struct short_text log_line_time_text(const struct logs *logs, const struc
 static size_t count_existing_partitions(const struct logged_brokers *brokers)
 {
     return brokers->partition_count - brokers->healths[HEALTH_COUNT];
-}
-
-static const char *list_separator(size_t position, size_t count)
-{
-    return position == 0 ? "" : position + 1 == count ? " and " : ", ";
-}
-
-/* Appends a space, unless `text` is empty. */
-static void begin_sentence(struct text *text)
-{
-    if (text->count)
-        text_add(text, " ");
 }
 
 /* ---- what is missing ---- */
@@ -96,112 +82,83 @@ bool brokers_need_more_logs(const struct logged_brokers *brokers)
 
 /* ---- handovers: a broker loses the leadership of its partitions ---- */
 
-static void add_partition_name_or_count(const struct handover *handover, struct text *text)
-{
-    if (handover->led == 1)
-        text_add(text, "%s", handover->example);
-    else
-        text_add(text, "%s partitions", short_count(handover->led).text);
-}
-
-/* Appends which brokers took over the lost partitions, such as "orders-0 moved to broker 2". */
-static void describe_partition_moves(const struct handover *handover, struct text *text)
+/* Returns which brokers took over the lost partitions, such as "orders-0 moved to broker 2". */
+static const char *describe_partition_moves(const struct handover *handover)
 {
     size_t shown = min_u64(handover->successor_count, NAMES_SHOWN), rest = handover->led;
-    size_t count = shown + (shown < handover->successor_count);
-    add_partition_name_or_count(handover, text);
-    if (handover->successor_count == 1 && handover->successors[0].broker == KAFKA_NOBODY) {
-        text_add(text, " %s left without a leader", handover->led == 1 ? "was" : "were");
-        return;
-    }
-    text_add(text, " moved to ");
+    const char *partitions =
+        handover->led == 1 ? handover->example : str_counted(handover->led, "partition");
+    if (handover->successor_count == 1 && handover->successors[0].broker == KAFKA_NOBODY)
+        return str("%s %s left without a leader", partitions, handover->led == 1 ? "was" : "were");
+    struct strs brokers = {0};
     for (size_t i = 0; i < shown; i++) {
         const struct successor *successor = &handover->successors[i];
-        text_add(text, "%s", list_separator(i, count));
-        if (successor->broker == KAFKA_NOBODY)
-            text_add(text, "no broker");
-        else
-            text_add(text, "broker %" PRId32, successor->broker);
-        if (count > 1)
-            text_add(text, i ? " (%s)" : " (%s of them)", short_count(successor->count).text);
+        const char *name = successor->broker == KAFKA_NOBODY
+                               ? "no broker"
+                               : str("broker %" PRId32, successor->broker);
+        const char *share = str(i ? "(%s)" : "(%s of them)", str_count(successor->count));
+        strs_add(&brokers, JOIN(" ", name, handover->successor_count > 1 ? share : ""));
         rest -= successor->count;
     }
-    if (rest)
-        text_add(text, " and others (%s)", short_count(rest).text);
+    strs_add(&brokers, IF(rest, "others (%s)", str_count(rest)));
+    return str("%s moved to %s", partitions, strs_and(brokers));
 }
 
-/* Appends how a broker lost its partitions and who took them over. The time is included if `dated`
+/* Returns how a broker lost its partitions and who took them over. The time is included if `dated`
  * is true. */
-static void describe_lost_partitions(const struct logs *logs, const struct handover *handover,
-                                     bool dated, struct text *text)
+static const char *describe_lost_partitions(const struct logs *logs,
+                                            const struct handover *handover, bool dated)
 {
     const char *sentence = causes[handover->cause].sentence;
     bool stopped = handover->cause == HANDOVER_STOP && !handover->timed_out;
-    if (handover->broker == KAFKA_NOBODY) {
-        text_add(text, "After a period without a leader, ");
-        describe_partition_moves(handover, text);
-        text_add(text, ".");
-    } else {
-        text_add(text, "Broker %" PRId32 " %s", handover->broker,
-                 stopped            ? "was shut down"
-                 : handover->fenced ? "was fenced"
-                                    : "lost its leadership");
-        if (dated)
-            text_add(text, " %s %s", handover->fenced ? "at" : "by",
-                     log_line_time_text(logs, handover->at).text);
-        if (handover->timed_out)
-            text_add(text, " when its session timed out");
-        if (sentence && !stopped)
-            text_add(text, ". It %s", sentence);
-        text_add(text, handover->led ? ". " : ".");
-    }
-    if (handover->led && handover->broker != KAFKA_NOBODY) {
-        describe_partition_moves(handover, text);
-        text_add(text, ".");
-    } else if (handover->changed > 0) {
-        text_add(text, " The leader or ISR of %s partition%s changed.",
-                 short_count((uint64_t)handover->changed).text, handover->changed == 1 ? "" : "s");
-    }
-    if (handover->unclean)
-        text_add(text, " Acknowledged records may have been lost in %s unclean election%s.",
-                 short_count(handover->unclean).text, handover->unclean == 1 ? "" : "s");
-    if (handover->exit)
-        text_add(text, " Broker %" PRId32 " was fenced at %s.", handover->broker,
-                 log_line_time_text(logs, handover->exit).text);
-    if (handover->back)
-        text_add(text, " Broker %" PRId32 " was unfenced at %s.", handover->broker,
-                 log_line_time_text(logs, handover->back).text);
-    else if (handover->fenced)
-        text_add(text, " Broker %" PRId32 " is still fenced at the end.", handover->broker);
+    bool has_broker = handover->broker != KAFKA_NOBODY;
+    const char *broker = str("Broker %" PRId32, handover->broker);
+    const char *what = stopped            ? "was shut down"
+                       : handover->fenced ? "was fenced"
+                                          : "lost its leadership";
+    const char *when =
+        IF(dated, " %s %s", handover->fenced ? "at" : "by", log_line_time_text(logs, handover->at));
+    const char *loss = has_broker ? str("%s %s%s%s.%s", broker, what, when,
+                                        IF(handover->timed_out, " when its session timed out"),
+                                        IF(sentence && !stopped, " It %s.", sentence))
+                                  : str("After a period without a leader, %s.",
+                                        describe_partition_moves(handover));
+    const char *effect = handover->led && has_broker
+                             ? str("%s.", describe_partition_moves(handover))
+                             : IF(handover->changed > 0, "The leader or ISR of %s changed.",
+                                  str_counted((uint64_t)handover->changed, "partition"));
+    return SENTENCES(
+        loss, effect,
+        IF(handover->unclean, "Acknowledged records may have been lost in %s.",
+           str_counted(handover->unclean, "unclean election")),
+        IF(handover->exit, "%s was fenced at %s.", broker,
+           log_line_time_text(logs, handover->exit)),
+        IF(handover->back, "%s was unfenced at %s.", broker,
+           log_line_time_text(logs, handover->back)),
+        IF(handover->fenced && !handover->back, "%s is still fenced at the end.", broker));
 }
 
-/* If it is unknown why the broker lost its partitions, appends which log would show the cause. */
-static void suggest_logs_for_lost_partitions(const struct logged_brokers *brokers,
-                                             const struct handover *handover, struct text *text)
+/* If it is unknown why the broker lost its partitions, returns which log would show the cause. */
+static const char *suggest_logs_for_lost_partitions(const struct logged_brokers *brokers,
+                                                    const struct handover *handover)
 {
     const struct incident *incident = brokers->incident;
     uint64_t at_ns = handover->at->low_ns, active = active_controller(incident, at_ns);
     if (!has_unknown_cause(handover))
-        return;
-    if (!handover->timed_out) {
-        text_add(text, "Collect controller.log from the active controller");
-        if (active)
-            text_add(text, " (node %" PRIu64 ")", active - 1);
-        text_add(text, " to see whether and why a broker was fenced.");
-    } else if (handover->cause == HANDOVER_SILENT ||
-               member_log_covers(incident->logs, member_of_broker(handover->broker), at_ns,
-                                 at_ns)) {
-        text_add(text,
-                 "Check the system journal and the GC log on broker %" PRId32
-                 " to see whether its process exited or hung.",
-                 handover->broker);
-    } else {
-        text_add(
-            text,
-            "Collect server.log from broker %" PRId32
-            ". Look for a restart (a crash) or \"Unable to send a heartbeat\" (a network fault).",
-            handover->broker);
-    }
+        return "";
+    if (!handover->timed_out)
+        return str("Collect controller.log from the active controller%s to see whether and why a "
+                   "broker was fenced.",
+                   IF(active, " (node %" PRIu64 ")", active - 1));
+    if (handover->cause == HANDOVER_SILENT ||
+        member_log_covers(incident->logs, member_of_broker(handover->broker), at_ns, at_ns))
+        return str("Check the system journal and the GC log on broker %" PRId32
+                   " to see whether its process exited or hung.",
+                   handover->broker);
+    return str(
+        "Collect server.log from broker %" PRId32
+        ". Look for a restart (a crash) or \"Unable to send a heartbeat\" (a network fault).",
+        handover->broker);
 }
 
 /* ---- the opening summary ---- */
@@ -216,20 +173,19 @@ next_partition_with_health(const struct logged_brokers *brokers, enum logged_hea
     return i < brokers->partition_count ? &brokers->partitions[i] : NULL;
 }
 
-/* Appends the start of a sentence about the partitions in that state, such as "7 of 50 partitions
+/* Returns the start of a sentence about the partitions in that state, such as "7 of 50 partitions
  * have". */
-static void add_partitions_have_phrase(const struct logged_brokers *brokers,
-                                       enum logged_health health, struct text *text)
+static const char *partitions_have_phrase(const struct logged_brokers *brokers,
+                                          enum logged_health health)
 {
     if (brokers->healths[health] == 1)
-        text_add(text, "partition %s has", next_partition_with_health(brokers, health, NULL)->name);
-    else
-        text_add(text, "%s of %s partitions have", short_count(brokers->healths[health]).text,
-                 short_count(count_existing_partitions(brokers)).text);
+        return str("partition %s has", next_partition_with_health(brokers, health, NULL)->name);
+    return str("%s of %s partitions have", str_count(brokers->healths[health]),
+               str_count(count_existing_partitions(brokers)));
 }
 
-/* Appends how many partitions lack a leader or in-sync replicas at the end of the logs. */
-static void describe_partition_health(const struct logged_brokers *brokers, struct text *text)
+/* Returns how many partitions lack a leader or in-sync replicas at the end of the logs. */
+static const char *describe_partition_health(const struct logged_brokers *brokers)
 {
     static const char *const lacks[] = {
         [HEALTH_LEADERLESS] = "no leader",
@@ -237,45 +193,32 @@ static void describe_partition_health(const struct logged_brokers *brokers, stru
         [HEALTH_UNDER_REPLICATED] = "an out-of-sync replica",
         [HEALTH_UNKNOWN] = "a leader or ISR that these logs do not show",
     };
-    size_t count = 0, position = 0;
+    struct strs problems = {0};
     for (enum logged_health health = 0; health < HEALTH_HEALTHY; health++)
-        count += brokers->healths[health] > 0;
-    bool none_known = count_existing_partitions(brokers) == brokers->healths[HEALTH_UNKNOWN];
-    if ((count == 0 || none_known) && ends_without_controller(brokers)) {
-        text_add(text, "Some partitions may be offline, because they cannot fail over without an "
-                       "active controller.");
-        return;
-    }
-    if (none_known) {
-        text_add(text,
-                 "These logs do not show whether the partitions have leaders and enough in-sync "
-                 "replicas at the end. To find out, add state-change.log from all brokers.");
-        return;
-    }
-    if (count == 0 && brokers->incident->logs->forgotten_ns) {
-        text_add(text, "The most recently logged partitions are healthy, but these logs are too "
-                       "long for raftsim to track every partition.");
-        return;
-    }
-    text_add(text, "At the end, ");
-    if (count == 0 && count_existing_partitions(brokers) == 1)
-        text_add(text,
-                 "%s, the only partition in these logs, has a leader and all replicas in sync",
-                 next_partition_with_health(brokers, HEALTH_HEALTHY, NULL)->name);
-    else if (count == 0)
-        text_add(text, "all %s partitions in these logs have a leader and all replicas in sync",
-                 short_count(count_existing_partitions(brokers)).text);
-    for (enum logged_health health = 0; health < HEALTH_HEALTHY; health++) {
-        if (!brokers->healths[health])
-            continue;
-        text_add(text, "%s", list_separator(position++, count));
-        add_partitions_have_phrase(brokers, health, text);
-        text_add(text, " %s", lacks[health]);
-    }
-    text_add(text, brokers->has_decisions
-                       ? "."
-                       : ", unless a broker was fenced after its log ends. To rule that out, add "
-                         "controller.log from the active controller.");
+        if (brokers->healths[health])
+            strs_add(&problems, JOIN(" ", partitions_have_phrase(brokers, health), lacks[health]));
+    size_t existing = count_existing_partitions(brokers);
+    bool none_known = existing == brokers->healths[HEALTH_UNKNOWN];
+    if ((!problems.count || none_known) && ends_without_controller(brokers))
+        return "Some partitions may be offline, because they cannot fail over without an "
+               "active controller.";
+    if (none_known)
+        return "These logs do not show whether the partitions have leaders and enough in-sync "
+               "replicas at the end. To find out, add state-change.log from all brokers.";
+    if (!problems.count && brokers->incident->logs->forgotten_ns)
+        return "The most recently logged partitions are healthy, but these logs are too "
+               "long for raftsim to track every partition.";
+    const char *state =
+        problems.count ? strs_and(problems)
+        : existing == 1
+            ? str("%s, the only partition in these logs, has a leader and all replicas in sync",
+                  next_partition_with_health(brokers, HEALTH_HEALTHY, NULL)->name)
+            : str("all %s partitions in these logs have a leader and all replicas in sync",
+                  str_count(existing));
+    return str("At the end, %s%s.", state,
+               IF(!brokers->has_decisions,
+                  ", unless a broker was fenced after its log ends. To rule that out, add "
+                  "controller.log from the active controller"));
 }
 
 static bool is_still_fenced(const struct handover *handover)
@@ -283,22 +226,18 @@ static bool is_still_fenced(const struct handover *handover)
     return handover->fenced && !handover->back;
 }
 
-static void add_still_fenced_brokers(const struct logged_brokers *brokers, size_t count,
-                                     struct text *text)
+static const char *describe_still_fenced(const struct logged_brokers *brokers)
 {
-    size_t position = 0, shown = min_u64(count, NAMES_SHOWN);
-    text_add(text, count == 1 ? " Broker " : " Brokers ");
-    for (size_t i = 0; i < brokers->handover_count && position < shown; i++)
+    struct strs ids = {0};
+    for (size_t i = 0; i < brokers->handover_count; i++)
         if (is_still_fenced(&brokers->handovers[i]))
-            text_add(text, "%s%" PRId32, list_separator(position++, shown + (shown < count)),
-                     brokers->handovers[i].broker);
-    if (shown < count)
-        text_add(text, " and %s more", short_count(count - shown).text);
-    text_add(text, " %s still fenced.", count == 1 ? "is" : "are");
+            strs_add(&ids, str("%" PRId32, brokers->handovers[i].broker));
+    return str(ids.count == 1 ? "Broker %s is still fenced." : "Brokers %s are still fenced.",
+               strs_and(strs_first(ids, NAMES_SHOWN)));
 }
 
-/* Appends how often brokers were fenced or lost partitions, and describes the latest such event. */
-static void describe_broker_history(const struct logged_brokers *brokers, struct text *text)
+/* Returns how often brokers were fenced or lost partitions, and describes the latest such event. */
+static const char *describe_broker_history(const struct logged_brokers *brokers)
 {
     size_t fenced = 0, out = 0, moves = 0;
     const struct handover *last = NULL;
@@ -312,61 +251,46 @@ static void describe_broker_history(const struct logged_brokers *brokers, struct
             last = handover;
     }
     if (!last)
-        return;
-    if (out > (size_t)is_still_fenced(last))
-        add_still_fenced_brokers(brokers, out, text);
-    if (fenced > 1)
-        text_add(text, " Brokers were fenced %s", short_times(fenced).text);
-    if (fenced > 1 && moves)
-        text_add(text, ", and partitions lost their leader %s", short_times(moves).text);
-    if (!fenced && moves > 1)
-        text_add(text, " Partitions lost their leader %s", short_times(moves).text);
-    bool are_several = fenced > 1 || (!fenced && moves > 1);
-    text_add(text, are_several ? ". Most recently, " : " ");
-    size_t start = text->count;
-    describe_lost_partitions(brokers->incident->logs, last, true, text);
-    if (are_several)
-        lower_initial(text, start);
-    if (last->cause == HANDOVER_UNKNOWN)
-        text_add(text, " These logs do not show why.");
+        return "";
+    const char *how_often =
+        fenced > 1 ? str("Brokers were fenced %s%s.", str_times(fenced),
+                         IF(moves, ", and partitions lost their leader %s", str_times(moves)))
+                   : IF(!fenced && moves > 1, "Partitions lost their leader %s.", str_times(moves));
+    const char *latest = describe_lost_partitions(brokers->incident->logs, last, true);
+    return SENTENCES(out > (size_t)is_still_fenced(last) ? describe_still_fenced(brokers) : "",
+                     *how_often ? str("%s Most recently, %s", how_often, lower_initial(latest))
+                                : latest,
+                     IF(last->cause == HANDOVER_UNKNOWN, "These logs do not show why."));
 }
 
-void append_brokers_summary(const struct logged_brokers *brokers, struct text *text)
+const char *brokers_summary(const struct logged_brokers *brokers)
 {
-    if (!brokers)
-        return;
-    begin_sentence(text);
-    describe_partition_health(brokers, text);
-    describe_broker_history(brokers, text);
+    return brokers ? SENTENCES(describe_partition_health(brokers), describe_broker_history(brokers))
+                   : "";
 }
 
 /* ---- the sections of the text output ---- */
 
-static void add_broker_ids(const struct kafka_brokers *brokers, struct text *text)
+static const char *broker_ids(const struct kafka_brokers *brokers)
 {
+    struct strs ids = {0};
     for (int32_t i = 0; i < brokers->count; i++)
-        text_add(text, "%s%" PRId32, i ? "," : "", brokers->ids[i]);
+        strs_add(&ids, str("%" PRId32, brokers->ids[i]));
+    return strs_join(ids, ",");
 }
 
-/* Appends the partition's name, replicas, leader and ISR, and which log line shows them. */
-static void describe_partition_state(const struct logs *logs,
-                                     const struct logged_partition *partition, struct text *text)
+/* Returns the partition's name, replicas, leader and ISR, and which log line shows them. */
+static const char *describe_partition_state(const struct logs *logs,
+                                            const struct logged_partition *partition)
 {
-    text_add(text, "%s: replicas ", partition->name);
-    add_broker_ids(&partition->replicas, text);
-    if (!partition->has_replicas)
-        text_add(text, "%s", partition->replicas.count ? " at least" : "unknown");
-    if (partition->leader >= 0)
-        text_add(text, ", leader %" PRId32, partition->leader);
-    if (partition->isr.count > 0) {
-        text_add(text, ", ISR ");
-        add_broker_ids(&partition->isr, text);
-    }
-    if (partition->min_isr && partition->health != HEALTH_LEADERLESS)
-        text_add(text, ", min.insync.replicas %" PRId32, partition->min_isr);
-    text_add(text, " (");
-    append_file_and_line(logs, partition->at, text);
-    text_add(text, ")");
+    const char *doubt = partition->replicas.count ? " at least" : "unknown";
+    return str("%s: replicas %s%s%s%s%s (%s)", partition->name, broker_ids(&partition->replicas),
+               partition->has_replicas ? "" : doubt,
+               IF(partition->leader >= 0, ", leader %" PRId32, partition->leader),
+               IF(partition->isr.count > 0, ", ISR %s", broker_ids(&partition->isr)),
+               IF(partition->min_isr && partition->health != HEALTH_LEADERLESS,
+                  ", min.insync.replicas %" PRId32, partition->min_isr),
+               file_and_line(logs, partition->at));
 }
 
 /* Prints how to recover unhealthy partitions, which logs to collect for unknown ones, and a command
@@ -375,24 +299,28 @@ static void print_partition_advice(struct doc *doc, const struct logged_brokers 
 {
     bool leaderless = brokers->healths[HEALTH_LEADERLESS];
     if (leaderless)
-        text_add(doc_paragraph(doc, "  advice", TEXT_COLUMN),
-                 "Start or reconnect the replica that was last in sync, because no other is "
-                 "guaranteed to have all records. An unclean election (kafka-leader-election.sh "
-                 "--election-type unclean) can lose acknowledged records permanently.");
+        DOC_SAY(doc,
+                "Start or reconnect the replica that was last in sync, because no other is "
+                "guaranteed to have all records. An unclean election (kafka-leader-election.sh "
+                "--election-type unclean) can lose acknowledged records permanently.",
+                .label = "  advice", .indent = TEXT_COLUMN);
     else if (brokers->healths[HEALTH_UNDER_MIN_ISR])
-        text_add(
-            doc_paragraph(doc, "  advice", TEXT_COLUMN),
+        DOC_SAY(
+            doc,
             "Start or reconnect the replicas that are not in sync. Lowering min.insync.replicas "
-            "allows writes again, but one more failure can then lose those writes.");
+            "allows writes again, but one more failure can then lose those writes.",
+            .label = "  advice", .indent = TEXT_COLUMN);
     if (brokers->healths[HEALTH_UNKNOWN] || !count_existing_partitions(brokers))
-        text_add(doc_paragraph(doc, "  next", TEXT_COLUMN),
-                 "Collect state-change.log from %s. At INFO level, only the replicas log a "
-                 "partition's leader and ISR.",
-                 logs_show_partition_leaders(brokers) ? "these partitions' other replicas"
-                                                      : "the brokers");
-    text_add(doc_command(doc, "  check", TEXT_COLUMN),
-             "kafka-topics.sh --bootstrap-server HOST:PORT --describe --%s-partitions",
-             leaderless ? "unavailable" : "under-replicated");
+        DOC_SAY(doc,
+                str("Collect state-change.log from %s. At INFO level, only the replicas log a "
+                    "partition's leader and ISR.",
+                    logs_show_partition_leaders(brokers) ? "these partitions' other replicas"
+                                                         : "the brokers"),
+                .label = "  next", .indent = TEXT_COLUMN);
+    DOC_COMMAND(doc,
+                str("kafka-topics.sh --bootstrap-server HOST:PORT --describe --%s-partitions",
+                    leaderless ? "unavailable" : "under-replicated"),
+                .label = "  check", .indent = TEXT_COLUMN);
 }
 
 /* Prints the PARTITIONS section: examples of each unhealthy or unknown state, then advice. Prints
@@ -405,66 +333,55 @@ static void print_unhealthy_partitions(struct doc *doc, const struct logged_brok
     if (count_existing_partitions(brokers) &&
         count_existing_partitions(brokers) == brokers->healths[HEALTH_HEALTHY])
         return;
-    doc_heading(doc, "PARTITIONS");
-    doc_print(doc, " at the end\n");
+    DOC_SECTION(doc, "PARTITIONS", .note = " at the end");
     for (enum logged_health health = 0; health < HEALTH_HEALTHY; health++) {
         const struct logged_partition *partition = NULL;
         size_t shown = min_u64(brokers->healths[health], verbose ? PARTITIONS_SHOWN : 1);
         for (size_t i = 0; i < shown; i++) {
             partition = next_partition_with_health(brokers, health, partition);
-            describe_partition_state(brokers->incident->logs, partition,
-                                     doc_paragraph(doc, i ? "" : labels[health], TEXT_COLUMN));
+            DOC_SAY(doc, describe_partition_state(brokers->incident->logs, partition),
+                    .label = i ? "" : labels[health], .indent = TEXT_COLUMN);
         }
-        if (shown < brokers->healths[health])
-            text_add(doc_paragraph(doc, "", TEXT_COLUMN),
-                     ".. %s more; --format json lists them all",
-                     short_count(brokers->healths[health] - shown).text);
+        size_t more = brokers->healths[health] - shown;
+        DOC_SAY(doc, IF(more, ".. %s more; --format json lists them all", str_count(more)),
+                .indent = TEXT_COLUMN);
     }
     print_partition_advice(doc, brokers);
 }
 
-/* Appends the file and line number of the log lines that show the broker's loss of its partitions
+/* Returns the file and line number of the log lines that show the broker's loss of its partitions
  * and the cause. */
-static void add_line_references(const struct logs *logs, const struct handover *handover,
-                                struct text *text)
+static const char *line_references(const struct logs *logs, const struct handover *handover)
 {
-    text_add(text, " (");
-    append_file_and_line(logs, handover->at, text);
-    if (handover->sign) {
-        text_add(text, ", ");
-        append_file_and_line(logs, handover->sign, text);
-    }
-    text_add(text, ")");
+    return str("(%s%s)", file_and_line(logs, handover->at),
+               IF(handover->sign, ", %s", file_and_line(logs, handover->sign)));
 }
 
 /* Prints the BROKERS section: the latest events in which a broker lost its partitions. Then
  * suggests logs to collect for unknown causes. */
 static void print_broker_events(struct doc *doc, const struct logged_brokers *brokers)
 {
+    const struct logs *logs = brokers->incident->logs;
     size_t count = brokers->handover_count, first = count - min_u64(count, HANDOVERS_SHOWN);
     struct map already_printed = {0};
-    doc_heading(doc, "BROKERS");
-    if (first)
-        doc_print(doc, ": the last %d of %s events; --format json lists them all", HANDOVERS_SHOWN,
-                  short_count(count).text);
-    doc_print(doc, "\n");
-    struct short_text day = {""};
+    DOC_SECTION(doc, "BROKERS",
+                .note = IF(first, ": the last %d of %s events; --format json lists them all",
+                           HANDOVERS_SHOWN, str_count(count)));
+    const char *day = "";
     for (size_t i = first; i < count; i++) {
-        struct time_range at = log_line_time_range(brokers->handovers[i].at);
-        if (update_day_heading(brokers->incident->logs, at, &day))
-            doc_print(doc, "  %s\n", day.text);
-        char label[sizeof(struct short_text) + 2];
-        snprintf(label, sizeof label, "  %s", clock_text(at).text);
-        struct text *text = doc_paragraph(doc, label, TEXT_COLUMN);
-        describe_lost_partitions(brokers->incident->logs, &brokers->handovers[i], false, text);
-        add_line_references(brokers->incident->logs, &brokers->handovers[i], text);
+        const struct handover *handover = &brokers->handovers[i];
+        struct time_range at = log_line_time_range(handover->at);
+        if (update_day_heading(logs, at, &day))
+            DOC_SAY(doc, day, .indent = 2);
+        DOC_SAY(doc,
+                SENTENCES(describe_lost_partitions(logs, handover, false),
+                          line_references(logs, handover)),
+                .label = str("  %s", clock_text(at)), .indent = TEXT_COLUMN);
     }
     for (size_t i = first; i < count; i++) {
-        struct text text = {0};
-        suggest_logs_for_lost_partitions(brokers, &brokers->handovers[i], &text);
-        if (text.count && (*map_put(&already_printed, name_hash(text_of(&text)), 0, 0))++ == 0)
-            text_add(doc_paragraph(doc, "  next", TEXT_COLUMN), "%s", text_of(&text));
-        text_close(&text);
+        const char *next = suggest_logs_for_lost_partitions(brokers, &brokers->handovers[i]);
+        if ((*map_put(&already_printed, name_hash(next), 0, 0))++ == 0)
+            DOC_SAY(doc, next, .label = "  next", .indent = TEXT_COLUMN);
     }
     map_close(&already_printed);
 }
@@ -487,35 +404,24 @@ void print_broker_sections(struct doc *doc, const struct logged_brokers *brokers
 
 /* ---- JSON ---- */
 
-/* Adds null if the value is negative. */
-static void json_add_int_or_null(cJSON *object, const char *name, int32_t value)
+/* Returns null if the value is negative. */
+static cJSON *int_or_null(int32_t value)
 {
-    cJSON_AddItemToObject(object, name, value < 0 ? cJSON_CreateNull() : cJSON_CreateNumber(value));
+    return value < 0 ? cJSON_CreateNull() : cJSON_CreateNumber(value);
 }
 
-static void json_add_broker_ids(cJSON *object, const char *name,
-                                const struct kafka_brokers *brokers)
+static cJSON *broker_ids_to_json(const struct kafka_brokers *brokers)
 {
-    cJSON_AddItemToObject(object, name,
-                          brokers->count < 0 ? cJSON_CreateNull()
-                                             : cJSON_CreateIntArray(brokers->ids, brokers->count));
+    return brokers->count < 0 ? cJSON_CreateNull()
+                              : cJSON_CreateIntArray(brokers->ids, brokers->count);
 }
 
-static void json_add_line_reference(cJSON *object, const char *name, const struct logs *logs,
-                                    const struct fact *fact)
+static cJSON *line_reference_to_json(const struct logs *logs, const struct fact *fact)
 {
-    if (!fact) {
-        cJSON_AddNullToObject(object, name);
-        return;
-    }
-    cJSON *line = cJSON_AddObjectToObject(object, name);
-    struct text at = {0};
-    text_add(&at, "%sT%sZ", date_text((struct time_range){fact->low_ns, fact->low_ns}).text,
-             clock_text((struct time_range){fact->low_ns, fact->low_ns}).text);
-    cJSON_AddStringToObject(line, "at", text_of(&at));
-    cJSON_AddStringToObject(line, "file", logs->sources[fact->source].path);
-    tree_add_count(line, "line", fact->line);
-    text_close(&at);
+    if (!fact)
+        return cJSON_CreateNull();
+    return OBJECT(KEY("at", timestamp_text(fact->low_ns)),
+                  KEY("file", logs->sources[fact->source].path), KEY("line", fact->line));
 }
 
 /* Returns JSON for one event in which a broker lost its partitions. */
@@ -523,54 +429,44 @@ static cJSON *lost_partitions_to_json(const struct logged_brokers *brokers,
                                       const struct handover *handover)
 {
     const struct logs *logs = brokers->incident->logs;
-    cJSON *tree = cJSON_CreateObject();
-    struct text text = {0};
-    json_add_int_or_null(tree, "broker", handover->broker);
-    json_add_line_reference(tree, "began", logs, handover->at);
-    if (handover->fenced || handover->cause == HANDOVER_MOVE)
-        cJSON_AddBoolToObject(tree, "fenced", handover->fenced);
-    else
-        cJSON_AddNullToObject(tree, "fenced");
-    tree_add_text(tree, "cause", causes[handover->cause].name);
-    json_add_line_reference(tree, "evidence", logs, handover->sign);
-    json_add_line_reference(tree, "unfenced", logs, handover->back);
-    cJSON *successors = cJSON_AddArrayToObject(tree, "new_leaders");
-    for (size_t i = 0; i < handover->successor_count; i++) {
-        cJSON *successor = cJSON_CreateObject();
-        json_add_int_or_null(successor, "broker", handover->successors[i].broker);
-        tree_add_count(successor, "partitions", handover->successors[i].count);
-        cJSON_AddItemToArray(successors, successor);
-    }
-    tree_add_count(tree, "unclean", handover->unclean);
-    describe_lost_partitions(brokers->incident->logs, handover, true, &text);
-    tree_add_text(tree, "text", text_of(&text));
-    text_clear(&text);
-    suggest_logs_for_lost_partitions(brokers, handover, &text);
-    tree_add_text(tree, "fetch", text.count ? text_of(&text) : NULL);
-    text_close(&text);
+    struct str_scope scope = str_scope_begin();
+    cJSON *successors = cJSON_CreateArray();
+    for (size_t i = 0; i < handover->successor_count; i++)
+        ADD_ITEM(successors, OBJECT(KEY("broker", int_or_null(handover->successors[i].broker)),
+                                    KEY("partitions", handover->successors[i].count)));
+    cJSON *tree =
+        OBJECT(KEY("broker", int_or_null(handover->broker)),
+               KEY("began", line_reference_to_json(logs, handover->at)),
+               KEY_OR_NULL(handover->fenced || handover->cause == HANDOVER_MOVE, "fenced",
+                           handover->fenced),
+               KEY("cause", causes[handover->cause].name),
+               KEY("evidence", line_reference_to_json(logs, handover->sign)),
+               KEY("unfenced", line_reference_to_json(logs, handover->back)),
+               KEY("new_leaders", successors), KEY("unclean", handover->unclean),
+               KEY("text", describe_lost_partitions(logs, handover, true)),
+               KEY("fetch", null_if_empty(suggest_logs_for_lost_partitions(brokers, handover))));
+    str_scope_end(scope);
     return tree;
 }
 
-void json_add_brokers(cJSON *object, const struct logged_brokers *brokers)
+static cJSON *partition_to_json(const struct logged_partition *partition)
+{
+    return OBJECT(KEY("name", partition->name), KEY("state", health_names[partition->health]),
+                  KEY("leader", int_or_null(partition->leader)),
+                  KEY("isr", broker_ids_to_json(&partition->isr)),
+                  KEY("replicas", broker_ids_to_json(&partition->replicas)),
+                  KEY_OR_NULL(partition->min_isr, "min_isr", int_or_null(partition->min_isr)));
+}
+
+cJSON *brokers_to_json(const struct logged_brokers *brokers)
 {
     if (!brokers)
-        return;
-    cJSON *partitions = cJSON_AddArrayToObject(object, "partitions");
-    for (size_t i = 0; i < brokers->partition_count; i++) {
-        const struct logged_partition *partition = &brokers->partitions[i];
-        if (partition->health == HEALTH_COUNT)
-            continue;
-        cJSON *tree = cJSON_CreateObject();
-        cJSON_AddStringToObject(tree, "name", partition->name);
-        cJSON_AddStringToObject(tree, "state", health_names[partition->health]);
-        json_add_int_or_null(tree, "leader", partition->leader);
-        json_add_broker_ids(tree, "isr", &partition->isr);
-        json_add_broker_ids(tree, "replicas", &partition->replicas);
-        json_add_int_or_null(tree, "min_isr",
-                             partition->min_isr ? partition->min_isr : KAFKA_NOT_LOGGED);
-        cJSON_AddItemToArray(partitions, tree);
-    }
-    cJSON *handovers = cJSON_AddArrayToObject(object, "handovers");
+        return NULL;
+    cJSON *partitions = cJSON_CreateArray(), *handovers = cJSON_CreateArray();
+    for (size_t i = 0; i < brokers->partition_count; i++)
+        if (brokers->partitions[i].health != HEALTH_COUNT)
+            ADD_ITEM(partitions, partition_to_json(&brokers->partitions[i]));
     for (size_t i = 0; i < brokers->handover_count; i++)
-        cJSON_AddItemToArray(handovers, lost_partitions_to_json(brokers, &brokers->handovers[i]));
+        ADD_ITEM(handovers, lost_partitions_to_json(brokers, &brokers->handovers[i]));
+    return OBJECT(KEY("partitions", partitions), KEY("handovers", handovers));
 }

@@ -34,22 +34,22 @@ bool spans_days(const struct logs *logs)
     return span.low_ns / DAY_NS < span.high_ns / DAY_NS;
 }
 
-struct short_text date_text(struct time_range at)
+const char *date_text(struct time_range at)
 {
-    struct short_text text;
-    bool may_round_up = strncmp(clock_text(at).text, "00:00:00", 8) == 0;
+    bool may_round_up = strncmp(clock_text(at), "00:00:00", 8) == 0;
     struct date day = date_of(at.low_ns + (at.high_ns - at.low_ns) / 2 + may_round_up * NS_PER_S);
-    snprintf(text.text, sizeof text.text, "%04u-%02u-%02u", (unsigned)day.year, day.month, day.day);
-    return text;
+    return str("%04u-%02u-%02u", (unsigned)day.year, day.month, day.day);
 }
 
-struct short_text time_text(const struct logs *logs, struct time_range at)
+const char *time_text(const struct logs *logs, struct time_range at)
 {
-    struct short_text text = clock_text(at);
-    if (spans_days(logs))
-        snprintf(text.text, sizeof text.text, "%.10s %.12s", date_text(at).text,
-                 clock_text(at).text);
-    return text;
+    return JOIN(" ", spans_days(logs) ? date_text(at) : "", clock_text(at));
+}
+
+const char *timestamp_text(uint64_t at_ns)
+{
+    const struct time_range at = {at_ns, at_ns};
+    return str("%sT%sZ", date_text(at), clock_text(at));
 }
 
 static struct time_range whole_second_containing(uint64_t at_ns)
@@ -61,27 +61,27 @@ static struct time_range whole_second_containing(uint64_t at_ns)
 struct short_text date_range_text(const struct logs *logs)
 {
     struct time_range span = logged_time_span(logs);
-    struct short_text first = date_text(whole_second_containing(span.low_ns)), both;
-    snprintf(both.text, sizeof both.text, "%.10s to %.10s", first.text,
-             date_text(whole_second_containing(span.high_ns)).text);
-    return spans_days(logs) ? both : first;
+    struct short_text range;
+    snprintf(range.text, sizeof range.text, "%s%s", date_text(whole_second_containing(span.low_ns)),
+             IF(spans_days(logs), " to %s", date_text(whole_second_containing(span.high_ns))));
+    return range;
 }
 
 const char *since_and_until_flags(const struct logs *logs)
 {
-    struct text *text = &(struct text){0};
     struct time_range since = whole_second_containing(logs->since.at_ns),
                       until = whole_second_containing(logs->until.at_ns);
-    if (logs->since.grain_ns)
-        text_add(text, " from %s %s", date_text(since).text, clock_text(since).text);
-    if (logs->until.grain_ns)
-        text_add(text, " until %s %s", date_text(until).text, clock_text(until).text);
-    return str_take(text);
+    return str("%s%s", IF(logs->since.grain_ns, " from %s %s", date_text(since), clock_text(since)),
+               IF(logs->until.grain_ns, " until %s %s", date_text(until), clock_text(until)));
 }
 
-bool update_day_heading(const struct logs *logs, struct time_range at, struct short_text *day)
+bool update_day_heading(const struct logs *logs, struct time_range at, const char **day)
 {
-    struct short_text before = *day;
+    struct str_scope scope = str_scope_begin();
+    bool is_same = strcmp(*day, date_text(at)) == 0;
+    str_scope_end(scope);
+    if (is_same)
+        return false;
     *day = date_text(at);
-    return at.low_ns && spans_days(logs) && strcmp(before.text, day->text) != 0;
+    return at.low_ns && spans_days(logs);
 }

@@ -5,10 +5,9 @@
 
 #include "sim/analysis/diagnose/dates.h"
 #include "sim/analysis/diagnose/parts.h"
-#include "sim/show/json/tree.h"
 
 /* Formats a time without fractions of a second, with the date if the logs span several days. */
-static struct short_text whole_second_text(const struct logs *logs, uint64_t at_ns)
+static const char *whole_second_text(const struct logs *logs, uint64_t at_ns)
 {
     at_ns -= at_ns % NS_PER_S;
     return time_text(logs, (struct time_range){at_ns, at_ns + NS_PER_S - 1});
@@ -16,28 +15,26 @@ static struct short_text whole_second_text(const struct logs *logs, uint64_t at_
 
 /* ---- the first sentences ---- */
 
-/* Appends who leads at the end of the logs, or that there is no leader or none is known. */
-static void add_leader_status(const struct incident *incident, bool has_obstacle, struct text *text)
+/* Returns who leads at the end of the logs, or that there is no leader or none is known. */
+static const char *leader_status(const struct incident *incident, bool has_obstacle)
 {
     const struct end *end = &incident->end;
     const char *when =
         incident->logs->until.grain_ns ? "at the --until time" : "at the end of these logs";
-    struct text names = {0};
-    size_t seeking = append_members_in_state(incident, ACTIVITY_LEADERLESS, &names);
-    if (!seeking && has_obstacle)
-        seeking = append_members_in_state(incident, ACTIVITY_NOT_VOTER, &names);
-    if (end->leading == LEADING_YES)
-        text_add(text, "%s is the %s %s", name_text(incident->logs, end->leader).text,
-                 incident->brokers ? "active controller" : "leader", when);
-    else if (end->leading == LEADING_NO)
-        text_add(text, "There is no leader %s", when);
-    else if (seeking)
-        text_add(text, "%s %s no leader %s", text_of(&names), seeking > 1 ? "have" : "has", when);
-    else
-        text_add(text, "No line shows whether there is a leader %s", when);
+    struct strs seeking = members_in_state(incident, ACTIVITY_LEADERLESS);
+    if (!seeking.count && has_obstacle)
+        seeking = members_in_state(incident, ACTIVITY_NOT_VOTER);
     if (end->at_ns)
-        text_add(text, " (%s)", whole_second_text(incident->logs, end->at_ns).text);
-    text_close(&names);
+        when = str("%s (%s)", when, whole_second_text(incident->logs, end->at_ns));
+    if (end->leading == LEADING_YES)
+        return str("%s is the %s %s", full_name(incident->logs, end->leader),
+                   incident->brokers ? "active controller" : "leader", when);
+    if (end->leading == LEADING_NO)
+        return str("There is no leader %s", when);
+    if (seeking.count)
+        return str("%s %s no leader %s", strs_and(seeking), seeking.count > 1 ? "have" : "has",
+                   when);
+    return str("No line shows whether there is a leader %s", when);
 }
 
 /* Returns true if a stall of this member is already reported as the cause of an outage. */
@@ -62,7 +59,7 @@ static const struct stalls *unreported_stalls(const struct incident *incident,
     return stalls->count && !stall_caused_outage(incident, state->id) ? stalls : NULL;
 }
 
-static void add_longest_unreported_stall(const struct incident *incident, struct text *text)
+static const char *longest_unreported_stall(const struct incident *incident)
 {
     const struct stalls *worst = NULL;
     for (size_t i = 0; i < incident->logs->member_count; i++) {
@@ -71,104 +68,91 @@ static void add_longest_unreported_stall(const struct incident *incident, struct
             worst = stalls;
     }
     if (!worst)
-        return;
+        return "";
     const struct fact *fact = worst->longest;
     bool disk = fact->kind == FACT_SYNC_SLOW;
-    text_add(text, " %s %s %s %s%s (%s); the election timeout is %s.",
-             disk ? "Disk writes on" : "Heartbeats from",
-             name_text(incident->logs, fact->node).text, disk ? "stalled for" : "were late by",
-             worst->count > 1 ? "up to " : "", short_span(fact->took_ns).text,
-             whole_second_text(incident->logs, fact->low_ns).text,
-             short_duration(incident->election_ns).text);
+    return str("%s %s %s %s%s (%s); the election timeout is %s.",
+               disk ? "Disk writes on" : "Heartbeats from", full_name(incident->logs, fact->node),
+               disk ? "stalled for" : "were late by", worst->count > 1 ? "up to " : "",
+               str_span(fact->took_ns), whole_second_text(incident->logs, fact->low_ns),
+               str_duration(incident->election_ns));
 }
 
-static void add_last_known_leader(const struct logs *logs, const struct fact *naming,
-                                  struct text *text)
+static const char *last_known_leader(const struct logs *logs, const struct fact *naming)
 {
-    text_add(text, " According to %s, the last known leader was %s (%s).",
-             name_text(logs, naming->node).text,
-             name_text(logs, naming->kind == FACT_FOLLOWS ? naming->peer : naming->old).text,
-             whole_second_text(logs, naming->low_ns).text);
+    return str("According to %s, the last known leader was %s (%s).", full_name(logs, naming->node),
+               full_name(logs, naming->kind == FACT_FOLLOWS ? naming->peer : naming->old),
+               whole_second_text(logs, naming->low_ns));
 }
 
-/* If no leader is known at the end of the logs, appends the last evidence that there was one. */
-static void add_leader_hint(const struct incident *incident, struct text *text)
+/* If no leader is known at the end of the logs, returns the last evidence that there was one. */
+static const char *leader_hint(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct fact *later =
         incident->outage_count ? incident->outages[incident->outage_count - 1].later_naming : NULL;
-    if (later && later->low_ns <= incident->end.at_ns) {
-        add_last_known_leader(logs, later, text);
-        return;
-    }
+    if (later && later->low_ns <= incident->end.at_ns)
+        return last_known_leader(logs, later);
     for (size_t i = 0; incident->end.leading == LEADING_UNKNOWN && i < logs->member_count; i++) {
         const struct member_state *state = &incident->end.member_states[i];
-        const struct fact *naming = state->naming;
-        if (naming)
-            add_last_known_leader(logs, naming, text);
-        else if (state->has_settled)
-            text_add(text,
-                     " %s stopped campaigning at %s, so it probably follows a leader that its log "
-                     "does not name.",
-                     name_text(logs, state->id).text,
-                     whole_second_text(incident->logs, state->last_leaderless_ns).text);
-        if (naming || state->has_settled)
-            return;
+        if (state->naming)
+            return last_known_leader(logs, state->naming);
+        if (state->has_settled)
+            return str("%s stopped campaigning at %s, so it probably follows a leader that its log "
+                       "does not name.",
+                       full_name(logs, state->id),
+                       whole_second_text(incident->logs, state->last_leaderless_ns));
     }
+    return "";
 }
 
-/* Appends a sentence about the latest member that lost its data. If some data loss made the term
+/* Returns a sentence about the latest member that lost its data. If some data loss made the term
  * numbers start over, the latest such loss is reported instead. */
-static void add_data_loss_sentence(const struct incident *incident, struct text *text)
+static const char *data_loss_sentence(const struct incident *incident)
 {
     const struct wipe *wipe = NULL;
     for (size_t i = 0; i < incident->wipe_count; i++)
         wipe = !wipe || !wipe->begins_era || incident->wipes[i].begins_era ? &incident->wipes[i]
                                                                            : wipe;
     if (!wipe)
-        return;
-    text_add(text, " %s lost its data: it started with an empty or older data directory at %s",
-             name_text(incident->logs, wipe->start->node).text,
-             whole_second_text(incident->logs, wipe->start->low_ns).text);
-    if (wipe->term)
-        text_add(text, ", after it had reached term %" PRIu64, wipe->term);
-    text_add(text, wipe->begins_era ? ". Term numbers then started over, so the new leader does "
-                                      "not have the earlier writes."
-                                    : ".");
+        return "";
+    return str("%s lost its data: it started with an empty or older data directory at %s%s.%s",
+               full_name(incident->logs, wipe->start->node),
+               whole_second_text(incident->logs, wipe->start->low_ns),
+               IF(wipe->term, ", after it had reached term %" PRIu64, wipe->term),
+               IF(wipe->begins_era, " Term numbers then started over, so the new leader does "
+                                    "not have the earlier writes."));
 }
 
-static void add_host_reboots(const struct incident *incident, struct text *text)
+static const char *host_reboots(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
+    struct strs sentences = {0};
     for (size_t i = 0; i < logs->member_count; i++) {
         if (!logs->members[i].has_log)
             continue;
         const struct fact reboot = final_reboot(incident, logs->members[i].id);
-        if (!reboot.line)
-            continue;
-        text_add(text, " The host of %s rebooted (", name_text(logs, logs->members[i].id).text);
-        append_file_and_line(logs, &reboot, text);
-        text_add(text, "), and its log does not show it rejoining.");
+        strs_add(&sentences,
+                 IF(reboot.line,
+                    "The host of %s rebooted (%s), and its log does not show it rejoining.",
+                    full_name(logs, logs->members[i].id), file_and_line(logs, &reboot)));
     }
+    return strs_join(sentences, " ");
 }
 
-void describe_cluster_at_end(const struct incident *incident, struct text *text)
+const char *describe_cluster_at_end(const struct incident *incident)
 {
-    const struct obstacle obstacle = find_election_obstacle(incident);
-    add_leader_status(incident, obstacle.kind != OBSTACLE_NONE, text);
-    if (obstacle.kind != OBSTACLE_NONE)
-        text_add(text, incident->end.leading == LEADING_YES ? ", but " : ": ");
-    describe_election_obstacle(incident, &obstacle, text);
-    text_add(text, ".");
-    describe_misconfigurations(incident, text);
-    add_leader_hint(incident, text);
-    add_host_reboots(incident, text);
-    add_data_loss_sentence(incident, text);
-    add_longest_unreported_stall(incident, text);
     const struct logs *logs = incident->logs;
-    if (incident->is_unfamiliar && *logs->version && !logs->program->mark)
-        text_add(text, " raftsim has not been tested with %s %s and may misread its logs.",
-                 logs->program->name, logs->version);
+    const struct obstacle obstacle = find_election_obstacle(incident);
+    const char *status = JOIN(incident->end.leading == LEADING_YES ? ", but " : ": ",
+                              leader_status(incident, obstacle.kind != OBSTACLE_NONE),
+                              describe_election_obstacle(incident, &obstacle));
+    return SENTENCES(str("%s.", status), describe_misconfigurations(incident),
+                     leader_hint(incident), host_reboots(incident), data_loss_sentence(incident),
+                     longest_unreported_stall(incident),
+                     IF(incident->is_unfamiliar && *logs->version && !logs->program->mark,
+                        "raftsim has not been tested with %s %s and may misread its logs.",
+                        logs->program->name, logs->version));
 }
 
 /* ---- the section AT THE END ---- */
@@ -185,46 +169,39 @@ static const char *activity_name(enum activity activity)
     return names[activity];
 }
 
-/* Appends what the member is doing at the end of the logs, such as "follower of m1 since ...". */
-static void add_member_activity(const struct incident *incident, const struct member_state *state,
-                                struct text *text)
+/* Returns what the member is doing at the end of the logs, such as "follower of m1 since ...". */
+static const char *member_activity(const struct incident *incident,
+                                   const struct member_state *state)
 {
+    const struct logs *logs = incident->logs;
     const struct fact *since = state->since;
+    bool is_dated = state->activity != ACTIVITY_UNKNOWN && state->activity != ACTIVITY_QUIET;
+    const char *when = IF(is_dated, "since %s", whole_second_text(logs, since->low_ns));
     switch (state->activity) {
     case ACTIVITY_UNKNOWN:
-        text_add(text, "log is missing");
-        return;
+        break;
     case ACTIVITY_QUIET:
-        if (state->last_leaderless_ns)
-            text_add(text, "no campaign recognised after %s",
-                     whole_second_text(incident->logs, state->last_leaderless_ns).text);
-        else
-            text_add(text, "no campaign logged");
-        return;
+        if (!state->last_leaderless_ns)
+            return "no campaign logged";
+        return str("no campaign recognised after %s",
+                   whole_second_text(logs, state->last_leaderless_ns));
     case ACTIVITY_FOLLOWING:
-        text_add(
-            text, "follower of %s",
-            name_text(incident->logs, since->node == state->id ? since->peer : since->node).text);
-        break;
+        return str("follower of %s %s",
+                   full_name(logs, since->node == state->id ? since->peer : since->node), when);
     case ACTIVITY_LEADING:
-        text_add(text, state->id == incident->end.leader
-                           ? "leader"
-                           : "has not logged a step-down and has considered itself leader");
-        break;
+        if (state->id == incident->end.leader)
+            return str("leader %s", when);
+        return str("has not logged a step-down and has considered itself leader %s", when);
     case ACTIVITY_LEADERLESS:
-        text_add(text, "leaderless");
-        break;
+        return str("leaderless %s", when);
     case ACTIVITY_NOT_VOTER:
-        text_add(text, "not listed as a voter");
-        break;
+        return str("not listed as a voter %s", when);
     case ACTIVITY_DOWN:
-        text_add(text, "%s",
-                 since->kind == FACT_STOPPED ? "stopped"
-                 : since->kind == FACT_FATAL ? "down with a fatal error"
-                                             : "down");
-        break;
+        if (since->kind == FACT_STOPPED)
+            return str("stopped %s", when);
+        return str("down %s%s", IF(since->kind == FACT_FATAL, "with a fatal error "), when);
     }
-    text_add(text, " since %s", whole_second_text(incident->logs, since->low_ns).text);
+    return "log is missing";
 }
 
 /* Returns true if the link fails only because its peer is down: the log line gives no specific
@@ -236,27 +213,22 @@ static bool fails_only_because_peer_is_down(const struct incident *incident,
     return peer && peer->activity == ACTIVITY_DOWN && !reason_is_specific(link->shown->reason);
 }
 
-/* Appends the member's state at the end of the logs. Its voter list is added in verbose mode, or if
+/* Returns the member's state at the end of the logs. Its voter list is added in verbose mode, or if
  * conflicting voter lists are the main problem. */
-static void describe_member_at_end(const struct incident *incident,
-                                   const struct member_state *state, bool verbose,
-                                   struct text *text)
+static const char *describe_member_at_end(const struct incident *incident,
+                                          const struct member_state *state, bool verbose)
 {
     const struct logs *logs = incident->logs;
     const struct obstacle obstacle = find_election_obstacle(incident);
-    add_member_activity(incident, state, text);
-    if (final_reboot(incident, state->id).line)
-        text_add(text, "; then its host rebooted");
-    if (state->voter_count && state->activity != ACTIVITY_DOWN &&
-        (verbose || obstacle.kind == OBSTACLE_VOTERS)) {
-        const char *separator = "; its voter list is";
+    struct strs voters = {0};
+    if (state->activity != ACTIVITY_DOWN && (verbose || obstacle.kind == OBSTACLE_VOTERS))
         for (size_t i = 0; i < logs->member_count; i++)
             for (uint32_t j = 0; j < state->voter_count; j++)
-                if (state->voters[j] == logs->members[i].id) {
-                    text_add(text, "%s %s", separator, name_text(logs, state->voters[j]).text);
-                    separator = ",";
-                }
-    }
+                if (state->voters[j] == logs->members[i].id)
+                    strs_add(&voters, full_name(logs, state->voters[j]));
+    return JOIN("; ", member_activity(incident, state),
+                IF(final_reboot(incident, state->id).line, "then its host rebooted"),
+                IF(voters.count, "its voter list is %s", strs_join(voters, ", ")));
 }
 
 /* Returns true if the broken link should be listed even in non-verbose output. Returns false if
@@ -276,19 +248,17 @@ static void print_member_and_links(struct doc *doc, const struct incident *incid
                                    const struct member_state *state, bool verbose)
 {
     const struct logs *logs = incident->logs;
-    char label[60];
-    snprintf(label, sizeof label, "  %s", name_text(logs, state->id).text);
-    describe_member_at_end(incident, state, verbose, doc_paragraph(doc, label, LABEL_WIDTH));
+    print_labelled(doc, full_name(logs, state->id),
+                   describe_member_at_end(incident, state, verbose));
     for (size_t i = 0; i < incident->end.link_count; i++) {
         const struct broken_link *link = &incident->end.links[i];
         if (link->node != state->id || (!verbose && !is_link_worth_listing(incident, link)))
             continue;
-        struct text *text = doc_paragraph(doc, "", LABEL_WIDTH);
-        text_add(text, reason_is_error_reply_from_peer(link->shown->reason) ? "is rejected by "
-                                                                            : "cannot reach ");
-        append_unreachable_peer_name(logs, link, text);
-        text_add(text, ": ");
-        append_logged_failure_reason(logs, link->shown, text);
+        bool is_rejected = reason_is_error_reply_from_peer(link->shown->reason);
+        print_labelled(doc, "",
+                       str("%s %s: %s", is_rejected ? "is rejected by" : "cannot reach",
+                           unreachable_peer_name(logs, link),
+                           logged_failure_reason(logs, link->shown)));
     }
 }
 
@@ -339,8 +309,8 @@ static void print_end_evidence(struct doc *doc, const struct incident *incident,
                         lines.facts[i] != find_election_obstacle(incident).fact &&
                         !reason_is_specific(lines.facts[i]->reason);
         if (verbose || !is_plain)
-            append_quoted_log_line(incident->logs, lines.facts[i],
-                                   doc_paragraph(doc, printed++ ? "" : "  evidence", LABEL_WIDTH));
+            print_labelled(doc, printed++ ? "" : "evidence",
+                           quoted_log_line(incident->logs, lines.facts[i]));
     }
 }
 
@@ -361,18 +331,12 @@ static bool is_cluster_healthy(const struct incident *incident)
 static bool have_same_description(const struct incident *incident,
                                   const struct member_state *const *members, size_t count)
 {
-    struct text first = {0}, other = {0};
+    const char *first = describe_member_at_end(incident, members[0], false);
     bool alike = true;
-    describe_member_at_end(incident, members[0], false, &first);
-    for (size_t i = 1; alike && i < count; i++) {
-        text_clear(&other);
-        describe_member_at_end(incident, members[i], false, &other);
-        alike = strcmp(text_of(&first), text_of(&other)) == 0;
-    }
+    for (size_t i = 1; alike && i < count; i++)
+        alike = strcmp(first, describe_member_at_end(incident, members[i], false)) == 0;
     for (size_t i = 0; alike && i < incident->end.link_count; i++)
         alike = !is_link_worth_listing(incident, &incident->end.links[i]);
-    text_close(&first);
-    text_close(&other);
     return alike;
 }
 
@@ -390,8 +354,7 @@ static void print_members(struct doc *doc, const struct incident *incident, bool
             members[count++] = &incident->end.member_states[i];
     bool are_all = incident->voters_known && count == incident->voters;
     if (!verbose && count > 1 && are_all && have_same_description(incident, members, count)) {
-        describe_member_at_end(incident, members[0], false,
-                               doc_paragraph(doc, "  all", LABEL_WIDTH));
+        print_labelled(doc, "all", describe_member_at_end(incident, members[0], false));
         return;
     }
     for (size_t i = 0; i < count; i++)
@@ -403,55 +366,34 @@ void print_end_state(struct doc *doc, const struct incident *incident, bool verb
 {
     if (is_cluster_healthy(incident))
         return;
-    doc_heading(doc, "AT THE END");
-    if (incident->voters_known)
-        doc_print(doc, ": a quorum is %u of %u voters", incident->voters / 2 + 1, incident->voters);
-    doc_print(doc, "\n");
+    DOC_SECTION(doc, "AT THE END",
+                .note = IF(incident->voters_known, ": a quorum is %u of %u voters",
+                           incident->voters / 2 + 1, incident->voters));
     print_members(doc, incident, verbose);
     print_end_evidence(doc, incident, verbose);
-    suggest_logs_for_final_state(incident, doc_paragraph(doc, "  next", LABEL_WIDTH));
+    print_labelled(doc, "next", suggest_logs_for_final_state(incident));
     print_recovery_steps(doc, incident);
 }
 
 /* ---- JSON ---- */
 
-/* Adds the text that `write_text` produces to `object`, or null if that text is empty. */
-static void json_add_text_from(cJSON *object, const char *name, const struct incident *incident,
-                               void (*write_text)(const struct incident *, struct text *))
-{
-    struct text text = {0};
-    write_text(incident, &text);
-    tree_add_text(object, name, text.count ? text_of(&text) : NULL);
-    text_close(&text);
-}
-
 static cJSON *member_state_to_json(const struct incident *incident,
                                    const struct member_state *state)
 {
     const struct logs *logs = incident->logs;
-    cJSON *tree = cJSON_CreateObject();
-    tree_add_text(tree, "name", name_text(logs, state->id).text);
-    tree_add_text(tree, "state", activity_name(state->activity));
-    cJSON_AddBoolToObject(tree, "lost_data", state->wiped != NULL);
-    cJSON *voters = cJSON_AddArrayToObject(tree, "voters");
-    for (uint32_t i = 0; i < state->voter_count; i++)
-        cJSON_AddItemToArray(voters, cJSON_CreateString(name_text(logs, state->voters[i]).text));
-    cJSON *links = cJSON_AddArrayToObject(tree, "cannot_reach");
+    cJSON *links = cJSON_CreateArray();
     for (size_t i = 0; i < incident->end.link_count; i++) {
         const struct broken_link *link = &incident->end.links[i];
-        if (link->node != state->id)
-            continue;
-        struct text peer = {0};
-        cJSON *item = cJSON_CreateObject();
-        append_unreachable_peer_name(logs, link, &peer);
-        tree_add_text(item, "peer", text_of(&peer));
-        tree_add_text(item, "reason", reason_name(link->shown->reason));
-        if (link->shown->port)
-            tree_add_count(item, "port", link->shown->port);
-        cJSON_AddItemToArray(links, item);
-        text_close(&peer);
+        if (link->node == state->id)
+            ADD_ITEM(links, OBJECT(KEY("peer", unreachable_peer_name(logs, link)),
+                                   KEY("reason", reason_name(link->shown->reason)),
+                                   KEY_IF(link->shown->port, "port", link->shown->port)));
     }
-    return tree;
+    return OBJECT(KEY("name", full_name(logs, state->id)),
+                  KEY("state", activity_name(state->activity)),
+                  KEY("lost_data", (bool)state->wiped),
+                  KEY("voters", full_names(logs, state->voters, state->voter_count)),
+                  KEY("cannot_reach", links));
 }
 
 /* Returns the cluster's state at the end of the logs as JSON. */
@@ -459,25 +401,19 @@ cJSON *end_state_to_json(const struct incident *incident)
 {
     const struct end *end = &incident->end;
     const struct obstacle obstacle = find_election_obstacle(incident);
-    cJSON *tree = cJSON_CreateObject();
-    cJSON_AddItemToObject(tree, "has_leader",
-                          end->leading == LEADING_UNKNOWN
-                              ? cJSON_CreateNull()
-                              : cJSON_CreateBool(end->leading == LEADING_YES));
-    tree_add_text(tree, "leader",
-                  end->leading == LEADING_YES ? name_text(incident->logs, end->leader).text : NULL);
-    tree_add_text(tree, "reason",
-                  obstacle.reason != REASON_OTHER  ? reason_name(obstacle.reason)
-                  : obstacle.kind == OBSTACLE_DOWN ? "down"
-                                                   : NULL);
-    json_add_text_from(tree, "text", incident, describe_cluster_at_end);
-    json_add_recovery_steps(tree, incident);
     const struct end_lines lines = collect_end_evidence(incident);
-    cJSON *evidence = cJSON_AddArrayToObject(tree, "evidence");
+    bool has_leader = end->leading == LEADING_YES;
+    const char *reason = obstacle.reason != REASON_OTHER  ? reason_name(obstacle.reason)
+                         : obstacle.kind == OBSTACLE_DOWN ? "down"
+                                                          : NULL;
+    cJSON *evidence = cJSON_CreateArray(), *members = cJSON_CreateArray();
     for (size_t i = 0; i < lines.count; i++)
-        cJSON_AddItemToArray(evidence, log_line_to_json(incident->logs, lines.facts[i]));
-    cJSON *members = cJSON_AddArrayToObject(tree, "members");
+        ADD_ITEM(evidence, log_line_to_json(incident->logs, lines.facts[i]));
     for (size_t i = 0; i < incident->logs->member_count; i++)
-        cJSON_AddItemToArray(members, member_state_to_json(incident, &end->member_states[i]));
-    return tree;
+        ADD_ITEM(members, member_state_to_json(incident, &end->member_states[i]));
+    return OBJECT(KEY_OR_NULL(end->leading != LEADING_UNKNOWN, "has_leader", has_leader),
+                  KEY_OR_NULL(has_leader, "leader", full_name(incident->logs, end->leader)),
+                  KEY("reason", reason), KEY("text", describe_cluster_at_end(incident)),
+                  KEYS_OF(recovery_to_json(incident)), KEY("evidence", evidence),
+                  KEY("members", members));
 }

@@ -9,68 +9,36 @@
 
 enum { NAMES_MAX = 7 };
 
-struct names {
-    struct text items[NAMES_MAX];
-    size_t count; /* NAMES_MAX + 1 means that more names were left out */
-};
-
-static bool names_contain(const struct names *names, const char *name)
+static bool names_contain(struct strs names, const char *name)
 {
-    for (size_t i = 0; i < names->count && i < NAMES_MAX; i++)
-        if (strcmp(text_of(&names->items[i]), name) == 0)
+    for (size_t i = 0; i < names.count; i++)
+        if (strcmp(names.items[i], name) == 0)
             return true;
     return false;
 }
 
 /* Ignores duplicates. Beyond NAMES_MAX names, it just notes that some were left out. */
-static void names_add(struct names *names, const char *name)
+static void names_add(struct strs *names, const char *name)
 {
-    if (names_contain(names, name) || names->count > NAMES_MAX)
-        return;
-    if (names->count < NAMES_MAX)
-        text_add(&names->items[names->count], "%s", name);
-    names->count++;
+    if (!names_contain(*names, name) && names->count <= NAMES_MAX)
+        strs_add(names, names->count < NAMES_MAX ? name : "others");
 }
 
-/* Appends the names as a list, such as "m1, m2 and m3". */
-static void append_name_list(const struct names *names, struct text *text)
+struct strs members_in_state(const struct incident *incident, enum activity activity)
 {
-    for (size_t i = 0; i < names->count; i++)
-        text_add(text, "%s%s",
-                 i == 0                  ? ""
-                 : i + 1 == names->count ? " and "
-                                         : ", ",
-                 i < NAMES_MAX ? text_of(&names->items[i]) : "others");
-}
-
-static void names_close(struct names *names)
-{
-    for (size_t i = 0; i < NAMES_MAX; i++)
-        text_close(&names->items[i]);
-}
-
-size_t append_members_in_state(const struct incident *incident, enum activity activity,
-                               struct text *text)
-{
-    struct names names = {0};
+    struct strs names = {0};
     for (size_t i = 0; i < incident->logs->member_count; i++)
         if (incident->end.member_states[i].activity == activity &&
             (incident->end.member_states[i].is_voter || activity == ACTIVITY_NOT_VOTER ||
              (activity == ACTIVITY_DOWN &&
               incident->end.member_states[i].since->kind == FACT_FATAL)))
-            names_add(&names, name_text(incident->logs, incident->end.member_states[i].id).text);
-    append_name_list(&names, text);
-    names_close(&names);
-    return names.count;
+            names_add(&names, full_name(incident->logs, incident->end.member_states[i].id));
+    return names;
 }
 
-void append_unreachable_peer_name(const struct logs *logs, const struct broken_link *link,
-                                  struct text *text)
+const char *unreachable_peer_name(const struct logs *logs, const struct broken_link *link)
 {
-    if (link->peer)
-        text_add(text, "%s", name_text(logs, link->peer).text);
-    else
-        text_escape(text, link->host);
+    return link->peer ? full_name(logs, link->peer) : str_escaped(link->host);
 }
 
 /* ---- the obstacle ---- */
@@ -170,8 +138,7 @@ struct obstacle find_election_obstacle(const struct incident *incident)
 
 /* ---- describing the obstacle ---- */
 
-void append_logged_failure_reason(const struct logs *logs, const struct fact *fact,
-                                  struct text *text)
+const char *logged_failure_reason(const struct logs *logs, const struct fact *fact)
 {
     static const char *const clauses[REASON_COUNT] = {
         [REASON_OTHER] = "no reason is logged",
@@ -194,58 +161,49 @@ void append_logged_failure_reason(const struct logs *logs, const struct fact *fa
         [REASON_PORT_TAKEN] = "its port is in use",
     };
     const char *own = fact->reason == REASON_LOGIN ? logs->format->login_refused : NULL;
-    text_add(text, "%s", own ? own : clauses[fact->reason]);
-    if (fact->port && (fact->reason == REASON_REFUSED || fact->reason == REASON_FAILED))
-        text_add(text, " on port %u", fact->port);
+    bool has_port = fact->port && (fact->reason == REASON_REFUSED || fact->reason == REASON_FAILED);
+    return JOIN(" ", own ? own : clauses[fact->reason], IF(has_port, "on port %u", fact->port));
 }
 
-/* Appends a guess at why connections fail, from the interval between attempts. Kafka logs no reason
+/* Returns a guess at why connections fail, from the interval between attempts. Kafka logs no reason
  * but retries at once: a closed port fails immediately, whereas a missing host takes three
  * seconds. */
-static void add_failure_guess(const struct broken_link *link, struct text *text)
+static const char *failure_guess(const struct broken_link *link)
 {
     if (link->count < 3)
-        return;
+        return "";
     uint64_t apart_ns = (link->last_ns - link->first->low_ns) / (link->count - 1);
     if (apart_ns < 3 * NS_PER_S / 2)
-        text_add(text, " immediately, so probably nothing listens there");
-    else if (apart_ns < 4 * NS_PER_S)
-        text_add(text, " after a few seconds, so the host is probably unreachable");
+        return " immediately, so probably nothing listens there";
+    return IF(apart_ns < 4 * NS_PER_S, " after a few seconds, so the host is probably unreachable");
 }
 
-/* Appends who cannot reach whom, such as "a cannot reach b and c" or "a and b cannot reach each
+/* Returns who cannot reach whom, such as "a cannot reach b and c" or "a and b cannot reach each
  * other or c". */
-static void add_who_cannot_reach(const struct names *nodes, const struct names *peers,
-                                 enum reason reason, struct text *text)
+static const char *who_cannot_reach(struct strs nodes, struct strs peers, enum reason reason)
 {
-    struct names others = {0};
-    size_t shown = min_u64(peers->count, NAMES_MAX);
+    struct strs others = {0};
+    size_t shown = min_u64(peers.count, NAMES_MAX);
     for (size_t i = 0; i < shown; i++)
-        if (!names_contain(nodes, text_of(&peers->items[i])))
-            names_add(&others, text_of(&peers->items[i]));
-    bool mutual = shown > others.count + 1;
-    append_name_list(nodes, text);
-    text_add(text, " %s %s%s",
-             !reason_is_error_reply_from_peer(reason) ? "cannot reach"
-             : mutual && !others.count                ? "reject"
-             : nodes->count > 1                       ? "are rejected by"
-                                                      : "is rejected by",
-             mutual ? "each other" : "",
-             !mutual || !others.count                  ? ""
-             : reason_is_error_reply_from_peer(reason) ? " and "
-                                                       : " or ");
-    append_name_list(mutual ? &others : peers, text);
-    names_close(&others);
+        if (!names_contain(nodes, peers.items[i]))
+            strs_add(&others, peers.items[i]);
+    bool mutual = shown > others.count + 1, rejected = reason_is_error_reply_from_peer(reason);
+    const char *whom = mutual ? JOIN(rejected ? " and " : " or ", "each other", strs_and(others))
+                              : strs_and(peers);
+    if (!rejected)
+        return str("%s cannot reach %s", strs_and(nodes), whom);
+    if (mutual && !others.count)
+        return str("%s reject each other", strs_and(nodes));
+    return str("%s %s rejected by %s", strs_and(nodes), nodes.count > 1 ? "are" : "is", whom);
 }
 
-/* Appends who cannot reach whom and why, for the links that fail for the same reason as `failure`.
+/* Returns who cannot reach whom and why, for the links that fail for the same reason as `failure`.
  * Links to peers that are down are left out. */
-static void describe_broken_links(const struct incident *incident, const struct fact *failure,
-                                  struct text *text)
+static const char *describe_broken_links(const struct incident *incident,
+                                         const struct fact *failure)
 {
     const struct logs *logs = incident->logs;
-    struct names nodes = {0}, peers = {0};
-    struct text peer = {0};
+    struct strs nodes = {0}, peers = {0};
     const struct broken_link *shown = NULL;
     bool all_run = true;
     for (size_t i = 0; i < incident->end.link_count; i++) {
@@ -257,24 +215,17 @@ static void describe_broken_links(const struct incident *incident, const struct 
         if (incident->end.leading == LEADING_YES && link->node != failure->node)
             continue;
         shown = link->shown == failure ? link : shown;
-        text_clear(&peer);
-        append_unreachable_peer_name(logs, link, &peer);
-        names_add(&nodes, name_text(logs, link->node).text);
-        names_add(&peers, text_of(&peer));
+        names_add(&nodes, full_name(logs, link->node));
+        names_add(&peers, unreachable_peer_name(logs, link));
         all_run &= link->peer && member_log_covers(logs, link->peer, link->last_ns - NS_PER_S,
                                                    link->last_ns - NS_PER_S);
     }
-    add_who_cannot_reach(&nodes, &peers, failure->reason, text);
-    text_add(text, ", because ");
-    append_logged_failure_reason(logs, failure, text);
-    if (all_run && failure->reason == REASON_REFUSED)
-        text_add(text, ". The %s running, but nothing listens on that port",
-                 peers.count > 1 ? "peers are" : "peer is");
-    if (shown && failure->reason == REASON_FAILED)
-        add_failure_guess(shown, text);
-    names_close(&nodes);
-    names_close(&peers);
-    text_close(&peer);
+    return str("%s, because %s%s%s", who_cannot_reach(nodes, peers, failure->reason),
+               logged_failure_reason(logs, failure),
+               IF(all_run && failure->reason == REASON_REFUSED,
+                  ". The %s running, but nothing listens on that port",
+                  peers.count > 1 ? "peers are" : "peer is"),
+               shown && failure->reason == REASON_FAILED ? failure_guess(shown) : "");
 }
 
 static bool were_down_voters_shut_down(const struct incident *incident)
@@ -288,60 +239,54 @@ static bool were_down_voters_shut_down(const struct incident *incident)
     return true;
 }
 
-/* Appends which members are down, the reason from the log line `fatal` if it gives one, and the
+/* Returns which members are down, the reason from the log line `fatal` if it gives one, and the
  * size of a quorum if that is lost. */
-static void describe_down_members(const struct incident *incident, const struct fact *fatal,
-                                  struct text *text)
+static const char *describe_down_members(const struct incident *incident, const struct fact *fatal)
 {
-    size_t down = append_members_in_state(incident, ACTIVITY_DOWN, text);
+    struct strs down = members_in_state(incident, ACTIVITY_DOWN);
     bool has_reason = fatal && fatal->reason != REASON_OTHER;
-    if (!has_reason && were_down_voters_shut_down(incident))
-        text_add(text, down > 1 ? " have been shut down" : " has been shut down");
-    else
-        text_add(text, down > 1 ? " are down" : " is down");
-    if (has_reason) {
-        text_add(text, " (%s exited because ",
-                 down > 1 ? name_text(incident->logs, fatal->node).text : "it");
-        append_logged_failure_reason(incident->logs, fatal, text);
-        text_add(text, ")");
-    }
-    if (incident->voters_known && lacks_quorum(incident))
-        text_add(text, ", and a quorum needs %u of the %u voters", incident->voters / 2 + 1,
-                 incident->voters);
+    const char *state = !has_reason && were_down_voters_shut_down(incident)
+                            ? str("%s been shut down", down.count > 1 ? "have" : "has")
+                            : str("%s down", down.count > 1 ? "are" : "is");
+    return str("%s %s%s%s", strs_and(down), state,
+               IF(has_reason, " (%s exited because %s)",
+                  down.count > 1 ? full_name(incident->logs, fatal->node) : "it",
+                  logged_failure_reason(incident->logs, fatal)),
+               IF(incident->voters_known && lacks_quorum(incident),
+                  ", and a quorum needs %u of the %u voters", incident->voters / 2 + 1,
+                  incident->voters));
 }
 
-void describe_election_obstacle(const struct incident *incident, const struct obstacle *obstacle,
-                                struct text *text)
+static const char *describe_denial(const struct logs *logs, const struct fact *denial)
+{
+    const char *what = denial->reason == REASON_FORBIDDEN ? "requests" : "connections";
+    return str("%s rejects %s, because %s", full_name(logs, denial->node),
+               denial->peer ? full_name(logs, denial->peer) : what,
+               denial->reason == REASON_CERTIFICATE ? "of a TLS certificate error"
+                                                    : logged_failure_reason(logs, denial));
+}
+
+const char *describe_election_obstacle(const struct incident *incident,
+                                       const struct obstacle *obstacle)
 {
     switch (obstacle->kind) {
     case OBSTACLE_DOWN:
-        describe_down_members(incident, obstacle->fact, text);
-        break;
+        return describe_down_members(incident, obstacle->fact);
     case OBSTACLE_LINKS:
-        describe_broken_links(incident, obstacle->fact, text);
-        break;
+        return describe_broken_links(incident, obstacle->fact);
     case OBSTACLE_DENIAL:
-        text_add(text, "%s rejects ", name_text(incident->logs, obstacle->fact->node).text);
-        text_add(text, "%s, because ",
-                 obstacle->fact->peer ? name_text(incident->logs, obstacle->fact->peer).text
-                 : obstacle->fact->reason == REASON_FORBIDDEN ? "requests"
-                                                              : "connections");
-        if (obstacle->fact->reason == REASON_CERTIFICATE)
-            text_add(text, "of a TLS certificate error");
-        else
-            append_logged_failure_reason(incident->logs, obstacle->fact, text);
-        break;
+        return describe_denial(incident->logs, obstacle->fact);
     case OBSTACLE_VOTERS:
-        text_add(text, "the members have different voter lists");
-        break;
-    case OBSTACLE_NO_VOTER:
-        text_add(text,
-                 append_members_in_state(incident, ACTIVITY_NOT_VOTER, text) > 1 ? " are" : " is");
-        text_add(text, " not in any voter list and cannot campaign");
-        break;
+        return "the members have different voter lists";
+    case OBSTACLE_NO_VOTER: {
+        struct strs names = members_in_state(incident, ACTIVITY_NOT_VOTER);
+        return str("%s %s not in any voter list and cannot campaign", strs_and(names),
+                   names.count > 1 ? "are" : "is");
+    }
     case OBSTACLE_NONE:
         break;
     }
+    return "";
 }
 
 /* ---- misconfiguration ---- */
@@ -364,45 +309,36 @@ static bool voter_lists_conflict(const struct incident *incident,
            last_line_ns(&incident->end, logs, later->id) > settled_ns;
 }
 
-static void add_voter_list(const struct logs *logs, const struct member_state *state,
-                           struct text *text)
+static const char *describe_voter_list(const struct logs *logs, const struct member_state *state)
 {
-    text_add(text, "%s lists", name_text(logs, state->id).text);
-    for (uint32_t i = 0; i < state->voter_count; i++)
-        text_add(text, "%s %s", i ? "," : "", name_text(logs, state->voters[i]).text);
+    return str("%s lists %s", full_name(logs, state->id),
+               strs_join(full_names(logs, state->voters, state->voter_count), ", "));
 }
 
-static void describe_voter_list_conflict(const struct incident *incident, struct text *text)
+static const char *describe_voter_list_conflict(const struct incident *incident)
 {
     const struct member_state *all = incident->end.member_states,
                               *end = all + incident->logs->member_count;
     for (const struct member_state *one = all; one < end; one++)
         for (const struct member_state *other = all; other < end; other++)
-            if (voter_lists_conflict(incident, one, other)) {
-                text_add(text, " The voter lists differ: ");
-                add_voter_list(incident->logs, one, text);
-                text_add(text, "; ");
-                add_voter_list(incident->logs, other, text);
-                text_add(text, ".");
-                return;
-            }
+            if (voter_lists_conflict(incident, one, other))
+                return str("The voter lists differ: %s; %s.",
+                           describe_voter_list(incident->logs, one),
+                           describe_voter_list(incident->logs, other));
+    return "";
 }
 
-void describe_misconfigurations(const struct incident *incident, struct text *text)
+const char *describe_misconfigurations(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
-    struct names names = {0};
+    struct strs names = {0};
     for (size_t i = 0; i < logs->member_count; i++)
         if (loopback_listener(incident, &logs->members[i]))
-            names_add(&names, name_text(logs, logs->members[i].id).text);
-    if (names.count) {
-        text_add(text, " ");
-        append_name_list(&names, text);
-        text_add(text,
-                 " use%s a loopback address for peer traffic, which other hosts cannot reach.",
-                 names.count > 1 ? "" : "s");
-    }
-    names_close(&names);
-    if (find_election_obstacle(incident).kind != OBSTACLE_VOTERS)
-        describe_voter_list_conflict(incident, text);
+            names_add(&names, full_name(logs, logs->members[i].id));
+    bool is_conflict_reported = find_election_obstacle(incident).kind == OBSTACLE_VOTERS;
+    return SENTENCES(
+        IF(names.count,
+           "%s use%s a loopback address for peer traffic, which other hosts cannot reach.",
+           strs_and(names), IF(names.count == 1, "s")),
+        is_conflict_reported ? "" : describe_voter_list_conflict(incident));
 }

@@ -9,6 +9,11 @@
 #include "sim/base/quantity.h"
 #include "sim/logs/stamp.h"
 
+void print_labelled(struct doc *doc, const char *label, const char *words)
+{
+    DOC_SAY(doc, words, .label = IF(*label, "  %s", label), .indent = LABEL_WIDTH);
+}
+
 /* ---- outages ---- */
 
 /* Returns true if no earlier outage had this cause. The advice for a cause is printed only once. */
@@ -27,37 +32,29 @@ static void print_outage(struct doc *doc, const struct diagnosis *diagnosis,
 {
     const struct incident *incident = diagnosis->incident;
     const bool verbose = diagnosis->verbose;
-    char title[100];
-    snprintf(title, sizeof title, "OUTAGE %zu of %zu, %s", number, count,
-             time_text(incident->logs, leader_loss_time(outage)).text);
-    doc_heading(doc, title);
-    if (!verbose)
-        doc_print(doc, "\n");
-    else if (outage->after)
-        doc_print(doc, ": %s without a leader\n", outage_length_text(incident, outage).text);
-    else
-        doc_print(doc, ": %s\n",
-                  outage->later_naming ? "length unknown" : "no later leader in these logs");
+    const char *when = time_text(incident->logs, leader_loss_time(outage));
+    const char *length = outage->after
+                             ? str("%s without a leader", outage_length_text(incident, outage))
+                         : outage->later_naming ? "length unknown"
+                                                : "no later leader in these logs";
+    DOC_SECTION(doc, str("OUTAGE %zu of %zu, %s", number, count, when),
+                .note = IF(verbose, ": %s", length));
     if (verbose && count > 1)
-        append_outage_summary(incident, outage, doc_paragraph(doc, "  summary", LABEL_WIDTH));
+        print_labelled(doc, "summary", logged_outage_summary(incident, outage));
     if (verbose || count == 1 || outage_sole_possible_cause(outage) == LOST_COUNT)
-        append_cause_and_certainty(outage, doc_paragraph(doc, "  cause", LABEL_WIDTH));
+        print_labelled(doc, "cause", cause_and_certainty(outage));
     for (uint32_t i = 0; i < outage->evidence_count && (verbose || i == 0); i++)
-        append_quoted_log_line(incident->logs, &incident->logs->facts[outage->evidence[i]],
-                               doc_paragraph(doc, i ? "" : "  evidence", LABEL_WIDTH));
-    suggest_logs_for_outage(incident, outage, doc_paragraph(doc, "  next", LABEL_WIDTH));
+        print_labelled(
+            doc, i ? "" : "evidence",
+            quoted_log_line(incident->logs, &incident->logs->facts[outage->evidence[i]]));
+    print_labelled(doc, "next", suggest_logs_for_outage(incident, outage));
     if (!verbose || is_first_with_its_cause(incident, outage))
-        append_outage_advice(incident, outage, doc_paragraph(doc, "  advice", LABEL_WIDTH));
+        print_labelled(doc, "advice", logged_outage_advice(incident, outage));
 }
 
 static bool has_advice(const struct incident *incident, const struct logged_outage *outage)
 {
-    struct text advice = {0};
-    if (outage && outage->before)
-        append_outage_advice(incident, outage, &advice);
-    bool any = advice.count > 0;
-    text_close(&advice);
-    return any;
+    return outage && outage->before && *logged_outage_advice(incident, outage);
 }
 
 /* Prints the advice for the most frequent cause. It is used when the longest outage has no
@@ -75,10 +72,9 @@ static void print_commonest_cause_advice(struct doc *doc, const struct incident 
     }
     if (!chosen)
         return;
-    doc_heading(doc, "ADVICE");
-    doc_print(doc, " for the outage at %s\n",
-              time_text(incident->logs, leader_loss_time(chosen)).text);
-    append_outage_advice(incident, chosen, doc_paragraph(doc, "", 2));
+    const char *when = time_text(incident->logs, leader_loss_time(chosen));
+    DOC_SECTION(doc, "ADVICE", .note = str(" for the outage at %s", when));
+    DOC_SAY(doc, logged_outage_advice(incident, chosen), .indent = 2);
 }
 
 /* Prints the outages. Non-verbose output gives details of at most two: the first with an unknown
@@ -108,79 +104,74 @@ static void print_outages(struct doc *doc, const struct diagnosis *diagnosis, bo
         !has_advice(incident, open))
         print_commonest_cause_advice(doc, incident);
     if (diagnosis->verbose && count > OUTAGES_MAX)
-        doc_print(doc, "\n--format json lists all %s outages.\n", short_count(count).text);
+        DOC_SAY(doc, str("--format json lists all %s outages.", str_count(count)), .gap = true);
 }
 
 /* ---- logs and settings ---- */
 
-static void add_clock_skew_notes(const struct logs *logs, struct text *text)
+static const char *clock_skew_notes(const struct logs *logs)
 {
+    struct strs notes = {0};
     for (size_t i = 0; i < logs->source_count; i++) {
         const struct log_source *source = &logs->sources[i];
         uint64_t off_ns = (uint64_t)(source->ahead_ns < 0 ? -source->ahead_ns : source->ahead_ns);
-        if (off_ns < NS_PER_MS)
-            continue;
-        text_add(text, " The clock on %s is %s %s, and the times shown are corrected for that.",
-                 name_text(logs, source->node).text, short_span(round_near(off_ns, 2)).text,
-                 source->ahead_ns < 0 ? "behind" : "ahead");
+        strs_add(&notes, IF(off_ns >= NS_PER_MS,
+                            "The clock on %s is %s %s, and the times shown are corrected for that.",
+                            full_name(logs, source->node), str_span(round_near(off_ns, 2)),
+                            source->ahead_ns < 0 ? "behind" : "ahead"));
     }
+    return strs_join(notes, " ");
 }
 
-/* Appends the election timeout, heartbeat interval and pre-vote setting. Appends nothing if the
- * logs do not show the timeout. */
-static void describe_election_settings(const struct incident *incident, struct text *text)
+/* Returns the election timeout, heartbeat interval and pre-vote setting. Returns "" if the logs do
+ * not show the timeout. */
+static const char *describe_election_settings(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
-    if (!logs->election_ns)
-        return;
-    text_add(text, " The election timeout is %s to %s", short_duration(incident->election_ns).text,
-             short_duration(2 * incident->election_ns - logs->heartbeat_ns).text);
-    if (logs->heartbeat_ns)
-        text_add(text, ", with a heartbeat every %s", short_duration(logs->heartbeat_ns).text);
-    text_add(text, logs->prevote ? ". Pre-vote is on." : ".");
+    return IF(
+        logs->election_ns, "The election timeout is %s to %s%s.%s",
+        str_duration(incident->election_ns),
+        str_duration(2 * incident->election_ns - logs->heartbeat_ns),
+        IF(logs->heartbeat_ns, ", with a heartbeat every %s", str_duration(logs->heartbeat_ns)),
+        IF(logs->prevote, " Pre-vote is on."));
 }
 
-void describe_analysed_logs(const struct incident *incident, bool verbose, struct text *text)
+const char *describe_analysed_logs(const struct incident *incident, bool verbose)
 {
     const struct logs *logs = incident->logs;
-    text_add(text, "Analysed %s of %s%s%s", short_counted(logs->file_count, "log").text,
-             logs->program->name, *logs->version ? " " : "", logs->version);
-    for (size_t i = 0, named = 0; i < logs->member_count; i++)
+    const struct time_range forgotten = {logs->forgotten_ns, logs->forgotten_ns + NS_PER_S};
+    struct strs members = {0};
+    for (size_t i = 0; i < logs->member_count; i++)
         if (logs->members[i].has_log)
-            text_add(text, "%s %s", named++ ? "," : " from",
-                     name_text(logs, logs->members[i].id).text);
-    if (logs->count)
-        text_add(text, " (%s, times %s)", date_range_text(logs).text,
-                 logs->has_zone ? "in UTC" : "as logged");
-    text_add(text, ".");
-    if (verbose)
-        describe_election_settings(incident, text);
-    if (logs->group_count > 1)
-        text_add(text,
-                 " This diagnosis covers Raft group %" PRIu64
-                 ", which had the most elections of the %s groups.",
-                 logs->group, short_count(logs->group_count).text);
-    else if (logs->group)
-        text_add(text, " This diagnosis covers Raft group (region) %" PRIu64 ".", logs->group);
-    add_clock_skew_notes(logs, text);
-    if (logs->format->hides_votes && logs->source_count > 1)
-        text_add(text,
-                 " raftsim cannot check for clock skew, because these logs do not record votes.");
-    if (logs->forgotten_ns)
-        text_add(
-            text, " There are too many elections, so those before %s are omitted.",
-            time_text(logs, (struct time_range){logs->forgotten_ns, logs->forgotten_ns + NS_PER_S})
-                .text);
+            strs_add(&members, full_name(logs, logs->members[i].id));
+    const char *group =
+        logs->group_count > 1
+            ? str("This diagnosis covers Raft group %" PRIu64
+                  ", which had the most elections of the %s groups.",
+                  logs->group, str_count(logs->group_count))
+            : IF(logs->group, "This diagnosis covers Raft group (region) %" PRIu64 ".",
+                 logs->group);
+    return SENTENCES(
+        str("Analysed %s of %s%s%s.", str_counted(logs->file_count, "log"),
+            JOIN(" ", logs->program->name, logs->version),
+            IF(members.count, " from %s", strs_join(members, ", ")),
+            IF(logs->count, " (%s, times %s)", date_range_text(logs).text,
+               logs->has_zone ? "in UTC" : "as logged")),
+        verbose ? describe_election_settings(incident) : "", group, clock_skew_notes(logs),
+        IF(logs->format->hides_votes && logs->source_count > 1,
+           "raftsim cannot check for clock skew, because these logs do not record votes."),
+        IF(logs->forgotten_ns, "There are too many elections, so those before %s are omitted.",
+           time_text(logs, forgotten)));
 }
 
 void print_only_log_errors(const struct logs *logs, FILE *out)
 {
     struct doc doc = doc_terminal();
-    struct text *summary = doc_paragraph(&doc, "", 0);
-    text_add(summary,
-             "raftsim cannot tell from these logs whether there is a leader. Their errors and "
-             "warnings may show what is wrong.");
-    report_unrecognised_failure(logs, false, summary);
+    DOC_SAY(
+        &doc,
+        SENTENCES("raftsim cannot tell from these logs whether there is a leader. Their errors and "
+                  "warnings may show what is wrong.",
+                  report_unrecognised_failure(logs, false)));
     print_unrecognised_lines(&doc, logs, QUOTE_ROUTINE);
     print_line_counts(&doc, logs);
     doc_write(&doc, out);
@@ -195,7 +186,7 @@ void print_diagnosis_text(const struct diagnosis *diagnosis)
     /* Quote more of the unrecognised lines if nothing else explains why no leader is known: they
      * may show the cause. */
     const bool quotes_all = verbose || (!has_obstacle && incident->end.leading != LEADING_YES);
-    append_summary_with_caveats(incident, doc_paragraph(&doc, "", 0));
+    DOC_SAY(&doc, summary_with_caveats(incident));
     if (is_unsure)
         print_unrecognised_lines(&doc, incident->logs, quotes_all ? QUOTE_ROUTINE : QUOTE_SERIOUS);
     print_end_state(&doc, incident, verbose);
@@ -207,8 +198,8 @@ void print_diagnosis_text(const struct diagnosis *diagnosis)
                                  quotes_all     ? QUOTE_UNUSUAL
                                  : has_obstacle ? QUOTE_CRITICAL
                                                 : QUOTE_SERIOUS);
-    struct text *sources = doc_paragraph(&doc, "\n", 0);
-    describe_analysed_logs(incident, verbose, sources);
+    const char *skipped = verbose ? "" : skipped_line_counts(incident->logs);
+    DOC_SAY(&doc, SENTENCES(describe_analysed_logs(incident, verbose), skipped), .gap = true);
     if (verbose) {
         print_line_counts(&doc, incident->logs);
         print_election_table(&doc, incident);
@@ -217,9 +208,8 @@ void print_diagnosis_text(const struct diagnosis *diagnosis)
         if (longest)
             print_outage_timeline(&doc, incident, longest);
     } else {
-        append_skipped_line_counts(incident->logs, sources);
-        text_add(doc_paragraph(&doc, "", 0),
-                 "Add -v for all evidence, advice and elections, or --out FILE for a web page.");
+        DOC_SAY(&doc,
+                "Add -v for all evidence, advice and elections, or --out FILE for a web page.");
     }
     doc_write(&doc, diagnosis->out);
 }

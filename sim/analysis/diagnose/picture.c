@@ -59,15 +59,20 @@ static uint64_t midpoint_since_origin_us(const struct drawing *drawing, struct t
     return time_since_origin_us(drawing, at.low_ns + (at.high_ns - at.low_ns) / 2);
 }
 
+/* The page's data has very many numbers, and these take less memory than those of object.h. */
 static cJSON *json_number(uint64_t value)
 {
     return cJSON_CreateNumber((double)value);
 }
 
-static void json_add_and_free_text(cJSON *object, const char *name, struct text *text)
+static cJSON *json_time(const struct drawing *drawing, uint64_t at_ns)
 {
-    cJSON_AddStringToObject(object, name, text_of(text));
-    text_close(text);
+    return json_number(time_since_origin_us(drawing, at_ns));
+}
+
+static cJSON *json_node(const struct drawing *drawing, uint64_t id)
+{
+    return json_number(node_number_of(drawing, id));
 }
 
 /* ---- trace records ---- */
@@ -86,11 +91,10 @@ static uint32_t append_trace_record(struct drawing *drawing, struct picture_reco
     return (uint32_t)drawing->count;
 }
 
-/* Moves `text` into the HTML page's list of captions, and returns its index there. */
-static uint32_t store_caption(struct drawing *drawing, struct text *text)
+/* Copies the caption into the HTML page's list of captions, and returns its index there. */
+static uint32_t store_caption(struct drawing *drawing, const char *caption)
 {
-    cJSON_AddItemToArray(drawing->sentences, cJSON_CreateString(text_of(text)));
-    text_close(text);
+    ADD_ITEM(drawing->sentences, caption);
     return drawing->sentence_count++;
 }
 
@@ -98,13 +102,8 @@ static uint32_t store_caption(struct drawing *drawing, struct text *text)
  * returns the caption's index. */
 static uint32_t add_log_line_caption(struct drawing *drawing, const struct fact *fact)
 {
-    struct text text = {0};
-    text_add(&text, "%s: ", name_text(drawing->logs, fact->node).text);
-    append_log_message(fact, &text);
-    text_add(&text, " (");
-    append_file_and_line(drawing->logs, fact, &text);
-    text_add(&text, ")");
-    return store_caption(drawing, &text);
+    return store_caption(drawing, str("%s: %s (%s)", full_name(drawing->logs, fact->node),
+                                      log_message(fact), file_and_line(drawing->logs, fact)));
 }
 
 /* Looks up the trace record in which this message was sent, and returns a pointer to that record's
@@ -320,12 +319,11 @@ static void compute_roles_and_downtime(struct drawing *drawing)
 
 static void add_crash_record(struct drawing *drawing, const struct down *down)
 {
-    struct text text = {0};
-    text_add(&text, "%s: its process exited", name_text(drawing->logs, down->node).text);
+    const char *caption = str("%s: its process exited", full_name(drawing->logs, down->node));
     append_trace_record(
         drawing, (struct picture_record){.at_us = time_since_origin_us(drawing, down->from_ns),
                                          .node = node_number_of(drawing, down->node),
-                                         .sentence = store_caption(drawing, &text),
+                                         .sentence = store_caption(drawing, caption),
                                          .kind = RECORD_CRASHED});
 }
 
@@ -337,19 +335,21 @@ static void add_all_trace_records(struct drawing *drawing)
     const struct down *downs = drawing->downs;
     for (size_t i = 0; i < logs->count; i++) {
         const struct fact *fact = &logs->facts[i];
+        struct str_scope scope = str_scope_begin();
         for (; ended < drawing->down_count && downs[ended].from_ns <= fact->point_ns; ended++)
             add_crash_record(drawing, &downs[ended]);
         for (; campaign < incident->campaign_count && incident->campaigns[campaign].at == i;
              campaign++)
             add_campaign(drawing, &incident->campaigns[campaign]);
-        if (fact->point_ns < incident->from_ns || fact->point_ns > incident->to_ns)
-            continue;
-        if (fact->kind != FACT_CANDIDATE && fact->kind != FACT_PRECANDIDATE &&
+        bool is_in_period =
+            fact->point_ns >= incident->from_ns && fact->point_ns <= incident->to_ns;
+        if (is_in_period && fact->kind != FACT_CANDIDATE && fact->kind != FACT_PRECANDIDATE &&
             fact->kind != FACT_TIMEOUT && !is_startup_preamble(logs, fact)) {
             uint32_t number = add_records_for_line(drawing, fact);
             drawing->record_of_line[i] =
                 drawing->record_of_line[i] ? drawing->record_of_line[i] : number;
         }
+        str_scope_end(scope);
     }
 }
 
@@ -410,12 +410,9 @@ static cJSON *member_roles_to_json(const struct drawing *drawing, const struct m
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < lane.count; i++) {
         const struct look_change *change = &lane.items[i];
-        cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, json_number(time_since_origin_us(drawing, change->at_ns)));
-        cJSON_AddItemToArray(item, json_number(change->look));
-        cJSON_AddItemToArray(item, json_number(change->term));
-        cJSON_AddItemToArray(item, json_number(campaign_number_at(drawing, member->id, change)));
-        cJSON_AddItemToArray(list, item);
+        ADD_ITEM(list, LIST(json_time(drawing, change->at_ns), json_number(change->look),
+                            json_number(change->term),
+                            json_number(campaign_number_at(drawing, member->id, change))));
     }
     return list;
 }
@@ -440,51 +437,42 @@ static cJSON *member_terms_to_json(const struct drawing *drawing, const struct m
         if (fact->node != member->id || !(shows_own_term(fact) || fact->term_at_least))
             continue;
         uint64_t term = fact->term_inferred ? 0 : fact->term;
-        if (term == last_term)
-            continue;
-        cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, json_number(time_since_origin_us(drawing, fact->point_ns)));
-        cJSON_AddItemToArray(item, json_number(last_term = term));
-        cJSON_AddItemToArray(list, item);
+        if (term != last_term)
+            ADD_ITEM(list, LIST(json_time(drawing, fact->point_ns), json_number(term)));
+        last_term = term;
     }
     return list;
 }
 
-static void json_add_nodes(const struct drawing *drawing, cJSON *tree)
+static cJSON *nodes_to_json(const struct drawing *drawing)
 {
-    cJSON *nodes = cJSON_AddArrayToObject(tree, "nodes");
+    cJSON *nodes = cJSON_CreateArray();
     for (size_t i = 0; i < drawing->logs->member_count; i++) {
         const struct member *member = &drawing->logs->members[i];
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddStringToObject(item, "name", member_name(drawing->logs, member->id).text);
-        cJSON_AddItemToObject(item, "lane", member_roles_to_json(drawing, member));
-        cJSON_AddItemToObject(item, "terms", member_terms_to_json(drawing, member));
-        cJSON_AddArrayToObject(item, "leads");
-        cJSON_AddItemToArray(nodes, item);
+        ADD_ITEM(nodes, OBJECT(KEY("name", member_name(drawing->logs, member->id).text),
+                               KEY("lane", member_roles_to_json(drawing, member)),
+                               KEY("terms", member_terms_to_json(drawing, member)),
+                               KEY("leads", cJSON_CreateArray())));
     }
+    return nodes;
 }
 
 static void json_add_fault(const struct drawing *drawing, cJSON *faults, const struct down *span,
                            const char *words)
 {
-    struct text text = {0};
-    cJSON *item = cJSON_CreateObject();
-    text_add(&text, "%s %s", name_text(drawing->logs, span->node).text, words);
-    json_add_and_free_text(item, "words", &text);
-    cJSON_AddItemToObject(item, "at", json_number(time_since_origin_us(drawing, span->from_ns)));
-    cJSON_AddItemToObject(item, "end",
-                          span->to_ns ? json_number(time_since_origin_us(drawing, span->to_ns))
-                                      : cJSON_CreateNull());
-    cJSON_AddItemToArray(cJSON_AddArrayToObject(item, "nodes"),
-                         json_number(node_number_of(drawing, span->node)));
-    cJSON_AddItemToArray(faults, item);
+    struct str_scope scope = str_scope_begin();
+    ADD_ITEM(faults, OBJECT(KEY("words", str("%s %s", full_name(drawing->logs, span->node), words)),
+                            KEY("at", json_time(drawing, span->from_ns)),
+                            KEY_OR_NULL(span->to_ns, "end", json_time(drawing, span->to_ns)),
+                            KEY("nodes", LIST(json_node(drawing, span->node)))));
+    str_scope_end(scope);
 }
 
-/* Adds the array "faults": the periods in which a member was down or stalled for long. */
-static void json_add_faults(const struct drawing *drawing, cJSON *tree)
+/* Returns the periods in which a member was down or stalled for long. */
+static cJSON *faults_to_json(const struct drawing *drawing)
 {
     const struct incident *incident = drawing->incident;
-    cJSON *faults = cJSON_AddArrayToObject(tree, "faults");
+    cJSON *faults = cJSON_CreateArray();
     for (size_t i = 0; i < drawing->down_count; i++)
         json_add_fault(drawing, faults, &drawing->downs[i], "is down");
     for (size_t i = 0; i < drawing->logs->count; i++) {
@@ -496,32 +484,29 @@ static void json_add_faults(const struct drawing *drawing, cJSON *tree)
                            fact->kind == FACT_SYNC_SLOW ? "waits for its disk"
                                                         : "is paused or overloaded");
     }
+    return faults;
 }
 
-static void json_add_campaigns(const struct drawing *drawing, cJSON *tree)
+static cJSON *campaigns_to_json(const struct drawing *drawing)
 {
     const struct incident *incident = drawing->incident;
-    cJSON *list = cJSON_AddArrayToObject(tree, "campaigns");
+    cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < incident->campaign_count; i++) {
         const struct logged_campaign *campaign = &incident->campaigns[i];
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddItemToObject(item, "node", json_number(node_number_of(drawing, campaign->node)));
-        cJSON_AddItemToObject(
-            item, "at",
-            json_number(time_since_origin_us(drawing, campaign_time_ns(drawing, campaign))));
-        cJSON_AddNullToObject(item, "heard");
-        cJSON_AddItemToObject(item, "term", json_number(campaign->term));
-        cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
-        cJSON *votes = cJSON_AddArrayToObject(item, "votes");
+        bool failed = campaign->known && !campaign->won;
+        cJSON *votes = cJSON_CreateArray();
         for (uint32_t k = 0; k < campaign->vote_count; k++)
-            cJSON_AddItemToArray(votes, json_number(node_number_of(drawing, campaign->votes[k])));
-        cJSON_AddItemToObject(item, "needs", json_number(incident->voters / 2 + 1));
-        cJSON_AddBoolToObject(item, "won", campaign->won);
-        cJSON_AddStringToObject(item, "failure",
-                                campaign->known && !campaign->won ? failure_name(campaign->failure)
-                                                                  : "");
-        cJSON_AddItemToArray(list, item);
+            ADD_ITEM(votes, json_node(drawing, campaign->votes[k]));
+        ADD_ITEM(list,
+                 OBJECT(KEY("node", json_node(drawing, campaign->node)),
+                        KEY("at", json_time(drawing, campaign_time_ns(drawing, campaign))),
+                        KEY("heard", cJSON_CreateNull()), KEY("term", json_number(campaign->term)),
+                        KEY("prevote", campaign->prevote), KEY("votes", votes),
+                        KEY("needs", json_number(incident->voters / 2 + 1)),
+                        KEY("won", campaign->won),
+                        KEY("failure", failed ? failure_name(campaign->failure) : "")));
     }
+    return list;
 }
 
 /* ---- outages ---- */
@@ -537,10 +522,7 @@ static uint64_t elected_us(const struct drawing *drawing, const struct logged_ou
 
 static void json_add_phase(cJSON *parts, const char *words, uint64_t end_us)
 {
-    cJSON *part = cJSON_CreateArray();
-    cJSON_AddItemToArray(part, cJSON_CreateString(words));
-    cJSON_AddItemToArray(part, json_number(end_us));
-    cJSON_AddItemToArray(parts, part);
+    ADD_ITEM(parts, LIST(TREE(words), json_number(end_us)));
 }
 
 /* Returns the time of the outage's first vote or pre-vote campaign, or 0 if there was none. */
@@ -552,18 +534,17 @@ static uint64_t first_campaign_us(const struct drawing *drawing, const struct lo
     return first ? time_since_origin_us(drawing, campaign_time_ns(drawing, first)) : 0;
 }
 
-/* Adds the array "parts", which splits the outage from `from_us` on into waiting for a campaign,
- * pre-votes and voting. It is empty if no vote or no new leader followed. */
-static void json_add_outage_phases(const struct drawing *drawing,
-                                   const struct logged_outage *outage, cJSON *item,
-                                   uint64_t from_us)
+/* Returns an array that splits the outage from `from_us` on into waiting for a campaign, pre-votes
+ * and voting. It is empty if no vote or no new leader followed. */
+static cJSON *outage_phases_to_json(const struct drawing *drawing,
+                                    const struct logged_outage *outage, uint64_t from_us)
 {
     uint64_t prevote_us = first_campaign_us(drawing, outage, true),
              vote_us = first_campaign_us(drawing, outage, false);
     uint64_t end_us = elected_us(drawing, outage);
-    cJSON *parts = cJSON_AddArrayToObject(item, "parts");
+    cJSON *parts = cJSON_CreateArray();
     if (!outage->after || !vote_us)
-        return;
+        return parts;
     if (prevote_us > from_us && prevote_us <= vote_us)
         json_add_phase(parts, "until a member campaigns", from_us = prevote_us);
     if (vote_us > from_us && vote_us <= end_us)
@@ -571,71 +552,56 @@ static void json_add_outage_phases(const struct drawing *drawing,
                        from_us = vote_us);
     if (end_us > from_us)
         json_add_phase(parts, "voting", end_us);
+    return parts;
 }
 
-/* Adds {"what", "text"} to `list` unless `text` is empty, and clears `text`. */
-static void move_labelled_text_to_json(cJSON *list, const char *what, struct text *text)
+/* Adds {"what", "text"} to `list` unless `text` is empty. */
+static void add_labelled(cJSON *list, const char *what, const char *text)
 {
-    cJSON *item = cJSON_CreateObject();
-    if (text->count) {
-        cJSON_AddStringToObject(item, "what", what);
-        cJSON_AddStringToObject(item, "text", text_of(text));
-        cJSON_AddItemToArray(list, item);
-    } else {
-        cJSON_Delete(item);
-    }
-    text_clear(text);
+    if (*text)
+        ADD_ITEM(list, OBJECT(KEY("what", what), KEY("text", text)));
 }
 
-/* Adds the array "told", with the outage's summary, cause, evidence, logs to collect and advice. It
- * is empty if no earlier leader is known. */
-static void add_outage_explanation(const struct drawing *drawing,
-                                   const struct logged_outage *outage, cJSON *item)
+/* Returns an array with the outage's summary, cause, evidence, logs to collect and advice. It is
+ * empty if no earlier leader is known. */
+static cJSON *explanation_to_json(const struct incident *incident,
+                                  const struct logged_outage *outage)
 {
-    cJSON *list = cJSON_AddArrayToObject(item, "told");
-    struct text text = {0};
+    cJSON *list = cJSON_CreateArray();
     if (!outage->before)
-        return;
-    append_outage_summary(drawing->incident, outage, &text);
-    move_labelled_text_to_json(list, "summary", &text);
-    append_cause_and_certainty(outage, &text);
-    move_labelled_text_to_json(list, "cause", &text);
-    for (uint32_t i = 0; i < outage->evidence_count; i++) {
-        append_quoted_log_line(drawing->logs, &drawing->logs->facts[outage->evidence[i]], &text);
-        move_labelled_text_to_json(list, i ? "" : "evidence", &text);
-    }
-    suggest_logs_for_outage(drawing->incident, outage, &text);
-    move_labelled_text_to_json(list, "next", &text);
-    append_outage_advice(drawing->incident, outage, &text);
-    move_labelled_text_to_json(list, "advice", &text);
-    text_close(&text);
+        return list;
+    add_labelled(list, "summary", logged_outage_summary(incident, outage));
+    add_labelled(list, "cause", cause_and_certainty(outage));
+    for (uint32_t i = 0; i < outage->evidence_count; i++)
+        add_labelled(list, i ? "" : "evidence",
+                     quoted_log_line(incident->logs, &incident->logs->facts[outage->evidence[i]]));
+    add_labelled(list, "next", suggest_logs_for_outage(incident, outage));
+    add_labelled(list, "advice", logged_outage_advice(incident, outage));
+    return list;
 }
 
-static void json_add_outages(const struct drawing *drawing, cJSON *tree)
+static cJSON *outages_to_json(const struct drawing *drawing)
 {
     const struct incident *incident = drawing->incident;
-    cJSON *list = cJSON_AddArrayToObject(tree, "outages");
+    cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
-        struct text cause = {0};
+        struct str_scope scope = str_scope_begin();
         uint64_t end_us = elected_us(drawing, outage);
         uint64_t at_us =
             outage->low_ns ? midpoint_since_origin_us(drawing, leader_loss_time(outage)) : end_us;
-        cJSON *item = cJSON_CreateObject();
-        at_us = at_us < end_us ? at_us : end_us;
-        cJSON_AddBoolToObject(item, "startup", i == 0 && incident->begins_cold);
-        cJSON_AddItemToObject(item, "at", json_number(at_us));
-        cJSON_AddItemToObject(item, "end",
-                              outage->after ? json_number(end_us) : cJSON_CreateNull());
-        append_outage_cause_label(incident, outage, &cause);
-        json_add_and_free_text(item, "cause", &cause);
-        cJSON_AddItemToObject(
-            item, "leader",
-            json_number(outage->after ? node_number_of(drawing, outage->after->leader) : 0));
-        json_add_outage_phases(drawing, outage, item, at_us);
-        add_outage_explanation(drawing, outage, item);
-        cJSON_AddItemToArray(list, item);
+        at_us = min_u64(at_us, end_us);
+        ADD_ITEM(list, OBJECT(KEY("startup", (bool)(i == 0 && incident->begins_cold)),
+                              KEY("at", json_number(at_us)),
+                              KEY_OR_NULL(outage->after, "end", json_number(end_us)),
+                              KEY("cause", logged_cause_label(incident, outage)),
+                              KEY("leader",
+                                  json_node(drawing, outage->after ? outage->after->leader : 0)),
+                              KEY("parts", outage_phases_to_json(drawing, outage, at_us)),
+                              KEY("told", explanation_to_json(incident, outage))));
+        str_scope_end(scope);
     }
+    return list;
 }
 
 /* ---- the HTML page ---- */
@@ -656,22 +622,15 @@ static uint64_t time_axis_origin_ns(const struct incident *incident)
 static void json_add_summary(const struct drawing *drawing, const char *command, cJSON *tree)
 {
     const struct incident *incident = drawing->incident;
-    struct text text = {0};
     uint64_t last_us = drawing->count ? drawing->records[drawing->count - 1].at_us : 0;
     last_us = max_u64(last_us, time_since_origin_us(drawing, incident->end.at_ns));
-    cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
-    cJSON_AddStringToObject(tree, "settings", "");
-    cJSON_AddStringToObject(tree, "judged", "");
-    append_summary_with_caveats(incident, &text);
-    json_add_and_free_text(tree, "verdict", &text);
-    append_recovery_steps(incident, &text);
-    json_add_and_free_text(tree, "gist", &text);
-    cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_inconclusive(incident));
-    cJSON_AddStringToObject(tree, "replay", command);
-    cJSON_AddItemToObject(tree, "origin", json_number(drawing->origin_ns / NS_PER_MS));
-    cJSON_AddItemToObject(tree, "end", json_number(last_us + incident->election_ns / NS_PER_US));
-    cJSON_AddItemToObject(tree, "count", json_number(drawing->count));
-    cJSON_AddItemToObject(tree, "seen", json_number(drawing->count));
+    ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"), KEY("settings", ""), KEY("judged", ""),
+             KEY("verdict", summary_with_caveats(incident)),
+             KEY("gist", describe_recovery(incident)),
+             KEY("passed", (bool)!diagnosis_is_inconclusive(incident)), KEY("replay", command),
+             KEY("origin", json_number(drawing->origin_ns / NS_PER_MS)),
+             KEY("end", json_number(last_us + incident->election_ns / NS_PER_US)),
+             KEY("count", json_number(drawing->count)), KEY("seen", json_number(drawing->count)));
 }
 
 static bool has_coarse_timestamps(const struct logs *logs)
@@ -710,7 +669,6 @@ bool write_diagnosis_html(const struct incident *incident, const char *command, 
         .record_of_line = allocate(logs->count + 1, sizeof *drawing.record_of_line),
         .last_vote_record = allocate(logs->member_count + 1, sizeof *drawing.last_vote_record),
         .sentences = cJSON_AddArrayToObject(tree, "sentences")};
-    struct text description = {0};
     cJSON_AddItemToObject(tree, "words", cJSON_CreateStringArray(words, WORD_COUNT));
     compute_roles_and_downtime(&drawing);
     add_all_trace_records(&drawing);
@@ -720,25 +678,22 @@ bool write_diagnosis_html(const struct incident *incident, const char *command, 
     for (enum look look = 0; look < LOOK_COUNT; look++)
         cJSON_ReplaceItemInArray(cJSON_GetObjectItem(tree, "lookNames"), (int)look,
                                  cJSON_CreateString(diagnosis_glyph_for_state(look).name));
-    cJSON_AddItemToArray(cJSON_GetObjectItem(tree, "messages"),
-                         cJSON_CreateString("my term is higher"));
-    json_add_nodes(&drawing, tree);
-    json_add_faults(&drawing, tree);
-    json_add_campaigns(&drawing, tree);
-    json_add_outages(&drawing, tree);
-    describe_analysed_logs(incident, true, &description);
-    if (has_coarse_timestamps(logs))
-        text_add(&description, " Some timestamps have only whole seconds, so those events are "
-                               "shown in order but at approximate times.");
+    ADD_ITEM(cJSON_GetObjectItem(tree, "messages"), "my term is higher");
+    ADD_KEYS(tree, KEY("nodes", nodes_to_json(&drawing)), KEY("faults", faults_to_json(&drawing)),
+             KEY("campaigns", campaigns_to_json(&drawing)),
+             KEY("outages", outages_to_json(&drawing)));
+    const char *description = SENTENCES(
+        describe_analysed_logs(incident, true),
+        IF(has_coarse_timestamps(logs), "Some timestamps have only whole seconds, so those events "
+                                        "are shown in order but at approximate times."));
     char *sections = warnings_html(incident);
     const struct picture_page page = {.name = "What the logs show",
-                                      .description = text_of(&description),
+                                      .description = description,
                                       .sections = sections,
                                       .facts = tree,
                                       .records = drawing.records,
                                       .count = drawing.count};
     bool ok = picture_write_page(&page, path, error);
-    text_close(&description);
     free(sections);
     cJSON_Delete(tree);
     map_close(&drawing.sent);

@@ -438,7 +438,7 @@ static void add_scenario_description(const struct replay *replay, struct text *t
     uint64_t origin_ns = replay->anchors[0].logged_ns;
     struct date day = date_of(origin_ns);
     text_add(text, "Based on the logs of %" PRIu64 "-%02u-%02u from %s;", day.year, day.month,
-             day.day, clock_text((struct time_range){origin_ns, origin_ns}).text);
+             day.day, clock_text((struct time_range){origin_ns, origin_ns}));
     for (uint32_t i = 0; i < replay->member_count; i++) {
         struct name_text name = name_text(logs, replay->members[i]);
         text_add(text, "%s n%u is ", i ? "," : "", i + 1);

@@ -11,9 +11,9 @@ static void print_member_name_legend(struct doc *doc, const struct logs *logs)
 {
     for (size_t i = 0; i < logs->member_count; i++) {
         uint64_t id = logs->members[i].id;
-        if (strcmp(member_name(logs, id).text, name_text(logs, id).text) != 0)
-            text_add(doc_paragraph(doc, "", 5), "%s = %s", member_name(logs, id).text,
-                     name_text(logs, id).text);
+        if (strcmp(member_name(logs, id).text, full_name(logs, id)) != 0)
+            DOC_SAY(doc, str("%s = %s", member_name(logs, id).text, full_name(logs, id)),
+                    .indent = 5);
     }
 }
 
@@ -58,33 +58,26 @@ static struct time_range first_campaign_time(const struct incident *incident,
                  : (struct time_range){0, 0};
 }
 
-void append_outage_cause_label(const struct incident *incident, const struct logged_outage *outage,
-                               struct text *text)
+const char *logged_cause_label(const struct incident *incident, const struct logged_outage *outage)
 {
     enum lost_cause cause = outage_sole_possible_cause(outage);
     if (!outage->before)
-        text_add(text, "%s",
-                 incident->begins_cold            ? "cold start"
-                 : incident->logs->since.grain_ns ? "before --since"
-                                                  : "before the logs");
-    else if (cause == LOST_RESTART || !outage->before->leader)
-        text_add(text, "%s", leader_loss_table_label(LOST_RESTART));
-    else if (cause == LOST_COUNT)
-        text_add(text, "loss of %s", member_name(incident->logs, outage->before->leader).text);
-    else
-        text_add(text, "%s %s", leader_loss_table_label(cause),
-                 member_name(incident->logs,
-                             (cause == LOST_REJOIN || cause == LOST_STARTER) && outage->rival
-                                 ? outage->rival
-                                 : outage->before->leader)
-                     .text);
+        return incident->begins_cold            ? "cold start"
+               : incident->logs->since.grain_ns ? "before --since"
+                                                : "before the logs";
+    if (cause == LOST_RESTART || !outage->before->leader)
+        return leader_loss_table_label(LOST_RESTART);
+    bool names_rival = (cause == LOST_REJOIN || cause == LOST_STARTER) && outage->rival;
+    return str(
+        "%s %s", cause == LOST_COUNT ? "loss of" : leader_loss_table_label(cause),
+        member_name(incident->logs, names_rival ? outage->rival : outage->before->leader).text);
 }
 
 /* Prints the row for incident->outages[outage_index]. `day` holds the last date heading; a new
  * heading is printed first if the date has changed. */
 static void print_election_row(struct grid *grid, const struct doc *doc,
                                const struct incident *incident, size_t outage_index,
-                               struct short_text *day)
+                               const char **day)
 {
     const struct logged_outage *outage = &incident->outages[outage_index];
     struct time_range lost = outage->before || incident->begins_cold ? leader_loss_time(outage)
@@ -95,15 +88,13 @@ static void print_election_row(struct grid *grid, const struct doc *doc,
         outage->after ? next_leader_time(incident, outage) : (struct time_range){0, 0};
     struct time_range detect = prevote.low_ns ? prevote : vote;
     struct time_range at = lost.low_ns ? lost : detect.low_ns ? detect : elected;
-    struct text cause = {0};
-    append_outage_cause_label(incident, outage, &cause);
     struct outage_row row = {.number = outage_index + 1,
-                             .at = clock_text(at),
                              .phases = {[PHASE_DETECT] = elapsed_ms_text(lost, detect),
                                         [PHASE_PREVOTE] = elapsed_ms_text(prevote, vote),
                                         [PHASE_VOTE] = elapsed_ms_text(vote, elected)},
                              .total = elapsed_ms_text(lost, elected),
-                             .cause = text_of(&cause)};
+                             .cause = logged_cause_label(incident, outage)};
+    snprintf(row.at.text, sizeof row.at.text, "%s", clock_text(at));
     if (is_length_uncertain(incident, outage)) {
         row.phases[PHASE_DETECT] = (struct short_text){""};
         snprintf(row.total.text, sizeof row.total.text, "<%" PRIu64,
@@ -112,9 +103,8 @@ static void print_election_row(struct grid *grid, const struct doc *doc,
     if (outage->after)
         row.leader = member_name(incident->logs, outage->after->leader);
     if (update_day_heading(incident->logs, at, day))
-        grid_note(grid, OUTAGES_AT, str("%s", day->text));
+        grid_note(grid, OUTAGES_AT, *day);
     outage_table_add_row(grid, doc, &row);
-    text_close(&cause);
 }
 
 /* Prints one row per election, up to ROWS_MAX, and then a legend of the shortened member names. */
@@ -124,41 +114,41 @@ void print_election_table(struct doc *doc, const struct incident *incident)
     size_t count = incident->outage_count;
     if (!count)
         return;
-    struct short_text day = {""};
+    const char *day = "";
     struct grid grid = outage_table_begin(doc, ORIGIN_LOGS);
     for (size_t i = 0; i < count && i < ROWS_MAX; i++)
         print_election_row(&grid, doc, incident, i, &day);
+    grid_note(&grid, OUTAGES_AT, IF(count > ROWS_MAX, ".. %s more", str_count(count - ROWS_MAX)));
     doc_grid(doc, &grid);
-    if (count > ROWS_MAX)
-        doc_print(doc, "     .. %s more\n", short_count(count - ROWS_MAX).text);
     print_member_name_legend(doc, incident->logs);
 }
 
 void print_outage_table(struct doc *doc, const struct incident *incident, size_t count)
 {
     enum { ROWS_MAX = 6 };
-    static const struct doc_column columns[] = {
-        {"OUTAGES", .at = 2, .heading = true},           {"cause", .at = 16},
-        {"certainty", .at = 41, .narrow = 36},           {"duration", .at = 52, .narrow = 46},
-        {"next leader", .at = 69, .narrow = DOC_HIDDEN}, {0}};
+    struct grid grid = {.indent = 2,
+                        .headed = true,
+                        .columns = {{.title = "OUTAGES"},
+                                    {.title = "cause"},
+                                    {.title = "certainty"},
+                                    {.title = "duration"},
+                                    {"next leader", .optional = true}}};
     const struct logs *logs = incident->logs;
-    struct short_text day = {""};
-    doc_print(doc, "\n");
-    doc_table(doc, columns);
-    if (count > ROWS_MAX)
-        text_add(doc_row(doc, ""), ".. %s earlier", short_count(count - ROWS_MAX).text);
+    const char *day = "";
+    grid_note(&grid, 0, IF(count > ROWS_MAX, ".. %s earlier", str_count(count - ROWS_MAX)));
     for (size_t i = 0, left = count; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
         if (!outage->before || left-- > ROWS_MAX)
             continue;
         if (update_day_heading(logs, leader_loss_time(outage), &day))
-            doc_row(doc, day.text);
-        doc_row(doc, clock_text(leader_loss_time(outage)).text);
-        append_outage_cause_label(incident, outage, doc_cell(doc, ""));
-        doc_cell(doc, certainty_name(outage));
-        doc_cell(doc, outage->after ? outage_length_text(incident, outage).text : "unknown");
-        doc_cell(doc, outage->after ? member_name(logs, outage->after->leader).text : "not logged");
+            grid_note(&grid, 0, day);
+        GRID_ROW(&grid, clock_text(leader_loss_time(outage)), logged_cause_label(incident, outage),
+                 certainty_name(outage),
+                 outage->after ? outage_length_text(incident, outage) : "unknown",
+                 outage->after ? str("%s", member_name(logs, outage->after->leader).text)
+                               : "not logged");
     }
+    doc_grid(doc, &grid);
     print_member_name_legend(doc, logs);
 }
 
@@ -178,7 +168,6 @@ static struct campaign_row campaign_row_of(const struct logs *logs,
     struct campaign_row row = {.term = campaign->term,
                                .node = campaign->node,
                                .group = campaign->trigger,
-                               .at = clock_text(log_line_time_range(&logs->facts[campaign->at])),
                                .name = member_name(logs, campaign->node),
                                .why = trigger_label(campaign),
                                .prevote = campaign->prevote,
@@ -186,13 +175,16 @@ static struct campaign_row campaign_row_of(const struct logs *logs,
                                .failure = campaign->failure};
     if (!campaign->known)
         row.unsure = campaign->refusals ? "refused" : "not shown";
-    struct text votes = {0};
+    struct str_scope scope = str_scope_begin();
+    struct strs names = {0};
     for (uint32_t i = 0; i < campaign->vote_count; i++)
-        text_add(&votes, "%s%s", i ? " " : "", member_name(logs, campaign->votes[i]).text);
+        strs_add(&names, str("%s", member_name(logs, campaign->votes[i]).text));
+    const char *votes = strs_join(names, " ");
     snprintf(row.votes, sizeof row.votes, "%s",
-             votes.count < CAMPAIGN_VOTES_WIDTH ? text_of(&votes)
-                                                : short_count(campaign->vote_count).text);
-    text_close(&votes);
+             strlen(votes) < CAMPAIGN_VOTES_WIDTH ? votes : str_count(campaign->vote_count));
+    snprintf(row.at.text, sizeof row.at.text, "%s",
+             clock_text(log_line_time_range(&logs->facts[campaign->at])));
+    str_scope_end(scope);
     return row;
 }
 
@@ -211,7 +203,7 @@ void print_campaign_table(struct doc *doc, const struct incident *incident)
     struct campaign_table table = {doc, ORIGIN_LOGS, .rows_max = 40};
     if (!incident->campaign_count)
         return;
-    struct short_text day = {""};
+    const char *day = "";
     campaign_table_begin(
         &table, incident->voters_known || has_all_logs(incident->logs) ? (int)incident->voters : 0);
     for (size_t i = 0; i < incident->campaign_count; i++) {
@@ -219,7 +211,7 @@ void print_campaign_table(struct doc *doc, const struct incident *incident)
         struct time_range at =
             log_line_time_range(&incident->logs->facts[incident->campaigns[i].at]);
         if (update_day_heading(incident->logs, at, &day))
-            campaign_table_add_day(&table, day.text);
+            campaign_table_add_day(&table, day);
         if (!campaign_table_add(&table, &row))
             break;
     }

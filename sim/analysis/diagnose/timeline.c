@@ -46,7 +46,7 @@ static void draw_axis(struct lanes *lanes)
     uint64_t grain_ns = scope->step_ns * 2 * SCOPE_TICK % NS_PER_S == 0 ? NS_PER_S : 0;
     for (uint32_t i = 0; i < scope->columns; i += 2 * SCOPE_TICK) {
         struct time_range at = {scope_ns(scope, i), scope_ns(scope, i) + grain_ns};
-        doc_item(&lanes->body, scope->left + i, 1, clock_text(at).text);
+        doc_item(&lanes->body, scope->left + i, 1, clock_text(at));
     }
     doc_print(&lanes->body, "\n");
 }
@@ -92,8 +92,5 @@ void print_outage_timeline(struct doc *doc, const struct incident *incident,
             draw_member_roles(&lanes, incident, &logs->members[i]);
             drawn++;
         }
-    char title[64];
-    snprintf(title, sizeof title, "THE OUTAGE AT %s",
-             time_text(incident->logs, leader_loss_time(outage)).text);
-    lanes_end(&lanes, title, doc);
+    lanes_end(&lanes, str("THE OUTAGE AT %s", time_text(logs, leader_loss_time(outage))), doc);
 }

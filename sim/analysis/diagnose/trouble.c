@@ -4,7 +4,6 @@
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/analysis/remedy/recovery_steps.h"
 #include "sim/scenario/system_tools.h"
-#include "sim/show/json/tree.h"
 
 /* Returns true if `node` has sent `peer` at least 3 vote requests since it last heard from `peer`,
  * and nothing else shows the peer's state. */
@@ -153,7 +152,9 @@ static void build_recovery_steps(const struct incident *incident,
 {
     const struct logs *logs = incident->logs;
     const struct obstacle obstacle = find_election_obstacle(incident);
-    struct text absent = {0};
+    struct strs absent = {0};
+    if (obstacle.reason == REASON_OTHER && obstacle.kind == OBSTACLE_DOWN)
+        absent = members_in_state(incident, ACTIVITY_DOWN);
     struct trouble trouble = {
         .system = system_logs(logs->format->name, logs->program->name)->system,
         .version = logs->version,
@@ -162,70 +163,58 @@ static void build_recovery_steps(const struct incident *incident,
         .reason = obstacle.reason,
         .majority = majority_status(incident, obstacle.reason),
         .voters = incident->end.voters_known ? incident->voters : 0,
+        .absent = strs_and(absent),
+        .absent_count = (uint32_t)absent.count,
         .absence = obstacle.fact && obstacle.fact->kind == FACT_FATAL ? ABSENT_FAILED : ABSENT_DOWN,
         .damaged = count_voters_with_bad_data(incident),
         .too_few_left = are_too_few_voters_left(incident)};
-    if (obstacle.kind == OBSTACLE_DOWN && obstacle.reason == REASON_OTHER)
-        trouble.absent_count = (uint32_t)append_members_in_state(incident, ACTIVITY_DOWN, &absent);
-    trouble.absent = text_of(&absent);
     trouble.stays_away = incident->declared_gone && obstacle.kind != OBSTACLE_NONE &&
                          !shows_member_exists(obstacle.reason) && trouble.majority != MAJORITY_LOST;
     trouble.unsure = why_not_force_new_cluster(incident, &trouble);
     add_cluster_recovery_steps(recovery_steps, &trouble);
-    text_close(&absent);
 }
 
 void print_recovery_steps(struct doc *doc, const struct incident *incident)
 {
     struct recovery_steps recovery_steps = {.count = 0};
     build_recovery_steps(incident, &recovery_steps);
-    if (recovery_steps.count) {
-        doc_heading(doc, "WHAT TO DO");
-        doc_print(doc, "%s\n",
-                  recovery_steps.count > 1 ? ", in this order, until the cluster works" : "");
-    }
+    if (recovery_steps.count)
+        DOC_SECTION(doc, "WHAT TO DO",
+                    .note =
+                        IF(recovery_steps.count > 1, ", in this order, until the cluster works"));
     for (const struct step *step = recovery_steps.steps;
-         step < recovery_steps.steps + recovery_steps.count; step++) {
-        char label[LABEL_WIDTH];
-        snprintf(label, sizeof label, "  %s", step->what);
-        text_add(doc_paragraph(doc, label, LABEL_WIDTH), "%s", text_of(&step->text));
-        if (step->loses)
-            doc_paint(doc, PAINT_WARN);
-    }
+         step < recovery_steps.steps + recovery_steps.count; step++)
+        DOC_SAY(doc, text_of(&step->text), .label = str("  %s", step->what), .indent = LABEL_WIDTH,
+                .paint = step->loses ? PAINT_WARN : PAINT_NONE);
     recovery_steps_close(&recovery_steps);
 }
 
-static void append_sentence(struct text *text, const char *words)
+const char *describe_recovery(const struct incident *incident)
 {
-    text_add(text, "%s%s", text->count ? " " : "", words);
-}
-
-void append_recovery_steps(const struct incident *incident, struct text *text)
-{
+    struct strs sentences = {0};
     struct recovery_steps recovery_steps = {.count = 0};
     build_recovery_steps(incident, &recovery_steps);
     for (uint32_t i = 0; i < recovery_steps.count; i++)
-        append_sentence(text, text_of(&recovery_steps.steps[i].text));
+        strs_add(&sentences, text_of(&recovery_steps.steps[i].text));
+    const char *words = strs_join(sentences, " ");
     recovery_steps_close(&recovery_steps);
+    return words;
 }
 
-/* Adds the recovery steps to `end`, the JSON object for the state at the end of the logs. */
-void json_add_recovery_steps(cJSON *end, const struct incident *incident)
+cJSON *recovery_to_json(const struct incident *incident)
 {
-    static const char *const names[] = {"warning", "to_do", "last_resort"};
-    struct text texts[countof(names)] = {{0}};
+    struct strs warnings = {0}, to_do = {0}, last_resort = {0};
     struct recovery_steps recovery_steps = {.count = 0};
     build_recovery_steps(incident, &recovery_steps);
     for (const struct step *step = recovery_steps.steps;
          step < recovery_steps.steps + recovery_steps.count; step++) {
-        if (step->loses)
-            append_sentence(&texts[0], step->loses);
-        append_sentence(&texts[step->kind == RECOVERY_FORCE ? 2 : 1], text_of(&step->text));
+        strs_add(&warnings, step->loses);
+        strs_add(step->kind == RECOVERY_FORCE ? &last_resort : &to_do, text_of(&step->text));
     }
-    for (size_t i = 0; i < countof(names); i++) {
-        tree_add_text(end, names[i], texts[i].count ? text_of(&texts[i]) : NULL);
-        text_close(&texts[i]);
-    }
-    cJSON_AddItemToObject(end, "steps", recovery_steps_json(&recovery_steps));
+    cJSON *tree = OBJECT(KEY_OR_NULL(warnings.count, "warning", strs_join(warnings, " ")),
+                         KEY_OR_NULL(to_do.count, "to_do", strs_join(to_do, " ")),
+                         KEY_OR_NULL(last_resort.count, "last_resort", strs_join(last_resort, " ")),
+                         KEY("steps", recovery_steps_json(&recovery_steps)));
     recovery_steps_close(&recovery_steps);
+    return tree;
 }

@@ -7,6 +7,7 @@
 #include "sim/analysis/diagnose/broker_words.h"
 #include "sim/analysis/diagnose/dates.h"
 #include "sim/analysis/diagnose/infer/needs.h"
+#include "sim/show/grid.h"
 
 enum { SHOWN_MAX = 5, QUOTED_WORD_MAX = 60 };
 
@@ -228,37 +229,37 @@ bool diagnosis_is_inconclusive(const struct incident *incident)
 /* ---- the opening summary ---- */
 
 /* Formats a number of log lines of one level, such as "3 errors" or "1 warning". */
-static struct short_text line_count_text(uint64_t count, enum log_level level)
+static const char *line_count_text(uint64_t count, enum log_level level)
 {
-    return short_counted(count, level == LEVEL_FATAL    ? "fatal line"
-                                : level < LEVEL_WARNING ? "line"
-                                                        : level_name(level));
+    return str_counted(count, level == LEVEL_FATAL    ? "fatal line"
+                              : level < LEVEL_WARNING ? "line"
+                                                      : level_name(level));
 }
 
 /* Formats the time of the earliest line in this group of similar log lines. */
-static struct short_text first_time_text(const struct logs *logs, const struct unrecognised *group)
+static const char *first_time_text(const struct logs *logs, const struct unrecognised *group)
 {
     const struct stamp *first = &group->first;
     return time_text(logs, (struct time_range){first->at_ns, first->at_ns + first->grain_ns - 1});
 }
 
-/* Appends a sentence saying that this group of unrecognised errors casts doubt on `cause`. */
-static void add_contradiction_note(const struct logs *logs, const struct unrecognised *group,
-                                   const char *cause, struct text *text)
+/* Returns a sentence saying that this group of unrecognised errors casts doubt on `cause`. */
+static const char *contradiction_note(const struct logs *logs, const struct unrecognised *group,
+                                      const char *cause)
 {
     static const char *const topics[] = {
         [TOPIC_NONE] = "mention the same peer after the last failed connection to it",
         [TOPIC_CERTIFICATES] = "are about certificates",
         [TOPIC_AUTHORISATION] = "are about authorisation",
         [TOPIC_DISK] = "are about a disk or its data"};
-    text_add(text, " However, %s is in doubt: %s that raftsim does not recognise %s (first at %s).",
-             cause, line_count_text(group->count, group->level).text, topics[group->topic],
-             first_time_text(logs, group).text);
+    return str("However, %s is in doubt: %s that raftsim does not recognise %s (first at %s).",
+               cause, line_count_text(group->count, group->level), topics[group->topic],
+               first_time_text(logs, group));
 }
 
-/* Appends the counts of unrecognised errors and warnings, but only if they are many or serious:
+/* Returns the counts of unrecognised errors and warnings, but only if they are many or serious:
  * every failover causes a few. */
-static void add_unrecognised_counts(const struct incident *incident, struct text *text)
+static const char *unrecognised_counts(const struct incident *incident)
 {
     enum { MANY_ERRORS = 3, MANY_WARNINGS = 20 };
     const struct logs *logs = incident->logs;
@@ -273,40 +274,33 @@ static void add_unrecognised_counts(const struct incident *incident, struct text
     }
     if (!counts[LEVEL_FATAL] && counts[LEVEL_ERROR] < MANY_ERRORS &&
         counts[LEVEL_WARNING] < MANY_WARNINGS && !has_topic)
-        return;
-    int left = !!counts[LEVEL_FATAL] + !!counts[LEVEL_ERROR] + !!counts[LEVEL_WARNING];
-    text_add(text, " The logs also contain ");
+        return "";
+    struct strs kinds = {0};
     for (enum log_level level = LEVEL_FATAL; level >= LEVEL_WARNING; level--)
-        if (counts[level]) {
-            left--;
-            text_add(text, "%s%s", line_count_text(counts[level], level).text,
-                     left > 1 ? ", "
-                     : left   ? " and "
-                              : "");
-        }
-    text_add(text, " that raftsim does not recognise, which may %s.",
-             is_diagnosis_uncertain(incident) ? "show the cause" : "point to another problem");
+        if (counts[level])
+            strs_add(&kinds, line_count_text(counts[level], level));
+    return str("The logs also contain %s that raftsim does not recognise, which may %s.",
+               strs_and(kinds),
+               is_diagnosis_uncertain(incident) ? "show the cause" : "point to another problem");
 }
 
-static void add_failure_reason(const struct logs *logs, const struct unrecognised *group,
-                               struct text *text)
+static const char *group_failure_reason(const struct logs *logs, const struct unrecognised *group)
 {
     /* If no line was recognised, the log format is unknown. Pass an empty format then, because
-     * append_logged_failure_reason dereferences it. */
+     * logged_failure_reason dereferences it. */
     const struct logs unknown = {.format = &(struct log_format){0}};
-    append_logged_failure_reason(logs->format ? logs : &unknown,
-                                 &(struct fact){.reason = (uint8_t)group->reason}, text);
+    return logged_failure_reason(logs->format ? logs : &unknown,
+                                 &(struct fact){.reason = (uint8_t)group->reason});
 }
 
-static void add_file_and_line(const struct unrecognised *group, struct text *text)
+static const char *group_file_and_line(const struct unrecognised *group)
 {
     const char *name = strrchr(group->path, '/');
-    text_add(text, " (");
-    text_escape(text, name && group->writers[0].node ? name + 1 : group->path);
-    text_add(text, ":%" PRIu64 ")", group->line);
+    return str("%s:%" PRIu64, str_escaped(name && group->writers[0].node ? name + 1 : group->path),
+               group->line);
 }
 
-void report_unrecognised_failure(const struct logs *logs, bool has_leader, struct text *text)
+const char *report_unrecognised_failure(const struct logs *logs, bool has_leader)
 {
     for (size_t i = 0; i < logs->unrecognised_count; i++) {
         const struct unrecognised *group = &logs->unrecognised[i];
@@ -316,18 +310,16 @@ void report_unrecognised_failure(const struct logs *logs, bool has_leader, struc
             (has_leader || group->reason == REASON_LOGIN) && group->level == LEVEL_INFO;
         if (group->is_foreign || is_harmless || !reason_is_specific(group->reason))
             continue;
-        text_add(text, " %s report%s that ", short_counted(group->count, "line").text,
-                 group->count == 1 ? "s" : "");
-        add_failure_reason(logs, group, text);
-        add_file_and_line(group, text);
-        text_add(text, ".");
-        return;
+        return str("%s report%s that %s (%s).", str_counted(group->count, "line"),
+                   IF(group->count == 1, "s"), group_failure_reason(logs, group),
+                   group_file_and_line(group));
     }
+    return "";
 }
 
-/* Appends a summary of a group of warnings, such as "8 lines about late heartbeats (up to 263
+/* Returns a summary of a group of warnings, such as "8 lines about late heartbeats (up to 263
  * ms)". */
-static void add_warning_summary(const struct unrecognised *group, struct text *text)
+static const char *warning_summary(const struct unrecognised *group)
 {
     static const char *const subjects[] = {[WARNING_OTHER] = "leadership or membership",
                                            [WARNING_LINK] = "failed connections",
@@ -340,114 +332,103 @@ static void add_warning_summary(const struct unrecognised *group, struct text *t
         [REASON_LOGIN] = "failed authentication",    [REASON_CLUSTER] = "mismatched cluster ids",
         [REASON_STRANGER] = "unknown peers",         [REASON_FORBIDDEN] = "denied requests"};
     const char *reason = group->subject == WARNING_LINK ? reasons[group->reason] : NULL;
-    text_add(text, "%s about %s", short_counted(group->count, "line").text,
-             reason ? reason : subjects[group->subject]);
-    if (group->longest_ns)
-        text_add(text, " (up to %s)", short_span(group->longest_ns).text);
+    return str("%s about %s%s", str_counted(group->count, "line"),
+               reason ? reason : subjects[group->subject],
+               IF(group->longest_ns, " (up to %s)", str_span(group->longest_ns)));
 }
 
 /* Reports repeated stalls that were too short to cause an election. Longer stalls are reported
  * elsewhere. */
-static void add_short_stalls(const struct incident *incident, struct text *text)
+static const char *describe_short_stalls(const struct incident *incident)
 {
+    struct strs sentences = {0};
     for (size_t i = 0; i < incident->logs->warning_count; i++) {
         const struct unrecognised *group = &incident->logs->warnings[i];
         const struct fact longest = {.kind = FACT_SYNC_SLOW, .took_ns = group->longest_ns};
-        if (!group->longest_ns || !is_recurring_problem(group) || is_long_stall(incident, &longest))
-            continue;
-        text_add(text, " There are ");
-        add_warning_summary(group, text);
-        text_add(text, ". Check for a slow disk or an overloaded CPU.");
+        if (group->longest_ns && is_recurring_problem(group) && !is_long_stall(incident, &longest))
+            strs_add(&sentences, str("There are %s. Check for a slow disk or an overloaded CPU.",
+                                     warning_summary(group)));
     }
+    return strs_join(sentences, " ");
 }
 
-void warn_if_members_are_mixed_up(const struct logs *logs, struct text *text)
+const char *mixed_members_warning(const struct logs *logs)
 {
     const struct merged *merged = &logs->merged;
-    if (!merged->node)
-        return;
-    text_add(text,
-             "This answer may mix several members. The lines attributed to %s have different "
-             "prefixes, such as '",
-             name_text(logs, merged->node).text);
-    text_escape(text, merged->prefixes[0]);
-    text_add(text, "' and '");
-    text_escape(text, merged->prefixes[1]);
-    text_add(text, "' (");
-    append_file_and_line(logs, &(struct fact){.source = merged->source, .line = merged->line},
-                         text);
-    text_add(text, "). If the prefixes are member names, use one file per member.");
+    return IF(merged->node,
+              "This answer may mix several members. The lines attributed to %s have different "
+              "prefixes, such as '%s' and '%s' (%s). If the prefixes are member names, use one "
+              "file per member.",
+              full_name(logs, merged->node), str_escaped(merged->prefixes[0]),
+              str_escaped(merged->prefixes[1]),
+              file_and_line(logs, &(struct fact){.source = merged->source, .line = merged->line}));
 }
 
-/* Appends ", also on" and the members, other than the first, that logged lines of this group. */
-static void add_other_affected_members(const struct logs *logs, const struct unrecognised *group,
-                                       struct text *text)
+/* Returns ", also on" and the members, other than the first, that logged lines of this group. */
+static const char *other_affected_members(const struct logs *logs, const struct unrecognised *group)
 {
-    const char *before = ", also on ";
+    struct strs names = {0};
     for (size_t i = 1; i < group->writer_count; i++) {
         uint64_t node = group->writers[i].node;
         size_t first = 0;
         while (group->writers[first].node != node)
             first++;
-        if (node && first == i) {
-            text_add(text, "%s%s", before, name_text(logs, node).text);
-            before = ", ";
-        }
+        if (node && first == i)
+            strs_add(&names, full_name(logs, node));
     }
+    return IF(names.count, ", also on %s", strs_join(names, ", "));
 }
 
-/* Appends the group's sample line. Words wider than `width` are split so that they can be
+/* Returns the group's sample line. Words wider than `width` are split so that they can be
  * wrapped. */
-static void add_sample_line(const struct unrecognised *group, size_t width, struct text *text)
+static const char *sample_line(const struct unrecognised *group, size_t width)
 {
-    struct text quote = {0}, word = {0};
-    append_log_message(&(struct fact){.text = group->text}, &quote);
-    for (const char *at = text_of(&quote); *at; at += strspn(at, " ")) {
-        text_clear(&word);
-        text_bytes(&word, at, strcspn(at, " "));
-        size_t size = text_fitting(text_of(&word), width);
-        text_bytes(text, at, size);
+    struct strs words = {0};
+    for (const char *at = log_message(&(struct fact){.text = group->text}); *at;
+         at += strspn(at, " ")) {
+        size_t size = text_fitting(str("%.*s", (int)strcspn(at, " "), at), width);
+        strs_add(&words, str("%.*s%s", (int)size, at, at[size] ? " " : ""));
         at += size;
-        text_add(text, "%s", *at ? " " : "");
     }
-    text_close(&quote);
-    text_close(&word);
+    return strs_join(words, "");
 }
 
-/* Appends that the cluster may not work although it has a leader, and quotes the evidence. */
-static void add_doubt_about_leader(const struct incident *incident,
-                                   const struct unrecognised *group, struct text *text)
+/* Returns that the cluster may not work although it has a leader, and quotes the evidence. */
+static const char *doubt_about_leader(const struct incident *incident,
+                                      const struct unrecognised *group)
 {
-    text_add(text, " However, the cluster's health is in doubt: raftsim does not recognise %s%s",
-             line_count_text(group->count, group->level).text,
-             mentions_leader(incident, group) ? " about the leader" : "");
-    add_file_and_line(group, text);
-    add_other_affected_members(incident->logs, group, text);
-    text_add(text, ", and no later line shows a recovery: \"");
-    add_sample_line(group, QUOTED_WORD_MAX, text);
-    text_add(text, "\".");
+    return str("However, the cluster's health is in doubt: raftsim does not recognise %s%s (%s)%s, "
+               "and no later line shows a recovery: \"%s\".",
+               line_count_text(group->count, group->level),
+               mentions_leader(incident, group) ? " about the leader" : "",
+               group_file_and_line(group), other_affected_members(incident->logs, group),
+               sample_line(group, QUOTED_WORD_MAX));
 }
 
-void append_summary_with_caveats(const struct incident *incident, struct text *text)
+/* Returns what the unrecognised errors cast doubt on, or else how many there are. */
+static const char *unrecognised_errors_caveat(const struct incident *incident)
 {
     const struct unrecognised *against = find_errors_against_final_state(incident);
     const char *cause = "the cause of the current problem";
-    warn_if_members_are_mixed_up(incident->logs, text);
-    text_add(text, "%s", incident->logs->merged.node ? " " : "");
-    append_diagnosis_summary(incident, text);
     for (size_t i = 0; i < incident->outage_count && !against; i++) {
         against = find_errors_against_outage_cause(incident, &incident->outages[i]);
         cause = "the cause of an outage";
     }
-    if (against && against == find_errors_against_leader(incident))
-        add_doubt_about_leader(incident, against, text);
-    else if (against)
-        add_contradiction_note(incident->logs, against, cause, text);
-    else
-        add_unrecognised_counts(incident, text);
-    if (!reason_is_specific(find_election_obstacle(incident).reason))
-        report_unrecognised_failure(incident->logs, incident->end.leading == LEADING_YES, text);
-    add_short_stalls(incident, text);
+    if (!against)
+        return unrecognised_counts(incident);
+    if (against == find_errors_against_leader(incident))
+        return doubt_about_leader(incident, against);
+    return contradiction_note(incident->logs, against, cause);
+}
+
+const char *summary_with_caveats(const struct incident *incident)
+{
+    bool has_reason = reason_is_specific(find_election_obstacle(incident).reason);
+    bool has_leader = incident->end.leading == LEADING_YES;
+    return SENTENCES(mixed_members_warning(incident->logs), diagnosis_summary(incident),
+                     unrecognised_errors_caveat(incident),
+                     has_reason ? "" : report_unrecognised_failure(incident->logs, has_leader),
+                     describe_short_stalls(incident));
 }
 
 /* ---- quotes ---- */
@@ -471,36 +452,22 @@ static size_t choose_groups_to_show(const struct logs *logs, bool with_routine,
     return count;
 }
 
-/* Appends how many similar lines the group has, and when and where the first was logged. */
-static void add_group_heading(const struct logs *logs, const struct unrecognised *group,
-                              struct text *text)
+/* Returns how many similar lines the group has, and when and where the first was logged. */
+static const char *group_heading(const struct logs *logs, const struct unrecognised *group)
 {
     uint64_t node = group->writers[0].node;
-    text_add(text, "%s%s", line_count_text(group->count, group->level).text,
-             group->count > 1 ? ", first" : "");
-    if (node)
-        text_add(text, " on %s", name_text(logs, node).text);
-    if (group->first.grain_ns)
-        text_add(text, " at %s", first_time_text(logs, group).text);
-    add_file_and_line(group, text);
-    add_other_affected_members(logs, group, text);
-    text_add(text, "%s:", group->is_foreign ? ", possibly from another program" : "");
-}
-
-static void print_title(struct doc *doc, const char *title)
-{
-    if (doc->format == DOC_HTML)
-        doc_print(doc, "<h2>%s</h2>", title);
-    else
-        doc_heading(doc, title);
-    doc_print(doc, "\n");
+    return str("%s%s%s%s (%s)%s%s:", line_count_text(group->count, group->level),
+               IF(group->count > 1, ", first"), IF(node, " on %s", full_name(logs, node)),
+               IF(group->first.grain_ns, " at %s", first_time_text(logs, group)),
+               group_file_and_line(group), other_affected_members(logs, group),
+               IF(group->is_foreign, ", possibly from another program"));
 }
 
 static void print_sample_line(struct doc *doc, const struct unrecognised *group)
 {
     enum { INDENT = 4 };
-    add_sample_line(group, max_u64(min_u64(doc->columns, 80), 20) - 2 * (size_t)INDENT,
-                    doc_paragraph(doc, "", INDENT));
+    size_t width = max_u64(min_u64(doc->columns, 80), 20) - 2 * (size_t)INDENT;
+    DOC_SAY(doc, sample_line(group, width), .indent = INDENT);
 }
 
 /* Returns true if the line has the group's subject, and also its failure reason if the group has
@@ -535,15 +502,13 @@ void print_known_warnings(struct doc *doc, const struct incident *incident)
     const struct logs *logs = incident->logs;
     if (!logs->warning_count)
         return;
-    print_title(doc, "KNOWN WARNINGS");
+    DOC_SECTION(doc, "KNOWN WARNINGS");
     for (size_t i = 0; i < logs->warning_count; i++) {
         const struct unrecognised *group = &logs->warnings[i];
-        struct text *text = doc_paragraph(doc, "", 2);
-        add_warning_summary(group, text);
-        if (group->first.grain_ns)
-            text_add(text, ", %s %s", group->count > 1 ? "first at" : "at",
-                     first_time_text(logs, group).text);
-        add_file_and_line(group, text);
+        const char *when = IF(group->first.grain_ns, ", %s %s",
+                              group->count > 1 ? "first at" : "at", first_time_text(logs, group));
+        DOC_SAY(doc, str("%s%s (%s)", warning_summary(group), when, group_file_and_line(group)),
+                .indent = 2);
         if (!is_warning_already_explained(incident, group))
             print_sample_line(doc, group);
     }
@@ -575,7 +540,7 @@ void print_unrecognised_lines(struct doc *doc, const struct logs *logs, enum quo
         lines += logs->unrecognised[i].count;
         errors += count_error_lines(&logs->unrecognised[i]);
     }
-    print_title(doc, "UNRECOGNISED LINES");
+    DOC_SECTION(doc, "UNRECOGNISED LINES");
     const uint64_t all_errors = errors;
     for (size_t i = 0; i < count; i++) {
         bool is_first_error = errors == all_errors && count_error_lines(shown[i]);
@@ -583,21 +548,18 @@ void print_unrecognised_lines(struct doc *doc, const struct logs *logs, enum quo
             (quoting == QUOTE_CRITICAL && !is_first_error && shown[i]->level != LEVEL_FATAL &&
              shown[i]->topic != TOPIC_DISK))
             continue;
-        add_group_heading(logs, shown[i], doc_paragraph(doc, "", 2));
+        DOC_SAY(doc, group_heading(logs, shown[i]), .indent = 2);
         print_sample_line(doc, shown[i]);
         lines -= shown[i]->count;
         errors -= count_error_lines(shown[i]);
         kinds--;
     }
-    if (!kinds)
-        return;
-    struct text *text = doc_paragraph(doc, "", 2);
-    text_add(text, "%s %s%s%s not shown", short_count(lines).text,
-             kinds < logs->unrecognised_count ? "more " : "", errors == lines ? "error" : "line",
-             lines == 1 ? " is" : "s are");
-    if (errors && errors != lines)
-        text_add(text, " (%s)", short_counted(errors, "error").text);
-    text_add(text, "; see %s--format json.", quoting <= QUOTE_SERIOUS ? "-v or " : "");
+    const char *rest = IF(kinds, "%s %s%s%s not shown%s; see %s--format json.", str_count(lines),
+                          IF(kinds < logs->unrecognised_count, "more "),
+                          errors == lines ? "error" : "line", lines == 1 ? " is" : "s are",
+                          IF(errors && errors != lines, " (%s)", str_counted(errors, "error")),
+                          IF(quoting <= QUOTE_SERIOUS, "-v or "));
+    DOC_SAY(doc, rest, .indent = 2);
 }
 
 #define X(id, key, words) words,
@@ -606,34 +568,26 @@ static const char *const fate_names[] = {FATES(X)};
 
 void print_line_counts(struct doc *doc, const struct logs *logs)
 {
-    static const struct doc_column columns[] = {
-        {"lines", .at = 12, .right = true}, {"kind", .at = 14}, {0}};
+    struct grid grid = {.indent = 2, .columns = {{"lines", .right = true}, {.title = "kind"}}};
     if (logs->line_counts[FATE_READ] == logs_line_count(logs))
         return;
-    print_title(doc, "LINE COUNTS");
-    doc_table(doc, columns);
+    DOC_SECTION(doc, "LINE COUNTS");
     for (enum line_fate fate = 0; fate < FATE_COUNT; fate++)
-        if (logs->line_counts[fate]) {
-            doc_row(doc, short_count(logs->line_counts[fate]).text);
-            doc_cell(doc, fate_names[fate]);
-        }
-    doc_row(doc, short_count(logs_line_count(logs)).text);
-    doc_cell(doc, "total");
+        if (logs->line_counts[fate])
+            GRID_ROW(&grid, str_count(logs->line_counts[fate]), fate_names[fate]);
+    GRID_ROW(&grid, str_count(logs_line_count(logs)), "total");
+    doc_grid(doc, &grid);
 }
 
-void append_skipped_line_counts(const struct logs *logs, struct text *text)
+const char *skipped_line_counts(const struct logs *logs)
 {
-    size_t listed = 0;
+    struct strs kinds = {0};
     for (enum line_fate fate = FATE_ROUTINE; fate < FATE_COUNT; fate++) {
-        if (!logs->line_counts[fate] || fate == FATE_CONTINUED)
-            continue;
-        text_add(text, listed++ ? ", " : " Skipped ");
-        if (fate == FATE_ROUTINE)
-            text_add(text, "%s routine warning%s", short_count(logs->line_counts[fate]).text,
-                     logs->line_counts[fate] == 1 ? "" : "s");
-        else
-            text_add(text, "%s %s", short_counted(logs->line_counts[fate], "line").text,
-                     fate_names[fate]);
+        uint64_t count = logs->line_counts[fate];
+        if (count && fate == FATE_ROUTINE)
+            strs_add(&kinds, str_counted(count, "routine warning"));
+        else if (count && fate != FATE_CONTINUED)
+            strs_add(&kinds, str("%s %s", str_counted(count, "line"), fate_names[fate]));
     }
-    text_add(text, "%s", listed ? "." : "");
+    return IF(kinds.count, "Skipped %s.", strs_join(kinds, ", "));
 }

@@ -1,8 +1,6 @@
 /* Writes the sentences of a diagnosis, and formats the times and log lines in them. */
 #include <ctype.h>
 #include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/diagnose/broker_words.h"
@@ -39,19 +37,14 @@ static uint64_t round_to_decimals(uint64_t ns, int decimals, uint64_t *unit)
     return (ns + NS_PER_S / *unit / 2) / (NS_PER_S / *unit);
 }
 
-struct short_text clock_text(struct time_range at)
+const char *clock_text(struct time_range at)
 {
-    struct short_text text;
     int decimals = meaningful_decimals(at.high_ns - at.low_ns);
     uint64_t unit = 1, count = decimals ? round_to_decimals(midpoint_ns(at), decimals, &unit)
                                         : midpoint_ns(at) / NS_PER_S;
     uint64_t second = count / unit % 86400;
-    int size = snprintf(text.text, sizeof text.text, "%02" PRIu64 ":%02" PRIu64 ":%02" PRIu64,
-                        second / 3600, second / 60 % 60, second % 60);
-    if (decimals)
-        snprintf(text.text + size, sizeof text.text - (size_t)size, ".%0*" PRIu64, decimals,
-                 count % unit);
-    return text;
+    return str("%02" PRIu64 ":%02" PRIu64 ":%02" PRIu64 "%s", second / 3600, second / 60 % 60,
+               second % 60, IF(decimals, ".%0*" PRIu64, decimals, count % unit));
 }
 
 uint64_t elapsed_ns(struct time_range from, struct time_range to)
@@ -59,24 +52,19 @@ uint64_t elapsed_ns(struct time_range from, struct time_range to)
     return midpoint_ns(to) > midpoint_ns(from) ? midpoint_ns(to) - midpoint_ns(from) : 0;
 }
 
-struct short_text elapsed_text(struct time_range from, struct time_range to)
+const char *elapsed_text(struct time_range from, struct time_range to)
 {
-    struct short_text text;
     uint64_t ns = elapsed_ns(from, to), unit;
     uint64_t uncertain_ns = (from.high_ns - from.low_ns + to.high_ns - to.low_ns) / 2;
     int decimals = meaningful_decimals(uncertain_ns);
     uint64_t count = round_to_decimals(ns, decimals, &unit);
-    snprintf(text.text, sizeof text.text, "%s%.20s",
-             !count         ? "less than "
-             : decimals < 3 ? "about "
-                            : "",
-             short_span(max_u64(count, 1) * (NS_PER_S / unit)).text);
-    return text;
+    return str("%s%s", count ? IF(decimals < 3, "about ") : "less than ",
+               str_span(max_u64(count, 1) * (NS_PER_S / unit)));
 }
 
-void lower_initial(struct text *text, size_t start)
+const char *lower_initial(const char *sentence)
 {
-    text->data[start] = (char)tolower((unsigned char)text->data[start]);
+    return str("%c%s", tolower((unsigned char)*sentence), sentence + 1);
 }
 
 /* ---- outages ---- */
@@ -106,34 +94,26 @@ bool is_length_uncertain(const struct incident *incident, const struct logged_ou
            (outage->least_ns + slack_ns < ns || ns + slack_ns < outage->most_ns);
 }
 
-struct short_text outage_length_text(const struct incident *incident,
-                                     const struct logged_outage *outage)
+const char *outage_length_text(const struct incident *incident, const struct logged_outage *outage)
 {
     if (!is_length_uncertain(incident, outage))
         return elapsed_text(leader_loss_time(outage), next_leader_time(incident, outage));
-    struct short_text text;
     uint64_t least_s = outage->least_ns / NS_PER_S,
              most_s = (outage->most_ns + NS_PER_S - 1) / NS_PER_S;
-    struct short_text most = short_duration(most_s * NS_PER_S);
-    if (least_s)
-        snprintf(text.text, sizeof text.text, "%.14s to %.14s",
-                 short_duration(least_s * NS_PER_S).text, most.text);
-    else
-        snprintf(text.text, sizeof text.text, "at most %.14s", most.text);
-    return text;
+    const char *most = str_duration(most_s * NS_PER_S);
+    return least_s ? str("%s to %s", str_duration(least_s * NS_PER_S), most)
+                   : str("at most %s", most);
 }
 
-/* Appends when the leader was lost, as a range if that is uncertain by more than 2 s. */
-static void add_when_lost(const struct logs *logs, const struct logged_outage *outage,
-                          struct text *text)
+/* Returns when the leader was lost, as a range if that is uncertain by more than 2 s. */
+static const char *when_lost(const struct logs *logs, const struct logged_outage *outage)
 {
     const struct time_range from = {outage->earliest_ns - NS_PER_S / 2,
                                     outage->earliest_ns + NS_PER_S / 2};
     const struct time_range to = {outage->latest_ns, outage->latest_ns + 2 * NS_PER_S - 2};
     if (outage->latest_ns - outage->earliest_ns > 2 * NS_PER_S)
-        text_add(text, "between %s and %s", time_text(logs, from).text, time_text(logs, to).text);
-    else
-        text_add(text, "%s", time_text(logs, leader_loss_time(outage)).text);
+        return str("between %s and %s", time_text(logs, from), time_text(logs, to));
+    return time_text(logs, leader_loss_time(outage));
 }
 
 const struct logged_outage *longest_outage(const struct incident *incident)
@@ -151,31 +131,31 @@ const struct logged_outage *longest_outage(const struct incident *incident)
     return longest;
 }
 
-static void add_member_name(const struct incident *incident, uint64_t id, struct text *text)
+const char *full_name(const struct logs *logs, uint64_t id)
 {
-    text_add(text, "%s", name_text(incident->logs, id).text);
+    return str("%s", name_text(logs, id).text);
 }
 
-/* Appends what happened to the leader, such as "crashed or was killed". */
-static void add_cause_phrase(const struct incident *incident, const struct logged_outage *outage,
-                             enum lost_cause cause, struct text *text)
+struct strs full_names(const struct logs *logs, const uint64_t *ids, size_t count)
+{
+    struct strs names = {0};
+    for (size_t i = 0; i < count; i++)
+        strs_add(&names, full_name(logs, ids[i]));
+    return names;
+}
+
+/* Returns what happened to the leader, such as "crashed or was killed". */
+static const char *cause_phrase(const struct incident *incident, const struct logged_outage *outage,
+                                enum lost_cause cause)
 {
     bool is_logged = member_log_covers(incident->logs, outage->before->leader, outage->high_ns, 0);
     const char *sentence = leader_loss_phrase(cause), *at = strchr(sentence, '@');
     if (cause == LOST_EXIT && (!is_logged || outage->may_hide_shutdown))
-        sentence = "crashed, was killed or was shut down";
+        return "crashed, was killed or was shut down";
     if (cause == LOST_TRANSFER && !outage->is_proven)
-        sentence = "transferred its leadership, perhaps because it was shut down";
-    if (!at) {
-        text_add(text, "%s", sentence);
-        return;
-    }
-    text_bytes(text, sentence, (size_t)(at - sentence));
-    if (outage->rival)
-        add_member_name(incident, outage->rival, text);
-    else
-        text_add(text, "another member");
-    text_add(text, "%s", at + 1);
+        return "transferred its leadership, perhaps because it was shut down";
+    const char *rival = outage->rival ? full_name(incident->logs, outage->rival) : "another member";
+    return at ? str("%.*s%s%s", (int)(at - sentence), sentence, rival, at + 1) : sentence;
 }
 
 /* For an outage with an unknown cause, returns a phrase for what the old leader's own log shows,
@@ -206,10 +186,10 @@ static const struct fact *find_higher_term_reply(const struct incident *incident
     return NULL;
 }
 
-/* Appends a phrase such as "was deposed when m2 answered it with a newer term". `reply` is the
+/* Returns a phrase such as "was deposed when m2 answered it with a newer term". `reply` is the
  * leader's log line about that answer. */
-static void describe_forced_step_down(const struct incident *incident, const struct fact *reply,
-                                      struct text *text)
+static const char *describe_forced_step_down(const struct incident *incident,
+                                             const struct fact *reply)
 {
     enum { RECENT_TIMEOUTS = 30 };
     const struct logs *logs = incident->logs;
@@ -219,72 +199,64 @@ static void describe_forced_step_down(const struct incident *incident, const str
                                    .peer = reply->peer,
                                    .from = search_position_after(logs, reply->low_ns - recent_ns),
                                    .to = (size_t)(reply - logs->facts)};
-    text_add(text, "was deposed when ");
-    add_member_name(incident, reply->peer, text);
-    text_add(text, "%s with a newer term",
-             search_first(logs, &silence) ? ", which had been silent, came back" : " answered it");
+    return str("was deposed when %s%s with a newer term", full_name(logs, reply->peer),
+               search_first(logs, &silence) ? ", which had been silent, came back"
+                                            : " answered it");
 }
 
-void append_outage_summary(const struct incident *incident, const struct logged_outage *outage,
-                           struct text *text)
+/* Returns how and when the leader was lost, and what the logs leave open about it. */
+static const char *describe_leader_loss(const struct incident *incident,
+                                        const struct logged_outage *outage)
+{
+    const struct logs *logs = incident->logs;
+    const char *when = when_lost(logs, outage);
+    if (!outage->before->leader)
+        return str("%s members restarted (%s).", outage->is_proven ? "All" : "Most", when);
+    const char *leader =
+        str("%s, the leader at the time,", full_name(logs, outage->before->leader));
+    enum lost_cause cause = outage_sole_possible_cause(outage);
+    if (cause != LOST_COUNT)
+        return str("%s %s (%s).", leader, cause_phrase(incident, outage, cause), when);
+    bool was_stalled = outage->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
+    const struct fact *reply = find_higher_term_reply(incident, outage);
+    const char *what = was_stalled ? "was paused, or blocked by its disk"
+                       : reply     ? describe_forced_step_down(incident, reply)
+                                   : unknown_cause_phrase(incident, outage);
+    const char *unknown = was_stalled ? "which" : reply ? "why the term rose" : "why";
+    /* Name the candidate as the only witness, because it may itself have been cut off. */
+    bool has_one_witness =
+        !reply && !outage->after && outage->first != SIZE_MAX && !incident->end.leader_is_lost;
+    return str("%s %s%s (%s). These logs do not show %s.", leader, what,
+               IF(has_one_witness, ", at least as seen by %s",
+                  full_name(logs, incident->campaigns[outage->first].node)),
+               when, unknown);
+}
+
+const char *logged_outage_summary(const struct incident *incident,
+                                  const struct logged_outage *outage)
 {
     enum lost_cause cause = outage_sole_possible_cause(outage);
-    bool was_stalled = outage->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
-    const struct fact *reply =
-        cause == LOST_COUNT ? find_higher_term_reply(incident, outage) : NULL;
-    if (outage->before->leader) {
-        add_member_name(incident, outage->before->leader, text);
-        text_add(text, ", the leader at the time, ");
-    }
-    if (!outage->before->leader)
-        text_add(text, outage->is_proven ? "All members restarted" : "Most members restarted");
-    else if (was_stalled)
-        text_add(text, "was paused, or blocked by its disk");
-    else if (reply)
-        describe_forced_step_down(incident, reply, text);
-    else if (cause == LOST_COUNT)
-        text_add(text, "%s", unknown_cause_phrase(incident, outage));
-    else
-        add_cause_phrase(incident, outage, cause, text);
-    if (cause == LOST_COUNT && !reply && !outage->after && outage->first != SIZE_MAX &&
-        !incident->end.leader_is_lost && outage->before->leader) {
-        /* Name the candidate as the only witness, because it may itself have been cut off. */
-        text_add(text, ", at least as seen by ");
-        add_member_name(incident, incident->campaigns[outage->first].node, text);
-    }
-    text_add(text, " (");
-    add_when_lost(incident->logs, outage, text);
-    text_add(text, "). ");
-    if (cause == LOST_COUNT && outage->before->leader)
-        text_add(text, "These logs do not show %s. ",
-                 was_stalled ? "which"
-                 : reply     ? "why the term rose"
-                             : "why");
-    if (!outage->after) {
-        text_add(text, outage->later_naming ? "The length of the outage is unknown."
-                                            : "The logs show no new leader after that.");
-        return;
-    }
-    add_member_name(incident, outage->after->leader, text);
-    text_add(text, " was elected %s%s later.",
-             outage->after->leader == outage->before->leader ? "again " : "",
-             outage_length_text(incident, outage).text);
-    if (cause == LOST_REJOIN || cause == LOST_STARTER)
-        text_add(text, " This election was unnecessary, because the leader was healthy.");
+    const char *loss = describe_leader_loss(incident, outage);
+    if (!outage->after)
+        return SENTENCES(loss, outage->later_naming ? "The length of the outage is unknown."
+                                                    : "The logs show no new leader after that.");
+    return str("%s %s was elected %s%s later.%s", loss,
+               full_name(incident->logs, outage->after->leader),
+               IF(outage->after->leader == outage->before->leader, "again "),
+               outage_length_text(incident, outage),
+               IF(cause == LOST_REJOIN || cause == LOST_STARTER,
+                  " This election was unnecessary, because the leader was healthy."));
 }
 
 /* ---- unknown causes ---- */
 
-/* Appends item number `position`, from 0, of a list of `count` items that reads "a, b or c". */
-static void add_item_to_or_list(struct text *text, const char *item, uint32_t position,
-                                uint32_t count)
+/* Returns "a, b or c", with a comma before the last item if that has an "or" of its own. */
+static const char *list_alternatives(struct strs list)
 {
-    text_add(text, "%s%s",
-             position == 0          ? ""
-             : position + 1 < count ? ", "
-             : strstr(item, " or ") ? ", or "
-                                    : " or ",
-             item);
+    if (list.count < 2 || !strstr(list.items[list.count - 1], " or "))
+        return strs_or(list);
+    const char *last = list.items[--list.count];
+    return str("%s, or %s", strs_join(list, ", "), last);
 }
 
 const char *certainty_name(const struct logged_outage *outage)
@@ -294,30 +266,21 @@ const char *certainty_name(const struct logged_outage *outage)
     return outage->is_proven ? "confirmed" : "likely";
 }
 
-void append_cause_and_certainty(const struct logged_outage *outage, struct text *text)
+const char *cause_and_certainty(const struct logged_outage *outage)
 {
     enum { LISTED_MAX = 6 };
-    uint32_t count = 0, position = 0;
-    if (outage->unseen) {
-        text_add(text, "unknown: these logs do not cover the time when the leader was lost.");
-        return;
-    }
-    if (outage_sole_possible_cause(outage) != LOST_COUNT) {
-        text_add(text, "%s: %s", certainty_name(outage),
-                 leader_loss_cause_noun(outage_sole_possible_cause(outage)));
-        return;
-    }
-    for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
-        count += outage->possible >> cause & 1;
-    if (count > LISTED_MAX) {
-        text_add(text, "unknown: these logs are consistent with many different causes.");
-        return;
-    }
-    text_add(text, "unknown: the cause may be ");
+    if (outage->unseen)
+        return "unknown: these logs do not cover the time when the leader was lost.";
+    if (outage_sole_possible_cause(outage) != LOST_COUNT)
+        return str("%s: %s", certainty_name(outage),
+                   leader_loss_cause_noun(outage_sole_possible_cause(outage)));
+    struct strs causes = {0};
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1)
-            add_item_to_or_list(text, leader_loss_cause_noun(cause), position++, count);
-    text_add(text, ".");
+            strs_add(&causes, leader_loss_cause_noun(cause));
+    if (causes.count > LISTED_MAX)
+        return "unknown: these logs are consistent with many different causes.";
+    return str("unknown: the cause may be %s.", list_alternatives(causes));
 }
 
 /* Returns the kinds of log line, as a bit mask, that would show this cause in the lost leader's
@@ -367,66 +330,49 @@ static uint64_t kinds_with_distinct_phrases(const struct log_format *format, uin
     return kinds;
 }
 
-/* Appends the phrases by which a user can find log lines of the `wanted` kinds (a bit mask). */
-static void add_search_phrases(const struct incident *incident, uint64_t wanted, struct text *text)
+/* Returns the phrases by which a user can find log lines of the `wanted` kinds (a bit mask). */
+static const char *search_phrases(const struct incident *incident, uint64_t wanted)
 {
     uint64_t kinds = kinds_with_distinct_phrases(incident->logs->format, wanted);
-    uint32_t count = 0, position = 0;
+    struct strs phrases = {0};
     for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++)
-        count += (uint32_t)(kinds >> kind & 1);
-    for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++) {
-        struct short_text phrase = log_search_phrase(incident->logs->format, kind);
-        if (!(kinds >> kind & 1))
-            continue;
-        struct text quoted = {0};
-        text_add(&quoted, "\"%s\"", phrase.text);
-        add_item_to_or_list(text, text_of(&quoted), position++, count);
-        text_close(&quoted);
-    }
+        if (kinds >> kind & 1)
+            strs_add(&phrases, str("\"%s\"", log_search_phrase(incident->logs->format, kind).text));
+    return list_alternatives(phrases);
 }
 
-static void add_name_and_address(const struct incident *incident, uint64_t id, struct text *text)
+static const char *name_and_address(const struct incident *incident, uint64_t id)
 {
     const struct member *member = logs_member(incident->logs, id);
-    add_member_name(incident, id, text);
+    const char *name = full_name(incident->logs, id);
     if (member && *member->name && *member->address)
-        text_add(text, " (%s)", member->address);
-    else if (incident->logs->format->ids == IDS_HEXADECIMAL && member && !*member->name)
-        text_add(text, " (member %" PRIx64 ")", id);
+        return str("%s (%s)", name, member->address);
+    if (incident->logs->format->ids == IDS_HEXADECIMAL && member && !*member->name)
+        return str("%s (member %" PRIx64 ")", name, id);
+    return name;
 }
 
-/* Appends "Collect the logs of ..." for the voters that have no log at that time. Returns false if
- * there are none. */
-static bool add_missing_logs_request(const struct incident *incident, uint64_t at_ns,
-                                     struct text *text)
+/* Returns "Collect the logs of ..." for the voters that have no log at that time, if any. */
+static const char *missing_logs_request(const struct incident *incident, uint64_t at_ns)
 {
     const struct logs *logs = incident->logs;
-    uint32_t count = 0, position = 0;
-    bool *missing = allocate(logs->member_count + 1, sizeof *missing);
+    struct strs missing = {0};
     for (size_t i = 0; i < logs->member_count; i++) {
         bool begun = false;
         for (size_t j = 0; j < logs->source_count; j++)
             begun |= logs->sources[j].node == logs->members[i].id &&
                      logs->sources[j].first_ns - (uint64_t)logs->sources[j].ahead_ns <= at_ns;
-        missing[i] = incident->end.member_states[i].is_voter && !begun;
-        count += missing[i];
+        if (incident->end.member_states[i].is_voter && !begun)
+            strs_add(&missing, name_and_address(incident, logs->members[i].id));
     }
-    bool unnamed = !count && !incident->voters_known && logs->member_count < incident->voters;
-    if (count || unnamed)
-        text_add(text, "Collect the log%s of %s", count == 1 ? "" : "s",
-                 unnamed ? "the other members" : "");
-    for (size_t i = 0; i < logs->member_count; i++)
-        if (missing[i]) {
-            text_add(text, "%s", position == 0 ? "" : position + 1 == count ? " and " : ", ");
-            add_name_and_address(incident, logs->members[i].id, text);
-            position++;
-        }
-    free(missing);
-    return count || unnamed;
+    if (missing.count)
+        return str("Collect the log%s of %s", IF(missing.count > 1, "s"), strs_and(missing));
+    return IF(!incident->voters_known && logs->member_count < incident->voters,
+              "Collect the logs of the other members");
 }
 
-void suggest_logs_for_outage(const struct incident *incident, const struct logged_outage *outage,
-                             struct text *text)
+const char *suggest_logs_for_outage(const struct incident *incident,
+                                    const struct logged_outage *outage)
 {
     enum { AROUND_S = 10 };
     const struct logs *logs = incident->logs;
@@ -435,7 +381,7 @@ void suggest_logs_for_outage(const struct incident *incident, const struct logge
     struct time_range from = {outage->earliest_ns - AROUND_S * NS_PER_S, 0};
     struct time_range to = {next_leader_time(incident, outage).high_ns + AROUND_S * NS_PER_S, 0};
     if (outage_sole_possible_cause(outage) != LOST_COUNT)
-        return;
+        return "";
     from.high_ns = from.low_ns + NS_PER_S;
     to.high_ns = to.low_ns + NS_PER_S;
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
@@ -443,32 +389,26 @@ void suggest_logs_for_outage(const struct incident *incident, const struct logge
             kinds |= evidence_kinds_of(cause);
     bool has_leader_evidence =
         outage->evidence_count && incident->logs->facts[outage->evidence[0]].node == leader;
-    if (!leader || (member && member->has_log &&
-                    (has_leader_evidence || logs->facts[outage->before->at].node == leader ||
-                     member_log_covers(logs, leader, outage->low_ns, outage->low_ns)))) {
-        if (add_missing_logs_request(incident, to.high_ns, text))
-            text_add(text, " from %s to %s to see %s.", time_text(logs, from).text,
-                     time_text(logs, to).text,
-                     leader ? "whether the leader was reachable" : "which member was the leader");
-        else
-            text_add(text,
-                     "You already have the logs of all members. Check the kernel logs and the disk "
-                     "and network metrics from %s to %s.",
-                     time_text(logs, from).text, time_text(logs, to).text);
-        return;
-    }
-    text_add(text, "Collect the log of ");
-    add_name_and_address(incident, leader, text);
-    text_add(text, " from %s to %s. Look for ", time_text(logs, from).text,
-             time_text(logs, to).text);
-    add_search_phrases(incident, kinds, text);
-    text_add(text, ".");
+    const char *period = str("from %s to %s", time_text(logs, from), time_text(logs, to));
+    bool has_leader_log = member && member->has_log &&
+                          (has_leader_evidence || logs->facts[outage->before->at].node == leader ||
+                           member_log_covers(logs, leader, outage->low_ns, outage->low_ns));
+    if (leader && !has_leader_log)
+        return str("Collect the log of %s %s. Look for %s.", name_and_address(incident, leader),
+                   period, search_phrases(incident, kinds));
+    const char *request = missing_logs_request(incident, to.high_ns);
+    if (*request)
+        return str("%s %s to see %s.", request, period,
+                   leader ? "whether the leader was reachable" : "which member was the leader");
+    return str("You already have the logs of all members. Check the kernel logs and the disk "
+               "and network metrics %s.",
+               period);
 }
 
 /* ---- the opening summary ---- */
 
 /* Reports members that campaigned without winning, in logs that show no lost leader. */
-static void add_failed_campaigns(const struct incident *incident, struct text *text)
+static const char *describe_failed_campaigns(const struct incident *incident)
 {
     const struct logged_campaign *first = NULL, *last = NULL;
     bool one = true, prevote = true;
@@ -484,25 +424,17 @@ static void add_failed_campaigns(const struct incident *incident, struct text *t
         prevote &= campaign->prevote;
     }
     if (!first)
-        return;
-    text_add(text, " ");
-    if (one)
-        add_member_name(incident, first->node, text);
-    else
-        text_add(text, "Members");
-    text_add(text, " asked for %s", prevote ? "pre-votes" : "votes");
+        return "";
     const struct fact *line = &incident->logs->facts[first->at];
     bool has_terms = !prevote && line->term && !line->term_at_least;
-    if (has_terms && first->term != last->term)
-        text_add(text, " in terms %" PRIu64 " to %" PRIu64, first->term, last->term);
-    else if (has_terms)
-        text_add(text, " in term %" PRIu64, first->term);
-    text_add(
-        text, ", starting at %s",
-        time_text(incident->logs, log_line_time_range(&incident->logs->facts[first->at])).text);
-    text_add(text, logs_prove(incident, STATEMENT_CAMPAIGNS_HARMLESS)
-                       ? ", without disrupting the leader."
-                       : ".");
+    const char *terms = first->term == last->term
+                            ? str("term %" PRIu64, first->term)
+                            : str("terms %" PRIu64 " to %" PRIu64, first->term, last->term);
+    return str(
+        "%s asked for %s%s, starting at %s%s.",
+        one ? full_name(incident->logs, first->node) : "Members", prevote ? "pre-votes" : "votes",
+        IF(has_terms, " in %s", terms), time_text(incident->logs, log_line_time_range(line)),
+        IF(logs_prove(incident, STATEMENT_CAMPAIGNS_HARMLESS), ", without disrupting the leader"));
 }
 
 /* Does any line show that a member received a message from another? */
@@ -515,21 +447,18 @@ static bool logs_show_received_message(const struct incident *incident)
     return search_first(incident->logs, &received) != NULL;
 }
 
-void suggest_logs_for_final_state(const struct incident *incident, struct text *text)
+const char *suggest_logs_for_final_state(const struct incident *incident)
 {
+    const char *request = missing_logs_request(incident, UINT64_MAX);
     if (incident->end.leading == LEADING_YES ||
-        find_election_obstacle(incident).kind != OBSTACLE_NONE ||
-        !add_missing_logs_request(incident, UINT64_MAX, text))
-        return;
-    if (!incident->campaign_count || logs_show_received_message(incident)) {
-        text_add(text, " at INFO level, going back to the last election.");
-        return;
-    }
-    text_add(text, ". Look for ");
-    add_search_phrases(incident, KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED), text);
-    text_add(text, *log_search_phrase(incident->logs->format, FACT_VOTED).text
-                       ? ". If there are no such lines, the vote requests never arrived."
-                       : ".");
+        find_election_obstacle(incident).kind != OBSTACLE_NONE || !*request)
+        return "";
+    if (!incident->campaign_count || logs_show_received_message(incident))
+        return str("%s at INFO level, going back to the last election.", request);
+    return str("%s. Look for %s.%s", request,
+               search_phrases(incident, KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED)),
+               IF(*log_search_phrase(incident->logs->format, FACT_VOTED).text,
+                  " If there are no such lines, the vote requests never arrived."));
 }
 
 /* Returns how often a leader was lost. Sets `same` to whether the cause was always the same. */
@@ -548,77 +477,68 @@ static size_t count_outages(const struct incident *incident, bool *same)
     return count;
 }
 
-/* Appends a sentence for logs that show no lost leader. It says whether they prove that none was
+/* Returns a sentence for logs that show no lost leader. It says whether they prove that none was
  * lost. */
-static void add_whether_leader_was_lost(const struct incident *incident, struct text *text)
+static const char *whether_leader_was_lost(const struct incident *incident)
 {
     if (logs_prove(incident, STATEMENT_NONE_LOST))
-        text_add(text, " No leader was lost.");
-    else if (incident->end.leading == LEADING_YES && incident->begins_cold)
-        text_add(text, " These logs show no other leader.");
-    else if (incident->end.leading == LEADING_YES)
-        text_add(text, " These logs show no other leader, but raftsim cannot tell who led before "
-                       "this one is first mentioned.");
-    else if (incident->end.leading == LEADING_UNKNOWN && !incident->campaign_count &&
-             !count_voters(&incident->end, incident, ACTIVITY_LEADERLESS) &&
-             find_election_obstacle(incident).kind == OBSTACLE_NONE)
-        text_add(text, " raftsim cannot tell from these lines whether a leader was lost.");
+        return "No leader was lost.";
+    if (incident->end.leading == LEADING_YES && incident->begins_cold)
+        return "These logs show no other leader.";
+    if (incident->end.leading == LEADING_YES)
+        return "These logs show no other leader, but raftsim cannot tell who led before "
+               "this one is first mentioned.";
+    if (incident->end.leading == LEADING_UNKNOWN && !incident->campaign_count &&
+        !count_voters(&incident->end, incident, ACTIVITY_LEADERLESS) &&
+        find_election_obstacle(incident).kind == OBSTACLE_NONE)
+        return "raftsim cannot tell from these lines whether a leader was lost.";
+    return "";
 }
 
-/* Appends how often the leader was lost and describes the longest outage. If the logs show no lost
+static bool is_election_blocked(const struct incident *incident)
+{
+    return incident->end.leading != LEADING_YES &&
+           find_election_obstacle(incident).kind != OBSTACLE_NONE;
+}
+
+/* Returns how often the leader was lost and describes the longest outage. If the logs show no lost
  * leader, it reports that and any failed campaigns. */
-static void add_outage_history(const struct incident *incident, struct text *text)
+static const char *outage_history(const struct incident *incident)
 {
     bool same;
     size_t outages = count_outages(incident, &same);
     const struct logged_outage *longest = longest_outage(incident);
     const struct search timeouts = {.kinds = KIND(TIMEOUT), .to = incident->logs->count};
-    if (outages > 1)
-        text_add(text, " The cluster lost its leader %s%s%s. The longest outage began when",
-                 incident->logs->forgotten_ns ? "at least " : "", short_times(outages).text,
-                 same && outage_sole_possible_cause(longest) != LOST_COUNT ? " for the same reason"
-                                                                           : "");
-    if (outages) {
-        text_add(text, " ");
-        size_t start = text->count;
-        append_outage_summary(incident, longest, text);
-        if (outages > 1 && !longest->before->leader)
-            lower_initial(text, start);
-        return;
-    }
-    if (!incident->leadership_count && !incident->campaign_count &&
-        search_first(incident->logs, &timeouts))
-        text_add(text, " Election timeouts expired, but no line gives a term, so raftsim cannot "
-                       "tell the elections apart.");
-    if (!brokers_have_trouble(incident->brokers))
-        add_whether_leader_was_lost(incident, text);
-    if (incident->end.leading == LEADING_YES ||
-        find_election_obstacle(incident).kind == OBSTACLE_NONE)
-        add_failed_campaigns(incident, text);
+    const char *summary = outages ? logged_outage_summary(incident, longest) : "";
+    if (outages == 1)
+        return summary;
+    if (outages)
+        return str(
+            "The cluster lost its leader %s%s%s. The longest outage began when %s",
+            IF(incident->logs->forgotten_ns, "at least "), str_times(outages),
+            IF(same && outage_sole_possible_cause(longest) != LOST_COUNT, " for the same reason"),
+            longest->before->leader ? summary : lower_initial(summary));
+    bool lacks_terms = !incident->leadership_count && !incident->campaign_count &&
+                       search_first(incident->logs, &timeouts);
+    return SENTENCES(
+        IF(lacks_terms, "Election timeouts expired, but no line gives a term, so raftsim cannot "
+                        "tell the elections apart."),
+        brokers_have_trouble(incident->brokers) ? "" : whether_leader_was_lost(incident),
+        is_election_blocked(incident) ? "" : describe_failed_campaigns(incident));
 }
 
-void append_diagnosis_summary(const struct incident *incident, struct text *text)
+const char *diagnosis_summary(const struct incident *incident)
 {
-    const struct logs *logs = incident->logs;
-    if (spans_days(logs) && (logs->since.grain_ns || logs->until.grain_ns)) {
-        text_add(text, "This diagnosis covers the period");
-        text_add(text, "%s", since_and_until_flags(logs));
-        text_add(text, ". ");
-    }
+    const char *period = since_and_until_flags(incident->logs);
+    const char *brokers = brokers_summary(incident->brokers);
     /* Report partition problems first, unless the controller is missing: without one, no partition
      * can get a new leader. */
     bool partitions_first = brokers_have_trouble(incident->brokers) &&
-                            (incident->end.leading == LEADING_YES ||
-                             find_election_obstacle(incident).kind == OBSTACLE_NONE) &&
-                            incident->end.leading != LEADING_NO;
-    if (partitions_first) {
-        append_brokers_summary(incident->brokers, text);
-        text_add(text, " ");
-    }
-    describe_cluster_at_end(incident, text);
-    add_outage_history(incident, text);
-    if (!partitions_first)
-        append_brokers_summary(incident->brokers, text);
+                            !is_election_blocked(incident) && incident->end.leading != LEADING_NO;
+    return SENTENCES(
+        IF(*period && spans_days(incident->logs), "This diagnosis covers the period%s.", period),
+        partitions_first ? brokers : "", describe_cluster_at_end(incident),
+        outage_history(incident), partitions_first ? "" : brokers);
 }
 
 /* ---- lines of logs ---- */
@@ -629,7 +549,7 @@ static const char *file_name(const char *path)
     return slash && slash[1] ? slash + 1 : path;
 }
 
-void append_file_and_line(const struct logs *logs, const struct fact *fact, struct text *text)
+const char *file_and_line(const struct logs *logs, const struct fact *fact)
 {
     const struct log_source *source = &logs->sources[fact->source];
     const char *name = file_name(source->path);
@@ -637,11 +557,10 @@ void append_file_and_line(const struct logs *logs, const struct fact *fact, stru
         if (logs->sources[i].file != source->file &&
             strcmp(file_name(logs->sources[i].path), name) == 0)
             name = source->path;
-    text_escape(text, name);
-    text_add(text, ":%" PRIu64, fact->line);
+    return str("%s:%" PRIu64, str_escaped(name), fact->line);
 }
 
-void append_log_message(const struct fact *fact, struct text *text)
+const char *log_message(const struct fact *fact)
 {
     /* The punctuation between JSON values, and what is printed instead. */
     static const struct {
@@ -669,13 +588,11 @@ void append_log_message(const struct fact *fact, struct text *text)
         text_add(&plain, "%s", marks[i].shown);
         at += strlen(marks[i].json);
     }
-    text_escape(text, text_of(&plain));
-    text_close(&plain);
+    return str_escaped(str_take(&plain));
 }
 
-void append_quoted_log_line(const struct logs *logs, const struct fact *fact, struct text *text)
+const char *quoted_log_line(const struct logs *logs, const struct fact *fact)
 {
-    append_file_and_line(logs, fact, text);
-    text_add(text, " at %s: ", time_text(logs, log_line_time_range(fact)).text);
-    append_log_message(fact, text);
+    return str("%s at %s: %s", file_and_line(logs, fact),
+               time_text(logs, log_line_time_range(fact)), log_message(fact));
 }

@@ -143,7 +143,7 @@ struct incident {
     uint64_t from_ns, to_ns; /* the time range that is reported */
     /* For each cause of a lost leader, the advice to show to the user. prepare_outage_advice fills
      * it. */
-    struct text advice[LOST_COUNT];
+    char *advice[LOST_COUNT];
     /* If the logs begin with a restart of a majority, this stands for the unknown leader before
      * that restart. */
     struct logged_leadership earlier;

@@ -654,7 +654,7 @@ void incident_close(struct incident *incident)
     free(incident->wipes);
     free(incident->eras);
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
-        text_close(&incident->advice[cause]);
+        free(incident->advice[cause]);
     map_close(&incident->leaders);
     map_close(&incident->latest);
     *incident = (struct incident){0};
