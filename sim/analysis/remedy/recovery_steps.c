@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/base/object.h"
 #include "sim/scenario/system_tools.h"
 
 struct text *add_recovery_step(struct recovery_steps *recovery, enum recovery_kind kind,
@@ -10,6 +11,12 @@ struct text *add_recovery_step(struct recovery_steps *recovery, enum recovery_ki
     must(recovery->count < STEPS_MAX);
     recovery->steps[recovery->count] = (struct step){.kind = kind, .what = what};
     return &recovery->steps[recovery->count++].text;
+}
+
+static void add_step(struct recovery_steps *recovery, enum recovery_kind kind, const char *what,
+                     const char *words)
+{
+    text_bytes(add_recovery_step(recovery, kind, what), words, strlen(words));
 }
 
 /* Marks the last step as one that can lose data, and appends the sentence `loses` to its text. */
@@ -41,54 +48,35 @@ struct advice_context {
     const char *phrases[HOW_COUNT];
 };
 
-static void add_sentence(struct text *text, const char *sentence)
-{
-    if (sentence)
-        text_add(text, "%s%s", text->count ? " " : "", sentence);
-}
-
 /* ---- steps that lose nothing ---- */
 
 static const char repair_too[] = " That alone is not enough: links or disks need repair too.";
 
-/* Adds the recovery step that says to start or reconnect the absent voters. */
-static void add_restore_absent_voters_step(struct recovery_steps *recovery,
-                                           const struct trouble *trouble)
+/* Returns the instruction to start or reconnect the absent voters. */
+static const char *how_to_restore_absent_voters(const struct trouble *trouble)
 {
-    uint32_t needed = trouble->voters / 2 + 1;
-    bool is_cut = trouble->absence == ABSENT_CUT_OFF;
+    static const char *const verbs[] = {[ABSENT_DOWN] = "Start",
+                                        [ABSENT_FAILED] =
+                                            "Fix the error that made the process exit. Start",
+                                        [ABSENT_CUT_OFF] = "Reconnect",
+                                        [ABSENT_DOWN_AND_CUT_OFF] = "Start and reconnect",
+                                        [ABSENT_MIXED] = "Bring back"};
+    if (trouble->is_simulated && !trouble->enough)
+        return str(
+            "The quorum lacks %s, but a simulated repair did not restore a leader. Look for a "
+            "second problem before you go on.",
+            trouble->absent);
     bool is_down = trouble->absence == ABSENT_DOWN || trouble->absence == ABSENT_FAILED;
-    struct text *text =
-        add_recovery_step(recovery, is_cut ? RECOVERY_NETWORK : RECOVERY_START, "return");
-    if (trouble->is_simulated && !trouble->enough) {
-        text_add(text,
-                 "The quorum lacks %s, but a simulated repair did not restore a leader. Look for a "
-                 "second problem before you go on.",
-                 trouble->absent);
-        return;
-    }
-    if (trouble->absence == ABSENT_FAILED)
-        text_add(text, "Fix the error that made the process exit. ");
-    text_add(text, is_down                                       ? "Start "
-                   : is_cut                                      ? "Reconnect "
-                   : trouble->absence == ABSENT_DOWN_AND_CUT_OFF ? "Start and reconnect "
-                                                                 : "Bring back ");
-    if (trouble->is_simulated && trouble->enough < trouble->absent_count)
-        text_add(text, "at least %s of %s",
-                 trouble->enough == 1 ? "one" : short_count(trouble->enough).text, trouble->absent);
-    else
-        text_add(text, "%s", trouble->absent);
-    text_add(text, "%s", is_down ? " again" : "");
-    if (!trouble->is_simulated)
-        text_add(text, " with the existing data.");
-    else if (trouble->voters == 1)
-        text_add(text, ", because it is the only voter.");
-    else
-        text_add(text, ".");
-    if (trouble->needs_repair)
-        text_add(text, "%s", repair_too);
-    if (trouble->is_simulated && trouble->voters != 1)
-        text_add(text, " A quorum is %u of the %u voters.", needed, trouble->voters);
+    const char *how_many =
+        IF(trouble->is_simulated && trouble->enough < trouble->absent_count, "at least %s of ",
+           trouble->enough == 1 ? "one" : str_count(trouble->enough));
+    const char *detail = trouble->is_simulated
+                             ? IF(trouble->voters == 1, ", because it is the only voter")
+                             : " with the existing data";
+    return str("%s %s%s%s%s.%s%s", verbs[trouble->absence], how_many, trouble->absent,
+               IF(is_down, " again"), detail, trouble->needs_repair ? repair_too : "",
+               IF(trouble->is_simulated && trouble->voters != 1,
+                  " A quorum is %u of the %u voters.", trouble->voters / 2 + 1, trouble->voters));
 }
 
 /* Returns true if too few voters still have their data to form a quorum, even if all of them
@@ -102,14 +90,14 @@ static bool too_few_voters_have_data(const struct trouble *trouble)
 static void add_lost_disk_step(struct recovery_steps *recovery, const struct trouble *trouble)
 {
     bool one = trouble->erased_count == 1;
-    struct text *text = add_recovery_step(recovery, RECOVERY_LOOK, "lost");
-    text_add(text, "%s lost %s. ", trouble->erased, one ? "its disk" : "their disks");
-    text_add(text,
-             "Do not start %s without data under the old %s, because an empty voter can help elect "
-             "a leader that lacks acknowledged writes.",
-             one ? "it" : "them", one ? "identity" : "identities");
-    if (too_few_voters_have_data(trouble))
-        text_add(text, " Too few voters still have their data to form a quorum.");
+    add_step(recovery, RECOVERY_LOOK, "lost",
+             str("%s lost %s. Do not start %s without data under the old %s, because an empty "
+                 "voter can help elect "
+                 "a leader that lacks acknowledged writes.%s",
+                 trouble->erased, one ? "its disk" : "their disks", one ? "it" : "them",
+                 one ? "identity" : "identities",
+                 IF(too_few_voters_have_data(trouble),
+                    " Too few voters still have their data to form a quorum.")));
 }
 
 /* Adds the steps that get stopped members running again, depending on why they failed. */
@@ -117,20 +105,21 @@ static void add_start_steps(struct recovery_steps *recovery, const struct advice
 {
     const struct trouble *trouble = advice->trouble;
     if (trouble->reason == REASON_DATA || trouble->damaged)
-        text_add(add_recovery_step(recovery, RECOVERY_START, "volume"),
-                 "The data may be intact elsewhere. Check the data path in %s, and use `findmnt -T "
-                 "DIRECTORY` to check that the right volume is mounted. If either is wrong, fix "
-                 "only that and start the member.",
-                 advice->phrases[HOW_DATA]);
+        add_step(
+            recovery, RECOVERY_START, "volume",
+            str("The data may be intact elsewhere. Check the data path in %s, and use `findmnt -T "
+                "DIRECTORY` to check that the right volume is mounted. If either is wrong, fix "
+                "only that and start the member.",
+                advice->phrases[HOW_DATA]));
     switch ((int)trouble->reason) {
     case REASON_OTHER:
         if (trouble->majority != MAJORITY_UNKNOWN && !trouble->absent_count)
-            text_add(add_recovery_step(recovery, RECOVERY_START, "start"),
+            add_step(recovery, RECOVERY_START, "start",
                      "Check that the unresponsive members are running and reachable. Start any "
                      "that are down, keeping their data.");
         break;
     case REASON_NAME:
-        text_add(add_recovery_step(recovery, RECOVERY_START, "start"),
+        add_step(recovery, RECOVERY_START, "start",
                  "Check that these members are running. A stopped container or pod has no "
                  "DNS entry. Start any that are down, keeping their data.");
         break;
@@ -140,17 +129,17 @@ static void add_start_steps(struct recovery_steps *recovery, const struct advice
     case REASON_NO_ROUTE:
     case REASON_SILENT:
     case REASON_TIMEOUT:
-        text_add(add_recovery_step(recovery, RECOVERY_START, "start"),
+        add_step(recovery, RECOVERY_START, "start",
                  "Check that the unreachable members and their hosts are running. Start any that "
                  "are down, keeping their data.");
         break;
     case REASON_DISK_FULL:
-        text_add(add_recovery_step(recovery, RECOVERY_START, "disk"),
+        add_step(recovery, RECOVERY_START, "disk",
                  "Free space on that disk, but do not delete anything in the data directory. Then "
                  "start the member.");
         break;
     case REASON_PORT_TAKEN:
-        text_add(add_recovery_step(recovery, RECOVERY_START, "port"),
+        add_step(recovery, RECOVERY_START, "port",
                  "Run `ss -ltnp` to find the process that is using the port; it may be an old "
                  "instance of this member. Stop it, then start the member.");
         break;
@@ -167,41 +156,42 @@ static void add_network_repair_advice(struct recovery_steps *recovery,
     const char *const *phrases = advice->phrases;
     switch ((int)advice->trouble->reason) {
     case REASON_NAME:
-        text_add(add_recovery_step(recovery, RECOVERY_NETWORK, "names"),
-                 "If the members are running, try `getent hosts HOST` on the host that cannot "
-                 "reach them. Fix the DNS records or the names in %s.",
-                 phrases[HOW_PEERS]);
+        add_step(recovery, RECOVERY_NETWORK, "names",
+                 str("If the members are running, try `getent hosts HOST` on the host that cannot "
+                     "reach them. Fix the DNS records or the names in %s.",
+                     phrases[HOW_PEERS]));
         break;
     case REASON_REFUSED:
     case REASON_FAILED:
     case REASON_GONE:
-        text_add(add_recovery_step(recovery, RECOVERY_NETWORK, "ports"),
-                 "If the members are running, use `ss -ltn` to check that each listens on the "
-                 "address and port that the others dial. Compare %s with %s. %s",
-                 phrases[HOW_LISTEN], phrases[HOW_PEERS], phrases[HOW_MOVED]);
+        add_step(recovery, RECOVERY_NETWORK, "ports",
+                 str("If the members are running, use `ss -ltn` to check that each listens on the "
+                     "address and port that the others dial. Compare %s with %s. %s",
+                     phrases[HOW_LISTEN], phrases[HOW_PEERS], phrases[HOW_MOVED]));
         break;
     case REASON_NO_ROUTE:
     case REASON_SILENT:
     case REASON_TIMEOUT:
-        text_add(add_recovery_step(recovery, RECOVERY_NETWORK, "network"),
-                 "If the members are running, try `nc -vz -w 3 HOST PORT` between them to see "
-                 "whether a firewall blocks the port. %s",
-                 phrases[HOW_MOVED]);
+        add_step(recovery, RECOVERY_NETWORK, "network",
+                 str("If the members are running, try `nc -vz -w 3 HOST PORT` between them to see "
+                     "whether a firewall blocks the port. %s",
+                     phrases[HOW_MOVED]));
         break;
     case REASON_CERTIFICATE:
-        text_add(add_recovery_step(recovery, RECOVERY_NETWORK, "TLS"),
-                 "Each certificate must be unexpired, signed by a CA that the other members trust, "
-                 "and valid for %s. Inspect it with `openssl x509 -noout -text -in CERTIFICATE`, "
-                 "and check %s.",
-                 phrases[HOW_CERTIFIED], phrases[HOW_TLS]);
+        add_step(
+            recovery, RECOVERY_NETWORK, "TLS",
+            str("Each certificate must be unexpired, signed by a CA that the other members trust, "
+                "and valid for %s. Inspect it with `openssl x509 -noout -text -in CERTIFICATE`, "
+                "and check %s.",
+                phrases[HOW_CERTIFIED], phrases[HOW_TLS]));
         break;
     case REASON_PLAINTEXT:
-        text_add(add_recovery_step(recovery, RECOVERY_NETWORK, "TLS"),
-                 "Turn TLS on for all members or for none. Check %s.", phrases[HOW_TLS]);
+        add_step(recovery, RECOVERY_NETWORK, "TLS",
+                 str("Turn TLS on for all members or for none. Check %s.", phrases[HOW_TLS]));
         break;
     case REASON_LOGIN:
     case REASON_FORBIDDEN:
-        add_sentence(add_recovery_step(recovery, RECOVERY_NETWORK, "login"), phrases[HOW_LOGIN]);
+        add_step(recovery, RECOVERY_NETWORK, "login", phrases[HOW_LOGIN]);
         break;
     default:
         break;
@@ -216,20 +206,21 @@ static void add_replace_member_steps(struct recovery_steps *recovery,
                                      const struct advice_context *advice, const char *which)
 {
     if (advice->trouble->too_few_left) {
-        text_add(add_recovery_step(recovery, RECOVERY_MEMBERS, "check"),
-                 "Do not replace %s yet. It would need a leader to copy the data from, and too few "
-                 "other voters are up to elect one. Start the voters that are down, then run "
-                 "diagnose on the new logs.",
-                 which);
+        add_step(
+            recovery, RECOVERY_MEMBERS, "check",
+            str("Do not replace %s yet. It would need a leader to copy the data from, and too few "
+                "other voters are up to elect one. Start the voters that are down, then run "
+                "diagnose on the new logs.",
+                which));
         return;
     }
-    text_add(
-        add_recovery_step(recovery, RECOVERY_MEMBERS, "check"),
-        "Continue only if the other members hold your data and have elected a leader without %s.",
-        which);
-    text_add(add_recovery_step(recovery, RECOVERY_MEMBERS, "replace"),
-             "Stop only that member and move its data directory aside. %s",
-             advice->phrases[HOW_REPLACE]);
+    add_step(recovery, RECOVERY_MEMBERS, "check",
+             str("Continue only if the other members hold your data and have elected a leader "
+                 "without %s.",
+                 which));
+    add_step(recovery, RECOVERY_MEMBERS, "replace",
+             str("Stop only that member and move its data directory aside. %s",
+                 advice->phrases[HOW_REPLACE]));
     add_data_loss_warning(recovery, "This loses any data that exists only on this member.");
 }
 
@@ -243,31 +234,29 @@ static void add_membership_steps(struct recovery_steps *recovery,
     if (trouble->reason == REASON_DATA && trouble->majority != MAJORITY_LOST) {
         add_replace_member_steps(recovery, advice, "the damaged member");
     } else if (trouble->reason == REASON_CLUSTER) {
-        text_add(add_recovery_step(recovery, RECOVERY_MEMBERS, "compare"),
-                 "%s If a member uses the wrong data directory or connects to another cluster, fix "
-                 "only that.",
-                 phrases[HOW_IDS]);
+        add_step(
+            recovery, RECOVERY_MEMBERS, "compare",
+            str("%s If a member uses the wrong data directory or connects to another cluster, fix "
+                "only that.",
+                phrases[HOW_IDS]));
         add_replace_member_steps(recovery, advice, "the mismatched member");
         if (!trouble->has_leader && phrases[HOW_BOOTSTRAP]) {
-            text_add(add_recovery_step(recovery, RECOVERY_MEMBERS, "anew"),
-                     "Use this alternative only if the cluster is new and has never stored "
-                     "anything. Stop all members and move their data directories aside. %s",
-                     phrases[HOW_BOOTSTRAP]);
+            add_step(recovery, RECOVERY_MEMBERS, "anew",
+                     str("Use this alternative only if the cluster is new and has never stored "
+                         "anything. Stop all members and move their data directories aside. %s",
+                         phrases[HOW_BOOTSTRAP]));
             add_data_loss_warning(recovery, "This loses all data in the cluster.");
         }
     } else if (trouble->reason == REASON_STRANGER) {
-        add_sentence(add_recovery_step(recovery, RECOVERY_MEMBERS, "compare"), phrases[HOW_LISTS]);
+        add_step(recovery, RECOVERY_MEMBERS, "compare", phrases[HOW_LISTS]);
     }
     if (!trouble->stays_away || trouble->voters == 1 || too_few_voters_have_data(trouble))
         return;
-    struct text *text = add_recovery_step(recovery, RECOVERY_MEMBERS, "remove");
     const char *command = system_commands(trouble->system).remove;
-    text_add(text, "Voters that are permanently gone still count towards the quorum size. Once "
-                   "there is a leader, remove those voters");
-    if (!phrases[HOW_REMOVE] && command)
-        text_add(text, " with `%s`", command);
-    text_add(text, ".");
-    add_sentence(text, phrases[HOW_REMOVE]);
+    const char *words = str("Voters that are permanently gone still count towards the quorum size. "
+                            "Once there is a leader, remove those voters%s.",
+                            IF(!phrases[HOW_REMOVE] && command, " with `%s`", command));
+    add_step(recovery, RECOVERY_MEMBERS, "remove", SENTENCES(words, phrases[HOW_REMOVE]));
 }
 
 /* ---- a new cluster ---- */
@@ -280,14 +269,15 @@ static void add_restore_steps(struct recovery_steps *recovery, const struct advi
     bool is_alone = advice->trouble->voters == 1;
     enum recovery_kind kind = is_alone ? RECOVERY_MEMBERS : RECOVERY_FORCE;
     const char *how = advice->phrases[HOW_RESTORE];
-    text_add(add_recovery_step(recovery, kind, "check"), "%s",
+    add_step(recovery, kind, "check",
              is_alone
                  ? "Continue only if this is the only voter and it cannot start with its data. "
                    "Copy what is left of its data directory, because no other member has the data."
                  : "Continue only if no voter can start with its data. Copy every data directory, "
                    "because even a damaged one may contain writes that no snapshot has.");
-    text_add(add_recovery_step(recovery, kind, "restore"), "Restore the latest snapshot: %s",
-             how ? how : "follow the procedure in your system's manual.");
+    add_step(recovery, kind, "restore",
+             str("Restore the latest snapshot: %s",
+                 how ? how : "follow the procedure in your system's manual."));
     add_data_loss_warning(recovery, "This loses all writes since the snapshot.");
 }
 
@@ -304,27 +294,28 @@ static void add_force_cluster_steps(struct recovery_steps *recovery,
         return;
     }
     if (!phrases[HOW_FORCE]) {
-        text_add(add_recovery_step(recovery, RECOVERY_FORCE, "do not"),
+        add_step(recovery, RECOVERY_FORCE, "do not",
                  "Do not replace a majority with empty members, because they can elect a leader "
                  "that has none of the data.");
         return;
     }
-    text_add(
-        add_recovery_step(recovery, RECOVERY_FORCE, "check"),
-        "Continue only if no member has a leader and you cannot recover a majority of the voters "
-        "with their data. Make sure that the missing members are stopped and stay stopped, or you "
-        "will have two clusters. Copy every remaining data directory.%s",
-        trouble->damaged ? " A damaged member counts as missing." : "");
-    add_sentence(add_recovery_step(recovery, RECOVERY_FORCE, "force"), phrases[HOW_FORCE]);
+    add_step(recovery, RECOVERY_FORCE, "check",
+             str("Continue only if no member has a leader and you cannot recover a majority of the "
+                 "voters "
+                 "with their data. Make sure that the missing members are stopped and stay "
+                 "stopped, or you "
+                 "will have two clusters. Copy every remaining data directory.%s",
+                 trouble->damaged ? " A damaged member counts as missing." : ""));
+    add_step(recovery, RECOVERY_FORCE, "force", phrases[HOW_FORCE]);
     add_data_loss_warning(
         recovery,
         "This can lose acknowledged writes. Any write that the remaining members have not "
         "committed may be lost.");
     if (!phrases[HOW_RESTORE])
         return;
-    text_add(add_recovery_step(recovery, RECOVERY_FORCE, "restore"),
-             "Restore a snapshot only if no member's data is intact. To do so, %s",
-             phrases[HOW_RESTORE]);
+    add_step(recovery, RECOVERY_FORCE, "restore",
+             str("Restore a snapshot only if no member's data is intact. To do so, %s",
+                 phrases[HOW_RESTORE]));
     add_data_loss_warning(recovery, "This loses all writes since the snapshot.");
 }
 
@@ -332,13 +323,11 @@ static void add_force_cluster_steps(struct recovery_steps *recovery,
 static void add_do_not_force_step(struct recovery_steps *recovery,
                                   const struct advice_context *advice)
 {
-    struct text *text = add_recovery_step(recovery, RECOVERY_FORCE, "not yet");
     const char *tool = advice->phrases[HOW_FORCE_NAME];
-    text_add(text, "Do not force a new cluster");
-    if (tool)
-        text_add(text, " (%s)", tool);
-    text_add(text, " or empty a data directory. Either can lose acknowledged writes.");
-    add_sentence(text, advice->trouble->unsure);
+    const char *words = str("Do not force a new cluster%s or empty a data directory. Either can "
+                            "lose acknowledged writes.",
+                            IF(tool, " (%s)", tool));
+    add_step(recovery, RECOVERY_FORCE, "not yet", SENTENCES(words, advice->trouble->unsure));
 }
 
 void add_cluster_recovery_steps(struct recovery_steps *recovery, const struct trouble *trouble)
@@ -351,17 +340,19 @@ void add_cluster_recovery_steps(struct recovery_steps *recovery, const struct tr
     bool is_healthy =
         trouble->has_leader && trouble->reason == REASON_OTHER && !trouble->absent_count;
     if (!trouble->is_simulated && !is_healthy && advice.phrases[HOW_STATUS])
-        text_add(add_recovery_step(recovery, RECOVERY_LOOK, "look"), "Check for a leader: %s",
-                 advice.phrases[HOW_STATUS]);
+        add_step(recovery, RECOVERY_LOOK, "look",
+                 str("Check for a leader: %s", advice.phrases[HOW_STATUS]));
     else if (!is_healthy && trouble->product && !trouble->system)
-        text_add(add_recovery_step(recovery, RECOVERY_LOOK, "look"),
-                 "raftsim has no commands for %s, so see that product's manual.", trouble->product);
+        add_step(
+            recovery, RECOVERY_LOOK, "look",
+            str("raftsim has no commands for %s, so see that product's manual.", trouble->product));
     if (trouble->erased_count)
         add_lost_disk_step(recovery, trouble);
     else
         add_start_steps(recovery, &advice);
     if (trouble->absent_count && !too_few_voters_have_data(trouble))
-        add_restore_absent_voters_step(recovery, trouble);
+        add_step(recovery, trouble->absence == ABSENT_CUT_OFF ? RECOVERY_NETWORK : RECOVERY_START,
+                 "return", how_to_restore_absent_voters(trouble));
     add_network_repair_advice(recovery, &advice);
     add_membership_steps(recovery, &advice);
     if (trouble->majority == MAJORITY_LOST || too_few_voters_have_data(trouble))
@@ -375,20 +366,18 @@ void add_cluster_recovery_steps(struct recovery_steps *recovery, const struct tr
 static void add_unclean_election_step(struct recovery_steps *recovery,
                                       const struct offline_partitions *offline)
 {
-    struct text *text = add_recovery_step(recovery, RECOVERY_FORCE, "unclean");
-    text_add(text, "%s %s %s, which %s not in sync",
-             offline->in_sync_count ? "If that is not possible," : "Then",
-             offline->others_run ? "use" : "start", offline->others,
-             offline->other_count == 1 ? "was" : "were");
-    if (offline->allows_unclean)
-        text_add(text, ". The topic allows an unclean election.");
-    else if (offline->topic)
-        text_add(text,
-                 ", and request an unclean election: `kafka-leader-election.sh --bootstrap-server "
-                 "BROKER --election-type unclean --topic %s --partition %u`.",
-                 offline->topic, offline->partition);
-    else
-        text_add(text, ", and request an unclean election.");
+    const char *command = IF(offline->topic,
+                             ": `kafka-leader-election.sh --bootstrap-server "
+                             "BROKER --election-type unclean --topic %s --partition %u`",
+                             offline->topic, offline->partition);
+    const char *election = offline->allows_unclean
+                               ? ". The topic allows an unclean election"
+                               : str(", and request an unclean election%s", command);
+    add_step(recovery, RECOVERY_FORCE, "unclean",
+             str("%s %s %s, which %s not in sync%s.",
+                 offline->in_sync_count ? "If that is not possible," : "Then",
+                 offline->others_run ? "use" : "start", offline->others,
+                 offline->other_count == 1 ? "was" : "were", election));
     add_data_loss_warning(
         recovery,
         "This loses the acknowledged records that the new leader lacks, even if the other "
@@ -399,30 +388,31 @@ void add_partition_recovery_steps(struct recovery_steps *recovery,
                                   const struct offline_partitions *offline)
 {
     if (offline->erased)
-        text_add(
-            add_recovery_step(recovery, RECOVERY_LOOK, "lost"),
-            "The records on %s were lost with the disk, and a restart will not bring them back.",
-            offline->erased);
+        add_step(recovery, RECOVERY_LOOK, "lost",
+                 str("The records on %s were lost with the disk, and a restart will not bring them "
+                     "back.",
+                     offline->erased));
     if (offline->unconfirmed)
-        text_add(add_recovery_step(recovery, RECOVERY_START, "in sync"),
-                 "A clean election for %s needs %s, but a simulated repair did not restore a "
-                 "leader. Look for a second problem before you go on.",
-                 offline->names, offline->in_sync);
+        add_step(recovery, RECOVERY_START, "in sync",
+                 str("A clean election for %s needs %s, but a simulated repair did not restore a "
+                     "leader. Look for a second problem before you go on.",
+                     offline->names, offline->in_sync));
     else if (offline->in_sync_count)
-        text_add(add_recovery_step(recovery, RECOVERY_START, "in sync"),
-                 "For %s, first %s %s with %s intact.%s A clean election needs a replica that was "
-                 "last in sync. %s",
-                 offline->names, offline->in_sync_run ? "bring back" : "start", offline->in_sync,
-                 offline->in_sync_count == 1 ? "its disk" : "their disks",
-                 offline->needs_repair ? repair_too : "",
-                 offline->lost_cache ? "This loses only the records that were still in the page "
-                                       "cache when the power failed."
-                                     : "This loses no records.");
-    text_add(add_recovery_step(recovery, RECOVERY_FORCE, "check"),
+        add_step(
+            recovery, RECOVERY_START, "in sync",
+            str("For %s, first %s %s with %s intact.%s A clean election needs a replica that was "
+                "last in sync. %s",
+                offline->names, offline->in_sync_run ? "bring back" : "start", offline->in_sync,
+                offline->in_sync_count == 1 ? "its disk" : "their disks",
+                offline->needs_repair ? repair_too : "",
+                offline->lost_cache ? "This loses only the records that were still in the page "
+                                      "cache when the power failed."
+                                    : "This loses no records."));
+    add_step(recovery, RECOVERY_FORCE, "check",
              "Continue only if no replica that was in sync can return with its disk.");
     if (offline->other_count)
         add_unclean_election_step(recovery, offline);
-    text_add(add_recovery_step(recovery, RECOVERY_FORCE, "empty"),
+    add_step(recovery, RECOVERY_FORCE, "empty",
              "Do this only if every replica's disk is lost. Start a broker with an empty disk and "
              "a lost broker's id, and request an unclean election if it does not become leader.");
     add_data_loss_warning(recovery, "This loses all records in the partition.");
@@ -430,16 +420,12 @@ void add_partition_recovery_steps(struct recovery_steps *recovery,
 
 /* ---- JSON ---- */
 
-static cJSON *backquoted_commands_json(const char *text)
+static struct strs backquoted_commands(const char *text)
 {
-    cJSON *list = cJSON_CreateArray();
+    struct strs list = {0};
     const char *open, *close;
-    for (; (open = strchr(text, '`')) && (close = strchr(open + 1, '`')); text = close + 1) {
-        struct text command = {0};
-        text_bytes(&command, open + 1, (size_t)(close - open - 1));
-        cJSON_AddItemToArray(list, cJSON_CreateString(text_of(&command)));
-        text_close(&command);
-    }
+    for (; (open = strchr(text, '`')) && (close = strchr(open + 1, '`')); text = close + 1)
+        strs_add(&list, str("%.*s", (int)(close - open - 1), open + 1));
     return list;
 }
 
@@ -452,15 +438,11 @@ cJSON *recovery_steps_json(const struct recovery_steps *recovery)
                                              [RECOVERY_FORCE] = "force"};
     cJSON *list = cJSON_CreateArray();
     for (const struct step *step = recovery->steps; step < recovery->steps + recovery->count;
-         step++) {
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddStringToObject(item, "what", step->what);
-        cJSON_AddStringToObject(item, "rung", kind_names[step->kind]);
-        cJSON_AddBoolToObject(item, "destructive", step->loses != NULL);
-        cJSON_AddStringToObject(item, "text", text_of(&step->text));
-        cJSON_AddItemToObject(item, "commands", backquoted_commands_json(text_of(&step->text)));
-        cJSON_AddItemToArray(list, item);
-    }
+         step++)
+        ADD_ITEM(list,
+                 OBJECT(KEY("what", step->what), KEY("rung", kind_names[step->kind]),
+                        KEY("destructive", (bool)step->loses), KEY("text", text_of(&step->text)),
+                        KEY("commands", backquoted_commands(text_of(&step->text)))));
     return list;
 }
 
