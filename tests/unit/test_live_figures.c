@@ -136,7 +136,6 @@ static const struct {
 TEST_EACH(the_verdict_names_the_phase_that_is_farthest_off, 0, countof(verdicts))
 {
     struct stage stage;
-    struct text reason = {0};
     stage_open(&stage, "'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}");
     struct server server = {.system = &system_etcd};
     struct live_study study = {.plan.server = &server,
@@ -162,10 +161,9 @@ TEST_EACH(the_verdict_names_the_phase_that_is_farthest_off, 0, countof(verdicts)
     study.real[waits] = evenly_spaced_samples(100, 1000, 900);
     study.simulated[waits] = evenly_spaced_samples(1000, 1000, 900);
     live_study_judge(&study);
-    live_study_describe_verdict(&study, &reason);
+    const char *reason = live_study_describe_verdict(&study);
     ck_assert_int_eq(study.agreement, verdicts[_i].agreement);
-    ck_assert_msg(strstr(text_of(&reason), verdicts[_i].reason), "%s", text_of(&reason));
-    text_close(&reason);
+    ck_assert_msg(strstr(reason, verdicts[_i].reason), "%s", reason);
     live_study_close(&study);
     stage_close(&stage);
 }
@@ -215,10 +213,9 @@ TEST(partitions_that_lose_one_broker_give_one_sample)
 /* Compares simulated failovers of 1,000 to 1,020 ms with real failovers that take `factor` times as
  * long. Checks that the verdict is "differs", and that the difference is called slight (under 10 %)
  * exactly if `expect_slight` is set. Returns the verdict's explanation. */
-static struct text expect_scaled_failovers_differ(size_t runs, double factor, bool expect_slight)
+static const char *expect_scaled_failovers_differ(size_t runs, double factor, bool expect_slight)
 {
     struct stage stage;
-    struct text reason = {0};
     stage_open(&stage, "'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}");
     struct server server = {.system = &system_etcd};
     struct live_study study = {.plan.server = &server, .scenario = &stage.scenario, .done = runs};
@@ -226,7 +223,7 @@ static struct text expect_scaled_failovers_differ(size_t runs, double factor, bo
     study.real[at] = evenly_spaced_samples(runs, 1000 * factor, 20 * factor);
     study.simulated[at] = evenly_spaced_samples(1000, 1000, 20);
     live_study_judge(&study);
-    live_study_describe_verdict(&study, &reason);
+    const char *reason = live_study_describe_verdict(&study);
     ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
     ck_assert_int_eq(study.slight, expect_slight);
     live_study_close(&study);
@@ -250,10 +247,9 @@ TEST(a_difference_is_reported_with_its_size_and_called_slight_only_with_enough_s
         {30, 3.2, false, "(3.2 times as much)"},
     };
     for (size_t i = 0; i < countof(rows); i++) {
-        struct text reason =
+        const char *reason =
             expect_scaled_failovers_differ(rows[i].runs, rows[i].factor, rows[i].slight);
-        ck_assert_msg(strstr(text_of(&reason), rows[i].words), "%s", text_of(&reason));
-        text_close(&reason);
+        ck_assert_msg(strstr(reason, rows[i].words), "%s", reason);
     }
 }
 

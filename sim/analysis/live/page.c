@@ -3,19 +3,20 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "sim/show/grid.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/terminal/outcome.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/times.h"
 
-static struct short_text format_metric_value(const struct live_metric *metric, double number)
+static const char *format_metric_value(const struct live_metric *metric, double number)
 {
     if (isinf(number))
-        return (struct short_text){"unfinished"};
+        return "unfinished";
     if (metric->kind == LIVE_METRIC_COUNTER)
-        return short_number(number, number < 10 ? 2 : 1);
-    return result_time_text((struct result_time){.known = true, .ms = number});
+        return str_number(number, number < 10 ? 2 : 1);
+    return str("%s", result_time_text((struct result_time){.known = true, .ms = number}).text);
 }
 
 static struct metric_estimate
@@ -28,88 +29,79 @@ mean_if_counter_else_quantile(const struct live_metric *metric,
 
 /* ---- the verdict ---- */
 
-/* Appends the relative difference, such as " (4 % more)" or " (2.3 times as much)". Appends nothing
- * if it is infinite, as for a comparison with 0 or an unfinished outage. */
-static void add_relative_difference(const struct distance *distance, struct text *text)
+/* Returns the relative difference, such as " (4 % more)" or " (2.3 times as much)". Returns "" if
+ * it is infinite, as for a comparison with 0 or an unfinished outage. */
+static const char *relative_difference(const struct distance *distance)
 {
     double share = distance->share, percent = 100 * fabs(share);
-    struct short_text number = short_number(percent, percent < 1);
     if (isinf(share))
-        return;
+        return "";
     if (share >= 1)
-        text_add(text, " (%s times as much)", short_number(share + 1, share < 9).text);
-    else
-        text_add(text, " (%s %% %s)", number.text, share < 0 ? "less" : "more");
+        return str(" (%s times as much)", str_number(share + 1, share < 9));
+    return str(" (%s %% %s)", str_number(percent, percent < 1), share < 0 ? "less" : "more");
 }
 
-static void describe_differing_statistic(const struct live_metric *metric,
-                                         const struct distance *distance, struct text *text)
+static const char *describe_differing_statistic(const struct live_metric *metric,
+                                                const struct distance *distance)
 {
-    if (distance->percent == 0 || distance->percent == 50)
-        text_add(text, distance->percent ? "the median" : "the mean");
-    else
-        text_add(text, "the p%" PRIu64, distance->percent);
-    text_add(text, " is %s in real runs, against %s in the simulation",
-             format_metric_value(metric, distance->real).text,
-             format_metric_value(metric, distance->simulated).text);
-    add_relative_difference(distance, text);
+    const char *quantile = distance->percent == 50 ? "median" : str("p%" PRIu64, distance->percent);
+    return str("the %s is %s in real runs, against %s in the simulation%s",
+               distance->percent ? quantile : "mean", format_metric_value(metric, distance->real),
+               format_metric_value(metric, distance->simulated), relative_difference(distance));
 }
 
-/* Appends how many real and how many simulated samples of metric `at` are outliers. */
-static void describe_tail_difference(const struct live_study *study, size_t at, struct text *text)
+/* Returns how many real and how many simulated samples of metric `at` are outliers. */
+static const char *describe_tail_difference(const struct live_study *study, size_t at)
 {
     const struct live_metric *metric = live_metric_at(at);
     const struct distance *distance = &study->distances[at];
-    text_add(text, "%s of %s real samples ", short_count(distance->tail.real).text,
-             short_count(study->real[at].count).text);
-    if (isinf(distance->tail.from))
-        text_add(text, "did not end");
-    else
-        text_add(text, "%s %s or more", distance->tail.real == 1 ? "is" : "are",
-                 format_metric_value(metric, distance->tail.from).text);
-    text_add(text, ", compared with %s of %s simulated samples",
-             short_count(distance->tail.simulated).text,
-             short_count(study->simulated[at].count).text);
+    const char *what = isinf(distance->tail.from)
+                           ? "did not end"
+                           : str("%s %s or more", distance->tail.real == 1 ? "is" : "are",
+                                 format_metric_value(metric, distance->tail.from));
+    return str("%s of %s real samples %s, compared with %s of %s simulated samples",
+               str_count(distance->tail.real), str_count(study->real[at].count), what,
+               str_count(distance->tail.simulated), str_count(study->simulated[at].count));
 }
 
-/* Appends how the metric behind the verdict differs, and which failover phase differs most. */
-static void describe_main_difference(const struct live_study *study, struct text *text)
+/* Returns how the metric behind the verdict differs, and which failover phase differs most. */
+static const char *describe_main_difference(const struct live_study *study)
 {
     const struct live_metric *metric = live_metric_at(study->culprit);
     const struct distance *distance = &study->distances[study->culprit];
-    text_add(text, "the real runs differ%s in %s: ", study->slight ? " slightly" : "",
-             metric->words);
-    if (distance->tail.found && (!distance->shifted || fabs(distance->share) < SLIGHT_SHARE))
-        describe_tail_difference(study, study->culprit, text);
-    else
-        describe_differing_statistic(metric, distance, text);
-    if (study->slight)
-        text_add(text, "; no figure differs by %.0f %% or more", 100 * SLIGHT_SHARE);
-    if (study->phase < LIVE_METRICS)
-        text_add(text, "; the \"%s\" phase differs most", live_metric_at(study->phase)->words);
+    bool is_tail =
+        distance->tail.found && (!distance->shifted || fabs(distance->share) < SLIGHT_SHARE);
+    return str("the real runs differ%s in %s: %s%s%s", IF(study->slight, " slightly"),
+               metric->words,
+               is_tail ? describe_tail_difference(study, study->culprit)
+                       : describe_differing_statistic(metric, distance),
+               IF(study->slight, "; no figure differs by %.0f %% or more", 100 * SLIGHT_SHARE),
+               IF(study->phase < LIVE_METRICS, "; the \"%s\" phase differs most",
+                  live_metric_at(study->phase)->words));
 }
 
-/* Appends why the verdict is undecided: the machine's timing noise can explain a difference, or
- * could hide one. Also appends what the user can do. */
-static void describe_noise_verdict(const struct live_study *study, struct text *text)
+/* Returns why the verdict is undecided: the machine's timing noise can explain a difference, or
+ * could hide one. Also returns what the user can do. */
+static const char *describe_noise_verdict(const struct live_study *study)
 {
     const struct distance *distance = &study->distances[study->culprit];
-    text_add(text, "on this machine, noise %s difference in %s. ",
-             distance->shifted || distance->tail.found ? "can explain the" : "could hide a",
-             live_metric_at(study->culprit)->words);
-    if (study->calm_noise_ms > value_ms(study->lateness.max_ns).number + study->slack_ms)
-        text_add(text, "Real clients wait longer even without faults, so either the machine is "
-                       "busy or the simulation is missing a delay");
-    else
-        text_add(text, "Use a quieter machine%s",
-                 study->most_at_once > 1 ? " or lower --jobs" : "");
+    bool waits_when_calm =
+        study->calm_noise_ms > value_ms(study->lateness.max_ns).number + study->slack_ms;
+    const char *advice =
+        waits_when_calm
+            ? "Real clients wait longer even without faults, so either the machine is "
+              "busy or the simulation is missing a delay"
+            : str("Use a quieter machine%s", study->most_at_once > 1 ? " or lower --jobs" : "");
+    return str("on this machine, noise %s difference in %s. %s",
+               distance->shifted || distance->tail.found ? "can explain the" : "could hide a",
+               live_metric_at(study->culprit)->words, advice);
 }
 
-/* Appends the smallest difference in failover time and client wait that these runs could have
+/* Returns the smallest difference in failover time and client wait that these runs could have
  * detected. */
-static void add_detectable_difference(const struct live_study *study, struct text *text)
+static const char *detectable_difference(const struct live_study *study)
 {
-    bool any = false;
+    struct strs limits = {0};
     for (size_t i = 0; i < LIVE_METRICS; i++) {
         const struct live_metric *metric = live_metric_at(i);
         double resolution = study->distances[i].resolution;
@@ -117,134 +109,109 @@ static void add_detectable_difference(const struct live_study *study, struct tex
             (metric->kind != LIVE_METRIC_FAILOVER &&
              i != live_metric_index_by_name("client.outage_ms")))
             continue;
-        text_add(text, "%s %s in %s",
-                 any ? " or" : "these runs could have detected a difference of",
-                 format_metric_value(metric, resolution).text, metric->words);
-        any = true;
+        strs_add(&limits, str("%s in %s", format_metric_value(metric, resolution), metric->words));
     }
-    if (!any)
-        text_add(text, "no figure differs, but no failover or client wait could be measured");
+    if (!limits.count)
+        return "no figure differs, but no failover or client wait could be measured";
+    return str("these runs could have detected a difference of %s", strs_join(limits, " or "));
 }
 
-void live_study_describe_verdict(const struct live_study *study, struct text *text)
+const char *live_study_describe_verdict(const struct live_study *study)
 {
     switch (study->agreement) {
     case AGREEMENT_UNSAFE:
-        text_add(text, "a safety rule was violated in %s of the real runs, first at %s",
-                 short_count(study->verdicts[VERDICT_SAFETY]).text, text_of(&study->unsafe));
-        break;
+        return str("a safety rule was violated in %s of the real runs, first at %s",
+                   str_count(study->verdicts[VERDICT_SAFETY]), text_of(&study->unsafe));
     case AGREEMENT_LATE:
-        text_add(text,
-                 "the machine was too busy in %s of %s runs, so their timings are unreliable. Use "
-                 "a quieter machine or "
-                 "lower --jobs",
-                 short_count(study->spoiled).text, short_count(study->done).text);
-        break;
+        return str(
+            "the machine was too busy in %s of %s runs, so their timings are unreliable. Use "
+            "a quieter machine or lower --jobs",
+            str_count(study->spoiled), str_count(study->done));
     case AGREEMENT_OBJECTIVE:
-        text_add(text, "in the real runs, ");
-        text_add(text, "%s", objective_reason_text(deciding_objective(&study->all.objectives)));
-        break;
+        return str("in the real runs, %s",
+                   objective_reason_text(deciding_objective(&study->all.objectives)));
     case AGREEMENT_HARM:
-        text_add(text, "%s", sweep_harms_text(&study->all));
-        break;
+        return sweep_harms_text(&study->all);
     case AGREEMENT_OUTCOME:
     case AGREEMENT_OTHER_FAULTS:
-        text_add(text, "no simulated seed shares the outcome of %zu of %s", study->unshared_count,
-                 short_counted(study->outcome_count, "real run").text);
-        if (study->agreement == AGREEMENT_OTHER_FAULTS)
-            text_add(text,
-                     ", but fewer than %d seeds drew the same faults, which is too few to tell",
-                     OUTCOME_SEEDS_MIN);
-        break;
+        return str("no simulated seed shares the outcome of %zu of %s%s", study->unshared_count,
+                   str_counted(study->outcome_count, "real run"),
+                   IF(study->agreement == AGREEMENT_OTHER_FAULTS,
+                      ", but fewer than %d seeds drew the same faults, which is too few to tell",
+                      OUTCOME_SEEDS_MIN));
     case AGREEMENT_DIFFERS:
-        describe_main_difference(study, text);
-        break;
+        return describe_main_difference(study);
     case AGREEMENT_TOO_FEW:
-        text_add(text,
-                 "nothing differs so far, but a verdict needs %d completed failovers (or runs "
-                 "without a failover) and has only %" PRIu64,
-                 SAMPLES_ENOUGH, live_study_sample_count(study));
-        break;
+        return str("nothing differs so far, but a verdict needs %d completed failovers (or runs "
+                   "without a failover) and has only %" PRIu64,
+                   SAMPLES_ENOUGH, live_study_sample_count(study));
     case AGREEMENT_NOISY:
-        describe_noise_verdict(study, text);
-        break;
+        return describe_noise_verdict(study);
     case AGREEMENT_AGREES:
-        text_add(text, "the real runs agree with the simulation; ");
-        add_detectable_difference(study, text);
         break;
     }
+    return str("the real runs agree with the simulation; %s", detectable_difference(study));
 }
 
 struct judgement live_study_judgement(const struct live_study *study)
 {
     int status = live_verdict_exit_status(study->agreement);
-    struct judgement judgement = {.word =
-                                      judgement_word_for(status, sweep_light(&study->all, status))};
-    if (judgement.word == JUDGED_WARN) {
-        text_add(&judgement.reason, "%s", sweep_describe_pass_warning(&study->all));
-        text_add(&judgement.reason, "; ");
-    }
-    live_study_describe_verdict(study, &judgement.reason);
-    return judgement;
+    enum judgement_word word = judgement_word_for(status, sweep_light(&study->all, status));
+    const char *warning = IF(word == JUDGED_WARN, "%s; ", sweep_describe_pass_warning(&study->all));
+    return judgement_of(word, str("%s%s", warning, live_study_describe_verdict(study)));
 }
 
 /* ---- the table ---- */
 
-static void add_metric_row(const struct live_study *study, size_t at, struct doc *doc)
+static void add_metric_row(const struct live_study *study, size_t at, struct grid *grid)
 {
     const struct live_metric *metric = live_metric_at(at);
     const struct distance *distance = &study->distances[at];
-    text_add(doc_row(doc, ""), "%s%s", metric->kind == LIVE_METRIC_PHASE ? "  " : "",
-             metric->words);
-    doc_cell(doc, short_count(study->real[at].count).text);
-    doc_cell(doc, format_metric_value(
-                      metric, mean_if_counter_else_quantile(metric, &study->real[at], 50).value)
-                      .text);
-    doc_cell(doc,
-             format_metric_value(
-                 metric, mean_if_counter_else_quantile(metric, &study->simulated[at], 50).value)
-                 .text);
+    double real = mean_if_counter_else_quantile(metric, &study->real[at], 50).value;
+    double simulated = mean_if_counter_else_quantile(metric, &study->simulated[at], 50).value;
+    GRID_ROW(grid, str("%s%s", metric->kind == LIVE_METRIC_PHASE ? "  " : "", metric->words),
+             str_count(study->real[at].count), format_metric_value(metric, real),
+             format_metric_value(metric, simulated));
     if (!metric->criterion)
         return;
-    doc_cell(doc, metric->kind == LIVE_METRIC_COUNTER
-                      ? ""
-                      : format_metric_value(metric, distance->noise).text);
-    doc_cell(doc, live_study_metric_verdict(study, at));
-    doc_paint(doc, distance->differs ? PAINT_BAD : distance->noisy ? PAINT_WARN : PAINT_NONE);
+    GRID_CELL(grid, metric->kind == LIVE_METRIC_COUNTER
+                        ? ""
+                        : format_metric_value(metric, distance->noise));
+    GRID_CELL(grid, live_study_metric_verdict(study, at),
+              .paint = distance->differs ? PAINT_BAD
+                       : distance->noisy ? PAINT_WARN
+                                         : PAINT_NONE);
 }
 
 /* Adds a table of the real and simulated value of each judged metric. A failover's phases are
  * listed only if the failover differs. Adds nothing if scheduling delays spoiled every real run. */
 static void add_comparison_table(const struct live_study *study, struct doc *doc)
 {
-    static const struct doc_column columns[] = {
-        {"", .at = 0},
-        {"samples", .at = 30, .narrow = DOC_HIDDEN, .right = true},
-        {"real", .at = 42, .narrow = 32, .right = true},
-        {"simulated", .at = 54, .narrow = 43, .right = true},
-        {"noise", .at = 64, .narrow = DOC_HIDDEN, .right = true},
-        {"", .at = 67, .narrow = 45},
-        {0}};
+    struct grid grid = {.columns = {{.title = ""},
+                                    {"samples", .right = true, .optional = true},
+                                    {"real", .right = true},
+                                    {"simulated", .right = true},
+                                    {"noise", .right = true, .optional = true},
+                                    {.title = ""}}};
     if (study->spoiled == study->done)
         return;
     doc_print(doc, "\n");
-    doc_table(doc, columns);
     bool whole_differs = false;
     for (size_t i = 0; i < LIVE_METRICS; i++) {
         bool phase = live_metric_at(i)->kind == LIVE_METRIC_PHASE;
         whole_differs = phase ? whole_differs : study->distances[i].differs;
         if (phase ? whole_differs && live_study_can_compare_metric(study, i)
                   : live_study_is_metric_judged(study, i))
-            add_metric_row(study, i, doc);
+            add_metric_row(study, i, &grid);
     }
-    text_add(doc_paragraph(doc, "", 0),
-             "Times are medians, and counts are means. The cold start is not compared.");
+    doc_grid(doc, &grid);
+    DOC_SAY(doc, "Times are medians, and counts are means. The cold start is not compared.");
     doc_print(doc, "\n");
 }
 
-/* Appends sentences on the real runs: their verdicts, concurrency and scheduling delays, the harms
+/* Returns sentences on the real runs: their verdicts, concurrency and scheduling delays, the harms
  * that could not be checked, and the settings that were overridden. */
-static void add_run_summary(const struct live_study *study, struct text *text)
+static const char *describe_real_runs(const struct live_study *study)
 {
     static const char *const words[VERDICT_COUNT] = {
         [VERDICT_SAFETY] = "broke a safety rule",
@@ -252,25 +219,22 @@ static void add_run_summary(const struct live_study *study, struct text *text)
         [VERDICT_EXPECTATION] = "failed a check",
         [VERDICT_UNDECIDED] = "ended undecided",
         [VERDICT_PASS] = "passed"};
-    const char *gap = "Of the real runs, ";
+    struct strs counts = {0};
     for (enum verdict verdict = VERDICT_PASS; verdict >= VERDICT_SAFETY; verdict--)
-        if (study->verdicts[verdict]) {
-            text_add(text, "%s%s %s", gap, short_count(study->verdicts[verdict]).text,
-                     words[verdict]);
-            gap = ", ";
-        }
-    if (study->most_at_once > 1)
-        text_add(text, ". Up to %u ran in parallel; ", study->most_at_once);
-    else
-        text_add(text, ". They ran one at a time; ");
-    text_add(text, "%s", describe_scheduling_delays(&study->lateness));
-    text_add(text, ". Steal time was %.0f %%.", 100 * study->steal_share);
-    if (study->spoiled && study->spoiled < study->done)
-        text_add(text, " The results exclude %s with even longer scheduling delays.",
-                 short_counted(study->spoiled, "run").text);
-    text_add(text, "%s", describe_unchecked_harms(study->unchecked_harms));
-    text_add(text, "%s", describe_live_overrides(&study->plan.changes));
-    text_add(text, "%s", describe_overridden_defaults(study->plan.server, study->scenario));
+        if (study->verdicts[verdict])
+            strs_add(&counts, str("%s %s", str_count(study->verdicts[verdict]), words[verdict]));
+    const char *concurrency = study->most_at_once > 1
+                                  ? str("Up to %u ran in parallel", study->most_at_once)
+                                  : "They ran one at a time";
+    return str("Of the real runs, %s. %s; %s. Steal time was %.0f %%.%s%s%s%s",
+               strs_join(counts, ", "), concurrency, describe_scheduling_delays(&study->lateness),
+               100 * study->steal_share,
+               IF(study->spoiled && study->spoiled < study->done,
+                  " The results exclude %s with even longer scheduling delays.",
+                  str_counted(study->spoiled, "run")),
+               describe_unchecked_harms(study->unchecked_harms),
+               describe_live_overrides(&study->plan.changes),
+               describe_overridden_defaults(study->plan.server, study->scenario));
 }
 
 /* Prints the verdict's caveats. Also reports the harms of the real runs, such as
@@ -279,61 +243,53 @@ static void add_caveats(const struct live_study *study, struct doc *doc)
 {
     enum light light = sweep_light(&study->all, live_verdict_exit_status(study->agreement));
     if (light == LIGHT_RED && study->agreement != AGREEMENT_HARM)
-        text_add(doc_paragraph(doc, "harms in the real runs: ", 0), "%s",
-                 sweep_harms_text(&study->all));
-    if (study->unexpected_runs > 0)
-        text_add(
-            doc_paragraph(doc, "", 0),
-            "In %s of %s real runs a process refused a request or exited unexpectedly, which the "
-            "results may not show. To list these events, do a single run with --seed %" PRIu64 ".",
-            short_count(study->unexpected_runs).text, short_count(study->done).text,
-            study->unexpected_seed);
-    if (study->unseen_stalls > 0)
-        text_add(doc_paragraph(doc, "", 0),
-                 "Outages and failovers are not compared. In %.0f %% of the simulated runs the "
-                 "outage begins with a stalled leader, which %s does not log%s.",
-                 100 * study->unseen_stalls, study->plan.server->system->name,
-                 study->plan.server->system->has_topics ? "" : ". Add a client that writes often");
+        DOC_SAY(doc, sweep_harms_text(&study->all), .label = "harms in the real runs: ");
+    DOC_SAY(
+        doc,
+        IF(study->unexpected_runs > 0,
+           "In %s of %s real runs a process refused a request or exited unexpectedly, which the "
+           "results may not show. To list these events, do a single run with --seed %" PRIu64 ".",
+           str_count(study->unexpected_runs), str_count(study->done), study->unexpected_seed));
+    DOC_SAY(doc,
+            IF(study->unseen_stalls > 0,
+               "Outages and failovers are not compared. In %.0f %% of the simulated runs the "
+               "outage begins with a stalled leader, which %s does not log%s.",
+               100 * study->unseen_stalls, study->plan.server->system->name,
+               study->plan.server->system->has_topics ? "" : ". Add a client that writes often"));
 }
 
-static void describe_shares(const struct live_study *study, struct text *text)
+static const char *describe_shares(const struct live_study *study)
 {
     uint64_t fewest = UINT64_MAX, most = 0;
     for (size_t i = 0; i < study->outcome_count; i++) {
         fewest = min_u64(fewest, study->outcomes[i].sharing);
         most = max_u64(most, study->outcomes[i].sharing);
     }
-    text_add(text, "Each real outcome occurs in %s", short_count(fewest).text);
-    if (most > fewest)
-        text_add(text, " to %s", short_count(most).text);
-    text_add(text, " of %s simulated seeds.", short_count(study->outcomes->seeds).text);
+    return str("Each real outcome occurs in %s%s of %s simulated seeds.", str_count(fewest),
+               IF(most > fewest, " to %s", str_count(most)), str_count(study->outcomes->seeds));
 }
 
 void live_study_write_report(const struct live_study *study, struct doc *doc)
 {
     struct judgement judgement = live_study_judgement(study);
     judgement_print(&judgement, doc);
-    judgement_close(&judgement);
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "%s: %s", study->scenario->name, short_count(study->done).text);
-    if (study->done < study->runs)
-        text_add(text, " of %s", short_count(study->runs).text);
-    text_add(text, " real run%s of ", study->runs == 1 ? "" : "s");
-    text_add(text, "%s", describe_server(study->plan.server));
-    text_add(text, ", compared with %s simulated runs", short_count(study->simulated_runs).text);
-    text_add(doc_paragraph(doc, "", 0), "%s", settings_words(study->scenario));
+    DOC_SAY(doc, str("%s: %s%s real run%s of %s, compared with %s simulated runs",
+                     study->scenario->name, str_count(study->done),
+                     IF(study->done < study->runs, " of %s", str_count(study->runs)),
+                     IF(study->runs != 1, "s"), describe_server(study->plan.server),
+                     str_count(study->simulated_runs)));
+    DOC_SAY(doc, settings_words(study->scenario));
     add_caveats(study, doc);
     objectives_write(&study->all.objectives, NULL, doc);
     notes_print(study->scenario, NULL, doc);
     if (study->unshared) {
-        text = doc_paragraph(doc, "", 0);
-        text_add(text, "Below is the real run of seed %" PRIu64 ". ", study->unshared->real_seed);
-        text_add(text, "%s", outcome_describe(study->unshared));
+        DOC_SAY(doc, str("Below is the real run of seed %" PRIu64 ". %s",
+                         study->unshared->real_seed, outcome_describe(study->unshared)));
         outcome_print(study->unshared, study->scenario, doc);
     } else if (study->outcome_count) {
-        describe_shares(study, doc_paragraph(doc, "", 0));
+        DOC_SAY(doc, describe_shares(study));
     }
     add_comparison_table(study, doc);
-    add_run_summary(study, doc_paragraph(doc, "", 0));
+    DOC_SAY(doc, describe_real_runs(study));
     times_print(&study->times, doc);
 }

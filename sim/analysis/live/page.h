@@ -9,9 +9,8 @@
 
 /* Writes the text report that compares the real runs with the simulated ones. */
 void live_study_write_report(const struct live_study *study, struct doc *doc);
-/* Appends the reason for the verdict, such as which metric differs and by how much. */
-void live_study_describe_verdict(const struct live_study *study, struct text *text);
-/* The caller closes the judgement. */
+/* Returns the reason for the verdict, such as which metric differs and by how much. */
+const char *live_study_describe_verdict(const struct live_study *study);
 struct judgement live_study_judgement(const struct live_study *study);
 /* Prints the study as JSON with the schema raftsim-live/1. */
 void live_study_print_json(const struct live_study *study, FILE *out);

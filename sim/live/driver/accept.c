@@ -457,8 +457,8 @@ bool live_can_run_scenario(const struct live_plan *plan, const char *file,
     if (at_first == TRIAL_FITTED && trial == TRIAL_ACCEPTED) {
         uint32_t count;
         const char **items = list_overrides(&(struct settings){.count = 0}, &fit, &count);
-        text_add(refusal, ". The scenario would run with");
-        text_add(refusal, "%s", settings_flags(&(struct settings){count, items}));
+        text_add(refusal, ". The scenario would run with%s",
+                 settings_flags(&(struct settings){count, items}));
         free(items);
     }
     text_close(&fit);
