@@ -54,27 +54,21 @@ const struct target_word *target_word_find(const char *name)
 static bool refuse_name(const struct reader *reader, const cJSON *value, const char *name,
                         bool with_words)
 {
-    struct text hint = {0};
     if (!nodes_are_usable(reader) ||
         (starts_with(name, ZONE_PREFIX) && !is_usable(reader, NULL, "cluster.zones")))
         return false;
-    add_node_hint(reader, name, with_words, &hint);
     bool is_text = cJSON_IsString(value) && strcmp(value->valuestring, name) == 0;
     (is_text ? refuse_value : refuse_key)(reader, value, "unknown node %s%s", text_shown(name).text,
-                                          text_of(&hint));
-    text_close(&hint);
+                                          unknown_node_hint(reader, name, with_words));
     return false;
 }
 
 bool refuse_no_node(const struct reader *reader, const cJSON *value, const char *expected)
 {
-    struct text hint = {0};
     if (!json_number(value) || scenario_node(reader->scenario, json_number(value)))
         return refuse_no_name(reader, value, expected);
-    add_number_hint(reader, json_number(value), &hint);
     refuse_value(reader, value, "expected the name of a node, got %s%s", json_shown(value).text,
-                 text_of(&hint));
-    text_close(&hint);
+                 node_number_hint(reader, json_number(value)));
     return false;
 }
 

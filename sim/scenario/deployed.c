@@ -38,6 +38,7 @@ static const struct shape_key shape_keys[] = {
 
 static const struct danger dangers[] = {
 #define DANGER(whose, ...) {.systems = whose, .name = __VA_ARGS__},
+#include "sim/base/str.h"
 #include "sim/scenario/systems/systems.def"
 };
 
@@ -209,12 +210,9 @@ static struct hit *slot_for_found_setting(struct deployment *deployment,
     if (fits && deployment->caller_sizes_cluster && deployment->lookup.shape.topic_count &&
         strcmp(definition->name, "min.insync.replicas") == 0)
         return NULL;
-    struct text why = {0};
-    if (finding->topic)
-        text_add(&why, "belongs to topic %.60s", finding->topic);
     lookup_add_unused(&deployment->lookup, definition->name, finding->line,
-                      finding->topic ? text_of(&why) : "applies only to topics");
-    text_close(&why);
+                      finding->topic ? str("belongs to topic %.60s", finding->topic)
+                                     : "applies only to topics");
     return NULL;
 }
 
@@ -380,65 +378,77 @@ static void apply_broker_settings(struct deployment *deployment)
 
 /* ---- what was read ---- */
 
-static void describe_found_setting(const struct lookup *lookup, const char *name,
-                                   const struct found_setting *finding, struct text *text)
+static const char *describe_found_setting(const struct lookup *lookup, const char *name,
+                                          const struct found_setting *finding)
 {
     if (!finding)
-        return;
-    text_add(text, "%s%s = %s (%s", text->count ? ", " : "", name, finding->value,
-             outline_line(&lookup->outline, finding->line).text);
-    if (finding->topic || finding->program) {
-        text_add(text, finding->topic ? ": for topic " : ": given to ");
-        text_escape(text, finding->topic ? finding->topic : finding->program);
-    }
-    text_add(text, ")");
+        return "";
+    const char *owner = finding->topic
+                            ? str(": for topic %s", str_escaped(finding->topic))
+                            : IF(finding->program, ": given to %s", str_escaped(finding->program));
+    return str("%s = %s (%s%s)", name, finding->value,
+               outline_line(&lookup->outline, finding->line).text, owner);
 }
 
-/* Appends a summary of the settings found. Returns false if the file is not recognised as the
- * system's, and has no comment saying that it uses the defaults. */
-static bool summarise_found_settings(const struct deployment *deployment, struct text *text)
+/* Returns a summary of the settings found, or "" if the file is not recognised as the system's, and
+ * has no comment saying that it uses the defaults. */
+static const char *summarise_found_settings(const struct deployment *deployment)
 {
     const struct lookup *lookup = &deployment->lookup;
+    struct strs found = {0};
     for (size_t i = 0; i < lookup->wanted_count; i++)
-        describe_found_setting(lookup, deployment->definitions[i].name, deployment->hits[i].finding,
-                               text);
+        strs_add(&found, describe_found_setting(lookup, deployment->definitions[i].name,
+                                                deployment->hits[i].finding));
     for (size_t t = 0; t < deployment->topic_count; t++)
         for (size_t i = 0; i < countof(broker_settings); i++)
-            describe_found_setting(lookup, broker_settings[i].name,
-                                   deployment->topics[t].hits[i].finding, text);
-    if (!text->count && lookup->defaults_line)
-        text_add(text, "the defaults of %s (%s)", lookup->preset,
-                 outline_line(&lookup->outline, lookup->defaults_line).text);
-    for (size_t part = 0; part < SHAPE_PARTS && !text->count; part++)
+            strs_add(&found, describe_found_setting(lookup, broker_settings[i].name,
+                                                    deployment->topics[t].hits[i].finding));
+    if (!found.count && lookup->defaults_line)
+        strs_add(&found, str("the defaults of %s (%s)", lookup->preset,
+                             outline_line(&lookup->outline, lookup->defaults_line).text));
+    for (size_t part = 0; part < SHAPE_PARTS && !found.count; part++)
         if (lookup->shape.facts[part].state || lookup->relevance >= FILE_PLAUSIBLE)
-            text_add(text, "default timers");
-    shape_describe_sizes(&lookup->shape, text);
-    if (text->count) {
-        shape_describe_topics_and_pods(&lookup->shape, text);
-        return true;
-    }
-    text_add(text, "no setting of %s found", lookup->preset);
-    if (!lookup->wanted_count)
-        text_add(text, ", because the system has no configurable settings that raftsim simulates");
-    text_add(text, " (if it runs on defaults, add the comment \"" DEFAULTS_MARK "\")");
-    return false;
+            strs_add(&found, "default timers");
+    if (!found.count)
+        return "";
+    struct text shape = {0};
+    shape_describe_sizes(&lookup->shape, &shape);
+    shape_describe_topics_and_pods(&lookup->shape, &shape);
+    return str("%s%s", strs_join(found, ", "), str_take(&shape));
 }
 
-/* Appends the path that the user gave, and the files that were read in the order of merging. */
-static void describe_files(const struct lookup *lookup, struct text *text)
+/* Returns what was found, what is overridden or unused and, if nothing was found, what was
+ * sought. */
+static const char *summarise_file(const struct deployment *deployment, const char *found)
+{
+    const struct lookup *lookup = &deployment->lookup;
+    struct strs sought = {0};
+    for (size_t i = 0; !*found && i < lookup->wanted_count; i++)
+        strs_add(&sought, deployment->definitions[i].name);
+    const char *nothing = str(
+        "no setting of %s found%s (if it runs on defaults, add the comment \"" DEFAULTS_MARK "\")",
+        lookup->preset,
+        IF(!lookup->wanted_count,
+           ", because the system has no configurable settings that raftsim simulates"));
+    return JOIN("; ", *found ? found : nothing,
+                IF(deployment->overridden.count, "overridden by the scenario: %s",
+                   text_of(&deployment->overridden)),
+                IF(lookup->unused_count, "not used: %s", text_of(&lookup->unused)),
+                IF(sought.count, "raftsim looks for %s", strs_join(sought, ", ")));
+}
+
+/* Returns the path that the user gave, and the files that were read in the order of merging. */
+static const char *describe_files(const struct lookup *lookup)
 {
     enum { SHOWN = 6 };
     const struct outline *outline = &lookup->outline;
-    text_escape(text, lookup->file);
     if (!outline_names_files(outline))
-        return;
-    for (size_t i = 0; i < outline->source_count && i < SHOWN; i++) {
-        text_add(text, "%s", i ? ", " : " (read ");
-        text_escape(text, outline->sources[i].name);
-    }
-    if (outline->source_count > SHOWN)
-        text_add(text, " and %zu more", outline->source_count - SHOWN);
-    text_add(text, ")");
+        return str_escaped(lookup->file);
+    struct strs names = {0};
+    for (size_t i = 0; i < outline->source_count && i < SHOWN; i++)
+        strs_add(&names, str_escaped(outline->sources[i].name));
+    return str("%s (read %s%s)", str_escaped(lookup->file), strs_join(names, ", "),
+               IF(outline->source_count > SHOWN, " and %zu more", outline->source_count - SHOWN));
 }
 
 /* Reads the real system's configuration file, applies its settings to the scenario, and summarises
@@ -449,7 +459,8 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
 {
     struct lookup *lookup = &deployment->lookup;
     struct system_setup setup;
-    struct text summary = {0};
+    struct str_scope scope = str_scope_begin();
+    const char *summary = "";
     struct gathered_files files = {0};
     bool any = false;
     list_settings_to_search(deployment);
@@ -466,30 +477,23 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
         apply_broker_settings(deployment);
         if (!deployment->caller_sizes_cluster)
             apply_topology_to_scenario(deployment->json, deployment->mark, &lookup->shape);
-        any = summarise_found_settings(deployment, &summary);
-        if (deployment->overridden.count)
-            text_add(&summary, "; overridden by the scenario: %s",
-                     text_of(&deployment->overridden));
-        if (lookup->unused_count)
-            text_add(&summary, "; not used: %s", text_of(&lookup->unused));
-        for (size_t i = 0; !any && i < lookup->wanted_count; i++)
-            text_add(&summary, "%s%s", i ? ", " : "; raftsim looks for ",
-                     deployment->definitions[i].name);
+        const char *settings = summarise_found_settings(deployment);
+        any = *settings != '\0';
+        summary = summarise_file(deployment, settings);
         /* Refuse a file without any known setting, unless the command line names the file. Such a
          * file is normal when CI compares two versions: a pull request may add the first setting or
          * remove the last. */
         if (!any && !is_from_flag(deployment, deployment->settings))
-            ok = refuse(error, "%.200s: %s", lookup->file, text_of(&summary));
+            ok = refuse(error, "%.200s: %s", lookup->file, summary);
     }
     if (ok && found) {
         found->is_empty = !any;
         found->shape = lookup->shape;
         found->shape.is_foreign = !any;
         record_skipped_files(&files, &found->shape);
-        describe_files(lookup, &found->summary);
-        text_add(&found->summary, ": %s", text_of(&summary));
+        text_add(&found->summary, "%s: %s", describe_files(lookup), summary);
     }
-    text_close(&summary);
+    str_scope_end(scope);
     gathered_files_close(&files);
     return ok;
 }
@@ -634,19 +638,16 @@ static bool refuse_unknown_setting(const struct deployment *deployment,
                                    const struct assignment *assignment, struct error *error)
 {
     const struct lookup *lookup = &deployment->lookup;
-    struct text names = {0};
+    struct strs names = {0};
     for (size_t i = 0; i < lookup->wanted_count; i++)
-        text_add(&names, "%s%s", i ? ", " : "", deployment->wanted[i].name);
+        strs_add(&names, deployment->wanted[i].name);
     if (names.count)
-        refuse(error, "--set %.100s: %s has no such setting; its settings are %s",
-               assignment->argument, lookup->preset, text_of(&names));
-    else
-        refuse(error,
-               "--set %.100s: the scenario's preset has no such setting; set an option of "
-               "cluster.raft" TERMINAL_HINT(" (see raftsim list options)"),
-               assignment->argument);
-    text_close(&names);
-    return false;
+        return refuse(error, "--set %.100s: %s has no such setting; its settings are %s",
+                      assignment->argument, lookup->preset, strs_join(names, ", "));
+    return refuse(error,
+                  "--set %.100s: the scenario's preset has no such setting; set an option of "
+                  "cluster.raft" TERMINAL_HINT(" (see raftsim list options)"),
+                  assignment->argument);
 }
 
 /* Parses and stores a --set value, replacing any earlier value of the setting or its aliases. A

@@ -7,6 +7,7 @@
 
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/scenario/differences.h"
 #include "sim/scenario/settings.h"
 #include "sim/scenario/system_rows.h"
@@ -314,24 +315,19 @@ static const char *kafka_name_of(const struct key_edits *edits, const char *path
     return strcmp(names[0], REBALANCE_SWITCH) == 0 ? names[0] : names[1];
 }
 
-/* Appends the value as Kafka's setting `kafka_name` takes it: in ms, as a boolean or as a version
- * number. Any other value, also with an empty `kafka_name`, is appended escaped and shortened. */
-static void append_value_in_kafka_format(const char *kafka_name, const char *value,
-                                         struct text *lines)
+/* Returns the value as Kafka's setting `kafka_name` takes it: in ms, as a boolean or as a version
+ * number. Any other value, also with an empty `kafka_name`, is escaped and shortened. */
+static const char *value_in_kafka_format(const char *kafka_name, const char *value)
 {
-    struct text safe = {0};
     uint64_t ns;
     bool is_time = duration_parse(value, &ns);
-    text_escape(&safe, value);
     if (is_time && ends_with(kafka_name, ".ms"))
-        text_add(lines, "%.10g ms", (double)ns / NS_PER_MS);
-    else if (is_time && ends_with(kafka_name, ".enable"))
-        text_add(lines, "%s", bool_text(ns > 0).text);
-    else if (ends_with(kafka_name, ".version"))
-        text_add(lines, "%d", strcmp(value, "true") == 0);
-    else
-        text_shortened(lines, text_of(&safe), VALUE_COLUMNS);
-    text_close(&safe);
+        return str("%.10g ms", (double)ns / NS_PER_MS);
+    if (is_time && ends_with(kafka_name, ".enable"))
+        return ns > 0 ? "true" : "false";
+    if (ends_with(kafka_name, ".version"))
+        return strcmp(value, "true") == 0 ? "1" : "0";
+    return str_shortened(str_escaped(value), VALUE_COLUMNS);
 }
 
 /* Appends a line "KEY: OLD → NEW". Uses Kafka's name for the key if it has one, unless the user
@@ -342,26 +338,22 @@ static void describe_changed_key(const struct key_edits *edits, const struct key
     const struct scenario *after = edits->versions[1];
     const char *path = edit->path,
                *name = is_overridden_by_path(typed, path) ? NULL : kafka_name_of(edits, path);
-    text_escape(lines, name ? name : path);
     if (edits->names)
         paths_add(edits->names, name ? name : path);
-    if (name && ((starts_with(path, "topics") && after->layout.topic_count > 1) ||
-                 (starts_with(path, "clients") && after->client_count > 1)))
-        text_add(lines, " of %.*s", (int)strcspn(path, "."), path);
-    for (int version = 0; version < 2; version++) {
-        text_add(lines, version ? " → " : ": ");
-        append_value_in_kafka_format(name ? name : "", text_of(&edit->values[version]), lines);
-    }
-    text_add(lines, "\n");
+    bool is_ambiguous = name && ((starts_with(path, "topics") && after->layout.topic_count > 1) ||
+                                 (starts_with(path, "clients") && after->client_count > 1));
+    text_add(lines, "%s%s: %s → %s\n", str_escaped(name ? name : path),
+             IF(is_ambiguous, " of %.*s", (int)strcspn(path, "."), path),
+             value_in_kafka_format(name ? name : "", text_of(&edit->values[0])),
+             value_in_kafka_format(name ? name : "", text_of(&edit->values[1])));
 }
 
 /* If the real system's setting differs between the two scenarios, appends a line "NAME: OLD → NEW"
- * and returns the override NAME=NEW, which the caller frees. Otherwise returns NULL. */
-static char *describe_setting_if_changed(const struct key_edits *edits,
-                                         const struct setting *setting, struct text *lines)
+ * and returns the override NAME=NEW. Otherwise returns NULL. */
+static const char *describe_setting_if_changed(const struct key_edits *edits,
+                                               const struct setting *setting, struct text *lines)
 {
     const struct node_options preset = system_preset_options(edits->versions[0]->preset);
-    struct text words[2] = {{0}, {0}}, override = {0};
     double values[2];
     bool only_follows = setting->follows;
     for (int version = 0; version < 2; version++) {
@@ -375,18 +367,14 @@ static char *describe_setting_if_changed(const struct key_edits *edits,
         llround(values[0]) == llround(values[1]))
         return NULL;
     size_t start = strlen(setting->name) + strlen(" = ");
-    setting_text(setting, values[0], &words[0]);
-    setting_text(setting, values[1], &words[1]);
-    const char *now = text_of(&words[1]) + start, *argument = strchr(setting->name, '=');
+    const char *now = setting_text(setting, values[1]) + start,
+               *argument = strchr(setting->name, '=');
     const char *name = argument ? argument + 1 : setting->name;
-    text_add(lines, "%s: %s → %s\n", name, text_of(&words[0]) + start, now);
+    text_add(lines, "%s: %s → %s\n", name, setting_text(setting, values[0]) + start, now);
     if (edits->names)
         paths_add(edits->names, name);
-    text_add(&override, "%s%s=%.*s%s", RAFT_PATH, name, (int)strcspn(now, " "), now,
-             setting_is_time(setting) ? "ms" : "");
-    text_close(&words[0]);
-    text_close(&words[1]);
-    return override.data;
+    return str("%s%s=%.*s%s", RAFT_PATH, name, (int)strcspn(now, " "), now,
+               setting_is_time(setting) ? "ms" : "");
 }
 
 /* Appends a line for each real system's setting, such as election-timeout, that differs between the
@@ -399,7 +387,6 @@ static bool describe_and_apply_settings(const struct key_edits *edits, struct sc
     const char *preset = edits->versions[0]->preset, *other = edits->versions[1]->preset;
     if (!preset || !other || strcmp(preset, other) != 0 || system_allows_any_option(preset))
         return false;
-    char *owned[SYSTEM_SETTINGS_MAX];
     const char *items[SYSTEM_SETTINGS_MAX];
     struct settings changes = {.items = items};
     struct text found = {0};
@@ -409,14 +396,11 @@ static bool describe_and_apply_settings(const struct key_edits *edits, struct sc
         if (!setting_applies(setting, preset) ||
             resolve_setting_alias(setting, preset) != setting || setting->unit == UNIT_OF_WORD)
             continue;
-        items[changes.count] = owned[changes.count] =
-            describe_setting_if_changed(edits, setting, &found);
+        items[changes.count] = describe_setting_if_changed(edits, setting, &found);
         changes.count += items[changes.count] != NULL;
     }
     bool ok = scenario_change(applied, edits->versions[0], &changes, &ignored);
     text_add(lines, "%s", ok ? text_of(&found) : "");
-    for (uint32_t i = 0; i < changes.count; i++)
-        free(owned[i]);
     text_close(&found);
     return ok;
 }

@@ -6,6 +6,7 @@
 #include "sim/base/hint.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/scenario/guesses.h"
 #include "sim/scenario/node_hints.h"
 #include "sim/scenario/read.h"
@@ -108,15 +109,16 @@ static bool is_one_group(const cJSON *value)
     return true;
 }
 
-/* Appends `, "key": value`. A value that is long or that may be wrong is shown as "...". */
-static void add_member(struct text *hint, const char *key, const cJSON *value)
+/* Returns `, "key": value`. A value that is long or that may be wrong is shown as "...". */
+static const char *spell_member(const char *key, const cJSON *value)
 {
     char *text = json_text(value);
     bool names = text[strspn(text, "[")] == '"' && strlen(text) <= SPELLED_MAX;
-    text_add(hint, ", \"%s\": ", key);
+    struct text spaced = {0};
     for (const char *at = names ? text : "..."; *at; at++)
-        text_add(hint, *at == ',' && at[1] && strchr("\"[", at[1]) ? "%c " : "%c", *at);
+        text_add(&spaced, *at == ',' && at[1] && strchr("\"[", at[1]) ? "%c " : "%c", *at);
     free(text);
+    return str(", \"%s\": %s", key, str_take(&spaced));
 }
 
 static bool takes(const struct action *action, const char *key)
@@ -136,23 +138,25 @@ static bool is_source_of_transfer(const struct action *action, const cJSON *valu
            is_word_of(string_of(value), "leader controller");
 }
 
-/* Appends the keys that aim the action at these nodes. Returns the key that takes them. */
-static const char *add_targets(struct text *hint, const struct action *action, const cJSON *nodes)
+/* Returns the key that takes the action's nodes. */
+static const char *target_key(const struct action *action)
 {
-    const char *key = !action || takes(action, "node") ? "node"
-                      : takes(action, "sides")         ? "sides"
-                      : takes(action, "to")            ? "to"
-                                                       : "topic";
+    return !action || takes(action, "node") ? "node"
+           : takes(action, "sides")         ? "sides"
+           : takes(action, "to")            ? "to"
+                                            : "topic";
+}
+
+/* Returns the keys that aim the action at these nodes. */
+static const char *spell_targets(const struct action *action, const cJSON *nodes)
+{
+    const char *key = target_key(action);
     bool links = action && acts_on_links_only(action);
     bool pair = links && cJSON_IsArray(nodes) && cJSON_GetArraySize(nodes) == 2;
-    if (pair) {
-        add_member(hint, "from", nodes->child);
-        add_member(hint, key, nodes->child->next);
-        text_add(hint, ", \"both\": true for the link between them, or, for all their links");
-    }
-    add_member(hint, key, nodes);
-    text_add(hint, "%s", links ? ", \"both\": true" : "");
-    return key;
+    const char *one_link =
+        IF(pair, "%s%s, \"both\": true for the link between them, or, for all their links",
+           spell_member("from", nodes->child), spell_member(key, nodes->child->next));
+    return str("%s%s%s", one_link, spell_member(key, nodes), IF(links, ", \"both\": true"));
 }
 
 /* Returns the member that says which nodes the item is about, or NULL. */
@@ -221,23 +225,37 @@ static bool is_repaired_later(const cJSON *item, const char *role)
 }
 
 /* A role in a repair is valid, but rarely means what the user thinks. */
-static void add_role_warning(struct text *hint, const cJSON *item, const struct intent *intent,
-                             const cJSON *target)
+static const char *role_warning(const cJSON *item, const struct intent *intent, const cJSON *target)
 {
     const char *role = string_of(target);
     if (!is_word_of(role, "leader controller follower candidate random"))
-        return;
+        return "";
     if (intent->guess && intent->guess->repair)
-        text_add(hint,
-                 "; \"%s\" is resolved when the action starts, so give the earlier fault \"id\": "
-                 "\"x\" and write \"node\": \"same-as:x\"",
-                 role);
-    else if (intent->action && intent->action->ends_by && !member_meaning(item, "for") &&
-             is_repaired_later(item, role))
-        text_add(hint,
-                 "; the later \"%s\" will be another node, so remove that item and end this "
-                 "fault with \"for\", or add \"id\": \"x\" and write \"same-as:x\" there",
-                 role);
+        return str("; \"%s\" is resolved when the action starts, so give the earlier fault \"id\": "
+                   "\"x\" and write \"node\": \"same-as:x\"",
+                   role);
+    if (intent->action && intent->action->ends_by && !member_meaning(item, "for") &&
+        is_repaired_later(item, role))
+        return str("; the later \"%s\" will be another node, so remove that item and end this "
+                   "fault with \"for\", or add \"id\": \"x\" and write \"same-as:x\" there",
+                   role);
+    return "";
+}
+
+static const char *action_hint(const struct reader *reader, const struct intent *intent,
+                               const char *word)
+{
+    const char *nearest = suggest_nearest(&intent->suggestion);
+    if (intent->guess)
+        return str("; %s", intent->guess->advice);
+    if (nearest)
+        return str("%s",
+                   suggest_hint_with_help(&intent->suggestion, action_find(nearest)->help).text);
+    if (strchr(word, ' '))
+        return str("; \"do\" is one word, and its nodes go in \"node\"%s",
+                   example_hint(reader).text);
+    return "; common ones are crash, restart, pause, isolate, partition, cut, loss, delay, "
+           "disk-slow and heal";
 }
 
 /* ---- the value of "do" ---- */
@@ -247,23 +265,10 @@ static const struct action *refuse_action(struct reader *reader, const cJSON *it
 {
     const cJSON *target = target_of(item);
     const struct intent intent = intent_of(string_of(what), target);
-    const char *nearest = suggest_nearest(&intent.suggestion);
-    struct text hint = {0};
-    if (intent.guess)
-        text_add(&hint, "; %s", intent.guess->advice);
-    else if (nearest)
-        text_add(&hint, "%s",
-                 suggest_hint_with_help(&intent.suggestion, action_find(nearest)->help).text);
-    else if (strchr(string_of(what), ' '))
-        text_add(&hint, "; \"do\" is one word, and its nodes go in \"node\"%s",
-                 example_hint(reader).text);
-    else
-        text_add(&hint, "; common ones are crash, restart, pause, isolate, partition, cut, loss, "
-                        "delay, disk-slow and heal");
-    add_role_warning(&hint, item, &intent, target);
-    refuse_value(reader, what, "unknown action %s%s%s", json_shown(what).text,
-                 intent.guess ? "" : TERMINAL_HINT(" (see raftsim list actions)"), text_of(&hint));
-    text_close(&hint);
+    refuse_value(reader, what, "unknown action %s%s%s%s", json_shown(what).text,
+                 intent.guess ? "" : TERMINAL_HINT(" (see raftsim list actions)"),
+                 action_hint(reader, &intent, string_of(what)),
+                 role_warning(item, &intent, target));
     return intent.action;
 }
 
@@ -326,26 +331,25 @@ static const struct action *refuse_action_key(struct reader *reader, const cJSON
     const cJSON *target = names ? key : target_of(object ? key : item);
     const struct intent intent = intent_of(key->string, target);
     const struct action *action = intent.action;
-    const char *parameter = NULL;
-    struct text hint = {0};
+    const char *parameter = NULL, *more = "";
     if (intent.guess) {
-        text_add(&hint, "; %s", intent.guess->advice);
         parameter = names && intent.guess->repair ? "node" : NULL;
-    } else {
-        text_add(&hint, "; write \"do\": \"%s\"", action->name);
-        if (amount)
-            add_member(&hint, parameter = amount_key(action, key), key);
-        else if (is_source_of_transfer(action, key)) {
-            text_add(&hint, "%s", json_member(item, "to") ? "" : ", \"to\": \"follower\"");
-            parameter = "to";
-        } else if (names && !action_does(action, EFFECT(HEALS)))
-            parameter = add_targets(&hint, action, key);
-        else if (object && key->child)
-            text_add(&hint, ", and move the keys inside it into the item");
+    } else if (amount) {
+        parameter = amount_key(action, key);
+        more = spell_member(parameter, key);
+    } else if (is_source_of_transfer(action, key)) {
+        parameter = "to";
+        more = IF(!json_member(item, "to"), ", \"to\": \"follower\"");
+    } else if (names && !action_does(action, EFFECT(HEALS))) {
+        parameter = target_key(action);
+        more = spell_targets(action, key);
+    } else if (object && key->child) {
+        more = ", and move the keys inside it into the item";
     }
-    add_role_warning(&hint, item, &intent, target);
-    refuse_key(reader, key, "unknown key %s%s", text_shown(key->string).text, text_of(&hint));
-    text_close(&hint);
+    refuse_key(reader, key, "unknown key %s; %s%s", text_shown(key->string).text,
+               intent.guess ? intent.guess->advice
+                            : str("write \"do\": \"%s\"%s", action->name, more),
+               role_warning(item, &intent, target));
     json_add(reader->json, editable(reader, item), "do",
              cJSON_CreateString(action ? action->name : ""), key);
     if (can_unwrap(key))
@@ -362,13 +366,11 @@ static const struct action *correct_sides(struct reader *reader, const cJSON *it
                                           const struct action *action)
 {
     cJSON *group = target_of(item), *link = member_among(item, "between link from");
-    struct text hint = {0};
     if (is_one_group(group)) {
         action = intent_of(action->name, group).action;
-        add_targets(&hint, action, group);
         refuse_key(reader, group,
                    "unknown key %s; to cut these nodes off from the rest, write \"do\": \"%s\"%s",
-                   text_shown(group->string).text, action->name, text_of(&hint));
+                   text_shown(group->string).text, action->name, spell_targets(action, group));
         if (strcmp(group->string, "node") != 0 && !is_node_count(group))
             rename_member(reader, item, group, "node");
     } else if (is_one_group(link) && !is_amount(link)) {
@@ -380,7 +382,6 @@ static const struct action *correct_sides(struct reader *reader, const cJSON *it
         drop_member(reader, item, link);
         action = NULL;
     }
-    text_close(&hint);
     return action;
 }
 
@@ -402,43 +403,36 @@ const struct action *find_intended_action(struct reader *reader, const cJSON *it
 
 static void correct_link_target(struct reader *reader, const cJSON *item, cJSON *target)
 {
-    struct text hint = {0};
-    const char *key = add_targets(&hint, reader->action, target);
     refuse_key(reader, target, "unknown key %s; \"%s\" acts on links, so write %s",
                text_shown(target->string).text, reader->action->name,
-               text_of(&hint) + strlen(", "));
-    rename_member(reader, item, target, key);
-    text_close(&hint);
+               spell_targets(reader->action, target) + strlen(", "));
+    rename_member(reader, item, target, target_key(reader->action));
 }
 
 /* "heal" with "node" repairs only the links between those nodes, so that key is no good hint. */
 static void correct_heal_target(struct reader *reader, const cJSON *item, cJSON *target)
 {
     struct intent intent = intent_of(reader->action->name, target);
-    struct text hint = {0};
-    text_add(&hint, "; %s", intent.guess ? intent.guess->advice : "remove it to end all faults");
-    add_role_warning(&hint, item, &intent, target);
-    refuse_key(reader, target, "unknown key %s%s", text_shown(target->string).text, text_of(&hint));
+    refuse_key(reader, target, "unknown key %s; %s%s", text_shown(target->string).text,
+               intent.guess ? intent.guess->advice : "remove it to end all faults",
+               role_warning(item, &intent, target));
     rename_member(reader, item, target, intent.guess ? "node" : NULL);
-    text_close(&hint);
 }
 
 /* Handles "node": "follower", "count": 2, and "nodes": 2. */
 static void correct_count(struct reader *reader, const cJSON *item, const cJSON *target,
                           cJSON *count)
 {
-    struct text hint = {0};
     int64_t number;
-    if (json_number(count) && whole_parse(json_number(count), &number) &&
-        add_count_hint(target ? string_of(target) : "random", number, &hint)) {
-        refuse_key(reader, count, "unknown key %s%s", text_shown(count->string).text,
-                   text_of(&hint));
-        if (!target)
-            json_add(reader->json, editable(reader, item), "node", cJSON_CreateString("random"),
-                     count);
-        drop_member(reader, item, count);
-    }
-    text_close(&hint);
+    if (!json_number(count) || !whole_parse(json_number(count), &number))
+        return;
+    const char *hint = node_count_hint(target ? string_of(target) : "random", number);
+    if (!*hint)
+        return;
+    refuse_key(reader, count, "unknown key %s%s", text_shown(count->string).text, hint);
+    if (!target)
+        json_add(reader->json, editable(reader, item), "node", cJSON_CreateString("random"), count);
+    drop_member(reader, item, count);
 }
 
 /* Handles "do": "transfer", "node": "leader", where "to": "leader" would be no good hint. */

@@ -6,26 +6,25 @@
 #include "sim/base/hint.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/scenario/guesses.h"
 
 enum { SPELLED_MAX = 5 };
 
-bool add_count_hint(const char *role, int64_t count, struct text *hint)
+const char *node_count_hint(const char *role, int64_t count)
 {
     const char *word = is_word_of(role, "follower followers")      ? "follower"
                        : is_word_of(role, "random any node nodes") ? "random"
                                                                    : NULL;
     if (!word || count < 1)
-        return false;
-    if (count > SPELLED_MAX) {
-        text_add(hint, "; list \"%s\" %lld times in \"node\"", word, (long long)count);
-        return true;
-    }
-    text_add(hint, "; write \"node\": [");
+        return "";
+    if (count > SPELLED_MAX)
+        return str("; list \"%s\" %lld times in \"node\"", word, (long long)count);
+    struct strs words = {0};
     for (int64_t i = 0; i < count; i++)
-        text_add(hint, "%s\"%s\"", i ? ", " : "", word);
-    text_add(hint, "]%s", count > 1 ? ", which picks different ones" : "");
-    return true;
+        strs_add(&words, str("\"%s\"", word));
+    return str("; write \"node\": [%s]%s", strs_join(words, ", "),
+               IF(count > 1, ", which picks different ones"));
 }
 
 /* Returns the number that a word or its digits stand for, or 0. */
@@ -41,27 +40,27 @@ static int64_t count_of(const char *word)
 
 /* Handles names such as "2 followers", "two-random-nodes" and "followers:2". "node-2" and
  * "follower-2" are no counts: they mean one node. */
-static bool add_counted_role_hint(const char *name, struct text *hint)
+static const char *counted_role_hint(const char *name)
 {
     char first[16], second[16];
     if (sscanf(name, "%15[^ :_*(-]%*[ :_*(-]%15[^ :_)-]", first, second) != 2)
-        return false;
-    return add_count_hint(second, count_of(first), hint) ||
-           ((ends_with(first, "s") || strpbrk(name, ":*")) && !is_word_of(first, "node") &&
-            add_count_hint(first, count_of(second), hint));
+        return "";
+    const char *hint = node_count_hint(second, count_of(first));
+    bool may_end_in_count =
+        (ends_with(first, "s") || strpbrk(name, ":*")) && !is_word_of(first, "node");
+    return !*hint && may_end_in_count ? node_count_hint(first, count_of(second)) : hint;
 }
 
-void add_number_hint(const struct reader *reader, const char *number, struct text *hint)
+const char *node_number_hint(const struct reader *reader, const char *number)
 {
     const struct scenario *scenario = reader->scenario;
     int64_t id;
     if (!nodes_are_usable(reader))
-        text_add(hint, "; nodes are named \"n1\", \"n2\" and so on");
-    else if (whole_parse(number, &id) && id >= 1 && id <= scenario->node_count)
-        text_add(hint, "; did you mean \"%s\"?", scenario->nodes[id].name);
-    else
-        text_add(hint, "; this cluster has \"%s\" to \"%s\"", scenario->nodes[1].name,
-                 scenario->nodes[scenario->node_count].name);
+        return "; nodes are named \"n1\", \"n2\" and so on";
+    if (whole_parse(number, &id) && id >= 1 && id <= scenario->node_count)
+        return str("; did you mean \"%s\"?", scenario->nodes[id].name);
+    return str("; this cluster has \"%s\" to \"%s\"", scenario->nodes[1].name,
+               scenario->nodes[scenario->node_count].name);
 }
 
 /* Returns the digits of a name such as "3", "node3" or "broker-3", or NULL. */
@@ -82,53 +81,47 @@ static void suggest_nodes(const struct scenario *scenario, struct suggestion *su
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         suggest_try(suggestion, scenario->nodes[id].name);
-    for (uint32_t i = 0; i < scenario->zone_count; i++) {
-        struct text name = {0};
-        text_add(&name, ZONE_PREFIX "%s", scenario->zones[i].name);
-        suggest_try(suggestion, text_of(&name));
-        text_close(&name);
-    }
+    for (uint32_t i = 0; i < scenario->zone_count; i++)
+        suggest_try(suggestion, str(ZONE_PREFIX "%s", scenario->zones[i].name));
 }
 
-void add_node_hint(const struct reader *reader, const char *name, bool with_words,
-                   struct text *hint)
+const char *unknown_node_hint(const struct reader *reader, const char *name, bool with_words)
 {
     const struct scenario *scenario = reader->scenario;
     const struct guess *guess = with_words ? guess_find(GUESS_NODE, name) : NULL;
     struct suggestion suggestion = {.word = name};
-    if (with_words && add_counted_role_hint(name, hint))
-        return;
+    const char *counted = with_words ? counted_role_hint(name) : "";
+    if (*counted)
+        return counted;
     suggest_nodes(scenario, &suggestion);
     for (size_t i = 0; with_words && i < target_word_count(); i++)
         suggest_try(&suggestion, target_word_at(i)->word);
     /* The nearest of numbered names is no better a guess than the others. */
     bool numbered = name[0] == 'n' && name[1] && strspn(name + 1, "0123456789") == strlen(name + 1);
     bool likely = suggestion.is_synonym || suggest_is_spelling(&suggestion);
-    if (scenario_zone(scenario, name)) {
-        text_add(hint, "; did you mean \"" ZONE_PREFIX "%s\"?", name);
-    } else if (guess) {
-        text_add(hint, "; %s", guess->advice);
-    } else if (number_in(name) && scenario_node(scenario, "n1")) {
-        add_number_hint(reader, number_in(name), hint);
-    } else if (strchr(name, ',')) {
-        text_add(hint, "; write several nodes as a list, such as [\"n1\", \"n2\"]");
-    } else if (likely && !numbered && (with_words || !target_word_find(name))) {
-        text_add(hint, "%s", suggest_hint(&suggestion).text);
-    } else if (starts_with(name, ZONE_PREFIX)) {
-        text_add(hint, "; declare the zone in \"cluster\", as in \"zones\": {\"%s\": [\"%s\"]}",
-                 name + strlen(ZONE_PREFIX), scenario->nodes[1].name);
-    } else {
-        text_add(hint, ": this cluster has %s to %s", scenario->nodes[1].name,
-                 scenario->nodes[scenario->node_count].name);
-        if (reader->action && action_does(reader->action, EFFECT(ADDS_MEMBER)))
-            text_add(hint,
-                     "; count the nodes that join later in cluster.nodes, and add \"voters\": %u "
-                     "for the initial members",
-                     scenario->node_count);
-        else if (with_words && !numbered)
-            text_add(hint,
-                     "; other targets are leader, follower, random, all%s" TERMINAL_HINT(
-                         " (see raftsim list targets)"),
-                     json_member(reader->json->root, "topics") ? ", partition-leader:TOPIC/0" : "");
-    }
+    if (scenario_zone(scenario, name))
+        return str("; did you mean \"" ZONE_PREFIX "%s\"?", name);
+    if (guess)
+        return str("; %s", guess->advice);
+    if (number_in(name) && scenario_node(scenario, "n1"))
+        return node_number_hint(reader, number_in(name));
+    if (strchr(name, ','))
+        return "; write several nodes as a list, such as [\"n1\", \"n2\"]";
+    if (likely && !numbered && (with_words || !target_word_find(name)))
+        return str("%s", suggest_hint(&suggestion).text);
+    if (starts_with(name, ZONE_PREFIX))
+        return str("; declare the zone in \"cluster\", as in \"zones\": {\"%s\": [\"%s\"]}",
+                   name + strlen(ZONE_PREFIX), scenario->nodes[1].name);
+    const char *nodes = str(": this cluster has %s to %s", scenario->nodes[1].name,
+                            scenario->nodes[scenario->node_count].name);
+    if (reader->action && action_does(reader->action, EFFECT(ADDS_MEMBER)))
+        return str("%s; count the nodes that join later in cluster.nodes, and add \"voters\": %u "
+                   "for the initial members",
+                   nodes, scenario->node_count);
+    if (!with_words || numbered)
+        return nodes;
+    return str("%s; other targets are leader, follower, random, all%s" TERMINAL_HINT(
+                   " (see raftsim list targets)"),
+               nodes,
+               json_member(reader->json->root, "topics") ? ", partition-leader:TOPIC/0" : "");
 }

@@ -5,12 +5,11 @@
 #include "sim/scenario/bind.h"
 
 /* `with_words` says that roles such as "leader" are valid there too. */
-void add_node_hint(const struct reader *reader, const char *name, bool with_words,
-                   struct text *hint);
+const char *unknown_node_hint(const struct reader *reader, const char *name, bool with_words);
 /* Names the node that a bare number stands for. */
-void add_number_hint(const struct reader *reader, const char *number, struct text *hint);
-/* Spells `count` different nodes of a role, such as "followers". Returns false and adds nothing if
- * the role cannot be counted. */
-bool add_count_hint(const char *role, int64_t count, struct text *hint);
+const char *node_number_hint(const struct reader *reader, const char *number);
+/* Spells `count` different nodes of a role, such as "followers". Returns "" if the role cannot be
+ * counted. */
+const char *node_count_hint(const char *role, int64_t count);
 
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 
 /* Timers are given in ticks or as ranges of time, never both ways at once. WAY_EITHER is a timer
  * that suits both ways, WAY_ANY an option that is no timer. */
@@ -587,19 +588,15 @@ static enum flavor flavor_with(const struct option *option)
 
 const char *option_describe(size_t index)
 {
-    struct text *text = &(struct text){0};
     const struct option *option = &options_table[index];
-    text_add(text, "%s", option->field.help);
-    if (option->lack.response == REFUSED && option->lack.flavors) {
-        text_add(text, ". Only in %s", flavor_name(flavor_with(option)));
-        return str_take(text);
-    }
+    if (option->lack.response == REFUSED && option->lack.flavors)
+        return str("%s. Only in %s", option->field.help, flavor_name(flavor_with(option)));
+    const char *how = option->lack.response == IGNORED ? "Ignored by" : "Not configurable in";
+    struct strs sentences = STRS(option->field.help);
     for (enum flavor flavor = 0; flavor < FLAVOR_COUNT; flavor++)
-        if (!flavor_has_option(flavor, index))
-            text_add(text, ". %s %s",
-                     option->lack.response == IGNORED ? "Ignored by" : "Not configurable in",
-                     flavor_name(flavor));
-    return str_take(text);
+        strs_add(&sentences,
+                 IF(!flavor_has_option(flavor, index), "%s %s", how, flavor_name(flavor)));
+    return strs_join(sentences, ". ");
 }
 
 void ignored_options_add(struct ignored_options *ignored, size_t index)
@@ -615,14 +612,11 @@ bool ignored_options_have(const struct ignored_options *ignored, size_t index)
 
 const char *ignored_options_text(const struct ignored_options *ignored, const char *before)
 {
-    struct text *text = &(struct text){0};
-    for (size_t i = 0; i < countof(options_table); i++) {
-        if (!ignored_options_have(ignored, i))
-            continue;
-        text_add(text, "%s%s", before, options_table[i].field.name);
-        before = ", ";
-    }
-    return str_take(text);
+    struct strs names = {0};
+    for (size_t i = 0; i < countof(options_table); i++)
+        if (ignored_options_have(ignored, i))
+            strs_add(&names, options_table[i].field.name);
+    return IF(names.count, "%s%s", before, strs_join(names, ", "));
 }
 
 static const struct option *option_of(const struct option_change *change)

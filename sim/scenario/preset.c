@@ -61,6 +61,7 @@ static const struct floor {
     uint32_t round_trips; /* of the slowest link between voters */
 } floors[] = {
 #define FLOOR(...) {.systems = __VA_ARGS__},
+#include "sim/base/str.h"
 #include "sim/scenario/systems/systems.def"
 };
 
@@ -92,12 +93,11 @@ bool preset_has_row(const char *systems, const char *preset, enum inheritance ro
 
 const char *preset_family_text(const char *systems)
 {
-    struct text *text = &(struct text){0};
-    text_add(text, "%s", systems);
+    struct strs family = STRS(systems);
     for (size_t i = 0; i < countof(built_on); i++)
         if (preset_is_of(systems, built_on[i].base))
-            text_add(text, " %s", built_on[i].systems);
-    return str_take(text);
+            strs_add(&family, built_on[i].systems);
+    return strs_join(family, " ");
 }
 
 const void *preset_row_search(const void *array, size_t count, size_t size, const char *preset,

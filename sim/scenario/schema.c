@@ -1,8 +1,6 @@
 #include "sim/scenario/schema.h"
 
-#include <stdio.h>
-#include <string.h>
-
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/read.h"
 
@@ -128,36 +126,28 @@ static const struct {
 #define PERCENT NUMBER POWER BLANKS "%" BLANKS
 
 /* Numbers and units, as duration_parse takes them. */
-static void add_durations(struct text *pattern)
+static const char *duration_pattern(void)
 {
-    text_add(pattern, "(%s%s(", NUMBER, BLANKS);
+    struct strs units = {0};
     for (size_t i = 0; i < duration_unit_count(); i++)
-        text_add(pattern, "%s%s", i ? "|" : "", duration_unit_at(i)->name);
-    text_add(pattern, ")%s)+", BLANKS);
+        strs_add(&units, duration_unit_at(i)->name);
+    return str("(" NUMBER BLANKS "(%s)" BLANKS ")+", strs_join(units, "|"));
 }
 
-/* `before` and `after` stand around a duration. */
-static void add_pattern(cJSON *definitions, const char *name, const char *before, const char *after)
+static cJSON *matching(const char *pattern)
 {
-    struct text pattern = {0};
-    cJSON *schema = cJSON_AddObjectToObject(definitions, name);
-    cJSON_AddStringToObject(schema, "type", "string");
-    text_add(&pattern, "%s", before);
-    add_durations(&pattern);
-    text_add(&pattern, "%s", after);
-    cJSON_AddStringToObject(schema, "pattern", text_of(&pattern));
-    text_close(&pattern);
+    return OBJECT(KEY("type", "string"), KEY("pattern", pattern));
 }
 
-static void add_patterns(cJSON *definitions)
+static cJSON *patterns(void)
 {
-    cJSON *percent = cJSON_AddObjectToObject(definitions, "percent");
-    cJSON_AddStringToObject(percent, "type", "string");
-    cJSON_AddStringToObject(percent, "pattern", "^" BLANKS PERCENT "$");
-    add_pattern(definitions, "duration", "^" BLANKS, "$");
-    add_pattern(definitions, "signed_duration", "^" BLANKS "-?" BLANKS, "$");
-    add_pattern(definitions, "bound",
-                "^(([<>]=?|[!=]=)" BLANKS "(-?" PERCENT "|-?" NUMBER POWER "|", ")|== *null)$");
+    const char *duration = duration_pattern();
+    const char *number = "-?" PERCENT "|-?" NUMBER POWER;
+    return OBJECT(KEY("percent", matching("^" BLANKS PERCENT "$")),
+                  KEY("duration", matching(str("^" BLANKS "%s$", duration))),
+                  KEY("signed_duration", matching(str("^" BLANKS "-?" BLANKS "%s$", duration))),
+                  KEY("bound", matching(str("^(([<>]=?|[!=]=)" BLANKS "(%s|%s)|== *null)$", number,
+                                            duration))));
 }
 
 /* Definitions that tables give: an object of the fields of one or two tables. */
@@ -188,35 +178,19 @@ static const struct {
 
 static cJSON *reference(const char *name)
 {
-    char path[80];
-    snprintf(path, sizeof path, "#/$defs/%s", name);
-    cJSON *schema = cJSON_CreateObject();
-    cJSON_AddStringToObject(schema, "$ref", path);
-    return schema;
-}
-
-/* As text: a tree's own numbers are rounded to 15 digits when they are printed. */
-static void add_whole(cJSON *schema, const char *key, int64_t number)
-{
-    char text[24];
-    snprintf(text, sizeof text, "%lld", (long long)number);
-    cJSON_AddRawToObject(schema, key, text);
+    return OBJECT(KEY("$ref", str("#/$defs/%s", name)));
 }
 
 static cJSON *whole(int64_t least, int64_t most)
 {
-    cJSON *schema = cJSON_CreateObject();
-    cJSON_AddStringToObject(schema, "type", "integer");
-    add_whole(schema, "minimum", least);
-    add_whole(schema, "maximum", most);
-    return schema;
+    return OBJECT(KEY("type", "integer"), KEY("minimum", least), KEY("maximum", most));
 }
 
 static cJSON *one_of(const char *const *names)
 {
     cJSON *schema = cJSON_CreateObject(), *list = cJSON_AddArrayToObject(schema, "enum");
     for (; *names; names++)
-        cJSON_AddItemToArray(list, cJSON_CreateString(*names));
+        ADD_ITEM(list, *names);
     return schema;
 }
 
@@ -240,14 +214,9 @@ static void add_property(cJSON *properties, const struct field *field)
 {
     cJSON *schema = schema_of(field);
     cJSON *before = cJSON_DetachItemFromObjectCaseSensitive(properties, field->name);
-    if (before) {
-        cJSON *both = cJSON_CreateObject(), *list = cJSON_AddArrayToObject(both, "anyOf");
-        cJSON_AddItemToArray(list, before);
-        cJSON_AddItemToArray(list, schema);
-        schema = both;
-    }
-    cJSON_AddStringToObject(schema, "description", field->help);
-    cJSON_AddItemToObject(properties, field->name, schema);
+    if (before)
+        schema = OBJECT(KEY("anyOf", LIST(before, schema)));
+    ADD_KEYS(properties, KEY(field->name, ADD_KEYS(schema, KEY("description", field->help))));
 }
 
 static void add_fields(cJSON *schema, const struct field *fields)
@@ -257,17 +226,15 @@ static void add_fields(cJSON *schema, const struct field *fields)
     for (const struct field *field = fields; field && field->name; field++) {
         add_property(properties, field);
         if (field->required)
-            cJSON_AddItemToArray(required, cJSON_CreateString(field->name));
+            ADD_ITEM(required, field->name);
     }
 }
 
 static cJSON *object_of(const struct field *first, const struct field *second)
 {
-    cJSON *schema = cJSON_CreateObject();
-    cJSON_AddStringToObject(schema, "type", "object");
-    cJSON_AddItemToObject(schema, "properties", cJSON_CreateObject());
-    cJSON_AddItemToObject(schema, "required", cJSON_CreateArray());
-    cJSON_AddFalseToObject(schema, "additionalProperties");
+    cJSON *schema =
+        OBJECT(KEY("type", "object"), KEY("properties", cJSON_CreateObject()),
+               KEY("required", cJSON_CreateArray()), KEY("additionalProperties", (bool)false));
     add_fields(schema, first);
     add_fields(schema, second);
     return schema;
@@ -277,40 +244,30 @@ static cJSON *object_of(const struct field *first, const struct field *second)
 
 static cJSON *if_done(const struct action *action, const struct field *fields)
 {
-    cJSON *schema = cJSON_CreateObject(), *condition = cJSON_AddObjectToObject(schema, "if");
-    cJSON *properties = cJSON_AddObjectToObject(condition, "properties");
-    cJSON *what = cJSON_AddObjectToObject(properties, "do");
-    cJSON_AddStringToObject(what, "const", action->name);
-    cJSON *then = object_of(fields, action->fields);
-    cJSON_AddStringToObject(then, "description", action->help);
+    cJSON *properties = OBJECT(KEY("do", OBJECT(KEY("const", action->name))));
+    cJSON *then = ADD_KEYS(object_of(fields, action->fields), KEY("description", action->help));
     if (!action->ends_by)
         cJSON_DeleteItemFromObjectCaseSensitive(json_member(then, "properties"), "for");
-    cJSON_AddItemToObject(schema, "then", then);
-    return schema;
+    return OBJECT(KEY("if", OBJECT(KEY("properties", properties))), KEY("then", then));
 }
 
 static cJSON *item_of(const struct field *fields)
 {
-    cJSON *schema = cJSON_CreateObject();
-    cJSON_AddStringToObject(schema, "type", "object");
-    cJSON *required = cJSON_AddArrayToObject(schema, "required");
-    cJSON_AddItemToArray(required, cJSON_CreateString("do"));
-    cJSON *properties = cJSON_AddObjectToObject(schema, "properties");
-    cJSON_AddItemToObject(properties, "do", reference("do"));
-    cJSON *all = cJSON_AddArrayToObject(schema, "allOf");
+    cJSON *all = cJSON_CreateArray();
     for (size_t i = 0; i < action_count(); i++)
-        cJSON_AddItemToArray(all, if_done(action_at(i), fields));
-    if (field_find(fields, "when"))
-        cJSON_AddItemToObject(
-            schema, "oneOf", cJSON_Parse("[{\"required\": [\"at\"]}, {\"required\": [\"when\"]}]"));
-    return schema;
+        ADD_ITEM(all, if_done(action_at(i), fields));
+    return OBJECT(
+        KEY("type", "object"), KEY("required", STRS("do")),
+        KEY("properties", OBJECT(KEY("do", reference("do")))), KEY("allOf", all),
+        KEY_IF(field_find(fields, "when"), "oneOf",
+               LIST(OBJECT(KEY("required", STRS("at"))), OBJECT(KEY("required", STRS("when"))))));
 }
 
 static cJSON *action_names(void)
 {
     cJSON *schema = cJSON_CreateObject(), *list = cJSON_AddArrayToObject(schema, "enum");
     for (size_t i = 0; i < action_count(); i++)
-        cJSON_AddItemToArray(list, cJSON_CreateString(action_at(i)->name));
+        ADD_ITEM(list, action_at(i)->name);
     return schema;
 }
 
@@ -321,31 +278,27 @@ static cJSON *records(void)
     cJSON *schema = cJSON_CreateObject(), *list = cJSON_AddArrayToObject(schema, "enum");
     for (uint32_t i = 0; i < RECORD_KINDS; i++)
         if (i != RECORD_END)
-            cJSON_AddItemToArray(list, cJSON_CreateString(record_info((enum record_kind)i)->name));
+            ADD_ITEM(list, record_info((enum record_kind)i)->name);
     return schema;
 }
 
 static cJSON *messages(void)
 {
-    cJSON *schema = cJSON_CreateObject(), *any = cJSON_AddArrayToObject(schema, "anyOf");
-    cJSON *one = cJSON_CreateObject(), *names = cJSON_AddArrayToObject(one, "enum");
+    struct strs names = {0};
     for (uint32_t i = 0; i < RAFT_MSG_KINDS; i++)
-        cJSON_AddItemToArray(names,
-                             cJSON_CreateString(raft_message_name((enum raft_message_kind)i)));
-    cJSON *list = cJSON_Parse("{\"type\": \"array\", \"minItems\": 1}");
-    cJSON_AddItemToObject(list, "items", cJSON_Duplicate(one, true));
-    cJSON_AddItemToArray(any, one);
-    cJSON_AddItemToArray(any, list);
-    return schema;
+        strs_add(&names, raft_message_name((enum raft_message_kind)i));
+    cJSON *list = OBJECT(KEY("type", "array"), KEY("minItems", cJSON_CreateNumber(1)),
+                         KEY("items", OBJECT(KEY("enum", names))));
+    return OBJECT(KEY("anyOf", LIST(OBJECT(KEY("enum", names)), list)));
 }
 
 static cJSON *presets(void)
 {
     cJSON *schema = cJSON_CreateObject(), *list = cJSON_AddArrayToObject(schema, "enum");
     for (size_t i = 0; i < preset_count(); i++)
-        cJSON_AddItemToArray(list, cJSON_CreateString(preset_at(i)->name));
+        ADD_ITEM(list, preset_at(i)->name);
     for (size_t i = 0; i < preset_alias_count(); i++)
-        cJSON_AddItemToArray(list, cJSON_CreateString(preset_alias_at(i)->name));
+        ADD_ITEM(list, preset_alias_at(i)->name);
     return schema;
 }
 
@@ -353,7 +306,7 @@ static cJSON *rules(void)
 {
     cJSON *schema = cJSON_CreateObject(), *list = cJSON_AddArrayToObject(schema, "enum");
     for (size_t i = 0; i < elector_count(); i++)
-        cJSON_AddItemToArray(list, cJSON_CreateString(elector_at(i)->name));
+        ADD_ITEM(list, elector_at(i)->name);
     return schema;
 }
 
@@ -361,41 +314,29 @@ static cJSON *rules(void)
 static cJSON *options(const struct field *others)
 {
     cJSON *schema = object_of(others, NULL), *properties = json_member(schema, "properties");
-    cJSON *preset = presets();
-    cJSON_AddStringToObject(preset, "description",
-                            "uses the settings of a real system; other options override them");
-    cJSON_AddItemToObject(properties, "preset", preset);
+    const char *help = "uses the settings of a real system; other options override them";
+    ADD_KEYS(properties, KEY("preset", ADD_KEYS(presets(), KEY("description", help))));
     for (size_t i = 0; i < option_count(); i++) {
         struct field field = *option_at(i);
-        struct text help = {0};
-        text_add(&help, "%s", option_describe(i));
-        field.help = text_of(&help);
+        field.help = option_describe(i);
         add_property(properties, &field);
-        text_close(&help);
     }
     return schema;
 }
 
 cJSON *scenario_schema(void)
 {
-    cJSON *schema = object_of(scenario_fields, NULL);
-    cJSON_AddStringToObject(schema, "$schema", "https://json-schema.org/draft/2020-12/schema");
-    cJSON_AddStringToObject(schema, "title", "raftsim scenario, version 1");
-    cJSON *definitions = cJSON_AddObjectToObject(schema, "$defs");
+    cJSON *definitions = cJSON_CreateObject();
     for (size_t i = 0; i < countof(written); i++)
-        cJSON_AddItemToObject(definitions, written[i].name, cJSON_Parse(written[i].json));
-    add_patterns(definitions);
+        ADD_KEYS(definitions, KEY(written[i].name, cJSON_Parse(written[i].json)));
+    ADD_KEYS(definitions, KEYS_OF(patterns()));
     for (size_t i = 0; i < countof(tables); i++)
-        cJSON_AddItemToObject(definitions, tables[i].name,
-                              object_of(tables[i].first, tables[i].second));
-    cJSON_AddItemToObject(definitions, "options", options(NULL));
-    cJSON_AddItemToObject(definitions, "raft", options(raft_fields));
-    cJSON_AddItemToObject(definitions, "override", options(override_fields));
-    cJSON_AddItemToObject(definitions, "do", action_names());
-    cJSON_AddItemToObject(definitions, "rules", rules());
-    cJSON_AddItemToObject(definitions, "record", records());
-    cJSON_AddItemToObject(definitions, "kinds", messages());
-    cJSON_AddItemToObject(definitions, "item", item_of(timeline_fields));
-    cJSON_AddItemToObject(definitions, "chaos_item", item_of(chaos_fields));
-    return schema;
+        ADD_KEYS(definitions, KEY(tables[i].name, object_of(tables[i].first, tables[i].second)));
+    ADD_KEYS(definitions, KEY("options", options(NULL)), KEY("raft", options(raft_fields)),
+             KEY("override", options(override_fields)), KEY("do", action_names()),
+             KEY("rules", rules()), KEY("record", records()), KEY("kinds", messages()),
+             KEY("item", item_of(timeline_fields)), KEY("chaos_item", item_of(chaos_fields)));
+    return ADD_KEYS(object_of(scenario_fields, NULL),
+                    KEY("$schema", "https://json-schema.org/draft/2020-12/schema"),
+                    KEY("title", "raftsim scenario, version 1"), KEY("$defs", definitions));
 }

@@ -10,6 +10,7 @@
 #include "sim/base/json_yaml.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/groups.h"
 #include "sim/scenario/histogram.h"
@@ -562,27 +563,19 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
 }
 
 /* `flag` is for a change that has no flag of its own. */
-static void add_flag(const char *item, const char *flag, struct text *text)
+static const char *as_flag(const char *item, const char *flag)
 {
     int64_t count;
     if (starts_with(item, SETTING_MAX_EVENTS) &&
-        whole_parse(item + strlen(SETTING_MAX_EVENTS), &count) && count > 0) {
-        text_add(text, " --max-events ");
-        text_shell(text, item + strlen(SETTING_MAX_EVENTS));
-        return;
-    }
-    if (starts_with(item, SETTING_OBJECTIVE)) {
-        text_add(text, " --objective ");
-        text_shell(text, item + strlen(SETTING_OBJECTIVE));
-        return;
-    }
-    if (is_elector(item)) {
-        text_add(text, " --elector ");
-        text_shell(text, item + strlen(SETTING_ELECTOR));
-        return;
-    }
-    text_add(text, " %s ", is_backend(item) ? "--backend" : flag);
-    text_shell(text, is_backend(item) ? item + strlen(SETTING_BACKEND) : item);
+        whole_parse(item + strlen(SETTING_MAX_EVENTS), &count) && count > 0)
+        return str(" --max-events %s", str_shell(item + strlen(SETTING_MAX_EVENTS)));
+    if (starts_with(item, SETTING_OBJECTIVE))
+        return str(" --objective %s", str_shell(item + strlen(SETTING_OBJECTIVE)));
+    if (is_elector(item))
+        return str(" --elector %s", str_shell(item + strlen(SETTING_ELECTOR)));
+    if (is_backend(item))
+        return str(" --backend %s", str_shell(item + strlen(SETTING_BACKEND)));
+    return str(" %s %s", flag, str_shell(item));
 }
 
 bool settings_change_runs(const struct settings *settings)
@@ -642,30 +635,29 @@ const char *settings_elector(const struct settings *settings)
 
 const char *settings_backend_flags(const struct settings *settings)
 {
-    struct text *text = &(struct text){0};
+    struct strs flags = {0};
     for (uint32_t i = 0; i < settings->count; i++)
         if (setting_loads_code(settings->items[i]))
-            add_flag(settings->items[i], "--set", text);
-    return str_take(text);
+            strs_add(&flags, as_flag(settings->items[i], "--set"));
+    return strs_join(flags, "");
 }
 
 const char *settings_flags(const struct settings *settings)
 {
-    struct text *text = &(struct text){0};
-    for (uint32_t i = 0; i < settings->count; i++)
-        if (strcmp(settings->items[i], SETTING_STRICT) == 0)
-            text_add(text, " --strict");
-        else
-            add_flag(settings->items[i], "--set", text);
-    return str_take(text);
+    struct strs flags = {0};
+    for (uint32_t i = 0; i < settings->count; i++) {
+        const char *item = settings->items[i];
+        strs_add(&flags, strcmp(item, SETTING_STRICT) == 0 ? " --strict" : as_flag(item, "--set"));
+    }
+    return strs_join(flags, "");
 }
 
 const char *settings_flags_as(const struct settings *settings, const char *flag)
 {
-    struct text *text = &(struct text){0};
+    struct strs flags = {0};
     for (uint32_t i = 0; i < settings->count; i++)
-        add_flag(settings->items[i], flag, text);
-    return str_take(text);
+        strs_add(&flags, as_flag(settings->items[i], flag));
+    return strs_join(flags, "");
 }
 
 /* The other commands have no --strict, or one with another meaning. */
@@ -682,13 +674,9 @@ static bool has_strict_flag(const char *command)
 const char *settings_command(const struct settings *settings, const char *program,
                              const char *command, const char *file)
 {
-    struct text *text = &(struct text){0};
-    text_shell(text, program);
-    text_add(text, " %s %s", command, *file == '-' && file[1] ? "./" : ""); /* or it is a flag */
-    text_shell(text, file);
-    if (has_strict_flag(command))
-        text_add(text, "%s", settings_flags(settings));
-    else
-        text_add(text, "%s", settings_flags_as(settings, "--set"));
-    return str_take(text);
+    bool looks_like_flag = *file == '-' && file[1];
+    const char *flags =
+        has_strict_flag(command) ? settings_flags(settings) : settings_flags_as(settings, "--set");
+    return str("%s %s %s%s%s", str_shell(program), command, IF(looks_like_flag, "./"),
+               str_shell(file), flags);
 }

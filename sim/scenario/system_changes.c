@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/scenario/system_rows.h"
 
 static struct node_options preset_with_raft_options(const char *preset,
@@ -238,30 +239,28 @@ static bool should_list_setting(const struct setting *setting, const struct node
     return !is_same_value(before, value);
 }
 
-/* Appends "NAME = VALUE" as a configuration file needs it: a time is written as "150" or "150ms",
+/* Returns "NAME = VALUE" as a configuration file needs it: a time is written as "150" or "150ms",
  * never as "150 ms". */
-static void append_in_config_syntax(const struct setting *setting, double value, struct text *text)
+static const char *in_config_syntax(const struct setting *setting, double value)
 {
     if (!setting_is_time(setting))
-        setting_text(setting, value, text);
-    else
-        text_add(text, "%s = %.10g%s", setting->name, value,
-                 setting->unit == UNIT_OF_MS ? "" : "ms");
+        return setting_text(setting, value);
+    return str("%s = %.10g%s", setting->name, value, setting->unit == UNIT_OF_MS ? "" : "ms");
 }
 
-/* Appends the real system's settings that turn `from` into `to`, or its timer settings if `from` is
+/* Returns the real system's settings that turn `from` into `to`, or its timer settings if `from` is
  * NULL. Omits values that cannot be recommended. `for_file` selects configuration file syntax. */
-static void append_setting_changes(const char *preset, const struct node_options *from,
-                                   const struct node_options *to, bool for_file, struct text *text)
+static const char *setting_changes(const char *preset, const struct node_options *from,
+                                   const struct node_options *to, bool for_file)
 {
     struct system_value values[SYSTEM_SETTINGS_MAX];
     struct start_check needed, present = {0};
-    const char *before = "";
+    struct strs changes = {0};
     if (system_allows_any_option(preset))
-        return;
+        return "";
     const struct node_options was = system_preset_options(preset);
     if (!was.raft.tick_ns != !to->raft.tick_ns)
-        return;
+        return "";
     if (from) {
         options_to_setting_values(preset, from, values);
         system_check_would_start(preset, values, from, &present);
@@ -276,42 +275,34 @@ static void append_setting_changes(const char *preset, const struct node_options
                      needed.instead[i] != present.instead[i];
         double value = needs ? needed.instead[i] : setting_value_for_options(setting, &was, to);
         if ((needs || should_list_setting(setting, &was, from, to)) &&
-            can_recommend_value(setting, value)) {
-            text_add(text, "%s", before);
-            (for_file ? append_in_config_syntax : setting_text)(setting, value, text);
-            before = ", ";
-        }
+            can_recommend_value(setting, value))
+            strs_add(&changes, (for_file ? in_config_syntax : setting_text)(setting, value));
     }
+    return strs_join(changes, ", ");
 }
 
 const char *system_describe_changes(const char *preset, const struct node_options *from,
                                     const struct node_options *to)
 {
-    struct text *text = &(struct text){0};
-    append_setting_changes(preset, from, to, false, text);
-    return str_take(text);
+    return setting_changes(preset, from, to, false);
 }
 
 const char *system_timers_as_config_text(const char *preset, const struct raft_options *timers)
 {
-    struct text *text = &(struct text){0};
     if (system_allows_any_option(preset))
-        return str_take(text);
+        return "";
     const struct node_options options = preset_with_raft_options(preset, timers);
-    append_setting_changes(preset, NULL, &options, true, text);
-    return str_take(text);
+    return setting_changes(preset, NULL, &options, true);
 }
 
-/* Appends the real system's settings that change the Raft options `from` into `to`. If `from` is
- * NULL, appends all timer settings. */
+/* Returns the real system's settings that change the Raft options `from` into `to`. If `from` is
+ * NULL, returns all timer settings. */
 const char *system_describe_raft_changes(const char *preset, const struct raft_options *from,
                                          const struct raft_options *to)
 {
-    struct text *text = &(struct text){0};
     if (system_allows_any_option(preset))
-        return str_take(text);
+        return "";
     const struct node_options before = preset_with_raft_options(preset, from ? from : to);
     const struct node_options after = preset_with_raft_options(preset, to);
-    text_add(text, "%s", system_describe_changes(preset, from ? &before : NULL, &after));
-    return str_take(text);
+    return system_describe_changes(preset, from ? &before : NULL, &after);
 }

@@ -24,6 +24,7 @@ static const char built_in_systems[] =
 
 static const char free_systems[] =
 #define FREE(systems) systems " "
+#include "sim/base/str.h"
 #include "sim/scenario/systems/systems.def"
     ;
 
@@ -269,13 +270,13 @@ bool setting_can_express(const struct setting *setting, const struct node_option
     return true;
 }
 
-void setting_text(const struct setting *setting, double value, struct text *text)
+const char *setting_text(const struct setting *setting, double value)
 {
-    text_add(text, "%s", setting->name);
     if (setting->unit == UNIT_OF_SWITCH || setting->unit == UNIT_OF_OFF_SWITCH)
-        text_add(text, " = %s", value > 0 ? "true" : "false");
-    else if (setting->unit == UNIT_OF_PROFILE)
-        text_add(text, " = %s", profiles[(size_t)value].word);
-    else if (setting->unit != UNIT_OF_WORD)
-        text_add(text, " = %.10g%s", value, setting_is_time(setting) ? " ms" : "");
+        return str("%s = %s", setting->name, value > 0 ? "true" : "false");
+    if (setting->unit == UNIT_OF_PROFILE)
+        return str("%s = %s", setting->name, profiles[(size_t)value].word);
+    if (setting->unit == UNIT_OF_WORD)
+        return setting->name;
+    return str("%s = %.10g%s", setting->name, value, IF(setting_is_time(setting), " ms"));
 }

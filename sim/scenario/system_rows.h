@@ -141,8 +141,8 @@ double setting_default(const struct setting *setting, const struct node_options 
  * by the same factor. */
 bool setting_can_express(const struct setting *setting, const struct node_options *preset,
                          const struct node_options *options);
-/* Appends the setting and its value, such as "election-timeout = 150 ms". */
-void setting_text(const struct setting *setting, double value, struct text *text);
+/* Returns the setting and its value, such as "election-timeout = 150 ms". */
+const char *setting_text(const struct setting *setting, double value);
 
 /* ---- the rules (system_rules.c) ---- */
 

@@ -223,13 +223,11 @@ enum system_start system_start_verdict(const char *preset, const struct node_opt
     enum system_start start = system_check_would_start(preset, values, options, &check);
     if (why && start == SYSTEM_REFUSES)
         text_add(why, "%s", check.why.text);
-    const char *before = "";
-    for (size_t i = 0; why && start == SYSTEM_NEEDS_MORE && i < system_setting_count(); i++)
-        if (check.instead[i] > 0) {
-            text_add(why, "%s", before);
-            setting_text(setting_at(i), check.instead[i], why);
-            text_add(why, check.instead[i] < values[i].number ? " or less" : " or more");
-            before = ", ";
-        }
+    for (size_t i = 0, listed = 0; why && start == SYSTEM_NEEDS_MORE && i < system_setting_count();
+         i++)
+        if (check.instead[i] > 0)
+            text_add(why, "%s%s or %s", listed++ ? ", " : "",
+                     setting_text(setting_at(i), check.instead[i]),
+                     check.instead[i] < values[i].number ? "less" : "more");
     return start;
 }

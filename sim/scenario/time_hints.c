@@ -4,6 +4,7 @@
 
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/scenario/item_hints.h"
 
 /* The times at which the user wants an action. */
@@ -51,40 +52,37 @@ static bool has_node_in_from(const cJSON *item)
     return json_member(item, "from") && !time_of(json_member(item, "from"), &ns);
 }
 
-/* Appends how to make the item act at the times of the series. `move` is the hint's first words if
+/* Returns how to make the item act at the times of the series. `move` is the hint's first words if
  * that takes a chaos item. Chaos first acts at "from" + "every", so an earlier first time needs an
  * item in the timeline. */
-static void add_series_hint(struct text *hint, const struct reader *reader, const cJSON *item,
-                            const struct series *series, const char *move)
+static const char *series_hint(const struct reader *reader, const cJSON *item,
+                               const struct series *series, const char *move)
 {
     const struct scenario *scenario = reader->scenario;
     const cJSON *count = count_member(reader, item);
     bool early = series->first_ns < series->every_ns;
     bool once = series->until_ns <= series->first_ns + series->every_ns;
     uint64_t from_ns = early ? series->first_ns : series->first_ns - series->every_ns;
-    if (once || (from_ns && has_node_in_from(item))) {
-        text_add(hint, "%s in \"timeline\"%s \"at\": \"%s\", without the keys that repeat it",
-                 once ? "it acts only once, so put it"
-                      : "\"chaos\" cannot have a start time if \"from\" is a node, so put one copy",
-                 once ? " with" : " for each time, the first with",
-                 duration_write(series->first_ns).text);
-        return;
-    }
-    text_add(hint, "%s ", move);
-    if (!has_node_in_from(item))
-        text_add(hint, "\"from\": \"%s\", ", duration_write(from_ns).text);
-    text_add(hint, "\"every\": \"%s\"", duration_write(series->every_ns).text);
-    if (series->until_ns < NS_MAX &&
-        (!scenario->duration_given || series->until_ns <= scenario->duration_ns))
-        text_add(hint, ", \"until\": \"%s\"", duration_write(series->until_ns).text);
-    text_add(hint, " as its only times%s", json_member(item, "for") ? " besides \"for\"" : "");
-    if (count)
-        text_add(hint, ", and remove %s", text_shown(count->string).text);
-    text_add(hint, "; chaos first acts after one \"every\"");
-    if (early)
-        text_add(hint,
-                 ", so also put a copy in \"timeline\" with \"at\": \"%s\" in place of those times",
-                 duration_write(series->first_ns).text);
+    if (once || (from_ns && has_node_in_from(item)))
+        return str(
+            "%s in \"timeline\"%s \"at\": \"%s\", without the keys that repeat it",
+            once ? "it acts only once, so put it"
+                 : "\"chaos\" cannot have a start time if \"from\" is a node, so put one copy",
+            once ? " with" : " for each time, the first with",
+            duration_write(series->first_ns).text);
+    bool ends = series->until_ns < NS_MAX &&
+                (!scenario->duration_given || series->until_ns <= scenario->duration_ns);
+    const char *times =
+        JOIN(", ", IF(!has_node_in_from(item), "\"from\": \"%s\"", duration_write(from_ns).text),
+             str("\"every\": \"%s\"", duration_write(series->every_ns).text),
+             IF(ends, "\"until\": \"%s\"", duration_write(series->until_ns).text));
+    return str(
+        "%s %s as its only times%s%s; chaos first acts after one \"every\"%s", move, times,
+        IF(json_member(item, "for"), " besides \"for\""),
+        IF(count, ", and remove %s", text_shown(count->string).text),
+        IF(early,
+           ", so also put a copy in \"timeline\" with \"at\": \"%s\" in place of those times",
+           duration_write(series->first_ns).text));
 }
 
 /* Reads the times that the item asks for. Returns false if they are not plain durations. */
@@ -116,22 +114,16 @@ static void correct_repetition_in_timeline(struct reader *reader, const cJSON *i
     static const char move[] = "move it to \"chaos\", a top-level list, with";
     const cJSON *at = start_member(item);
     struct series series;
-    struct text hint = {0};
-    if (read_series(reader, item, at, &series))
-        add_series_hint(&hint, reader, item, &series, move);
-    else if (has_node_in_from(item))
-        text_add(&hint,
-                 "%s times such as \"every\": \"10s\", \"until\": \"35s\", which acts at 10s, 20s "
-                 "and 30s",
-                 move);
-    else
-        text_add(&hint,
-                 "%s times such as \"from\": \"5s\", \"every\": \"10s\", \"until\": \"40s\", "
-                 "which acts at 15s, 25s and 35s",
-                 move);
+    const char *example =
+        has_node_in_from(item)
+            ? "\"every\": \"10s\", \"until\": \"35s\", which acts at 10s, 20s and 30s"
+            : "\"from\": \"5s\", \"every\": \"10s\", \"until\": \"40s\", "
+              "which acts at 15s, 25s and 35s";
+    const char *hint = read_series(reader, item, at, &series)
+                           ? series_hint(reader, item, &series, move)
+                           : str("%s times such as %s", move, example);
     refuse_key(reader, every, "%s does not repeat an item of the timeline; %s",
-               text_shown(every->string).text, text_of(&hint));
-    text_close(&hint);
+               text_shown(every->string).text, hint);
     if (!at && !json_member(item, "when"))
         json_add(reader->json, json_parent(reader->json, every), "at", cJSON_CreateString("0s"),
                  every);
@@ -146,13 +138,11 @@ static void correct_repetition_in_chaos(struct reader *reader, const cJSON *item
 {
     cJSON *at = start_member(item), *count = count_member(reader, item);
     struct series series;
-    struct text hint = {0};
     if ((!at && !count) || !read_series(reader, item, at, &series))
         return;
-    add_series_hint(&hint, reader, item, &series, "give this item");
     refuse_key(reader, at ? at : count, "unknown key %s; %s",
-               text_shown((at ? at : count)->string).text, text_of(&hint));
-    text_close(&hint);
+               text_shown((at ? at : count)->string).text,
+               series_hint(reader, item, &series, "give this item"));
     drop_member(reader, item, at);
     drop_member(reader, item, count);
 }

@@ -7,6 +7,7 @@
 
 #include "sim/base/hint.h"
 #include "sim/base/json_yaml.h"
+#include "sim/base/str.h"
 #include "sim/scenario/guesses.h"
 #include "sim/scenario/options.h"
 #include "sim/scenario/read.h"
@@ -43,31 +44,28 @@ void suggest_keys(const cJSON *object, const struct keys *keys, struct suggestio
         suggest_try(nearest, option_at(i)->name);
 }
 
-static void append_valid_keys(struct text *text, const struct reader *reader,
-                              const struct keys *keys)
+static const char *valid_keys_hint(const struct reader *reader, const struct keys *keys)
 {
-    const char *before = "; expected one of ";
-    if (keys->options) {
-        text_add(text, "%s", TERMINAL_HINT(" (see raftsim list options)"));
-        return;
-    }
+    if (keys->options)
+        return TERMINAL_HINT(" (see raftsim list options)");
+    struct strs names = {0};
     for (size_t i = 0; i < BINDINGS_MAX; i++)
-        for (const struct field *field = keys->tables[i]; field && field->name; field++) {
-            text_add(text, "%s%s", before, field->name);
-            before = ", ";
-        }
-    text_add(text, "%s", example_hint(reader).text);
+        for (const struct field *field = keys->tables[i]; field && field->name; field++)
+            strs_add(&names, field->name);
+    return str("%s%s", IF(names.count, "; expected one of %s", strs_join(names, ", ")),
+               example_hint(reader).text);
 }
 
-/* Appends to the error message each required key that the object lacks. The unknown key may have
- * been meant as one of them. */
-static void append_missing_required_keys(struct text *text, const cJSON *object,
-                                         const struct keys *keys)
+/* Returns a hint for each required key that the object lacks. The unknown key may have been meant
+ * as one of them. */
+static const char *required_keys_hint(const cJSON *object, const struct keys *keys)
 {
+    struct strs hints = {0};
     for (size_t i = 0; i < BINDINGS_MAX; i++)
         for (const struct field *field = keys->tables[i]; field && field->name; field++)
             if (field->required && !json_member(object, field->name))
-                text_add(text, "; \"%s\" is required", field->name);
+                strs_add(&hints, str("; \"%s\" is required", field->name));
+    return strs_join(hints, "");
 }
 
 /* Returns the valid key that the user most likely meant, or NULL. A key under six characters must
@@ -102,18 +100,16 @@ static bool is_action_key(const char *key)
     return field_find(timeline_fields, key) != NULL;
 }
 
-/* Appends a hint that `key` is a real system's setting, and how to pass it to raftsim. */
-static void add_setting_hint(struct text *text, const struct reader *reader, const char *key)
+/* Returns a hint that `key` is a real system's setting, and how to pass it to raftsim. */
+static const char *setting_hint(const struct reader *reader, const char *key)
 {
     const cJSON *raft = json_member(json_member(reader->json->root, "cluster"), "raft");
-    text_add(text, "; this is a real system's setting, so ");
-    if (HAS_COMMAND_LINE)
-        text_add(text,
-                 "%suse --set %s=VALUE, or put it in the "
-                 "cluster.raft.settings file",
-                 json_member(raft, "preset") ? "" : "choose that system's preset and ", key);
-    else
-        text_add(text, "use the matching key of cluster.raft, elector or topics");
+    const char *advice =
+        HAS_COMMAND_LINE
+            ? str("%suse --set %s=VALUE, or put it in the cluster.raft.settings file",
+                  json_member(raft, "preset") ? "" : "choose that system's preset and ", key)
+            : "use the matching key of cluster.raft, elector or topics";
+    return str("; this is a real system's setting, so %s", advice);
 }
 
 static bool is_lower(char c)
@@ -179,7 +175,7 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     snprintf(mark->unit, sizeof mark->unit, "%s", copy_plain_key(key, word));
     const struct guess *guess = guess_for_key(keys, word);
     struct suggestion suggestion = {.word = word}, anywhere = suggestion;
-    struct text rest = {0};
+    const char *hint = "";
     suggest_keys(object, keys, &suggestion);
     const char *nearest = likely_intended_key(reader, object, value, &suggestion), *meant = NULL;
     const char *moved = NULL, *other = guess_key_elsewhere(keys, &anywhere);
@@ -198,32 +194,30 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
         return note_usable(reader, value, false);
     if (is_unread_settings_file(reader, object, key))
         return note_usable(reader, value, false);
+    struct text elsewhere = {0};
     if (yaml_key_lacks_space(key))
-        text_add(&rest, "; in YAML, " YAML_NEEDS_BLANK);
-    else if (!close && !guess && key_elsewhere(reader, value, key, &rest))
+        hint = "; in YAML, " YAML_NEEDS_BLANK;
+    else if (!close && !guess && key_elsewhere(reader, value, key, &elsewhere))
         moved = key;
     else if (inner)
-        text_add(&rest, " here; put it inside the client's operation, as in {\"%s\": %s}",
-                 inner->name, inner->example);
+        hint = str(" here; put it inside the client's operation, as in {\"%s\": %s}", inner->name,
+                   inner->example);
     else if (setting)
-        add_setting_hint(&rest, reader, key);
+        hint = setting_hint(reader, key);
     else if (guess && !close)
-        text_add(&rest, "; %s", guess->advice);
+        hint = str("; %s", guess->advice);
     else if (!close && other && !keys_have(keys, other) &&
-             key_elsewhere(reader, value, other, &rest))
+             key_elsewhere(reader, value, other, &elsewhere))
         moved = other;
     else if ((meant = nearest))
-        text_add(&rest, "%s", suggest_hint(&suggestion).text);
+        hint = str("%s", suggest_hint(&suggestion).text);
     else if (reader->action && !keys->options && action_find(key))
-        text_add(&rest, "; this is an action, so it needs an item of its own with \"do\": \"%s\"",
-                 key);
+        hint = str("; this is an action, so it needs an item of its own with \"do\": \"%s\"", key);
     else
-        append_valid_keys(&rest, reader, keys);
-    if (!meant && !moved)
-        append_missing_required_keys(&rest, object, keys);
-    refuse_key(reader, value, "unknown %s %s%s", keys->options && !moved ? "Raft option" : "key",
-               text_shown(key).text, text_of(&rest));
-    text_close(&rest);
+        hint = valid_keys_hint(reader, keys);
+    refuse_key(reader, value, "unknown %s %s%s%s", keys->options && !moved ? "Raft option" : "key",
+               text_shown(key).text, moved ? str_take(&elsewhere) : hint,
+               meant || moved ? "" : required_keys_hint(object, keys));
     if (!should_continue(reader, false))
         return false;
     if (moved)

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/str.h"
 #include "sim/scenario/read.h"
 #include "sim/scenario/settings.h"
 
@@ -36,16 +37,18 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct error error = {""};
     const char *text = (const char *)data;
     const char *line = size ? memchr(data, '\n', size) : NULL;
+    struct str_scope scope = str_scope_begin();
     if (line && text[0] == '@') {
         size_t length = (size_t)(line - text) - 1;
         char *setting = allocate(length + 1, 1);
         memcpy(setting, text + 1, length);
         change(setting, line + 1, size - length - 2);
         free(setting);
-        return 0;
+    } else {
+        if (!scenario_parse(&scenario, "fuzz.json", text, size, &error))
+            check_refusal(&error);
+        scenario_close(&scenario);
     }
-    if (!scenario_parse(&scenario, "fuzz.json", text, size, &error))
-        check_refusal(&error);
-    scenario_close(&scenario);
+    str_scope_end(scope);
     return 0;
 }
