@@ -6,6 +6,7 @@
 #include "sim/base/escape.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/base/suggest.h"
 
 static const char *const part_names[SHAPE_PARTS] = {
@@ -17,97 +18,78 @@ static const char *const accepted_names[SHAPE_PARTS] = {
 #define OVERRIDDEN "overridden"
 #define UNREAD "unread"
 
-static void add_line(const struct shape_count *count, struct text *text)
+static const char *line_of(const struct shape_count *count)
 {
-    text_escape(text, path_basename(count->file));
-    text_add(text, "%s%u", *count->file ? ":" : "line ", count->line);
+    return str("%s%s%u", str_escaped(path_basename(count->file)), *count->file ? ":" : "line ",
+               count->line);
 }
 
-static void add_count_or_role_mode(size_t part, uint32_t value, struct text *text)
+static const char *count_or_role_mode(size_t part, uint32_t value)
 {
     if (part == SHAPE_COMBINED)
-        text_add(text, "%s", value ? "combined" : "separate");
-    else
-        text_add(text, "%u", value);
+        return value ? "combined" : "separate";
+    return str("%u", value);
 }
 
-static void describe_stated_value(size_t part, const struct shape_count *count, struct text *text)
+static const char *describe_stated_value(size_t part, const struct shape_count *count)
 {
-    text_add(text, "%s", count->state == SHAPE_AT_LEAST ? "at least " : "");
-    if (count->value || shape_count_is_known(count))
-        add_count_or_role_mode(part, count->value, text);
-    else
-        text_add(text, "%s", count->state ? "unknown" : "not set");
+    const char *missing = count->state ? "unknown" : "not set";
+    bool has_value = count->value || shape_count_is_known(count);
+    return JOIN(" ", IF(count->state == SHAPE_AT_LEAST, "at least"),
+                has_value ? count_or_role_mode(part, count->value) : missing);
+}
+
+static const char *describe_size(size_t part, const struct shape_count *count)
+{
+    const char *name = part_names[part];
+    if (count->state == SHAPE_UNREADABLE)
+        return str("cannot tell the %s: %s (%s) %s", name, count->key, line_of(count), count->why);
+    bool singular = count->value == 1 && part != SHAPE_COMBINED;
+    const char *source = count->state == SHAPE_DEFAULT
+                             ? str("%s is not set", count->key)
+                             : str("%s, %s%s", count->key, line_of(count),
+                                   IF(*count->why, ", which %s", count->why));
+    return str("%s %.*s (%s)%s", describe_stated_value(part, count), (int)strlen(name) - singular,
+               name, source,
+               IF(count->is_overridden, ", but the scenario has %s%s",
+                  count_or_role_mode(part, count->simulated), IF(part == SHAPE_COMBINED, " ones")));
 }
 
 void shape_describe_sizes(const struct cluster_shape *shape, struct text *text)
 {
-    for (size_t part = 0; part <= SHAPE_REPLICAS; part++) {
-        const struct shape_count *count = &shape->facts[part];
-        const char *name = part_names[part];
-        if (count->state == SHAPE_UNREADABLE) {
-            text_add(text, "; cannot tell the %s: %s (", name, count->key);
-            add_line(count, text);
-            text_add(text, ") %s", count->why);
-        }
-        if (!count->state || count->state == SHAPE_UNREADABLE)
-            continue;
-        bool singular = count->value == 1 && part != SHAPE_COMBINED;
-        text_add(text, "; ");
-        describe_stated_value(part, count, text);
-        text_add(text, " %.*s (%s", (int)strlen(name) - singular, name, count->key);
-        if (count->state == SHAPE_DEFAULT) {
-            text_add(text, " is not set)");
-        } else {
-            text_add(text, ", ");
-            add_line(count, text);
-            text_add(text, "%s%s)", *count->why ? ", which " : "", count->why);
-        }
-        if (count->is_overridden) {
-            text_add(text, ", but the scenario has ");
-            add_count_or_role_mode(part, count->simulated, text);
-            text_add(text, "%s", part == SHAPE_COMBINED ? " ones" : "");
-        }
-    }
+    for (size_t part = 0; part <= SHAPE_REPLICAS; part++)
+        if (shape->facts[part].state)
+            text_add(text, "; %s", describe_size(part, &shape->facts[part]));
 }
 
-static void add_key_and_line(const struct shape_count *count, struct text *text)
+static const char *key_and_line(const struct shape_count *count)
 {
-    text_add(text, " (%s%s", count->key, *count->key ? ", " : "");
-    add_line(count, text);
-    text_add(text, ")");
+    return JOIN(", ", count->key, line_of(count));
 }
 
-static void describe_topic(const struct shape_topic *topic, struct text *text)
+static const char *describe_topic(const struct shape_topic *topic)
 {
-    text_add(text, "; topic ");
-    text_escape(text, topic->name);
-    if (topic->count > 1)
-        text_add(text, " and %u more", topic->count - 1);
-    if (topic->replicas.value)
-        text_add(text, ": %s", short_counted(topic->replicas.value, "replica").text);
-    else
-        text_add(text, ": %s replicas", topic->replicas.state ? "unknown" : "default");
-    if (topic->min_isr)
-        text_add(text, ", min ISR %u", topic->min_isr);
-    add_key_and_line(&topic->replicas, text);
+    const char *replicas = topic->replicas.value
+                               ? str_counted(topic->replicas.value, "replica")
+                               : str("%s replicas", topic->replicas.state ? "unknown" : "default");
+    return str("topic %s%s: %s%s (%s)", str_escaped(topic->name),
+               IF(topic->count > 1, " and %u more", topic->count - 1), replicas,
+               IF(topic->min_isr, ", min ISR %u", topic->min_isr), key_and_line(&topic->replicas));
 }
 
 void shape_describe_topics_and_pods(const struct cluster_shape *shape, struct text *text)
 {
     for (uint32_t i = 0; i < shape->topic_count; i++)
-        describe_topic(&shape->topics[i], text);
+        text_add(text, "; %s", describe_topic(&shape->topics[i]));
     for (size_t role = 0; role < SHAPE_ROLES; role++) {
         uint32_t together = shape->together[role].value;
-        if (shape->lose_disks[role].value) {
-            text_add(text, "; replaced %s lose their disks", part_names[role]);
-            add_key_and_line(&shape->lose_disks[role], text);
-        }
-        if (together > 1) {
-            text_add(text, "; %s %s can go down together",
-                     together == SHAPE_ALL ? "all" : short_count(together).text, part_names[role]);
-            add_key_and_line(&shape->together[role], text);
-        }
+        if (shape->lose_disks[role].value)
+            text_add(text, "; replaced %s lose their disks (%s)", part_names[role],
+                     key_and_line(&shape->lose_disks[role]));
+        if (together > 1)
+            text_add(text, "; %s %s can go down together (%s)",
+                     together == SHAPE_ALL ? "all" : str_count(together), part_names[role],
+                     key_and_line(&shape->together[role]));
     }
 }
 
@@ -252,18 +234,13 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
     if (!(is_count_unused_in_simulation(old) || is_count_unused_in_simulation(new) || is_removed) ||
         !stated_values_differ(old, new) || !begin_difference(pair, is_risk))
         return;
-    struct text *text = pair->text;
-    text_add(text, "%s (%s: ", part_names[part], new->state ? new->key : old->key);
-    if (old->state == SHAPE_UNREADABLE && new->state == SHAPE_UNREADABLE) {
-        text_add(text, "changed, and cannot be counted");
-    } else {
-        describe_stated_value(part, old, text);
-        text_add(text, " to ");
-        describe_stated_value(part, new, text);
-    }
-    text_add(text, ")");
+    const char *change =
+        old->state == SHAPE_UNREADABLE && new->state == SHAPE_UNREADABLE
+            ? "changed, and cannot be counted"
+            : str("%s to %s", describe_stated_value(part, old), describe_stated_value(part, new));
+    text_add(pair->text, "%s (%s: %s)", part_names[part], new->state ? new->key : old->key, change);
     if (is_risk && !new->is_contradiction)
-        add_way_to_accept(text, accepted_names[part]);
+        add_way_to_accept(pair->text, accepted_names[part]);
 }
 
 static void report_unread(struct shape_pair *pair, const char *name, const char *why)
