@@ -45,19 +45,16 @@ enum drawn live_study_draw(const void *of, const char *folder, const char *name,
     struct diagram diagram = {
         .x = {.label = metric->words, .time = metric->kind != LIVE_METRIC_COUNTER},
         .y = {.label = "fraction at or below this value", .from = 0, .to = 1}};
-    struct text key = {0};
     text_add(&diagram.title, "%s: real and simulated", study->scenario->name);
     text_add(&diagram.note, "%s real samples, %s simulated: %s", short_count(real.all).text,
              short_count(simulated.all).text, live_study_metric_verdict(study, at));
     axis_fit(&diagram.x, &real, 0.99);
     axis_fit(&diagram.x, &simulated, 0.99);
-    text_add(&key, "%s", describe_server(study->plan.server));
+    const char *server = describe_server(study->plan.server);
     series_distribution(diagram_add(&diagram, SERIES_STEPS, BLUE, "simulated"), &simulated,
                         &diagram.x);
-    series_distribution(diagram_add(&diagram, SERIES_STEPS, VERMILION, text_of(&key)), &real,
-                        &diagram.x);
+    series_distribution(diagram_add(&diagram, SERIES_STEPS, VERMILION, server), &real, &diagram.x);
     enum drawn drawn = diagram_draw(&diagram, folder, name, error);
     diagram_close(&diagram);
-    text_close(&key);
     return drawn;
 }
