@@ -130,9 +130,8 @@ struct blamed_fault fault_delaying_client(const struct explain *explain, uint32_
     return least;
 }
 
-void append_blame_sentence(const struct explain *explain, const struct blamed_fault *blamed,
-                           struct text *text)
+const char *blame_sentence(const struct explain *explain, const struct blamed_fault *blamed)
 {
-    likely_cause_text(explain, blamed->fault,
-                      deed_is_lasting(blamed->fault) ? &blamed->query : NULL, text);
+    return likely_cause_text(explain, blamed->fault,
+                             deed_is_lasting(blamed->fault) ? &blamed->query : NULL);
 }

@@ -37,9 +37,8 @@ struct blamed_fault fault_delaying_messages(const struct explain *explain,
  * ignored. */
 struct blamed_fault fault_delaying_client(const struct explain *explain, uint32_t client,
                                           struct message_filter messages);
-/* Adds a sentence that blames the fault, such as " The likely cause was the crash of n1 (line 11,
+/* Returns a sentence that blames the fault, such as "The likely cause was the crash of n1 (line 11,
  * from 20.000 s to 40.000 s)." */
-void append_blame_sentence(const struct explain *explain, const struct blamed_fault *blamed,
-                           struct text *text);
+const char *blame_sentence(const struct explain *explain, const struct blamed_fault *blamed);
 
 #endif

@@ -1,6 +1,5 @@
 /* A campaign in words: why its node asked for votes, and what each voter did with it. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/connections.h"
@@ -79,14 +78,12 @@ static const struct {
 #undef X
 };
 
-/* Adds the phrase, with "was" or "were" for a leading '~'. */
-static void phrase_text(const struct explain *explain, const char *phrase, uint64_t count,
-                        struct text *text)
+/* Returns the phrase, with "was" or "were" for a leading '~'. */
+static const char *phrase_text(const struct explain *explain, const char *phrase, uint64_t count)
 {
     if (*phrase == '~')
-        text_add(text, " %s%s", count == 1 ? "was" : "were", phrase + 1);
-    else
-        text_add(text, " %s", translate_raft_terms(explain->page.scenario, phrase).text);
+        return str("%s%s", count == 1 ? "was" : "were", phrase + 1);
+    return translated_phrase(explain, phrase);
 }
 
 struct raft_set votes_of(const struct explain *explain, uint32_t at)
@@ -112,40 +109,47 @@ void answers_add(const struct explain *explain, uint32_t campaign, struct answer
     }
 }
 
-void answers_text(const struct explain *explain, const struct answers *answers, struct text *text)
+/* Removes the most frequent outcome from `answers` and returns it. */
+static size_t take_most_frequent(struct answers *answers)
+{
+    size_t most = 0;
+    for (size_t i = 1; i < ANSWER_COUNT; i++)
+        most = answers->count[i] > answers->count[most] ? i : most;
+    answers->all -= answers->count[most];
+    answers->count[most] = 0;
+    return most;
+}
+
+static const char *all_requests_text(uint64_t count)
+{
+    return count == 1   ? "The only vote request"
+           : count == 2 ? "Both vote requests"
+                        : str("All %s vote requests", str_count(count));
+}
+
+const char *answers_text(const struct explain *explain, const struct answers *answers)
 {
     enum { PER_SENTENCE = 3 };
-    bool used[ANSWER_COUNT] = {false};
+    struct strs parts = {0};
     uint32_t kinds = 0;
     for (int i = 0; i < ANSWER_COUNT; i++)
         kinds += answers->count[i] > 0;
-    for (uint64_t left = answers->all; left;) {
-        int most = -1;
-        for (int i = 0; i < ANSWER_COUNT; i++)
-            if (!used[i] && answers->count[i] &&
-                (most < 0 || answers->count[i] > answers->count[most]))
-                most = i;
-        if (most < 0)
-            return;
-        used[most] = true;
+    for (struct answers left = *answers; left.all;) {
+        size_t most = take_most_frequent(&left);
         uint64_t count = answers->count[most];
-        if (count == answers->all && count <= 2)
-            text_add(text, count == 1 ? " The only vote request" : " Both vote requests");
-        else if (count == answers->all)
-            text_add(text, " All %s vote requests", short_count(count).text);
-        else if (left == answers->all)
-            text_add(text, " Of the %s vote requests, %s", short_count(left).text,
-                     short_count(count).text);
+        const char *subject;
+        if (kinds == 1)
+            subject = all_requests_text(count);
+        else if (!parts.count)
+            subject = str("Of the %s vote requests, %s", str_count(answers->all), str_count(count));
         else if (kinds > PER_SENTENCE)
-            text_add(text, count == 1 ? ". Another request" : ". Another %s requests",
-                     short_count(count).text);
+            subject = count == 1 ? "Another request" : str("Another %s requests", str_count(count));
         else
-            text_add(text, ", %s%s", count == left ? "and " : "", short_count(count).text);
-        phrase_text(explain, answer_phrases[most].counted, count, text);
-        left -= count;
-        if (!left)
-            text_add(text, ".");
+            subject = str("%s%s", IF(!left.all, "and "), str_count(count));
+        strs_add(&parts,
+                 str("%s %s", subject, phrase_text(explain, answer_phrases[most].counted, count)));
     }
+    return IF(parts.count, "%s.", strs_join(parts, kinds > PER_SENTENCE ? ". " : ", "));
 }
 
 /* ---- why it asked ---- */
@@ -161,63 +165,50 @@ const struct campaign *first_campaign_of_term(const struct explain *explain, uin
 }
 
 /* "1.3 s (randomized between 1 s and 1.9 s)" */
-static void drawn_text(const struct campaign_start *start, struct text *text)
+static const char *drawn_text(const struct campaign_start *start)
 {
-    text_add(text, "%s", short_span(start->drawn * start->unit_ns).text);
-    if (start->drawn >= start->low && start->drawn <= start->high && start->low < start->high)
-        text_add(text, " (randomized between %s and %s)",
-                 short_span(start->low * start->unit_ns).text,
-                 short_span(start->high * start->unit_ns).text);
+    bool is_random =
+        start->drawn >= start->low && start->drawn <= start->high && start->low < start->high;
+    return JOIN(" ", str_span(start->drawn * start->unit_ns),
+                IF(is_random, "(randomized between %s and %s)",
+                   str_span(start->low * start->unit_ns), str_span(start->high * start->unit_ns)));
 }
 
-/* Since when the timer had run: what set it going. */
-static void restart_text(const struct explain *explain, uint32_t campaign, struct text *text)
+/* Since when the timer had run: what set it going. The words follow the node's name. */
+static const char *restart_text(const struct explain *explain, uint32_t campaign)
 {
     const struct campaign_start *start = &explain->watch->starts[campaign];
     const struct restart *restart = &start->restart;
-    struct short_text since = short_at(restart->at_ns);
-    const char *at = since.text;
-    text_add(text, " %s", name_of(explain, explain->page.campaigns[campaign].node));
+    const char *at = str_at(restart->at_ns);
     switch (restart->how) {
     case RESTART_STARTED:
-        text_add(text, " had not heard from a leader since it started at %s.", at);
-        return;
+        return str("had not heard from a leader since it started at %s.", at);
     case RESTART_HEARD:
-        text_add(text,
-                 start->fetch_timeout ? " had fetched nothing from %s since %s."
-                                      : " had last heard from %s at %s.",
-                 name_of(explain, restart->who), at);
-        return;
+        return str(start->fetch_timeout ? "had fetched nothing from %s since %s."
+                                        : "had last heard from %s at %s.",
+                   name_of(explain, restart->who), at);
     case RESTART_VOTED:
-        text_add(text, " had voted for %s at %s and had not heard from a leader since.",
-                 name_of(explain, restart->who), at);
-        return;
+        return str("had voted for %s at %s and had not heard from a leader since.",
+                   name_of(explain, restart->who), at);
     case RESTART_TERM:
-        text_add_translated(text, explain->page.scenario,
-                            " had entered a new term at %s and had not heard from a leader since.",
-                            at);
-        return;
+        return translated(
+            explain, "had entered a new term at %s and had not heard from a leader since.", at);
     case RESTART_STEPPED_DOWN:
-        text_add(text,
-                 " had stepped down as leader at %s and had not heard from a new leader since.",
-                 at);
-        return;
+        return str("had stepped down as leader at %s and had not heard from a new leader since.",
+                   at);
     case RESTART_CAMPAIGN:
-        text_add(text, " had started its previous campaign at %s.", at);
-        return;
+        return str("had started its previous campaign at %s.", at);
     }
+    return "";
 }
 
 /* The line of the scenario that made the node campaign. */
-static void forced_text(const struct explain *explain, const struct campaign *campaign,
-                        struct text *text)
+static const char *forced_text(const struct explain *explain, const struct campaign *campaign)
 {
     const struct fault_query query = {.during = timespan_at(campaign->at_ns),
                                       .node = campaign->node,
                                       .effects = EFFECT(FORCES_CAMPAIGN)};
-    const struct deed *deed = fault_next(explain->cluster, &query, NULL);
-    if (deed)
-        scenario_line_text(explain, deed->item + 1, text);
+    return scenario_line_text(explain, fault_next(explain->cluster, &query, NULL));
 }
 
 /* The longest fault of the node that campaigns, from a time up to the campaign. */
@@ -237,12 +228,12 @@ bool is_forced(const struct campaign *campaign)
     return campaign->trigger == TRIGGER_FORCED || campaign->trigger == TRIGGER_TRANSFER;
 }
 
-void separating_fault_text(const struct explain *explain, uint32_t at, struct text *text)
+const char *separating_fault_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign_start *start = &explain->watch->starts[at];
     const struct campaign *campaign = &explain->page.campaigns[at];
     if (!start->leader || is_forced(campaign))
-        return;
+        return "";
     const uint64_t votes = RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(PREVOTE) |
                            RAFT_MSG_BIT(PREVOTE_REPLY);
     /* Over TCP, and where followers fetch, the way to the leader is needed too. */
@@ -255,12 +246,9 @@ void separating_fault_text(const struct explain *explain, uint32_t at, struct te
                                       .kinds = raft_peer_message_mask() & ~votes};
     const struct deed *deed =
         longest_fault(explain, query, (campaign->at_ns - start->restart.at_ns) / 2);
-    if (!deed || is_fault_already_named(explain, deed))
-        return;
-    text_add(text, " Traffic between %s and %s was affected by ", name_of(explain, campaign->node),
-             name_of(explain, start->leader));
-    fault_phrase_text(explain, deed, text);
-    text_add(text, ".");
+    return IF(deed && !is_fault_already_named(explain, deed),
+              "Traffic between %s and %s was affected by %s.", name_of(explain, campaign->node),
+              name_of(explain, start->leader), fault_phrase_text(explain, deed));
 }
 
 bool timer_expired_on_schedule(const struct explain *explain, uint32_t at)
@@ -275,38 +263,33 @@ bool timer_expired_on_schedule(const struct explain *explain, uint32_t at)
 }
 
 /* Why the timer ran for longer or shorter than was drawn; nothing if that is not known. */
-static void deviation_text(const struct explain *explain, uint32_t at, struct text *text)
+static const char *deviation_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign_start *start = &explain->watch->starts[at];
     const char *node = name_of(explain, explain->page.campaigns[at].node);
-    const struct deed *deed = NULL;
     if (start->blocked_to_ns > start->restart.at_ns) {
-        text_add(text, " %s had been blocked from %s", node, short_at(start->blocked_from_ns).text);
-        text_add(text, " to %s",
-                 short_at(min_u64(start->blocked_to_ns, explain->page.campaigns[at].at_ns)).text);
-        deed = fault_of_candidate(explain, at, start->blocked_from_ns, 0,
-                                  EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES);
-    } else if (timer_expired_on_schedule(explain, at)) {
-        return;
-    } else if (start->skipped) {
-        text_add(text,
-                 " After starting up, %s had shortened that timeout by %" PRIu64
-                 " ticks (skip_first_ticks)",
-                 node, start->skipped);
-    } else if ((deed = fault_of_candidate(explain, at, start->restart.at_ns, 0,
-                                          EFFECT(CHANGES_CLOCK)))) {
-        text_add(text, " %s's clock was wrong", node);
-    } else {
-        return;
+        const struct deed *deed =
+            fault_of_candidate(explain, at, start->blocked_from_ns, 0,
+                               EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES);
+        return str("%s had been blocked from %s to %s%s.", node, str_at(start->blocked_from_ns),
+                   str_at(min_u64(start->blocked_to_ns, explain->page.campaigns[at].at_ns)),
+                   because_of_fault_text(explain, deed));
     }
-    because_of_fault_text(explain, deed, text);
-    text_add(text, ".");
+    if (timer_expired_on_schedule(explain, at))
+        return "";
+    if (start->skipped)
+        return str("After starting up, %s had shortened that timeout by %" PRIu64
+                   " ticks (skip_first_ticks).",
+                   node, start->skipped);
+    const struct deed *deed =
+        fault_of_candidate(explain, at, start->restart.at_ns, 0, EFFECT(CHANGES_CLOCK));
+    return IF(deed, "%s's clock was wrong%s.", node, because_of_fault_text(explain, deed));
 }
 
-void timer_duration_text(const struct explain *explain, uint32_t at, struct text *text)
+const char *timer_duration_text(const struct explain *explain, uint32_t at)
 {
-    restart_text(explain, at, text);
-    deviation_text(explain, at, text);
+    return JOIN(" ", name_of(explain, explain->page.campaigns[at].node), restart_text(explain, at),
+                deviation_text(explain, at));
 }
 
 uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t at)
@@ -318,66 +301,51 @@ uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t at)
     return at;
 }
 
-void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
+const char *timeout_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];
     const char *node = name_of(explain, campaign->node);
-    if (campaign->trigger == TRIGGER_FORCED) {
-        text_add(text, "The scenario forced %s to campaign at %s", node,
-                 short_at(campaign->at_ns).text);
-        forced_text(explain, campaign, text);
-        text_add(text, ".");
-        return;
-    }
-    if (campaign->trigger == TRIGGER_TRANSFER) {
-        text_add(text, "%s campaigned at %s because the leader %s.", node,
-                 short_at(campaign->at_ns).text,
-                 scenario_is_kraft(explain->page.scenario) ? "had announced its resignation"
-                                                           : "was transferring leadership to it");
-        return;
-    }
-    struct text deviation = {0};
-    deviation_text(explain, at, &deviation);
-    text_add(text, "%s reached its %s at %s", node, timeout_name(start),
-             short_at(campaign->at_ns).text);
-    if (deviation.count || timer_expired_on_schedule(explain, at) || start->polled) {
-        text_add(text, ". That timeout was ");
-        drawn_text(start, text);
-    }
-    text_add(text, ".");
-    timer_duration_text(explain, at, text);
-    if (start->polled && !deviation.count && !timer_expired_on_schedule(explain, at))
-        text_add(text, " This timer fires periodically, and heartbeats do not reset it.");
-    text_close(&deviation);
+    if (campaign->trigger == TRIGGER_FORCED)
+        return str("The scenario forced %s to campaign at %s%s.", node, str_at(campaign->at_ns),
+                   forced_text(explain, campaign));
+    if (campaign->trigger == TRIGGER_TRANSFER)
+        return str("%s campaigned at %s because the leader %s.", node, str_at(campaign->at_ns),
+                   scenario_is_kraft(explain->page.scenario) ? "had announced its resignation"
+                                                             : "was transferring leadership to it");
+    bool is_explained = *deviation_text(explain, at) || timer_expired_on_schedule(explain, at);
+    return SENTENCES(
+        str("%s reached its %s at %s.", node, timeout_name(start), str_at(campaign->at_ns)),
+        IF(is_explained || start->polled, "That timeout was %s.", drawn_text(start)),
+        timer_duration_text(explain, at),
+        IF(start->polled && !is_explained,
+           "This timer fires periodically, and heartbeats do not reset it."));
 }
 
 /* ---- what came of it ---- */
 
 /* The facts behind the refusals of `group`, which are the same for all of them. */
-static void reason_text(const struct explain *explain, uint32_t at,
-                        const struct watched_vote *ballot, const struct raft_set *group,
-                        struct text *text)
+static const char *reason_text(const struct explain *explain, uint32_t at,
+                               const struct watched_vote *ballot, const struct raft_set *group)
 {
     const struct campaign_start *start = &explain->watch->starts[at];
     enum request_outcome answer = vote_request_outcome(&explain->page.campaigns[at], ballot);
     bool alone = raft_set_count(group) == 1;
     if (answer == ANSWER_VOTED)
-        text_add(text, " for %s",
-                 alone && ballot->a == ballot->voter ? "itself"
-                                                     : name_of(explain, (uint32_t)ballot->a));
-    else if (answer == ANSWER_LOG)
-        text_add_translated(
-            text, explain->page.scenario,
-            " (index %" PRIu64 ", term %" PRIu64 ") than %s (index %" PRIu64 ", term %" PRIu64 ")",
-            ballot->b, ballot->a, name_of(explain, explain->page.campaigns[at].node),
-            start->log_last, start->log_term);
-    else if ((answer == ANSWER_LEASE || answer == ANSWER_LEADER) && ballot->a)
-        text_add(text, " %s", name_of(explain, (uint32_t)ballot->a));
-    else if (answer == ANSWER_STALE && ballot->a)
-        text_add(text, " (%" PRIu64 ")", ballot->a);
-    if (answer == ANSWER_LEASE && alone && ballot->b != NONE_NS)
-        text_add(text, " (at %s)", short_at(ballot->b).text);
+        return str("for %s", alone && ballot->a == ballot->voter
+                                 ? "itself"
+                                 : name_of(explain, (uint32_t)ballot->a));
+    if (answer == ANSWER_LOG)
+        return translated(explain,
+                          "(index %" PRIu64 ", term %" PRIu64 ") than %s (index %" PRIu64
+                          ", term %" PRIu64 ")",
+                          ballot->b, ballot->a, name_of(explain, explain->page.campaigns[at].node),
+                          start->log_last, start->log_term);
+    if (answer == ANSWER_LEASE || answer == ANSWER_LEADER)
+        return JOIN(" ", ballot->a ? name_of(explain, (uint32_t)ballot->a) : "",
+                    IF(answer == ANSWER_LEASE && alone && ballot->b != NONE_NS, "(at %s)",
+                       str_at(ballot->b)));
+    return IF(answer == ANSWER_STALE && ballot->a, "(%" PRIu64 ")", ballot->a);
 }
 
 /* Was the voter itself the leader for whose sake it refused? */
@@ -387,8 +355,8 @@ static bool leads_itself(enum request_outcome answer, const struct watched_vote 
 }
 
 /* "n3 and n5 had voted for n3" */
-static void group_text(const struct explain *explain, uint32_t at, const struct watched_vote *first,
-                       struct raft_set *said, struct text *text)
+static const char *group_text(const struct explain *explain, uint32_t at,
+                              const struct watched_vote *first, struct raft_set *said)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];
@@ -404,30 +372,30 @@ static void group_text(const struct explain *explain, uint32_t at, const struct 
         raft_set_add(&group, ballot->voter);
         raft_set_add(said, ballot->voter);
     }
-    text_add(text, " ");
-    names_text(explain, &group, text);
-    if (leads_itself(answer, first)) {
-        text_add(text, " was still the leader.");
-        return;
-    }
-    phrase_text(explain, answer_phrases[answer].words, raft_set_count(&group), text);
-    reason_text(explain, at, first, &group, text);
-    text_add(text, ".");
-    if (answer != ANSWER_CUT && answer != ANSWER_DOWN)
-        delayed_vote_text(explain, at, first, text);
+    if (leads_itself(answer, first))
+        return str("%s was still the leader.", names_text(explain, &group));
+    const char *refusal =
+        JOIN(" ", names_text(explain, &group),
+             phrase_text(explain, answer_phrases[answer].words, raft_set_count(&group)),
+             reason_text(explain, at, first, &group));
+    return SENTENCES(str("%s.", refusal), answer != ANSWER_CUT && answer != ANSWER_DOWN
+                                              ? delayed_vote_text(explain, at, first)
+                                              : "");
 }
 
-static void refusals_text(const struct explain *explain, uint32_t at, struct text *text)
+static const char *refusals_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];
     struct raft_set said = votes_of(explain, at);
+    struct strs sentences = {0};
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         if (!raft_set_has(&said, ballot->voter) &&
             vote_request_outcome(campaign, ballot) != ANSWER_GRANTED)
-            group_text(explain, at, ballot, &said, text);
+            strs_add(&sentences, group_text(explain, at, ballot, &said));
     }
+    return strs_join(sentences, " ");
 }
 
 uint64_t first_commit_ns(const struct explain *explain, const struct episode *episode)
@@ -466,18 +434,17 @@ const char *campaign_failure_words(const struct explain *explain, uint32_t at)
 }
 
 /* Its end, where it did not win. */
-static void failure_text(const struct explain *explain, uint32_t at, struct text *text)
+static const char *failure_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     if (campaign->ended)
-        text_add(
-            text, " The campaign failed at %s because %s.", short_at(campaign->ended_ns).text,
+        return str(
+            "The campaign failed at %s because %s.", str_at(campaign->ended_ns),
             translate_raft_terms(explain->page.scenario, campaign_failure_words(explain, at)).text);
-    else
-        text_add(text, " The campaign was still in progress when the run ended.");
+    return "The campaign was still in progress when the run ended.";
 }
 
-static void votes_text(const struct explain *explain, uint32_t at, struct text *text)
+static const char *votes_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     struct raft_set voters = votes_of(explain, at);
@@ -486,75 +453,59 @@ static void votes_text(const struct explain *explain, uint32_t at, struct text *
      * answer to an earlier pre-vote may stand for its present one. */
     bool is_simple = (count >= needed) == campaign->won;
     if (!is_simple && campaign->won)
-        return;
-    if (campaign->won && campaign->voters == 1) {
-        text_add(text, " and won, as the only voter");
-        return;
-    }
-    if (is_simple)
-        text_add(text, " and %s %u of %u", campaign->won ? "won with" : "got only", count,
-                 campaign->voters);
-    else
-        text_add(text, " and got %s", short_counted(count, "vote").text);
-    if (!count)
-        return;
-    text_add(text, " (");
-    if (count == 1 && raft_set_has(&voters, campaign->node))
-        text_add(text, "its own");
-    else
-        names_text(explain, &voters, text);
-    text_add(text, ")");
+        return "";
+    if (campaign->won && campaign->voters == 1)
+        return "and won, as the only voter";
+    const char *result = is_simple ? str("and %s %u of %u", campaign->won ? "won with" : "got only",
+                                         count, campaign->voters)
+                                   : str("and got %s", str_counted(count, "vote"));
+    bool only_own = count == 1 && raft_set_has(&voters, campaign->node);
+    return JOIN(" ", result,
+                IF(count, "(%s)", only_own ? "its own" : names_text(explain, &voters)));
 }
 
 /* Which timeout brought it here, where nothing else has said so. */
-static void again_text(const struct explain *explain, uint32_t at, struct text *text)
+static const char *again_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     uint32_t episode = campaign->episode;
     bool first = episode != UINT32_MAX && explain->page.episodes[episode].campaign_first == at;
     if (first || is_forced(campaign) || explain->watch->starts[at].after_prevote)
-        return;
+        return "";
     const struct campaign_start *start = &explain->watch->starts[at];
-    if (start->made_up) {
-        text_add(text, ", while catching up on missed ticks,");
-        return;
-    }
-    if (start->backed_off) {
-        text_add(text, ", after a back-off of %s,", short_span(start->drawn).text);
-        return;
-    }
-    text_add(text, ", after a %stimeout of %s,", start->fetch_timeout ? "fetch " : "",
-             short_span(start->drawn * start->unit_ns).text);
+    if (start->made_up)
+        return ", while catching up on missed ticks,";
+    if (start->backed_off)
+        return str(", after a back-off of %s,", str_span(start->drawn));
+    return str(", after a %stimeout of %s,", start->fetch_timeout ? "fetch " : "",
+               str_span(start->drawn * start->unit_ns));
 }
 
 /* What held up the vote that completed the quorum. */
-static void deciding_text(const struct explain *explain, uint32_t at, struct text *text)
+static const char *deciding_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign_start *start = &explain->watch->starts[at];
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
-        if (ballot->heard_ns == explain->page.campaigns[at].ended_ns) {
-            delayed_vote_text(explain, at, ballot, text);
-            return;
-        }
+        if (ballot->heard_ns == explain->page.campaigns[at].ended_ns)
+            return delayed_vote_text(explain, at, ballot);
     }
+    return "";
 }
 
-void campaign_text(const struct explain *explain, uint32_t at, struct text *text)
+const char *campaign_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
-    text_add(text, "At %s", short_at(campaign->at_ns).text);
-    again_text(explain, at, text);
-    text_add(text, " %s asked for %s", name_of(explain, campaign->node),
-             campaign->prevote ? "pre-votes" : "votes");
-    votes_text(explain, at, text);
-    text_add(text, ".");
-    if (campaign->won) {
-        text_add(text, campaign->prevote ? " %s became a candidate." : " %s became leader at %s.",
-                 name_of(explain, campaign->node), short_at(campaign->ended_ns).text);
-        deciding_text(explain, at, text);
-        return;
-    }
-    refusals_text(explain, at, text);
-    failure_text(explain, at, text);
+    const char *request =
+        str("At %s%s %s asked for %s.", str_at(campaign->at_ns), again_text(explain, at),
+            name_of(explain, campaign->node),
+            JOIN(" ", campaign->prevote ? "pre-votes" : "votes", votes_text(explain, at)));
+    if (!campaign->won)
+        return SENTENCES(request, refusals_text(explain, at), failure_text(explain, at));
+    return SENTENCES(request,
+                     campaign->prevote
+                         ? str("%s became a candidate.", name_of(explain, campaign->node))
+                         : str("%s became leader at %s.", name_of(explain, campaign->node),
+                               str_at(campaign->ended_ns)),
+                     deciding_text(explain, at));
 }

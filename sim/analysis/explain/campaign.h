@@ -68,9 +68,9 @@ const char *answer_name(enum request_outcome answer);
 struct raft_set votes_of(const struct explain *explain, uint32_t campaign);
 /* Adds the outcomes of the campaign's vote requests to the counts in `answers`. */
 void answers_add(const struct explain *explain, uint32_t campaign, struct answers *answers);
-/* Appends a sentence that says how many vote requests had each outcome, such as " Of the 87
+/* Returns a sentence that says how many vote requests had each outcome, such as "Of the 87
  * requests, 83 were lost on a broken link, and 4 were granted." */
-void answers_text(const struct explain *explain, const struct answers *answers, struct text *text);
+const char *answers_text(const struct explain *explain, const struct answers *answers);
 
 /* Returns the campaign that started the term, or NULL. */
 const struct campaign *first_campaign_of_term(const struct explain *explain, uint64_t term);
@@ -83,22 +83,22 @@ const char *campaign_failure_words(const struct explain *explain, uint32_t campa
 /* Returns true if the scenario or a leadership transfer started the campaign, not a timeout. */
 bool is_forced(const struct campaign *campaign);
 /* Describes which timeout expired, and when the candidate last heard from the leader. */
-void timeout_text(const struct explain *explain, uint32_t campaign, struct text *text);
+const char *timeout_text(const struct explain *explain, uint32_t campaign);
 /* Describes when the candidate's election timer started, and why it ran longer or shorter than the
  * randomly chosen timeout. */
-void timer_duration_text(const struct explain *explain, uint32_t campaign, struct text *text);
+const char *timer_duration_text(const struct explain *explain, uint32_t campaign);
 /* Returns true if a timeout started the campaign, and the timer expired neither earlier nor later
  * than its randomly chosen duration. */
 bool timer_expired_on_schedule(const struct explain *explain, uint32_t campaign);
 /* One election timeout can start several campaigns in a row, such as a pre-vote and then a vote.
  * Returns the index of the first campaign in the series that `campaign` belongs to. */
 uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t campaign);
-/* Appends an explanation and returns true if KRaft's vote was split in this outage because two
- * fetch timeouts expired together. Otherwise appends nothing and returns false. */
-bool split_vote_text(const struct explain *explain, uint32_t outage_index, struct text *text);
+/* Returns an explanation if KRaft's vote was split in this outage because two fetch timeouts
+ * expired together. */
+const char *split_vote_text(const struct explain *explain, uint32_t outage_index);
 /* Describes the votes that a campaign got and missed, and how it ended. */
-void campaign_text(const struct explain *explain, uint32_t campaign, struct text *text);
-/* Adds a sentence about the link fault that separated the candidate from its leader. */
-void separating_fault_text(const struct explain *explain, uint32_t campaign, struct text *text);
+const char *campaign_text(const struct explain *explain, uint32_t campaign);
+/* Returns a sentence about the link fault that separated the candidate from its leader. */
+const char *separating_fault_text(const struct explain *explain, uint32_t campaign);
 
 #endif

@@ -4,7 +4,6 @@
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/cluster/sets.h"
-#include "sim/scenario/epochs.h"
 #include "sim/show/ending.h"
 
 /* Returns the fault that delayed a disk write, or NULL. Searches at the time when the write began,
@@ -41,12 +40,10 @@ const struct deed *fault_causing_outage(const struct explain *explain, const str
     return found;
 }
 
-void outage_fault_text(const struct explain *explain, const struct episode *outage,
-                       struct text *text)
+/* Returns true if cause_text already describes the fault, as "n1 crashed" describes a crash. */
+static bool is_fault_evident(const struct explain *explain, const struct episode *outage,
+                             const struct deed *fault)
 {
-    const struct deed *fault = fault_causing_outage(explain, outage);
-    if (!fault)
-        return;
     uint64_t evident = outage->cause == CAUSE_REMOVAL ? EFFECT(REMOVES_MEMBER)
                                                       : EFFECTS_ENDING_PROCESS | EFFECT(PAUSES);
     uint32_t subject = outage->cause == CAUSE_QUORUM ? outage->by : outage->lost;
@@ -54,11 +51,19 @@ void outage_fault_text(const struct explain *explain, const struct episode *outa
         evident = EFFECT(TRANSFERS);
         subject = explain->watch->lost_leaders[outage - explain->page.episodes].transferee;
     }
-    if (!outage->awaited && action_does(fault->action, evident) &&
-        raft_set_count(&fault->hit) == 1 && raft_set_has(&fault->hit, subject))
-        cite_fault_line(explain, fault, text);
-    else
-        likely_cause_text(explain, fault, NULL, text);
+    return !outage->awaited && action_does(fault->action, evident) &&
+           raft_set_count(&fault->hit) == 1 && raft_set_has(&fault->hit, subject);
+}
+
+const char *cause_with_fault_text(const struct explain *explain, uint32_t outage_index)
+{
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    const struct deed *fault = fault_causing_outage(explain, outage);
+    const char *cause =
+        str("At %s %s", str_at(outage->begin_ns), cause_text(explain, outage_index));
+    if (!fault || is_fault_evident(explain, outage, fault))
+        return str("%s%s.", cause, scenario_line_text(explain, fault));
+    return SENTENCES(str("%s.", cause), likely_cause_text(explain, fault, NULL));
 }
 
 /* Returns how long the write blocked the leader. An unfinished write counts up to the end of the
@@ -76,31 +81,26 @@ static bool fault_has_any_effect(const struct deed *fault, uint64_t effects)
     return fault && action_does(fault->action, effects);
 }
 
-/* Appends a clause that says how a slow or hung disk write stopped the leader from working. */
-static void append_slow_write_cause(const struct explain *explain, const struct episode *outage,
-                                    const struct lost_leader *former, struct text *text)
+/* Returns a clause that says how a slow or hung disk write stopped the leader from working. */
+static const char *slow_write_cause_text(const struct explain *explain,
+                                         const struct episode *outage,
+                                         const struct lost_leader *former)
 {
     uint64_t usual_ns = distribution_median(&explain->page.scenario->fsync) *
                         syncs_of_entries(&explain->cluster->nodes[outage->lost]->host);
     const char *lost = name_of(explain, outage->lost);
-    if (former->leads && raft_set_count(&former->hung) > 1) {
-        text_add(text, "disk writes on ");
-        names_text(explain, &former->hung, text);
-        text_add(text, " hung, so %s could not commit", lost);
-        return;
-    }
-    if (former->write_from_ns == NONE_NS) {
-        text_add(text, "%s was blocked by its disk", lost);
-        return;
-    }
-    text_add(text, "a disk write on %s %s %s", lost,
-             former->write_to_ns == NONE_NS ? "hung for at least"
-             : former->write_lost           ? "hung for"
-                                            : "took",
-             short_span(write_duration_ns(explain, former)).text);
-    if (usual_ns)
-        text_add(text, " (normally %s)", short_span(usual_ns).text);
-    text_add(text, former->leads ? " and stalled all commits" : " and blocked the node");
+    if (former->leads && raft_set_count(&former->hung) > 1)
+        return str("disk writes on %s hung, so %s could not commit",
+                   names_text(explain, &former->hung), lost);
+    if (former->write_from_ns == NONE_NS)
+        return str("%s was blocked by its disk", lost);
+    const char *verb = former->write_to_ns == NONE_NS ? "hung for at least"
+                       : former->write_lost           ? "hung for"
+                                                      : "took";
+    return str("a disk write on %s %s %s%s and %s", lost, verb,
+               str_span(write_duration_ns(explain, former)),
+               IF(usual_ns, " (normally %s)", str_span(usual_ns)),
+               former->leads ? "stalled all commits" : "blocked the node");
 }
 
 /* Counts the trace events of one kind during the outage. Only events still in the ring buffer are
@@ -117,9 +117,10 @@ static uint32_t count_events_in_outage(const struct explain *explain, const stru
     return count;
 }
 
-/* Appends a clause such as "n1 transferred leadership to n2". */
-static void append_leadership_transfer(const struct explain *explain, const struct episode *outage,
-                                       const struct lost_leader *former, struct text *text)
+/* Returns a clause such as "n1 transferred leadership to n2". */
+static const char *leadership_transfer_text(const struct explain *explain,
+                                            const struct episode *outage,
+                                            const struct lost_leader *former)
 {
     const char *lost = name_of(explain, outage->lost),
                *transferee = name_of(explain, former->transferee);
@@ -128,18 +129,16 @@ static void append_leadership_transfer(const struct explain *explain, const stru
             ? "was shut down and "
             : "";
     if (former->transferee && scenario_is_kraft(explain->page.scenario))
-        text_add(text, "%s %sresigned, naming %s as its preferred successor", lost, stop,
-                 transferee);
-    else if (!former->transferee)
-        text_add(text, "%s %stransferred its leadership", lost, stop);
-    else if (outage->outcome == OUTCOME_ELECTED && outage->leader == former->transferee)
-        text_add(text, "%s %stransferred leadership to %s", lost, stop, transferee);
-    else
-        text_add(text, "%s %sbegan to transfer leadership to %s, and accepted no commands %s", lost,
-                 stop, transferee,
-                 count_events_in_outage(explain, outage, RECORD_TRANSFER_ABORTED)
-                     ? "until it aborted the transfer"
-                     : "in the meantime");
+        return str("%s %sresigned, naming %s as its preferred successor", lost, stop, transferee);
+    if (!former->transferee)
+        return str("%s %stransferred its leadership", lost, stop);
+    if (outage->outcome == OUTCOME_ELECTED && outage->leader == former->transferee)
+        return str("%s %stransferred leadership to %s", lost, stop, transferee);
+    return str("%s %sbegan to transfer leadership to %s, and accepted no commands %s", lost, stop,
+               transferee,
+               count_events_in_outage(explain, outage, RECORD_TRANSFER_ABORTED)
+                   ? "until it aborted the transfer"
+                   : "in the meantime");
 }
 
 /* Returns the fault that dropped the lost message, or NULL. */
@@ -204,27 +203,23 @@ static const struct deed *obstacle_to_transfer(const struct explain *explain,
     return certain ? certain : fault_find(cluster, query);
 }
 
-void failed_transfer_text(const struct explain *explain, uint32_t outage_index, struct text *text)
+const char *failed_transfer_text(const struct explain *explain, uint32_t outage_index)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
     if (outage->cause != CAUSE_TRANSFER)
-        return;
+        return "";
     uint32_t transferee = explain->watch->lost_leaders[outage_index].transferee;
     if (!transferee || outage->leader == transferee)
-        return;
+        return "";
     const struct deed *fault = obstacle_to_transfer(explain, outage, transferee);
-    if (fault) {
-        text_add(text, " %s could not take over because of ", name_of(explain, transferee));
-        fault_phrase_text(explain, fault, text);
-        text_add(text, ".");
-    }
     uint32_t dropped = count_events_in_outage(explain, outage, RECORD_PROPOSAL_DROPPED);
-    if (dropped)
-        text_add(text, " %s %s dropped.", short_count(dropped).text,
-                 dropped == 1 ? "command was" : "commands were");
+    return SENTENCES(IF(fault, "%s could not take over because of %s.",
+                        name_of(explain, transferee), fault_phrase_text(explain, fault)),
+                     IF(dropped, "%s %s dropped.", str_count(dropped),
+                        dropped == 1 ? "command was" : "commands were"));
 }
 
-void host_bugs_text(const struct explain *explain, uint32_t node, struct text *text)
+const char *host_bugs_text(const struct explain *explain, uint32_t node)
 {
     static const char *const helps[] = {
 #define X(id, key, help) help,
@@ -232,10 +227,12 @@ void host_bugs_text(const struct explain *explain, uint32_t node, struct text *t
 #undef X
     };
     uint32_t bugs = explain->page.scenario->nodes[node].host.faults;
+    struct strs sentences = {0};
     for (enum host_fault bug = 0; bug < HOST_FAULT_COUNT; bug++)
         if (bugs >> bug & 1)
-            text_add(text, " The application has the simulated bug `%s` (%s).", host_fault_key(bug),
-                     helps[bug]);
+            strs_add(&sentences, str("The application has the simulated bug `%s` (%s).",
+                                     host_fault_key(bug), helps[bug]));
+    return strs_join(sentences, " ");
 }
 
 /* Returns a phrase for how the leader stalled, such as "stopped committing". */
@@ -266,35 +263,34 @@ static const char *follower_failure_phrase(const struct episode *outage,
     return former->by_held ? "stopped responding" : "could not write to its disk";
 }
 
-/* Adds a clause such as "n1 lost its quorum when n2 crashed". */
-static void append_quorum_loss_cause(const struct explain *explain, const struct episode *outage,
-                                     const struct lost_leader *former, struct text *text)
+/* Returns a clause such as "n1 lost its quorum when n2 crashed". */
+static const char *quorum_loss_cause_text(const struct explain *explain,
+                                          const struct episode *outage,
+                                          const struct lost_leader *former)
 {
     const struct deed *fault = fault_causing_outage(explain, outage);
-    text_add(text, "%s %s", name_of(explain, outage->lost),
-             outage->awaited ? stalled_leader_phrase(outage) : "lost its quorum");
-    if (fault_has_any_effect(fault, EFFECTS_ON_MEMBERS))
-        text_add(text, " when the membership changed");
-    else if (outage->by)
-        text_add(text, " when %s %s", name_of(explain, outage->by),
-                 follower_failure_phrase(outage, former, fault));
+    const char *when = fault_has_any_effect(fault, EFFECTS_ON_MEMBERS)
+                           ? "when the membership changed"
+                           : IF(outage->by, "when %s %s", name_of(explain, outage->by),
+                                follower_failure_phrase(outage, former, fault));
+    return JOIN(" ", name_of(explain, outage->lost),
+                outage->awaited ? stalled_leader_phrase(outage) : "lost its quorum", when);
 }
 
-/* Appends a clause that says why the leader's process ended, such as "n1 crashed". */
-static void append_why_leader_went_down(const struct explain *explain, const struct episode *outage,
-                                        struct text *text)
+/* Returns a clause that says why the leader's process ended, such as "n1 crashed". */
+static const char *why_leader_went_down_text(const struct explain *explain,
+                                             const struct episode *outage)
 {
     const char *lost = name_of(explain, outage->lost);
     const struct deed *fault = fault_causing_outage(explain, outage);
     if (fault_has_any_effect(fault, EFFECT(FAILS_WRITES)))
-        text_add(text, "%s stopped when a disk write failed", lost);
-    else if (outage->cause == CAUSE_REMOVAL)
-        text_add(text, "%s was removed and exited", lost);
-    else
-        text_add(text, "%s %s", lost, ending_words(how_fault_ends_process(fault))->past);
+        return str("%s stopped when a disk write failed", lost);
+    if (outage->cause == CAUSE_REMOVAL)
+        return str("%s was removed and exited", lost);
+    return str("%s %s", lost, ending_words(how_fault_ends_process(fault))->past);
 }
 
-void wiped_disks_text(const struct explain *explain, uint32_t outage_index, struct text *text)
+const char *wiped_disks_text(const struct explain *explain, uint32_t outage_index)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
     const struct fault_query query = {
@@ -307,25 +303,22 @@ void wiped_disks_text(const struct explain *explain, uint32_t outage_index, stru
         if (!action_destroys(fault->action))
             set_add_all(&wiped, &fault->hit);
     set_remove_all(&spared, &wiped);
-    if (raft_set_count(&wiped) < 2)
-        return;
-    text_add(text, " The disks of ");
-    names_text(explain, &wiped, text);
-    text_add(text, " were wiped%s.", set_empty(&spared) ? ", so no voter kept its log" : "");
+    return IF(raft_set_count(&wiped) >= 2, "The disks of %s were wiped%s.",
+              names_text(explain, &wiped), IF(set_empty(&spared), ", so no voter kept its log"));
 }
 
-/* Appends a clause about a leader that stalled, such as "n1 stopped committing". */
-static void append_how_leader_stalled(const struct explain *explain, const struct episode *outage,
-                                      const struct lost_leader *former, struct text *text)
+/* Returns a clause about a leader that stalled, such as "n1 stopped committing". */
+static const char *how_leader_stalled_text(const struct explain *explain,
+                                           const struct episode *outage,
+                                           const struct lost_leader *former)
 {
     const char *lost = name_of(explain, outage->lost);
     if (!former->up)
-        text_add(text, "%s began to wait for a quorum, and later went down", lost);
-    else
-        text_add(text, "%s %s%s", lost, stalled_leader_phrase(outage),
-                 outage->awaited == AWAITED_COMMIT && former->leads
-                     ? " although it was still the leader"
-                     : "");
+        return str("%s began to wait for a quorum, and later went down", lost);
+    return str("%s %s%s", lost, stalled_leader_phrase(outage),
+               outage->awaited == AWAITED_COMMIT && former->leads
+                   ? " although it was still the leader"
+                   : "");
 }
 
 /* Returns a phrase such as "stepped down" for a lost leader that was up, and was not stalled
@@ -351,39 +344,33 @@ static const char *leader_failure_phrase(const struct episode *outage,
                                                             : "was deposed";
 }
 
-void cause_text(const struct explain *explain, uint32_t outage_index, struct text *text)
+const char *cause_text(const struct explain *explain, uint32_t outage_index)
 {
     /* Use the leader's observed state, because outage->cause is only a guess at the responsible
      * fault. */
     const struct episode *outage = &explain->page.episodes[outage_index];
-    if (outage->cause == CAUSE_START) {
-        text_add(text, "%s", cause_info(CAUSE_START)->clause);
-        return;
-    }
+    if (outage->cause == CAUSE_START)
+        return cause_info(CAUSE_START)->clause;
     const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
     bool has_working_quorum = former->quorum && !raft_set_count(&former->hung);
     bool writes = former->silent || raft_set_has(&former->hung, outage->lost);
     if (outage->cause == CAUSE_DISK && former->up && writes)
-        append_slow_write_cause(explain, outage, former, text);
-    else if (outage->cause == CAUSE_QUORUM && (outage->awaited || !has_working_quorum))
-        append_quorum_loss_cause(explain, outage, former, text);
-    else if (outage->awaited)
-        append_how_leader_stalled(explain, outage, former, text);
-    else if ((!former->up || (former->quit && !former->silent)) &&
-             outage->noticed_ns > outage->begin_ns)
-        text_add(text, "%s stopped working, and later %s down", name_of(explain, outage->lost),
-                 former->up ? "stepped" : "went");
-    else if (!former->up)
-        append_why_leader_went_down(explain, outage, text);
-    else if (outage->cause == CAUSE_CRASH &&
-             fault_has_any_effect(fault_causing_outage(explain, outage), EFFECT(SHUTS_DOWN)))
-        text_add(text, "%s got SIGTERM and began to leave the cluster",
-                 name_of(explain, outage->lost));
-    else if (outage->cause == CAUSE_TRANSFER)
-        append_leadership_transfer(explain, outage, former, text);
-    else
-        text_add(text, "%s %s", name_of(explain, outage->lost),
-                 leader_failure_phrase(outage, former));
+        return slow_write_cause_text(explain, outage, former);
+    if (outage->cause == CAUSE_QUORUM && (outage->awaited || !has_working_quorum))
+        return quorum_loss_cause_text(explain, outage, former);
+    if (outage->awaited)
+        return how_leader_stalled_text(explain, outage, former);
+    if ((!former->up || (former->quit && !former->silent)) && outage->noticed_ns > outage->begin_ns)
+        return str("%s stopped working, and later %s down", name_of(explain, outage->lost),
+                   former->up ? "stepped" : "went");
+    if (!former->up)
+        return why_leader_went_down_text(explain, outage);
+    if (outage->cause == CAUSE_CRASH &&
+        fault_has_any_effect(fault_causing_outage(explain, outage), EFFECT(SHUTS_DOWN)))
+        return str("%s got SIGTERM and began to leave the cluster", name_of(explain, outage->lost));
+    if (outage->cause == CAUSE_TRANSFER)
+        return leadership_transfer_text(explain, outage, former);
+    return str("%s %s", name_of(explain, outage->lost), leader_failure_phrase(outage, former));
 }
 
 bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t outage_index)
@@ -423,33 +410,30 @@ static uint32_t first_campaign_since_contact(const struct explain *explain, uint
     return first;
 }
 
-void challenger_text(const struct explain *explain, uint32_t outage_index, struct text *text)
+const char *challenger_text(const struct explain *explain, uint32_t outage_index)
 {
     uint32_t deposing = deposing_campaign(explain, outage_index);
     if (deposing == NO_CAMPAIGN || explain->page.episodes[outage_index].awaited)
-        return;
+        return "";
     const struct campaign *campaign = &explain->page.campaigns[deposing];
     uint32_t first = first_campaign_since_contact(explain, deposing);
-    text_add_translated(text, explain->page.scenario, " %s started term %" PRIu64 " at %s",
-                        name_of(explain, campaign->node), campaign->term,
-                        short_at(campaign->at_ns).text);
-    if (is_forced(campaign)) {
-        text_add(text, campaign->trigger == TRIGGER_FORCED
-                           ? " because the scenario forced it to campaign."
-                           : ", as the leader's successor.");
-        return;
-    }
-    if (first != first_campaign_of_timeout(explain, deposing))
-        text_add(text, ", after campaigning since %s",
-                 short_at(explain->page.campaigns[first].at_ns).text);
-    text_add(text, ".");
-    timer_duration_text(explain, first, text);
-    separating_fault_text(explain, first, text);
+    const char *started =
+        translated(explain, "%s started term %" PRIu64 " at %s", name_of(explain, campaign->node),
+                   campaign->term, str_at(campaign->at_ns));
+    if (campaign->trigger == TRIGGER_FORCED)
+        return str("%s because the scenario forced it to campaign.", started);
+    if (is_forced(campaign))
+        return str("%s, as the leader's successor.", started);
+    const char *since =
+        IF(first != first_campaign_of_timeout(explain, deposing), ", after campaigning since %s",
+           str_at(explain->page.campaigns[first].at_ns));
+    const char *timer = timer_duration_text(explain, first);
+    return SENTENCES(str("%s%s.", started, since), timer, separating_fault_text(explain, first));
 }
 
 /* ---- all outages ---- */
 
-void most_frequent_cause_text(const struct explain *explain, struct text *text)
+const char *most_frequent_cause_text(const struct explain *explain)
 {
     enum { MANY = 3 };
     uint32_t counts[CAUSE_COUNT] = {0}, most = CAUSE_START;
@@ -462,16 +446,13 @@ void most_frequent_cause_text(const struct explain *explain, struct text *text)
         longest_ns = held_ns > longest_ns ? held_ns : longest_ns;
     }
     if (counts[most] < MANY)
-        return;
-    if (counts[most] == explain->page.episode_count - 1)
-        text_add(text, "In every outage, ");
-    else
-        text_add(text, "In %s of the outages, ", short_count(counts[most]).text);
-    text_add(text, "%s", most == CAUSE_CRASH ? "the leader " : cause_info(most)->clause);
+        return "";
+    const char *which = counts[most] == explain->page.episode_count - 1
+                            ? "every outage"
+                            : str("%s of the outages", str_count(counts[most]));
     if (most == CAUSE_CRASH)
-        text_add(text, "%s",
-                 describe_how_processes_ended(ways_leader_processes_ended(explain->run)));
-    if (most == CAUSE_DISK)
-        text_add(text, ", for up to %s", short_span(longest_ns).text);
-    text_add(text, ". ");
+        return str("In %s, the leader %s.", which,
+                   describe_how_processes_ended(ways_leader_processes_ended(explain->run)));
+    return str("In %s, %s%s.", which, cause_info(most)->clause,
+               IF(most == CAUSE_DISK, ", for up to %s", str_span(longest_ns)));
 }

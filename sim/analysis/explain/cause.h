@@ -6,32 +6,31 @@
 
 /* ---- why a leader was lost (cause.c) ---- */
 
-/* Adds a clause with the cause of an outage, such as "n1 crashed". It names the disk write,
+/* Returns a clause with the cause of an outage, such as "n1 crashed". It names the disk write,
  * follower or transfer target if one was involved. */
-void cause_text(const struct explain *explain, uint32_t outage_index, struct text *text);
-/* Adds a sentence if several disks were wiped during the outage. */
-void wiped_disks_text(const struct explain *explain, uint32_t outage_index, struct text *text);
+const char *cause_text(const struct explain *explain, uint32_t outage_index);
+/* Returns a sentence if several disks were wiped during the outage. */
+const char *wiped_disks_text(const struct explain *explain, uint32_t outage_index);
 /* Returns true if the leader had stopped working, but its heartbeats kept followers from
  * campaigning. */
 bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t outage_index);
 /* Returns the campaign that started the term that deposed the leader, or NO_CAMPAIGN. */
 uint32_t deposing_campaign(const struct explain *explain, uint32_t outage_index);
 /* Describes which node deposed a working leader, and why that node campaigned. */
-void challenger_text(const struct explain *explain, uint32_t outage_index, struct text *text);
+const char *challenger_text(const struct explain *explain, uint32_t outage_index);
 /* Describes why a leadership transfer failed, and how many commands were dropped. */
-void failed_transfer_text(const struct explain *explain, uint32_t outage_index, struct text *text);
+const char *failed_transfer_text(const struct explain *explain, uint32_t outage_index);
 /* Describes the simulated bugs, if any, in the application that hosts the node's Raft library. */
-void host_bugs_text(const struct explain *explain, uint32_t node, struct text *text);
+const char *host_bugs_text(const struct explain *explain, uint32_t node);
 /* Returns the injected fault or operator action that caused this outage, or NULL. */
 const struct deed *fault_causing_outage(const struct explain *explain,
                                         const struct episode *outage);
-/* Names the injected fault or operator action that caused this outage, if there is one. If the
- * previous sentence has already described that fault, only appends its line number in the
- * scenario. */
-void outage_fault_text(const struct explain *explain, const struct episode *outage,
-                       struct text *text);
-/* Adds a sentence about the most frequent cause of outages, if it occurred three times or more. */
-void most_frequent_cause_text(const struct explain *explain, struct text *text);
+/* Says when and why the outage began, and names the injected fault or operator action that caused
+ * it. If the cause already describes that fault, only cites its line in the scenario. */
+const char *cause_with_fault_text(const struct explain *explain, uint32_t outage_index);
+/* Returns a sentence about the most frequent cause of outages, if it occurred three times or more.
+ */
+const char *most_frequent_cause_text(const struct explain *explain);
 
 /* ---- missed latency expectations (latency.c) ---- */
 
@@ -40,7 +39,7 @@ void most_frequent_cause_text(const struct explain *explain, struct text *text);
 uint32_t find_failed_latency_check(const struct run *run);
 /* Explains the failed latency check run->findings[finding]: gives the leader's round-trip times to
  * the clients and to a quorum. Also names a better placed leader, if there is one. */
-void latency_text(const struct explain *explain, uint32_t finding, struct text *text);
+const char *latency_text(const struct explain *explain, uint32_t finding);
 
 /* ---- too few voters (quorum.c) ---- */
 
@@ -58,8 +57,8 @@ uint64_t quorum_missing_ns(const struct explain *explain, uint32_t outage_index)
 /* Describes a missing quorum, as in "Only n3 could respond. A quorum needs 2 of the voters (n1 and
  * n3)." Also says why the other voters were absent. Gives times if the quorum was missing for only
  * part of the outage. `outage_index` may be NO_EPISODE. */
-void quorum_text(const struct explain *explain, const struct no_quorum *missing,
-                 uint32_t outage_index, struct text *text);
+const char *quorum_text(const struct explain *explain, const struct no_quorum *missing,
+                        uint32_t outage_index);
 /* Returns the run's longest disk write if a voter was blocked by writes, and 0 otherwise. */
 uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_quorum *missing);
 
@@ -78,8 +77,8 @@ bool find_lost_durable_state(const struct explain *explain, struct forgotten *fo
 /* Adds a warning if a voter restarted without its stored entries, although no safety rule has been
  * broken. Returns false if it adds no warning. */
 bool warn_of_lost_entries(const struct explain *explain, struct lines *lines);
-/* Appends which vote or entry a node lost in a restart, and how that affected an election. */
-void lost_durable_state_text(const struct explain *explain, const struct forgotten *forgotten,
-                             struct text *text);
+/* Returns which vote or entry a node lost in a restart, and how that affected an election. */
+const char *lost_durable_state_text(const struct explain *explain,
+                                    const struct forgotten *forgotten);
 
 #endif

@@ -1,7 +1,5 @@
 #include "sim/analysis/explain/connections.h"
 
-#include <string.h>
-
 #include "sim/observe/judge/holdup.h"
 
 enum { WAITS_SHOWN = 4 };
@@ -27,49 +25,46 @@ static uint32_t dialed_node(const struct message_wait *wait)
     return wait->dialer == wait->stall.node ? wait->stall.peer : wait->stall.node;
 }
 
-void delay_phrase_text(const struct explain *explain, const struct message_wait *wait,
-                       struct text *text)
+/* Returns what is known about a packet's delay, to follow the reason for the delay. */
+static const char *packet_delay_detail(const struct explain *explain,
+                                       const struct message_wait *wait)
 {
     const struct record *stall = &wait->stall;
-    if (stall->detail != STALL_NONE) {
-        text_add(text, "was held up for %s%s", wait->end == WAIT_OPEN ? "at least " : "",
-                 short_span(stall->value).text);
-        text_add(text, "%s", stall_reason_text(stall));
-    }
     const struct fault_query receiver_down = {
         .during = timespan_at(wait_sent_ns(wait)), .node = stall->peer, .effects = EFFECT(KILLS)};
-    if (stall->detail == STALL_PACKET && fault_find(explain->cluster, receiver_down))
-        text_add(text, " (%s was down when it was sent)", name_of(explain, stall->peer));
-    else if (stall->detail == STALL_PACKET &&
-             bandwidth_is_limited(explain->cluster, stall->node, stall->peer))
-        text_add(text, " on a link with limited bandwidth");
-    if (stall->detail == STALL_NONE)
-        text_add(text, "was lost at %s", short_at(stall->at_ns).text);
-    else if (wait->end == WAIT_LOST)
-        text_add(text, ". The %s never arrived", message_noun(stall->message).text);
-    if (wait->end != WAIT_LOST && stall->detail != STALL_BACKOFF)
-        return;
-    if (is_dial_failure(wait->failure))
-        text_add(text, ". %s could not dial %s (%s)", name_of(explain, wait->dialer),
-                 name_of(explain, dialed_node(wait)), disconnect_reason_name(wait->failure));
-    else if (wait->failure)
-        text_add(text, " (%s)", disconnect_reason_name(wait->failure));
-    else if (stall->detail == STALL_NONE)
-        text_add(text, " when its connection closed");
+    if (fault_find(explain->cluster, receiver_down))
+        return str(" (%s was down when it was sent)", name_of(explain, stall->peer));
+    return IF(bandwidth_is_limited(explain->cluster, stall->node, stall->peer),
+              " on a link with limited bandwidth");
 }
 
-void delayed_message_text(const struct explain *explain, const struct message_wait *wait,
-                          struct text *text)
+const char *delay_phrase_text(const struct explain *explain, const struct message_wait *wait)
 {
-    if (!wait)
-        return;
-    text_add(text, "%sThe %s that %s sent to %s ", text->count ? " " : "",
-             message_noun(wait->stall.message).text, name_of(explain, wait->stall.node),
-             name_of(explain, wait->stall.peer));
-    if (wait->stall.detail != STALL_NONE)
-        text_add(text, "at %s ", short_at(wait_sent_ns(wait)).text);
-    delay_phrase_text(explain, wait, text);
-    text_add(text, ".");
+    const struct record *stall = &wait->stall;
+    const char *fate =
+        stall->detail == STALL_NONE
+            ? str("was lost at %s", str_at(stall->at_ns))
+            : str("was held up for %s%s%s%s%s", IF(wait->end == WAIT_OPEN, "at least "),
+                  str_span(stall->value), stall_reason_text(stall),
+                  stall->detail == STALL_PACKET ? packet_delay_detail(explain, wait) : "",
+                  IF(wait->end == WAIT_LOST, ". The %s never arrived",
+                     message_noun(stall->message).text));
+    if (wait->end != WAIT_LOST && stall->detail != STALL_BACKOFF)
+        return fate;
+    if (is_dial_failure(wait->failure))
+        return str("%s. %s could not dial %s (%s)", fate, name_of(explain, wait->dialer),
+                   name_of(explain, dialed_node(wait)), disconnect_reason_name(wait->failure));
+    if (wait->failure)
+        return str("%s (%s)", fate, disconnect_reason_name(wait->failure));
+    return JOIN(" ", fate, IF(stall->detail == STALL_NONE, "when its connection closed"));
+}
+
+const char *delayed_message_text(const struct explain *explain, const struct message_wait *wait)
+{
+    return IF(wait, "The %s that %s sent to %s %s%s.", message_noun(wait->stall.message).text,
+              name_of(explain, wait->stall.node), name_of(explain, wait->stall.peer),
+              IF(wait->stall.detail != STALL_NONE, "at %s ", str_at(wait_sent_ns(wait))),
+              delay_phrase_text(explain, wait));
 }
 
 const struct message_wait *ignore_delay_if_partitioned(const struct explain *explain,
@@ -132,21 +127,17 @@ const struct message_wait *delay_blocking_vote(const struct explain *explain, ui
     return find_worst_message_delay(&explain->watch->waits, messages);
 }
 
-void delayed_vote_text(const struct explain *explain, uint32_t campaign,
-                       const struct watched_vote *ballot, struct text *text)
+const char *delayed_vote_text(const struct explain *explain, uint32_t campaign,
+                              const struct watched_vote *ballot)
 {
     /* When several messages are stuck on one link, only the oldest is stored. If that message is
      * older than the campaign, describe the stuck link instead of the message. */
     const struct message_wait *wait = delay_blocking_vote(explain, campaign, ballot);
-    if (!wait || wait_sent_ns(wait) >= explain->page.campaigns[campaign].at_ns) {
-        delayed_message_text(explain, wait, text);
-        return;
-    }
-    text_add(text, " Messages from %s to %s had been held up since %s",
-             name_of(explain, wait->stall.node), name_of(explain, wait->stall.peer),
-             short_at(wait_sent_ns(wait)).text);
-    text_add(text, "%s", stall_reason_text(&wait->stall));
-    text_add(text, ".");
+    if (!wait || wait_sent_ns(wait) >= explain->page.campaigns[campaign].at_ns)
+        return delayed_message_text(explain, wait);
+    return str("Messages from %s to %s had been held up since %s%s.",
+               name_of(explain, wait->stall.node), name_of(explain, wait->stall.peer),
+               str_at(wait_sent_ns(wait)), stall_reason_text(&wait->stall));
 }
 
 /* ---- leaders ---- */
@@ -207,7 +198,7 @@ static void add_delay_lines(const struct explain *explain, struct found_delays f
                             struct lines *lines)
 {
     for (uint32_t i = 0; i < found.count; i++)
-        delayed_message_text(explain, found.items[i], lines_add(lines, i ? "" : "held up"));
+        lines_add(lines, i ? "" : "held up", delayed_message_text(explain, found.items[i]));
 }
 
 void add_old_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
@@ -241,40 +232,26 @@ static const struct deed *fault_blocking_dial(const struct explain *explain, uin
     return dialer && dialed ? fault_find(explain->cluster, query) : NULL;
 }
 
-/* Appends the nodes' names, or the phrase `all` if the set contains every node. */
-static void append_node_names_or_all(const struct explain *explain, const struct raft_set *nodes,
-                                     const char *all, struct text *text)
-{
-    if (raft_set_count(nodes) == explain->page.scenario->node_count)
-        text_add(text, "%s", all);
-    else
-        names_text(explain, nodes, text);
-}
-
-/* Adds a sentence such as "No node could dial any other node because ...". Returns false if no dial
+/* Returns a sentence such as "No node could dial any other node because ...", or "" if no dial
  * fault explains the wait. */
-static bool append_dial_fault(const struct explain *explain, const struct message_wait *wait,
-                              struct text *text)
+static const char *dial_fault_text(const struct explain *explain, const struct message_wait *wait)
 {
     if (!wait || (wait->stall.detail != STALL_DIAL && !is_dial_failure(wait->failure)))
-        return false;
+        return "";
     const struct deed *fault = fault_blocking_dial(explain, wait->dialer, dialed_node(wait),
                                                    wait_sent_ns(wait), wait->stall.at_ns);
-    if (!fault)
-        return false;
-    bool all = raft_set_count(&fault->from) == explain->page.scenario->node_count;
-    text_add(text, " ");
-    append_node_names_or_all(explain, &fault->from, "No node", text);
-    text_add(text, all ? " could dial " : " could not dial ");
-    append_node_names_or_all(explain, &fault->to, "any other node", text);
-    text_add(text, "%s because %s", fault->both ? ", or vice versa," : "",
-             dial_failure_phrase(fault));
-    scenario_line_text(explain, fault->item + 1, text);
-    text_add(text, ".");
-    return true;
+    uint32_t all = explain->page.scenario->node_count;
+    return IF(fault, "%s dial %s%s because %s%s.",
+              raft_set_count(&fault->from) == all
+                  ? "No node could"
+                  : str("%s could not", names_text(explain, &fault->from)),
+              raft_set_count(&fault->to) == all ? "any other node"
+                                                : names_text(explain, &fault->to),
+              IF(fault->both, ", or vice versa,"), dial_failure_phrase(fault),
+              scenario_line_text(explain, fault));
 }
 
-void connections_summary(const struct explain *explain, uint32_t outage_index, struct text *text)
+const char *connections_summary(const struct explain *explain, uint32_t outage_index)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
     const struct message_wait *vote = NULL, *first = NULL;
@@ -284,8 +261,9 @@ void connections_summary(const struct explain *explain, uint32_t outage_index, s
         for (uint32_t k = 0; k < start->count && !explain->page.campaigns[i].won; k++) {
             const struct message_wait *wait =
                 delay_blocking_vote(explain, i, &explain->watch->ballots[start->first + k]);
-            if (append_dial_fault(explain, wait, text))
-                return;
+            const char *dial = dial_fault_text(explain, wait);
+            if (*dial)
+                return dial;
             vote = longer_wait(vote, ignore_delay_if_partitioned(explain, wait, outage->end_ns));
         }
     }
@@ -293,19 +271,21 @@ void connections_summary(const struct explain *explain, uint32_t outage_index, s
         first = delay_causing_campaign(explain, outage->campaign_first);
     first = first ? first : delays_of_lost_leader(explain, outage_index).items[0];
     first = first ? first : delays_of_new_leader(explain, outage_index).items[0];
-    if (!append_dial_fault(explain, first, text))
-        delayed_message_text(explain, ignore_delay_if_partitioned(explain, first, outage->end_ns),
-                             text);
-    if (!first || (vote && outage->terms > 1 && vote->stall.value > first->stall.value))
-        delayed_message_text(explain, vote, text);
+    const char *cause = dial_fault_text(explain, first);
+    if (!*cause)
+        cause = delayed_message_text(explain,
+                                     ignore_delay_if_partitioned(explain, first, outage->end_ns));
+    bool vote_matters =
+        !first || (vote && outage->terms > 1 && vote->stall.value > first->stall.value);
+    return SENTENCES(cause, vote_matters ? delayed_message_text(explain, vote) : "");
 }
 
 /* ---- connection problems of the whole run, or at one instant ---- */
 
 /* Describes a connection failure, as in "n1 could not dial n2 and n3 (bad certificate), starting at
  * 1.000 s." */
-static void append_connection_failure(const struct explain *explain, const struct record *first,
-                                      struct text *text)
+static const char *connection_failure_text(const struct explain *explain,
+                                           const struct record *first)
 {
     const struct waits *waits = &explain->watch->waits;
     bool dials = is_dial_failure(first->detail);
@@ -314,17 +294,15 @@ static void append_connection_failure(const struct explain *explain, const struc
         if (waits->disconnects[i].node == first->node &&
             waits->disconnects[i].detail == first->detail)
             raft_set_add(&peers, waits->disconnects[i].peer);
-    text_add(text, "%s %s ", name_of(explain, first->node),
-             dials                        ? "could not dial"
-             : raft_set_count(&peers) > 1 ? "lost connections to"
-                                          : "lost a connection to");
-    names_text(explain, &peers, text);
-    text_add(text, " (%s), starting at %s.", record_detail_name(first),
-             short_at(first->at_ns).text);
+    const char *verb = dials                        ? "could not dial"
+                       : raft_set_count(&peers) > 1 ? "lost connections to"
+                                                    : "lost a connection to";
     const struct deed *fault =
         fault_blocking_dial(explain, first->node, first->peer, first->at_ns, first->at_ns);
-    if (dials && fault)
-        likely_cause_text(explain, fault, NULL, text);
+    return SENTENCES(str("%s %s %s (%s), starting at %s.", name_of(explain, first->node), verb,
+                         names_text(explain, &peers), record_detail_name(first),
+                         str_at(first->at_ns)),
+                     dials && fault ? likely_cause_text(explain, fault, NULL) : "");
 }
 
 /* Adds a line for each node and reason for which connections failed, up to WAITS_SHOWN. If `dials`
@@ -342,26 +320,29 @@ static void add_connection_failure_lines(const struct explain *explain, bool dia
             *map_put(&reported, record->node, record->detail, i) != i)
             continue;
         if (count < WAITS_SHOWN)
-            append_connection_failure(explain, record, lines_add(lines, count ? "" : label));
+            lines_add(lines, count ? "" : label, connection_failure_text(explain, record));
         count++;
     }
     if (count > WAITS_SHOWN)
-        text_add(lines_add(lines, ".."), "The list omits %s.",
-                 format_count_of_others(count - WAITS_SHOWN, "failure").text);
+        lines_add(
+            lines, "..",
+            str("The list omits %s.", format_count_of_others(count - WAITS_SHOWN, "failure")));
     map_close(&reported);
 }
 
-void connection_lines(const struct explain *explain, struct lines *lines)
+struct lines connection_lines(const struct explain *explain)
 {
+    struct lines lines = {0};
     const struct waits *waits = &explain->watch->waits;
     const struct message_wait *longest = NULL;
-    add_connection_failure_lines(explain, true, lines);
-    add_connection_failure_lines(explain, false, lines);
+    add_connection_failure_lines(explain, true, &lines);
+    add_connection_failure_lines(explain, false, &lines);
     for (size_t i = 0; i < waits->list_count; i++)
         for (size_t k = 0; k < waits->lists[i].count; k++)
             longest = longer_wait(longest, &waits->lists[i].items[k]);
     if (longest && longest->stall.value > 0)
-        delayed_message_text(explain, longest, lines_add(lines, "longest"));
+        lines_add(&lines, "longest", delayed_message_text(explain, longest));
+    return lines;
 }
 
 void add_current_delay_lines(const struct explain *explain, struct lines *lines)
@@ -376,12 +357,13 @@ void add_current_delay_lines(const struct explain *explain, struct lines *lines)
                                     UINT64_MAX, &wait))
                 continue;
             if (count < LINKS_SHOWN)
-                delayed_message_text(explain, &wait, lines_add(lines, count ? "" : "held up"));
+                lines_add(lines, count ? "" : "held up", delayed_message_text(explain, &wait));
             count++;
         }
     }
     if (count > LINKS_SHOWN)
-        text_add(lines_add(lines, ".."), "Messages are waiting on %s.",
-                 format_count_of_others(count - LINKS_SHOWN, "link").text);
+        lines_add(lines, "..",
+                  str("Messages are waiting on %s.",
+                      format_count_of_others(count - LINKS_SHOWN, "link")));
     add_connection_failure_lines(explain, true, lines);
 }

@@ -31,39 +31,36 @@ static uint64_t coordinator_wait_ns(const struct watch *watch, uint32_t client,
     return total_ns;
 }
 
-/* Ends the current sentence with a full stop. Before that, appends a clause if the offsets
- * partition has only one replica, or needs all of its replicas in sync. */
-static void end_sentence_on_offsets_replicas(const struct explain *explain, uint32_t partition,
-                                             struct text *text)
+/* Returns a clause if the offsets partition has only one replica, or needs all of its replicas in
+ * sync. */
+static const char *offsets_replicas_clause(const struct explain *explain, uint32_t partition)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct metadata_topic *offsets = scenario->offsets;
     if (offsets->replication_factor == 1)
-        text_add(text, ", whose only replica was on %s",
-                 name_of(explain, metadata_replica(&scenario->layout, partition, 0)));
-    else if (offsets->min_insync >= offsets->replication_factor)
-        text_add(text, ", which needs all %u replicas in sync", offsets->replication_factor);
-    text_add(text, ". ");
+        return str(", whose only replica was on %s",
+                   name_of(explain, metadata_replica(&scenario->layout, partition, 0)));
+    return IF(offsets->min_insync >= offsets->replication_factor,
+              ", which needs all %u replicas in sync", offsets->replication_factor);
 }
 
-/* Adds a sentence if the consumer is reading from a deposed leader. Until such a leader learns of
- * its successor, it answers fetches without an error. */
-static void append_client_on_stale_leader(const struct explain *explain,
-                                          const struct consumer_flow *flow, struct text *text)
+/* Returns a sentence if the consumer is reading from a deposed leader. Until such a leader learns
+ * of its successor, it answers fetches without an error. */
+static const char *client_on_stale_leader_text(const struct explain *explain,
+                                               const struct consumer_flow *flow)
 {
     const struct cluster_state *cluster = explain->cluster;
     uint32_t leader = partition_leader(cluster, flow->lag.partition);
-    if (flow->broker && flow->broker != leader && node_runs(cluster, flow->broker) &&
-        broker_replica(cluster, flow->broker, flow->lag.partition)->leads)
-        text_add(text,
-                 "It last read from %s, which still acted as leader although %s had replaced it. ",
-                 name_of(explain, flow->broker), name_of(explain, leader));
+    bool is_stale = flow->broker && flow->broker != leader && node_runs(cluster, flow->broker) &&
+                    broker_replica(cluster, flow->broker, flow->lag.partition)->leads;
+    return IF(is_stale,
+              "It last read from %s, which still acted as leader although %s had replaced it.",
+              name_of(explain, flow->broker), name_of(explain, leader));
 }
 
-/* Describes a period in which a consumer group received nothing. Adds nothing if the coordinator
+/* Describes a period in which a consumer group received nothing. Returns "" if the coordinator
  * was not to blame and producers waited about as long. */
-static void append_group_wait(const struct explain *explain, const struct service_wait *wait,
-                              struct text *text)
+static const char *group_wait_text(const struct explain *explain, const struct service_wait *wait)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct consumer_flow *flow =
@@ -73,43 +70,38 @@ static void append_group_wait(const struct explain *explain, const struct servic
     uint64_t coordinator_ns = coordinator_wait_ns(explain->watch, flow->client, wait);
     if (coordinator_ns < LONG_WAIT_NS &&
         wait_length_ns(wait) < writes.to_ns - writes.from_ns + LONG_WAIT_NS)
-        return;
-    text_add(text, "Group %s received nothing from %s ", plan->group,
-             partition_name(scenario, flow->lag.partition).text);
-    if (wait->first || !flow->served)
-        text_add(text, "until %s. ", wait->open ? "the end" : short_at(wait->to_ns).text);
-    else
-        text_add(text, "between %s and %s. ", short_at(wait->from_ns).text,
-                 wait->open ? "the end" : short_at(wait->to_ns).text);
-    if (wait->open)
-        append_client_on_stale_leader(explain, flow, text);
-    if (coordinator_ns < LONG_WAIT_NS)
-        return;
-    text_add(text, "It waited %s for its coordinator, the leader of %s",
-             short_span(coordinator_ns).text,
-             partition_name(scenario, plan->coordinator_partition).text);
-    end_sentence_on_offsets_replicas(explain, plan->coordinator_partition, text);
+        return "";
+    const char *end = wait->open ? "the end" : str_at(wait->to_ns);
+    const char *when = wait->first || !flow->served
+                           ? str("until %s", end)
+                           : str("between %s and %s", str_at(wait->from_ns), end);
+    return SENTENCES(
+        str("Group %s received nothing from %s %s.", plan->group,
+            partition_name_of(explain, flow->lag.partition), when),
+        wait->open ? client_on_stale_leader_text(explain, flow) : "",
+        IF(coordinator_ns >= LONG_WAIT_NS, "It waited %s for its coordinator, the leader of %s%s.",
+           str_span(coordinator_ns), partition_name_of(explain, plan->coordinator_partition),
+           offsets_replicas_clause(explain, plan->coordinator_partition)));
 }
 
-/* Appends the number of unavailable partitions of the consumer offsets topic at the end of the run,
+/* Gives the number of unavailable partitions of the consumer offsets topic at the end of the run,
  * but only if clients went unserved. An unavailable offsets partition can be harmless: a group
  * without a coordinator keeps reading until a partition leader changes. */
-static void append_offsets_partitions_down(const struct explain *explain, struct text *text)
+static const char *offsets_partitions_down_text(const struct explain *explain)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct metadata_topic *offsets = scenario->offsets;
     uint32_t down = 0;
     for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++)
         down += coordinator_down_since_ns(explain->run->measures, i) != NS_MAX;
-    if (down && harms_have(explain->run->account.harms, HARM_clients_unserved))
-        text_add(text,
-                 "At the end, %u of %u offsets partitions were unavailable. A group's name decides "
-                 "which one it needs. ",
-                 down, offsets->count);
+    return IF(down && harms_have(explain->run->account.harms, HARM_clients_unserved),
+              "At the end, %u of %u offsets partitions were unavailable. A group's name decides "
+              "which one it needs.",
+              down, offsets->count);
 }
 
 /* Names the first group that was cut off from a coordinator for too long. */
-static void append_coordinator_unreachable(const struct explain *explain, struct text *text)
+static const char *coordinator_unreachable_text(const struct explain *explain)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct service *service = measures_service(explain->run->measures);
@@ -124,22 +116,20 @@ static void append_coordinator_unreachable(const struct explain *explain, struct
             coordinator_down_since_ns(explain->run->measures, plan->coordinator_partition) !=
                 NS_MAX)
             continue;
-        text_add(
-            text, "From %s, group %s could not reach its coordinator, the leader of %s, for %s. ",
-            short_at(wait.longest.from_ns).text, plan->group,
-            partition_name(scenario, plan->coordinator_partition).text, short_span(length_ns).text);
-        return;
+        return str("From %s, group %s could not reach its coordinator, the leader of %s, for %s.",
+                   str_at(wait.longest.from_ns), plan->group,
+                   partition_name(scenario, plan->coordinator_partition).text, str_span(length_ns));
     }
+    return "";
 }
 
-void consumers_summary(const struct explain *explain, struct text *text)
+const char *consumers_summary(const struct explain *explain)
 {
     const struct service_wait *wait =
         longest_consumer_wait(measures_service(explain->run->measures));
-    if (wait)
-        append_group_wait(explain, wait, text);
+    const char *group = wait ? group_wait_text(explain, wait) : "";
     if (!explain->page.scenario->offsets)
-        return;
-    append_coordinator_unreachable(explain, text);
-    append_offsets_partitions_down(explain, text);
+        return group;
+    return SENTENCES(group, coordinator_unreachable_text(explain),
+                     offsets_partitions_down_text(explain));
 }

@@ -4,9 +4,9 @@
 
 #include "sim/analysis/explain/words.h"
 
-/* Appends sentences on the longest wait of any consumer, and on unavailable group coordinators.
+/* Returns sentences on the longest wait of any consumer, and on unavailable group coordinators.
  * Says nothing about consumer waits if the longest was just a partition outage: producers waited
- * about as long, and the coordinator was not to blame. Any added text ends with a space. */
-void consumers_summary(const struct explain *explain, struct text *text);
+ * about as long, and the coordinator was not to blame. */
+const char *consumers_summary(const struct explain *explain);
 
 #endif

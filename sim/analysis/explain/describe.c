@@ -9,7 +9,6 @@
 #include "sim/analysis/explain/sections.h"
 #include "sim/analysis/explain/summary.h"
 #include "sim/observe/judge/holdup.h"
-#include "sim/scenario/epochs.h"
 
 /* Returns the context that the explanation functions need, with the outages and campaigns
  * loaded. */
@@ -20,31 +19,32 @@ static struct explain create_explain_context(const struct explained_run *explain
     return explain;
 }
 
-void describe_run(const struct explained_run *explained, struct text *text)
+const char *describe_run(const struct explained_run *explained)
 {
     struct explain explain = create_explain_context(explained);
-    summary_text(&explain, text);
+    return summary_text(&explain);
 }
 
-void describe_episode_cause(const struct explained_run *explained, uint32_t outage_index,
-                            struct text *text)
+const char *describe_episode_cause(const struct explained_run *explained, uint32_t outage_index)
 {
     struct explain explain = create_explain_context(explained);
     if (!outage_index)
-        return;
+        return "";
     const struct lost_leader *former = &explained->watch->lost_leaders[outage_index];
     const struct campaign *first =
         first_campaign_of_term(&explain, former->rival ? former->rival_term : former->term);
-    cause_text(&explain, outage_index, text);
-    if (explain.page.episodes[outage_index].cause == CAUSE_UNPLANNED && !former->leads && first)
-        text_add_translated(text, explain.page.scenario, ": %s campaigned in term %" PRIu64,
-                            name_of(&explain, first->node), first->term);
+    bool was_deposed =
+        explain.page.episodes[outage_index].cause == CAUSE_UNPLANNED && !former->leads && first;
+    return JOIN(": ", cause_text(&explain, outage_index),
+                was_deposed ? translated(&explain, "%s campaigned in term %" PRIu64,
+                                         name_of(&explain, first->node), first->term)
+                            : "");
 }
 
-void describe_campaign(const struct explained_run *explained, uint32_t campaign, struct text *text)
+const char *describe_campaign(const struct explained_run *explained, uint32_t campaign)
 {
     struct explain explain = create_explain_context(explained);
-    campaign_text(&explain, campaign, text);
+    return campaign_text(&explain, campaign);
 }
 
 uint64_t last_leader_contact_ns(const struct explained_run *explained, uint32_t campaign)
@@ -63,23 +63,19 @@ uint64_t last_leader_contact_ns(const struct explained_run *explained, uint32_t 
     return start->heard ? start->heard_ns : start->restart.at_ns;
 }
 
-void describe_delayed_heartbeat(const struct explained_run *explained, uint32_t campaign,
-                                struct text *text)
+const char *describe_delayed_heartbeat(const struct explained_run *explained, uint32_t campaign)
 {
     struct explain explain = create_explain_context(explained);
     const struct message_wait *wait = delay_causing_campaign(&explain, campaign);
-    if (!wait)
-        return;
-    text_add(text, "the %s ", message_noun(wait->stall.message).text);
-    delay_phrase_text(&explain, wait, text);
+    return IF(wait, "the %s %s", message_noun(wait->stall.message).text,
+              delay_phrase_text(&explain, wait));
 }
 
 /* Describes one trace event in a sentence. */
-void describe_run_record(const struct explained_run *explained, const struct record *record,
-                         struct text *text)
+const char *describe_run_record(const struct explained_run *explained, const struct record *record)
 {
     struct explain explain = create_explain_context(explained);
-    trace_event_text(&explain, record, text);
+    return trace_event_text(&explain, record);
 }
 
 size_t find_violation_evidence(const struct explained_run *explained,
@@ -92,41 +88,30 @@ size_t find_violation_evidence(const struct explained_run *explained,
 cJSON *episode_paragraphs(const struct explained_run *explained, uint32_t outage_index)
 {
     struct explain explain = create_explain_context(explained);
-    struct lines lines = {0};
-    episode_lines(&explain, outage_index, &lines);
-    return lines_to_json(&lines);
+    return lines_to_json(episode_lines(&explain, outage_index));
 }
 
 /* Returns the explanation of the broken safety rule as JSON paragraphs. */
 cJSON *violation_paragraphs(const struct explained_run *explained)
 {
     struct explain explain = create_explain_context(explained);
-    struct lines lines = {0};
-    violation_lines(&explain, &lines);
-    return lines_to_json(&lines);
+    return lines_to_json(violation_lines(&explain));
 }
 
 /* Returns the overview of the run's partitions as JSON paragraphs. */
 cJSON *partition_paragraphs(const struct explained_run *explained)
 {
     struct explain explain = create_explain_context(explained);
-    struct lines lines = {0};
-    partition_lines(&explain, &lines);
-    return lines_to_json(&lines);
-}
-
-/* Converts the lines to JSON paragraphs, and appends them to the JSON array `list` as one element.
- * This is a callback for describe_partition_outages. */
-static void append_lines_to_json_list(void *list, const char *title, struct lines *lines)
-{
-    (void)title;
-    cJSON_AddItemToArray(list, lines_to_json(lines));
+    return lines_to_json(partition_lines(&explain));
 }
 
 cJSON *partition_outage_paragraphs(const struct explained_run *explained)
 {
     struct explain explain = create_explain_context(explained);
     cJSON *list = cJSON_CreateArray();
-    describe_partition_outages(&explain, append_lines_to_json_list, list);
+    struct outage_section sections[PARTITION_OUTAGES_SHOWN];
+    uint32_t count = describe_partition_outages(&explain, sections);
+    for (uint32_t i = 0; i < count; i++)
+        cJSON_AddItemToArray(list, lines_to_json(sections[i].lines));
     return list;
 }

@@ -2,13 +2,12 @@
  * so long, and what ended it; and campaigns outside of outages. */
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/sections.h"
-#include "sim/scenario/epochs.h"
+#include "sim/show/grid.h"
 
 enum { TOLD_FIRST = 2, TOLD_ALL = 6 };
 
@@ -25,51 +24,46 @@ static bool had_asked(const struct explain *explain, const struct campaign *camp
     return false;
 }
 
-static void rival_text(const struct explain *explain, const struct episode *episode,
-                       const struct lost_leader *former, struct text *text)
+static const char *rival_text(const struct explain *explain, const struct episode *episode,
+                              const struct lost_leader *former)
 {
     const struct campaign *first = first_campaign_of_term(explain, former->rival_term);
     const char *rival = name_of(explain, former->rival);
+    const char *reason;
     if (first && had_asked(explain, first, former->rival, episode->noticed_ns))
-        text_add_translated(text, explain->page.scenario,
-                            " %s had asked %s for a vote in term %" PRIu64 " at %s, so %s",
+        reason = translated(explain, "%s had asked %s for a vote in term %" PRIu64 " at %s, so %s",
                             name_of(explain, first->node), rival, former->rival_term,
-                            short_at(first->at_ns).text, rival);
+                            str_at(first->at_ns), rival);
     else if (first && first->node == former->rival && first->at_ns <= episode->noticed_ns)
-        text_add_translated(text, explain->page.scenario,
-                            " %s had started term %" PRIu64 " at %s, so it", rival,
-                            former->rival_term, short_at(first->at_ns).text);
+        reason = translated(explain, "%s had started term %" PRIu64 " at %s, so it", rival,
+                            former->rival_term, str_at(first->at_ns));
     else
-        text_add_translated(text, explain->page.scenario, " %s was in term %" PRIu64 ", so it",
-                            rival, former->rival_term);
-    text_add_translated(text, explain->page.scenario,
-                        " no longer accepted the leader of term %" PRIu64 ".", former->led_term);
+        reason =
+            translated(explain, "%s was in term %" PRIu64 ", so it", rival, former->rival_term);
+    return translated(explain, "%s no longer accepted the leader of term %" PRIu64 ".", reason,
+                      former->led_term);
 }
 
-static void deposed_text(const struct explain *explain, const struct episode *episode,
-                         const struct lost_leader *former, struct text *text)
+static const char *deposed_text(const struct explain *explain, const struct episode *episode,
+                                const struct lost_leader *former)
 {
     const struct campaign *first = first_campaign_of_term(explain, former->term);
-    text_add_translated(text, explain->page.scenario, " %s saw the higher term %" PRIu64,
-                        name_of(explain, episode->lost), former->term);
-    if (first && first->node != episode->lost && first->at_ns <= episode->noticed_ns)
-        text_add(text, ", which %s had started,", name_of(explain, first->node));
-    text_add(text, " and stepped down.");
+    bool by_other = first && first->node != episode->lost && first->at_ns <= episode->noticed_ns;
+    return translated(explain, "%s saw the higher term %" PRIu64 "%s and stepped down.",
+                      name_of(explain, episode->lost), former->term,
+                      IF(by_other, ", which %s had started,", name_of(explain, first->node)));
 }
 
 /* etcd's raft: a leader that was removed goes on leading, and takes no commands. */
-static void removed_text(const struct explain *explain, const struct episode *episode,
-                         struct text *text)
+static const char *removed_text(const struct explain *explain, const struct episode *episode)
 {
     const struct host_options *host = &explain->cluster->nodes[episode->lost]->host;
     if (host->exits)
-        text_add(text,
-                 " The removed leader keeps running for %s, and its %s stop the others from "
-                 "campaigning. Transfer leadership before you remove a leader.",
-                 short_duration(host->exit_ns).text, leader_heartbeat_noun(explain));
-    else
-        text_add(text, " Followers do not campaign while the removed leader sends them heartbeats, "
-                       "so stop its process.");
+        return str("The removed leader keeps running for %s, and its %s stop the others from "
+                   "campaigning. Transfer leadership before you remove a leader.",
+                   str_duration(host->exit_ns), leader_heartbeat_noun(explain));
+    return "Followers do not campaign while the removed leader sends them heartbeats, so stop its "
+           "process.";
 }
 
 /* Could a change of the leader's clock have affected its last check of the quorum? A leader may
@@ -85,43 +79,42 @@ static bool clock_was_changed(const struct explain *explain, const struct episod
     return episode->lost && fault_find(explain->cluster, query);
 }
 
-static void lost_leader_text(const struct explain *explain, uint32_t at, struct text *text)
+static const char *lost_leader_text(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     const struct lost_leader *former = &explain->watch->lost_leaders[at];
     if (!former->runs || episode->cause == CAUSE_CRASH ||
         (former->transferee && former->role != RAFT_LEADER))
-        return;
+        return "";
     if (episode->cause == CAUSE_REMOVAL && former->role == RAFT_LEADER) {
         uint64_t timeout_ns = explain->cluster->shortest_timeout_ns;
-        if (former->heard_ns >
-            episode->noticed_ns + timeout_ns / 4) /* it did not step down or exit */
-            removed_text(explain, episode, text);
-        return;
+        /* If it was still heard, it did not step down or exit. */
+        return former->heard_ns > episode->noticed_ns + timeout_ns / 4
+                   ? removed_text(explain, episode)
+                   : "";
     }
     const struct raft_options *options = &explain->page.scenario->nodes[episode->lost].options;
     uint64_t quorum_ns = options->quorum_timeout * timer_unit_ns(options);
     const char *clock = clock_was_changed(explain, episode, quorum_ns) ? " by its own clock" : "";
     const char *lost = name_of(explain, episode->lost);
     if (is_stalled_leader_still_heard(explain, at))
-        text_add(text, " %s kept sending %s, so no follower campaigned.", lost,
-                 leader_heartbeat_noun(explain));
-    else if (former->quit && scenario_is_kraft(explain->page.scenario))
-        text_add(
-            text,
-            " %s had not received fetches from a majority for %s%s, so it resigned (check quorum).",
-            lost, short_duration(quorum_ns).text, clock);
-    else if (former->quit)
-        text_add(text,
-                 " %s had not heard from a quorum for %s%s, so it stepped down (check-quorum).",
-                 lost, quorum_ns ? short_duration(quorum_ns).text : "an election timeout", clock);
-    else if (former->term > former->led_term)
-        deposed_text(explain, episode, former, text);
-    else if (former->rival)
-        rival_text(explain, episode, former, text);
-    else if (!former->quorum && former->role == RAFT_LEADER)
-        text_add(text, " %s still acted as leader, but could not exchange messages with a quorum.",
-                 lost);
+        return str("%s kept sending %s, so no follower campaigned.", lost,
+                   leader_heartbeat_noun(explain));
+    if (former->quit && scenario_is_kraft(explain->page.scenario))
+        return str(
+            "%s had not received fetches from a majority for %s%s, so it resigned (check quorum).",
+            lost, str_duration(quorum_ns), clock);
+    if (former->quit)
+        return str("%s had not heard from a quorum for %s%s, so it stepped down (check-quorum).",
+                   lost, quorum_ns ? str_duration(quorum_ns) : "an election timeout", clock);
+    if (former->term > former->led_term)
+        return deposed_text(explain, episode, former);
+    if (former->rival)
+        return rival_text(explain, episode, former);
+    if (!former->quorum && former->role == RAFT_LEADER)
+        return str("%s still acted as leader, but could not exchange messages with a quorum.",
+                   lost);
+    return "";
 }
 
 static uint64_t served_from(const struct explain *explain, uint32_t episode)
@@ -133,23 +126,18 @@ static void lost_line(const struct explain *explain, uint32_t at, struct lines *
 {
     const struct episode *episode = &explain->page.episodes[at];
     const struct no_quorum *missing = quorum_loss_explaining(explain, at);
-    struct text *text = lines_add(lines, at ? "lost" : "at first");
     if (!at) {
-        text_add(text, "The cluster started without a leader.");
+        lines_add(lines, "at first", "The cluster started without a leader.");
     } else {
-        text_add(text, "%s had been the leader since %s. ", name_of(explain, episode->lost),
-                 short_at(explain->watch->lost_leaders[at].led_ns).text);
-        struct text cause = {0};
-        cause_text(explain, at, &cause);
-        text_add(text, "At %s %s.", short_at(episode->begin_ns).text, text_of(&cause));
-        text_close(&cause);
-        outage_fault_text(explain, episode, text);
-        if (!missing)
-            lost_leader_text(explain, at, text);
-        failed_transfer_text(explain, at, text);
+        const char *since = str("%s had been the leader since %s.", name_of(explain, episode->lost),
+                                str_at(explain->watch->lost_leaders[at].led_ns));
+        const char *cause = cause_with_fault_text(explain, at);
+        lines_add(lines, "lost",
+                  SENTENCES(since, cause, missing ? "" : lost_leader_text(explain, at),
+                            failed_transfer_text(explain, at)));
     }
     if (missing)
-        quorum_text(explain, missing, at, lines_add(lines, "quorum"));
+        lines_add(lines, "quorum", quorum_text(explain, missing, at));
 }
 
 /* ---- what else the scenario did ---- */
@@ -162,7 +150,7 @@ static void faults_line(const struct explain *explain, uint32_t at, struct lines
     const struct cluster_state *cluster = explain->cluster;
     const struct episode *episode = &explain->page.episodes[at];
     uint32_t count = 0;
-    struct text said = {0};
+    struct strs said = {0};
     uint64_t lingers_ns =
         longest_timeout_ns(cluster->scenario) + cluster->scenario->connections.recovery_ns;
     uint64_t from_ns = episode->begin_ns;
@@ -175,15 +163,12 @@ static void faults_line(const struct explain *explain, uint32_t at, struct lines
                         (deed_is_lasting(deed) || deed->began_ns >= episode->begin_ns);
         if (!overlaps || deed->item + 1 == episode->item || count++ >= TOLD)
             continue;
-        text_add(&said, "%s", count > 1 ? " and " : "");
-        fault_with_times_text(explain, deed, &query, &said);
+        strs_add(&said, fault_with_times_text(explain, deed, &query));
     }
-    if (count > TOLD)
-        text_add(&said, ", and %s", format_count_of_others(count - TOLD, "fault").text);
     if (count)
-        text_add(lines_add(lines, "faults"), "This happened around the time of %s.",
-                 text_of(&said));
-    text_close(&said);
+        lines_add(lines, "faults",
+                  str("This happened around the time of %s%s.", strs_join(said, " and "),
+                      IF(count > TOLD, ", and %s", format_count_of_others(count - TOLD, "fault"))));
 }
 
 /* ---- what its trigger had done before ---- */
@@ -236,15 +221,12 @@ static void earlier_line(const struct explain *explain, uint32_t at, struct line
     if (!count)
         return;
     const struct campaign *campaign = &explain->page.campaigns[first];
-    struct text *text = lines_add(lines, "before");
-    text_add(text,
-             "While the leader was still working, %s had campaigned %s without success, %sat %s",
-             name_of(explain, node), short_times(count).text, count > 1 ? "starting " : "",
-             short_at(campaign->at_ns).text);
-    if (!campaign->prevote && count > 1)
-        text_add_translated(text, explain->page.scenario, ", each time in a higher term");
-    text_add(text, ".");
-    answers_text(explain, &answers, text);
+    const char *attempts = str(
+        "While the leader was still working, %s had campaigned %s without success, %sat %s%s.",
+        name_of(explain, node), str_times(count), count > 1 ? "starting " : "",
+        str_at(campaign->at_ns),
+        !campaign->prevote && count > 1 ? translated(explain, ", each time in a higher term") : "");
+    lines_add(lines, "before", SENTENCES(attempts, answers_text(explain, &answers)));
 }
 
 /* ---- the first campaign ---- */
@@ -254,31 +236,32 @@ static void noticed_line(const struct explain *explain, uint32_t at, struct line
     const struct episode *episode = &explain->page.episodes[at];
     uint32_t first = first_told(explain, at);
     if (first == NO_CAMPAIGN) {
-        text_add(lines_add(lines, "noticed"), "No node campaigned.");
+        lines_add(lines, "noticed", "No node campaigned.");
         return;
     }
     const struct campaign *campaign = &explain->page.campaigns[first];
     bool deposed = trigger_of(explain, at) != NO_CAMPAIGN;
     bool before = at && campaign->at_ns <= episode->begin_ns;
-    struct text *text = lines_add(lines, deposed ? "trigger" : "noticed");
-    timeout_text(explain, first, text);
+    struct strs sentences = {0};
+    strs_add(&sentences, timeout_text(explain, first));
     if (at && !before)
-        text_add(text, " The campaign began %s after the leader was lost.",
-                 short_span(campaign->at_ns - episode->begin_ns).text);
-    delayed_message_text(explain,
-                         ignore_delay_if_partitioned(
-                             explain, delay_causing_campaign(explain, first), episode->end_ns),
-                         text);
+        strs_add(&sentences, str("The campaign began %s after the leader was lost.",
+                                 str_span(campaign->at_ns - episode->begin_ns)));
+    strs_add(&sentences,
+             delayed_message_text(
+                 explain, ignore_delay_if_partitioned(
+                              explain, delay_causing_campaign(explain, first), episode->end_ns)));
     if (before)
-        separating_fault_text(explain, first, text);
+        strs_add(&sentences, separating_fault_text(explain, first));
     if (deposed)
-        text_add_translated(
-            text, explain->page.scenario,
-            " %s %sstarted a new term, and any node that sees a higher term stops following "
-            "its leader.",
-            name_of(explain, campaign->node), campaign->prevote ? "won the pre-vote and " : "");
+        strs_add(&sentences, translated(explain,
+                                        "%s %sstarted a new term, and any node that sees a higher "
+                                        "term stops following its leader.",
+                                        name_of(explain, campaign->node),
+                                        campaign->prevote ? "won the pre-vote and " : ""));
     else if (before && episode->cause != CAUSE_TRANSFER)
-        text_add(text, " That campaign was under way when the leader was lost.");
+        strs_add(&sentences, "That campaign was under way when the leader was lost.");
+    lines_add(lines, deposed ? "trigger" : "noticed", strs_join(sentences, " "));
 }
 
 /* ---- the campaigns ---- */
@@ -291,10 +274,8 @@ static bool is_winner(const struct episode *episode, const struct campaign *camp
 static void campaign_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
-    char label[16];
-    snprintf(label, sizeof label, campaign->prevote ? "pre %" PRIu64 : "term %" PRIu64,
-             campaign->term);
-    campaign_text(explain, at, lines_add(lines, label));
+    lines_add(lines, str("%s %" PRIu64, campaign->prevote ? "pre" : "term", campaign->term),
+              campaign_text(explain, at));
 }
 
 static void rest_line(const struct explain *explain, const uint32_t *told, uint32_t count,
@@ -309,22 +290,15 @@ static void rest_line(const struct explain *explain, const uint32_t *told, uint3
         failures[campaign->failure] += campaign->ended && !campaign->won;
         term = campaign->prevote ? term : max_u64(term, campaign->term);
     }
-    struct text *text = lines_add(lines, "..");
-    text_add(text, "%s more %s%s followed", short_count(count).text, term ? "campaign" : "pre-vote",
-             count == 1 ? "" : "s");
-    if (term)
-        text_add_translated(text, explain->page.scenario, ", up to term %" PRIu64, term);
-    text_add(text, ".");
+    const char *noun = term ? "campaign" : "pre-vote", *all = count > 1 ? "They all" : "It";
+    struct strs sentences = {0};
+    strs_add(&sentences, str("%s followed%s.", str_counted(count, str("more %s", noun)),
+                             term ? translated(explain, ", up to term %" PRIu64, term) : ""));
     for (uint32_t i = 0; i < FAILURE_COUNT; i++)
-        if (failures[i])
-            text_add(
-                text, " %s failed because %s.",
-                failures[i] < count
-                    ? short_counted(failures[i], term ? "campaign" : "pre-vote").text
-                : count > 1 ? "They all"
-                            : "It",
-                translate_raft_terms(explain->page.scenario, failure_words((enum failure)i)).text);
-    answers_text(explain, &answers, text);
+        strs_add(&sentences, IF(failures[i], "%s failed because %s.",
+                                failures[i] < count ? str_counted(failures[i], noun) : all,
+                                translated_phrase(explain, failure_words((enum failure)i))));
+    lines_add(lines, "..", SENTENCES(strs_join(sentences, " "), answers_text(explain, &answers)));
 }
 
 /* Which of an episode's campaigns are told one by one: the first few, and those that led to the
@@ -356,63 +330,54 @@ static void campaign_lines(const struct explain *explain, uint32_t at, struct li
     if (count)
         rest_line(explain, rest, count, lines);
     free(rest);
-    struct text split = {0};
-    if (split_vote_text(explain, at, &split))
-        text_add(lines_add(lines, "split"), "%s", text_of(&split));
-    text_close(&split);
+    const char *split = split_vote_text(explain, at);
+    if (*split)
+        lines_add(lines, "split", split);
 }
 
-static void campaign_row(const struct explain *explain, uint32_t at)
+static void campaign_row(const struct explain *explain, uint32_t at, struct grid *grid)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct raft_set votes = votes_of(explain, at);
-    struct doc *doc = explain->page.doc;
-    doc_row(doc, short_at(campaign->at_ns).text);
-    doc_cell(doc, page_node(&explain->page, campaign->node).text);
-    text_add_translated(doc_cell(doc, ""), explain->page.scenario,
-                        campaign->prevote ? "pre-vote" : "term %" PRIu64, campaign->term);
-    text_add(doc_cell(doc, ""), "%u of %u", raft_set_count(&votes), campaign->voters);
-    if (campaign->won)
-        text_add(doc_cell(doc, ""), "won after %s",
-                 short_span(campaign->ended_ns - campaign->at_ns).text);
-    else
-        doc_cell(doc, translate_raft_terms(explain->page.scenario,
-                                           campaign->ended ? campaign_failure_words(explain, at)
-                                                           : "still in progress")
-                          .text);
+    const char *result =
+        campaign->won     ? str("won after %s", str_span(campaign->ended_ns - campaign->at_ns))
+        : campaign->ended ? translated_phrase(explain, campaign_failure_words(explain, at))
+                          : "still in progress";
+    GRID_ROW(grid, str_at(campaign->at_ns),
+             str("%s", page_node(&explain->page, campaign->node).text),
+             campaign->prevote ? "pre-vote" : translated(explain, "term %" PRIu64, campaign->term),
+             str("%u of %u", raft_set_count(&votes), campaign->voters), result);
 }
 
 /* A long list is cut to the first campaign, the first real votes and the winning campaign. */
 void campaign_table(const struct explain *explain, uint32_t at)
 {
     enum { ROWS = 4 };
-    static const struct doc_column columns[] = {{"CAMPAIGNS", .at = 2, .heading = true},
-                                                {"node", .at = 13},
-                                                {"round", .at = 22},
-                                                {"votes", .at = 33},
-                                                {"result", .at = 42, .breaks = true},
-                                                {0}};
+    struct grid grid = {.indent = 2,
+                        .headed = true,
+                        .columns = {{.title = "CAMPAIGNS"},
+                                    {.title = "node"},
+                                    {.title = "round"},
+                                    {.title = "votes"},
+                                    {.title = "result"}}};
     const struct episode *episode = &explain->page.episodes[at];
-    uint32_t rows = 0, omitted = 0;
+    uint32_t omitted = 0;
     for (uint32_t i = episode->campaign_first;
          i < episode->campaign_first + episode->campaign_count; i++) {
         const struct campaign *campaign = &explain->page.campaigns[i];
         if (campaign->episode != at)
             continue;
-        if (rows && episode->campaigns > ROWS + 1 &&
-            (campaign->prevote || (rows >= ROWS && !is_winner(episode, campaign)))) {
+        if (grid.count && episode->campaigns > ROWS + 1 &&
+            (campaign->prevote || (grid.count >= ROWS && !is_winner(episode, campaign)))) {
             omitted++;
             continue;
         }
-        if (!rows++) {
-            doc_print(explain->page.doc, "\n");
-            doc_table(explain->page.doc, columns);
-        }
-        campaign_row(explain, i);
+        campaign_row(explain, i, &grid);
     }
-    if (omitted)
-        text_add(doc_paragraph(explain->page.doc, "", 2), "The table omits %s.",
-                 format_count_of_others(omitted, "round").text);
+    doc_grid(explain->page.doc, &grid);
+    DOC_SAY(explain->page.doc,
+            IF(omitted, "The table omits %s.", format_count_of_others(omitted, "round")),
+            .indent = 2);
 }
 
 /* Which votes each candidate missed. */
@@ -437,45 +402,35 @@ static void missing_lines(const struct explain *explain, uint32_t first, uint32_
         }
         if (!campaigns)
             continue;
-        struct text *text = lines_add(lines, told++ ? "" : "missing");
-        text_add(text, "%s campaigned %s without success", name_of(explain, id),
-                 short_times(campaigns).text);
-        if (most <= size / 2)
-            text_add(text, " and never got more than %u of %u votes", most, size);
-        text_add(text, ".");
-        answers_text(explain, &answers, text);
+        const char *attempts =
+            str("%s campaigned %s without success%s.", name_of(explain, id), str_times(campaigns),
+                IF(most <= size / 2, " and never got more than %u of %u votes", most, size));
+        lines_add(lines, told++ ? "" : "missing",
+                  SENTENCES(attempts, answers_text(explain, &answers)));
     }
 }
 
 /* ---- what ended it ---- */
 
-static void elected_text(const struct explain *explain, const struct episode *episode,
-                         struct text *text)
+static const char *outage_end_text(const struct explain *explain, const struct episode *episode)
 {
+    if (episode->outcome == OUTCOME_OPEN)
+        return str("The run ended at %s without a working leader.",
+                   str_at(explain->run->simulated_ns));
+    if (episode->outcome == OUTCOME_RESUMED)
+        return str("%s resumed as leader at %s, without an election.",
+                   name_of(explain, episode->leader), str_at(episode->end_ns));
     uint64_t committed_ns = first_commit_ns(explain, episode);
-    text_add_translated(text, explain->page.scenario, "%s was elected in term %" PRIu64 " at %s",
-                        name_of(explain, episode->leader), episode->term,
-                        short_at(episode->elected_ns).text);
-    if (committed_ns)
-        text_add(text, ", and committed its first entry at %s", short_at(committed_ns).text);
-    text_add(text, ".");
-    if (committed_ns != episode->end_ns)
-        text_add(text, " The outage ended at %s.", short_at(episode->end_ns).text);
+    return SENTENCES(
+        translated(explain, "%s was elected in term %" PRIu64 " at %s%s.",
+                   name_of(explain, episode->leader), episode->term, str_at(episode->elected_ns),
+                   IF(committed_ns, ", and committed its first entry at %s", str_at(committed_ns))),
+        IF(committed_ns != episode->end_ns, "The outage ended at %s.", str_at(episode->end_ns)));
 }
 
 void ended_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    struct text *text = lines_add(lines, "ended");
-    const struct run *run = explain->run;
-    if (episode->outcome == OUTCOME_OPEN)
-        text_add(text, "The run ended at %s without a working leader.",
-                 short_at(run->simulated_ns).text);
-    else if (episode->outcome == OUTCOME_RESUMED)
-        text_add(text, "%s resumed as leader at %s, without an election.",
-                 name_of(explain, episode->leader), short_at(episode->end_ns).text);
-    else
-        elected_text(explain, episode, text);
+    lines_add(lines, "ended", outage_end_text(explain, &explain->page.episodes[at]));
 }
 
 /* Of the time from the first candidacy to the election. Each term lasts until the next begins. */
@@ -499,51 +454,50 @@ static void time_line(const struct explain *explain, uint32_t at, struct lines *
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->outcome != OUTCOME_ELECTED)
         return;
-    struct text *text = lines_add(lines, "time");
     /* With a time without a quorum among them, the phases are sums and have no instants. */
     bool parted = episode->quorum_ns > episode->begin_ns;
     uint64_t failed_ns = parted ? 0 : time_in_failed_terms(explain, at);
     uint32_t first = first_told(explain, at);
     bool vain = first != NO_CAMPAIGN && episode->detect_ns > explain->page.campaigns[first].at_ns;
-    text_add(text, "Total %s = ", short_span(episode->end_ns - episode->begin_ns).text);
-    if (parted)
-        text_add(text, "%s without a quorum + ",
-                 short_span(episode->quorum_ns - episode->begin_ns).text);
-    text_add(text, "%s until the first campaign%s",
-             short_span(episode->detect_ns - episode->quorum_ns).text,
-             vain && episode->detect_ns > episode->begin_ns ? " that could reach a quorum" : "");
-    if (episode->prevote_ns > episode->detect_ns)
-        text_add(text, " + %s for pre-votes",
-                 short_span(episode->prevote_ns - episode->detect_ns).text);
-    text_add(text, " + %s for voting", short_span(episode->elected_ns - episode->prevote_ns).text);
-    if (failed_ns)
-        text_add_translated(text, explain->page.scenario, " (including %s in failed terms)",
-                            short_span(failed_ns).text);
-    text_add(text, " + %s until %s.", short_span(episode->end_ns - episode->elected_ns).text,
-             first_commit_ns(explain, episode) == episode->end_ns ? "the first commit"
-                                                                  : "the leader was working");
+    const char *phases = JOIN(
+        " + ", IF(parted, "%s without a quorum", str_span(episode->quorum_ns - episode->begin_ns)),
+        str("%s until the first campaign%s", str_span(episode->detect_ns - episode->quorum_ns),
+            vain && episode->detect_ns > episode->begin_ns ? " that could reach a quorum" : ""),
+        IF(episode->prevote_ns > episode->detect_ns, "%s for pre-votes",
+           str_span(episode->prevote_ns - episode->detect_ns)),
+        str("%s for voting%s", str_span(episode->elected_ns - episode->prevote_ns),
+            failed_ns ? translated(explain, " (including %s in failed terms)", str_span(failed_ns))
+                      : ""),
+        str("%s until %s", str_span(episode->end_ns - episode->elected_ns),
+            first_commit_ns(explain, episode) == episode->end_ns ? "the first commit"
+                                                                 : "the leader was working"));
+    lines_add(lines, "time",
+              str("Total %s = %s.", str_span(episode->end_ns - episode->begin_ns), phases));
 }
 
-void episode_lines(const struct explain *explain, uint32_t at, struct lines *lines)
+struct lines episode_lines(const struct explain *explain, uint32_t at)
 {
-    lost_line(explain, at, lines);
-    faults_line(explain, at, lines);
-    add_old_leader_delay_lines(explain, at, lines);
-    earlier_line(explain, at, lines);
-    noticed_line(explain, at, lines);
-    campaign_lines(explain, at, lines);
+    struct lines lines = {0};
+    lost_line(explain, at, &lines);
+    faults_line(explain, at, &lines);
+    add_old_leader_delay_lines(explain, at, &lines);
+    earlier_line(explain, at, &lines);
+    noticed_line(explain, at, &lines);
+    campaign_lines(explain, at, &lines);
     if (explain->page.episodes[at].outcome == OUTCOME_OPEN)
         missing_lines(explain, explain->page.episodes[at].campaign_first,
-                      explain->page.episodes[at].campaign_count, lines);
-    add_new_leader_delay_lines(explain, at, lines);
-    ended_line(explain, at, lines);
-    time_line(explain, at, lines);
+                      explain->page.episodes[at].campaign_count, &lines);
+    add_new_leader_delay_lines(explain, at, &lines);
+    ended_line(explain, at, &lines);
+    time_line(explain, at, &lines);
+    return lines;
 }
 
 /* ---- campaigns that no episode explains ---- */
 
-void idle_campaign_lines(const struct explain *explain, struct lines *lines)
+struct lines idle_campaign_lines(const struct explain *explain)
 {
+    struct lines lines = {0};
     for (uint32_t id = 1; id <= explain->page.scenario->node_count; id++) {
         struct answers answers = {{0}, 0};
         uint64_t from_ns = 0, to_ns = 0, first_term = 0,
@@ -563,20 +517,19 @@ void idle_campaign_lines(const struct explain *explain, struct lines *lines)
         }
         if (!count)
             continue;
-        struct text *text = lines_add(lines, name_of(explain, id));
-        text_add(text, "%s %s %s without success", name_of(explain, id),
-                 last_term ? "campaigned" : "asked for pre-votes", short_times(count).text);
-        if (count == 1)
-            text_add(text, ", at %s", short_at(from_ns).text);
-        else
-            text_add(text, ", from %s to %s", short_at(from_ns).text, short_at(to_ns).text);
-        if (first_term < last_term)
-            text_add_translated(text, explain->page.scenario, ", in terms %" PRIu64 " to %" PRIu64,
-                                first_term, last_term);
-        else if (last_term)
-            text_add_translated(text, explain->page.scenario, ", in term %" PRIu64, last_term);
-        text_add(text, ".");
-        answers_text(explain, &answers, text);
-        delayed_message_text(explain, wait, text);
+        const char *when = count == 1 ? str("at %s", str_at(from_ns))
+                                      : str("from %s to %s", str_at(from_ns), str_at(to_ns));
+        const char *terms =
+            first_term < last_term
+                ? translated(explain, ", in terms %" PRIu64 " to %" PRIu64, first_term, last_term)
+            : last_term ? translated(explain, ", in term %" PRIu64, last_term)
+                        : "";
+        const char *attempts =
+            str("%s %s %s without success, %s%s.", name_of(explain, id),
+                last_term ? "campaigned" : "asked for pre-votes", str_times(count), when, terms);
+        lines_add(&lines, name_of(explain, id),
+                  SENTENCES(attempts, answers_text(explain, &answers),
+                            delayed_message_text(explain, wait)));
     }
+    return lines;
 }

@@ -45,20 +45,18 @@ struct explained_run {
 };
 
 /* The run in a few sentences. */
-void describe_run(const struct explained_run *told, struct text *text);
-/* Appends a clause with the cause of the outage, such as "n1 crashed". If there was no other cause,
- * says whose campaign deposed the leader. Appends nothing for episode 0, the startup election. */
-void describe_episode_cause(const struct explained_run *told, uint32_t episode, struct text *text);
+const char *describe_run(const struct explained_run *told);
+/* Returns a clause with the cause of the outage, such as "n1 crashed". If there was no other cause,
+ * says whose campaign deposed the leader. Returns "" for episode 0, the startup election. */
+const char *describe_episode_cause(const struct explained_run *told, uint32_t episode);
 /* A campaign with its votes, and what came of it. */
-void describe_campaign(const struct explained_run *told, uint32_t campaign, struct text *text);
+const char *describe_campaign(const struct explained_run *told, uint32_t campaign);
 /* When the node of a campaign last heard from a leader, or started; UINT64_MAX: it campaigned
  * because its last campaign had failed, or was told to. */
 uint64_t last_leader_contact_ns(const struct explained_run *told, uint32_t campaign);
 /* "the heartbeat waited 1.5 s behind ..", if a connection kept the leader from that node. */
-void describe_delayed_heartbeat(const struct explained_run *told, uint32_t campaign,
-                                struct text *text);
-void describe_run_record(const struct explained_run *told, const struct record *record,
-                         struct text *text);
+const char *describe_delayed_heartbeat(const struct explained_run *told, uint32_t campaign);
+const char *describe_run_record(const struct explained_run *told, const struct record *record);
 /* Fills `found` with the trace events that show the broken safety rule. Returns their number, which
  * is 0 if no rule was broken. */
 size_t find_violation_evidence(const struct explained_run *told, struct record found[EVIDENCE_MAX]);

@@ -88,13 +88,13 @@ static uint32_t longest_leader_in_window(const struct explain *explain, uint32_t
 
 /* ---- in words ---- */
 
-static void append_round_trips(const struct round_trips *trips, struct text *text)
+static const char *round_trips_text(const struct round_trips *trips)
 {
-    text_add(text, "%s to the clients and %s to a quorum", short_span(trips->client_ns).text,
-             short_span(trips->quorum_ns).text);
+    return str("%s to the clients and %s to a quorum", str_span(trips->client_ns),
+               str_span(trips->quorum_ns));
 }
 
-void latency_text(const struct explain *explain, uint32_t finding_index, struct text *text)
+const char *latency_text(const struct explain *explain, uint32_t finding_index)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct raft_set *voters = &explain->cluster->members.voters;
@@ -103,10 +103,10 @@ void latency_text(const struct explain *explain, uint32_t finding_index, struct 
     uint32_t leader = longest_leader_in_window(explain, finding->expectation->window, &since_ns),
              best = leader;
     const struct client_plan *client = scenario->clients;
-    text_add(text, "%s was %s, but the scenario expects %s.", finding->expectation->text,
-             finding->got_text, finding->bound->text);
+    const char *missed = str("%s was %s, but the scenario expects %s.", finding->expectation->text,
+                             finding->got_text, finding->bound->text);
     if (!leader || !scenario->client_count)
-        return;
+        return missed;
     struct round_trips trips = round_trips_of(explain, client, leader), best_trips = trips;
     for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id)) {
         struct round_trips other = round_trips_of(explain, client, id);
@@ -115,16 +115,12 @@ void latency_text(const struct explain *explain, uint32_t finding_index, struct 
             best_trips = other;
         }
     }
-    text_add(text, " %s had been the leader since %s. Its round-trip time is ",
-             name_of(explain, leader), short_at(since_ns).text);
-    append_round_trips(&trips, text);
-    if (best != leader) {
-        text_add(text, ". From %s it would be ", name_of(explain, best));
-        append_round_trips(&best_trips, text);
-    }
     uint64_t write_ns =
         distribution_median(&scenario->fsync) * syncs_of_entries(&scenario->nodes[leader].host);
-    if (write_ns)
-        text_add(text, ". Each disk write adds %s", short_span(write_ns).text);
-    text_add(text, ".");
+    return SENTENCES(missed,
+                     str("%s had been the leader since %s. Its round-trip time is %s.",
+                         name_of(explain, leader), str_at(since_ns), round_trips_text(&trips)),
+                     IF(best != leader, "From %s it would be %s.", name_of(explain, best),
+                        round_trips_text(&best_trips)),
+                     IF(write_ns, "Each disk write adds %s.", str_span(write_ns)));
 }

@@ -1,33 +1,24 @@
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/explain/lines.h"
+#include "sim/base/object.h"
 #include "sim/scenario/epochs.h"
+#include "sim/scenario/file_edits.h"
 
 enum { COMMAND_COLUMN = 6, TEXT_COLUMN = 13 };
 
-struct text *lines_add(struct lines *lines, const char *label)
+struct labelled_line *lines_add(struct lines *lines, const char *label, const char *text)
 {
-    lines->items = make_room(lines->items, &lines->room, lines->count + 1, sizeof *lines->items);
+    lines->items = str_scope_grow(lines->items, lines->count, sizeof *lines->items);
     struct labelled_line *line = &lines->items[lines->count++];
-    *line = (struct labelled_line){.command = false};
+    line->text = text;
     snprintf(line->label, sizeof line->label, "%s", label);
-    return &line->text;
+    return line;
 }
 
 void lines_add_hint(struct lines *lines, const char *hint)
 {
     lines->items[lines->count - 1].hint = hint;
-}
-
-void lines_close(struct lines *lines)
-{
-    for (uint32_t i = 0; i < lines->count; i++) {
-        text_close(&lines->items[i].text);
-        cJSON_Delete(lines->items[i].edits);
-    }
-    free(lines->items);
-    *lines = (struct lines){0};
 }
 
 /* Labels are released values of the JSON field "what". People see a clearer name for these. */
@@ -45,36 +36,38 @@ static const char *shown_label(const char *label)
     return label;
 }
 
-void lines_print(const struct page *page, const struct lines *lines)
+static void print_command(const struct page *page, const struct labelled_line *line)
 {
-    for (uint32_t i = 0; i < lines->count; i++) {
-        const struct labelled_line *line = &lines->items[i];
-        char label[sizeof line->label + 3];
+    const struct settings sets = {(uint32_t)line->sets.count, line->sets.items};
+    DOC_COMMAND(page->doc, line->text, .indent = COMMAND_COLUMN);
+    if (page->doc->format != DOC_JSON || page->report->settings->count)
+        return;
+    cJSON *edits = settings_as_edits(page->scenario->file, &sets);
+    if (edits)
+        ADD_KEYS(doc_json_add_item(page->doc), KEY("edits", edits));
+}
+
+void lines_print(const struct page *page, struct lines lines)
+{
+    for (uint32_t i = 0; i < lines.count; i++) {
+        const struct labelled_line *line = &lines.items[i];
         bool is_term =
             strncmp(line->label, "term ", strlen("term ")) == 0; /* others may be names */
-        snprintf(label, sizeof label, "  %s",
-                 is_term ? translate_raft_terms(page->scenario, line->label).text
-                         : shown_label(line->label));
-        struct text *text = line->command ? doc_command(page->doc, "", COMMAND_COLUMN)
-                                          : doc_paragraph(page->doc, label, TEXT_COLUMN);
-        text_add(text, "%s", text_of(&line->text));
-        if (line->hint && page->doc->format == DOC_TEXT)
-            text_add(text, " %s", line->hint);
-        if (line->edits)
-            cJSON_AddItemToObject(doc_json_add_item(page->doc), "edits",
-                                  cJSON_Duplicate(line->edits, true));
+        const char *label =
+            str("  %s", is_term ? translate_raft_terms(page->scenario, line->label).text
+                                : shown_label(line->label));
+        const char *hint = page->doc->format == DOC_TEXT ? line->hint : NULL;
+        if (line->command)
+            print_command(page, line);
+        else
+            DOC_SAY(page->doc, SENTENCES(line->text, hint), .label = label, .indent = TEXT_COLUMN);
     }
 }
 
-cJSON *lines_to_json(struct lines *lines)
+cJSON *lines_to_json(struct lines lines)
 {
     cJSON *list = cJSON_CreateArray();
-    for (uint32_t i = 0; i < lines->count; i++) {
-        cJSON *line = cJSON_CreateObject();
-        cJSON_AddStringToObject(line, "what", lines->items[i].label);
-        cJSON_AddStringToObject(line, "text", text_of(&lines->items[i].text));
-        cJSON_AddItemToArray(list, line);
-    }
-    lines_close(lines);
+    for (uint32_t i = 0; i < lines.count; i++)
+        ADD_ITEM(list, OBJECT(KEY("what", lines.items[i].label), KEY("text", lines.items[i].text)));
     return list;
 }

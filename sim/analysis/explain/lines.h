@@ -8,26 +8,24 @@
 
 struct labelled_line {
     char label[16];
-    struct text text;
+    const char *text;
     bool command; /* the text is a shell command, so it is wrapped in a way that a shell accepts */
-    cJSON *edits; /* what JSON shows instead of the command (sim/scenario/file_edits.h), or NULL */
+    struct strs sets; /* the command's overrides, which JSON shows as edits of the file */
     const char *hint; /* a last sentence that only a terminal shows, or NULL */
 };
 
-/* A list of labelled paragraphs. A zeroed struct is empty. */
+/* A list of labelled paragraphs, which belongs to the string scope. A zeroed struct is empty. */
 struct lines {
     struct labelled_line *items;
     uint32_t count;
-    size_t room;
 };
 
-/* Appends a line and returns its text, which is valid until the next call. */
-struct text *lines_add(struct lines *lines, const char *label);
+/* Appends a line, which is valid until the next call. `text` is not copied. */
+struct labelled_line *lines_add(struct lines *lines, const char *label, const char *text);
 /* Gives the last line a sentence that names a flag or command. `hint` is not copied. */
 void lines_add_hint(struct lines *lines, const char *hint);
-void lines_close(struct lines *lines);
-void lines_print(const struct page *page, const struct lines *lines);
-/* Moves the lines into a JSON array of {what, text} objects, which the caller owns. */
-cJSON *lines_to_json(struct lines *lines);
+void lines_print(const struct page *page, struct lines lines);
+/* Returns a JSON array of {what, text} objects, which the caller owns. */
+cJSON *lines_to_json(struct lines lines);
 
 #endif

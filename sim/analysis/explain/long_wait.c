@@ -1,5 +1,6 @@
 #include "sim/analysis/explain/long_wait.h"
 
+#include "sim/base/str.h"
 #include "sim/observe/harms/outages.h"
 
 static uint64_t leaderless_ns_during(const struct run *run, const struct service_wait *wait)
@@ -44,10 +45,9 @@ const struct service_wait *longest_unexplained_wait(const struct run *run)
     return longest;
 }
 
-void long_wait_text(const struct run *run, const struct service_wait *wait, struct text *text)
+const char *long_wait_text(const struct run *run, const struct service_wait *wait)
 {
-    text_add(text, "%s", client_or_partition_text(run->scenario, wait->flow));
-    text_add(text, " %s for %s%s",
-             wait->flow.kind == FLOW_READS ? "could not read" : "was not served",
-             wait->open ? "at least " : "", short_span(wait->to_ns - wait->from_ns).text);
+    return str("%s %s for %s%s", client_or_partition_text(run->scenario, wait->flow),
+               wait->flow.kind == FLOW_READS ? "could not read" : "was not served",
+               wait->open ? "at least " : "", str_span(wait->to_ns - wait->from_ns));
 }

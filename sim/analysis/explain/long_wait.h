@@ -10,7 +10,7 @@
  * the harm for unserved clients. Also skips producers, because their waits are reported per
  * partition. */
 const struct service_wait *longest_unexplained_wait(const struct run *run);
-/* Adds a clause about the wait, such as "the client was not served for 2 min". */
-void long_wait_text(const struct run *run, const struct service_wait *wait, struct text *text);
+/* Returns a clause about the wait, such as "the client was not served for 2 min". */
+const char *long_wait_text(const struct run *run, const struct service_wait *wait);
 
 #endif

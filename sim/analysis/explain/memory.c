@@ -1,12 +1,10 @@
 /* Finds nodes that restarted without entries that they had acknowledged, or votes that they had
  * granted. Raft is safe only if both survive a restart. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/analysis/explain/cause.h"
 #include "sim/cluster/sets.h"
 #include "sim/observe/judge/chain.h"
-#include "sim/scenario/epochs.h"
 
 /* ---- what nodes acknowledged and granted ---- */
 
@@ -144,31 +142,23 @@ static const struct deed *fault_causing_disk_data_loss(const struct explain *exp
     return fault ? fault : fault_before_restart(explain, loss, 0, EFFECT(DAMAGES_PENDING));
 }
 
-/* Appends a sentence on how to recover from the lost votes or entries, or on why Raft needs
+/* Returns a sentence on how to recover from the lost votes or entries, or on why Raft needs
  * them. */
-static void append_durability_advice(const struct explain *explain, const struct memory_loss *loss,
-                                     struct text *text)
+static const char *durability_advice_text(const struct explain *explain,
+                                          const struct memory_loss *loss)
 {
     const struct deed *fault = fault_causing_disk_data_loss(explain, loss);
     const struct deed *wipe = fault_before_restart(explain, loss, loss->at_ns, EFFECT(ERASES_DISK));
     struct raft_set spared = explain->cluster->members.voters;
     if (wipe)
         set_remove_all(&spared, &wipe->hit);
-    if (set_empty(&spared)) {
-        text_add(text, " The disks of all voters were wiped, so only a backup has the log.");
-        return;
-    }
-    if (loss->after.last == 0) {
-        text_add(text, " A member that lost its disk must come back as a new member: remove it "
-                       "from the cluster, then add it.");
-        return;
-    }
-    text_add(text, " Raft requires that votes and stored entries survive a restart");
-    if (fault) {
-        text_add(text, ", but they were lost because of ");
-        fault_phrase_text(explain, fault, text);
-    }
-    text_add(text, ".");
+    if (set_empty(&spared))
+        return "The disks of all voters were wiped, so only a backup has the log.";
+    if (loss->after.last == 0)
+        return "A member that lost its disk must come back as a new member: remove it from the "
+               "cluster, then add it.";
+    return str("Raft requires that votes and stored entries survive a restart%s.",
+               IF(fault, ", but they were lost because of %s", fault_phrase_text(explain, fault)));
 }
 
 bool warn_of_lost_entries(const struct explain *explain, struct lines *lines)
@@ -179,44 +169,41 @@ bool warn_of_lost_entries(const struct explain *explain, struct lines *lines)
         if (loss->before.released || loss->after.last >= loss->before.last ||
             !fault_before_restart(explain, loss, 0, EFFECT(ERASES_DISK) | EFFECT(FAKES_DURABILITY)))
             continue;
-        struct text *text = lines_add(lines, "risk");
-        text_add(text,
-                 "At %s %s came back as a voter without entries that it had stored. Its vote could "
-                 "elect a leader that lacks committed writes.",
-                 short_at(loss->at_ns).text, name_of(explain, loss->node));
-        append_durability_advice(explain, loss, text);
+        lines_add(lines, "risk",
+                  SENTENCES(str("At %s %s came back as a voter without entries that it had stored. "
+                                "Its vote could elect a leader that lacks committed writes.",
+                                str_at(loss->at_ns), name_of(explain, loss->node)),
+                            durability_advice_text(explain, loss)));
         return true;
     }
     return false;
 }
 
-void lost_durable_state_text(const struct explain *explain, const struct forgotten *forgotten,
-                             struct text *text)
+/* Returns a sentence on what the node did because it had lost the vote or entry. */
+static const char *consequence_text(const struct explain *explain,
+                                    const struct forgotten *forgotten)
+{
+    bool itself = forgotten->leader == forgotten->loss->node;
+    const char *leader = itself ? "itself" : name_of(explain, forgotten->leader);
+    if (!forgotten->entry)
+        return translated(explain, "So it voted for %s in the same term.", leader);
+    return itself ? translated(explain, "It then became the leader of term %" PRIu64 ".",
+                               forgotten->term)
+                  : str("So it voted for %s, which also lacked that entry.", leader);
+}
+
+const char *lost_durable_state_text(const struct explain *explain,
+                                    const struct forgotten *forgotten)
 {
     const struct memory_loss *loss = forgotten->loss;
     const struct deed *fault = fault_before_restart(explain, loss, 0, EFFECTS_ENDING_PROCESS);
-    const char *node = name_of(explain, loss->node), *leader = name_of(explain, forgotten->leader);
-    if (forgotten->entry)
-        text_add(text, "%s had stored entry %" PRIu64, node, forgotten->entry);
-    else
-        text_add_translated(text, explain->page.scenario, "%s had voted in term %" PRIu64, node,
-                            loss->before.term);
-    text_add(text, ", but restarted without that %s at %s", forgotten->entry ? "entry" : "vote",
-             short_at(loss->at_ns).text);
-    if (fault) {
-        text_add(text, ", after ");
-        fault_phrase_text(explain, fault, text);
-    }
-    if (forgotten->leader == loss->node && !forgotten->entry)
-        text_add_translated(text, explain->page.scenario,
-                            ". So it voted for itself in the same term.");
-    else if (forgotten->leader == loss->node)
-        text_add_translated(text, explain->page.scenario,
-                            ". It then became the leader of term %" PRIu64 ".", forgotten->term);
-    else if (forgotten->entry)
-        text_add(text, ". So it voted for %s, which also lacked that entry.", leader);
-    else
-        text_add_translated(text, explain->page.scenario, ". So it voted for %s in the same term.",
-                            leader);
-    append_durability_advice(explain, loss, text);
+    const char *promise = forgotten->entry
+                              ? str("stored entry %" PRIu64, forgotten->entry)
+                              : translated(explain, "voted in term %" PRIu64, loss->before.term);
+    const char *restart =
+        str("%s had %s, but restarted without that %s at %s%s.", name_of(explain, loss->node),
+            promise, forgotten->entry ? "entry" : "vote", str_at(loss->at_ns),
+            IF(fault, ", after %s", fault_phrase_text(explain, fault)));
+    return SENTENCES(restart, consequence_text(explain, forgotten),
+                     durability_advice_text(explain, loss));
 }

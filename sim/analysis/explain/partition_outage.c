@@ -1,13 +1,12 @@
 /* Describes the worst partition outages: which replicas were in sync, which session had to expire
  * before another replica could lead, and why clients waited although there was a leader. */
-#include <string.h>
 
+#include "sim/observe/measure/partition_outage.h"
 #include "sim/analysis/explain/blame.h"
 #include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/summary.h"
 #include "sim/observe/judge/promise.h"
-#include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/measure/service.h"
 #include "sim/show/ending.h"
 
@@ -45,10 +44,10 @@ struct raft_set replicas_of(const struct explain *explain, uint32_t partition, u
 }
 
 /* Lists the brokers in a bit mask of replicas, as in "b1, b2 and b3". */
-static void append_replica_names(const struct outage_context *ctx, uint16_t set, struct text *text)
+static const char *replica_names_text(const struct outage_context *ctx, uint16_t set)
 {
     struct raft_set nodes = replicas_of(ctx->explain, ctx->outage->partition, set);
-    names_text(ctx->explain, &nodes, text);
+    return names_text(ctx->explain, &nodes);
 }
 
 static const char *was_or_were(uint16_t set)
@@ -76,15 +75,14 @@ static uint32_t controller_that_fenced(const struct outage_context *ctx, uint32_
     return fencing ? fencing->controller : 0;
 }
 
-/* Adds a sentence that names the fault as the likely cause, unless it would repeat the previous
+/* Returns a sentence that names the fault as the likely cause, unless it would repeat the previous
  * such sentence. */
-static void blame_fault_once(struct outage_context *ctx, struct blamed_fault blamed,
-                             struct text *text)
+static const char *blame_fault_once(struct outage_context *ctx, struct blamed_fault blamed)
 {
     if (!blamed.fault || blamed.fault == ctx->last_named)
-        return;
+        return "";
     ctx->last_named = blamed.fault;
-    append_blame_sentence(ctx->explain, &blamed, text);
+    return blame_sentence(ctx->explain, &blamed);
 }
 
 /* ---- connections ---- */
@@ -100,8 +98,8 @@ static struct message_filter select_heartbeats_before(const struct outage_contex
 }
 
 /* Explains why a broker that could reach the controller was fenced by `at_ns` all the same. */
-static void append_why_heartbeat_was_not_sent(const struct outage_context *ctx, uint32_t broker,
-                                              uint64_t at_ns, struct text *text)
+static const char *why_heartbeat_was_not_sent_text(const struct outage_context *ctx,
+                                                   uint32_t broker, uint64_t at_ns)
 {
     const struct explain *explain = ctx->explain;
     const struct fencing *fencing = last_fencing(ctx, broker, at_ns);
@@ -109,36 +107,34 @@ static void append_why_heartbeat_was_not_sent(const struct outage_context *ctx, 
         fault_delaying_messages(explain, select_broker_heartbeats(broker, fencing->controller,
                                                                   timespan_at(fencing->at_ns)))
             .fault)
-        return;
+        return "";
     if (fencing->old_controller)
-        text_add(text,
-                 " When its session expired, %s's heartbeat was still waiting for the old "
-                 "controller %s.",
-                 name_of(explain, broker), name_of(explain, fencing->old_controller));
-    else if (fencing->backoff_ns)
-        text_add(text,
-                 " When its session expired, %s was backing off for %s after a failed heartbeat.",
-                 name_of(explain, broker), short_duration(fencing->backoff_ns).text);
+        return str(
+            "When its session expired, %s's heartbeat was still waiting for the old controller %s.",
+            name_of(explain, broker), name_of(explain, fencing->old_controller));
+    return IF(fencing->backoff_ns,
+              "When its session expired, %s was backing off for %s after a failed heartbeat.",
+              name_of(explain, broker), str_duration(fencing->backoff_ns));
 }
 
 /* Explains why no heartbeat of the broker arrived before its session expired at `at_ns`. */
-static void append_why_heartbeat_was_missing(const struct outage_context *ctx, uint32_t broker,
-                                             uint64_t at_ns, struct text *text)
+static const char *why_heartbeat_was_missing_text(const struct outage_context *ctx, uint32_t broker,
+                                                  uint64_t at_ns)
 {
     const struct explain *explain = ctx->explain;
     const struct message_wait *wait = find_worst_message_delay(
         &explain->watch->waits, select_heartbeats_before(ctx, broker, at_ns));
-    delayed_message_text(
-        explain, is_brief(explain) ? ignore_delay_if_partitioned(explain, wait, at_ns) : wait,
-        text);
-    append_why_heartbeat_was_not_sent(ctx, broker, at_ns, text);
+    if (is_brief(explain))
+        wait = ignore_delay_if_partitioned(explain, wait, at_ns);
+    return SENTENCES(delayed_message_text(explain, wait),
+                     why_heartbeat_was_not_sent_text(ctx, broker, at_ns));
 }
 
 /* ---- the ISR ---- */
 
 /* Names those of the replicas (a bit mask) that waited for their old sessions during `when`. */
-static void append_old_session_waits(const struct outage_context *ctx, uint16_t replicas,
-                                     struct timespan when, struct text *text)
+static const char *old_session_waits_text(const struct outage_context *ctx, uint16_t replicas,
+                                          struct timespan when)
 {
     for (uint16_t set = replicas; set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
@@ -146,16 +142,12 @@ static void append_old_session_waits(const struct outage_context *ctx, uint16_t 
                               broker_at_position(ctx, position), when.from_ns, when.to_ns))
             replicas &= (uint16_t)~metadata_at(position);
     }
-    if (!replicas)
-        return;
-    text_add(text, " ");
-    append_replica_names(ctx, replicas, text);
-    text_add(
-        text,
-        " had restarted, but a broker cannot register until its old session has expired%s (%s).",
-        ctx->explain->page.scenario->elector_options.kafka_rules & KAFKA_FENCED_KEEPS_SESSION
-            ? ", even after a clean shutdown"
-            : "",
+    bool keeps_session =
+        ctx->explain->page.scenario->elector_options.kafka_rules & KAFKA_FENCED_KEEPS_SESSION;
+    return IF(
+        replicas,
+        "%s had restarted, but a broker cannot register until its old session has expired%s (%s).",
+        replica_names_text(ctx, replicas), IF(keeps_session, ", even after a clean shutdown"),
         setting_name(ctx->explain, "broker.session.timeout.ms", "elector.timeout"));
 }
 
@@ -174,51 +166,55 @@ static const struct isr_change *last_isr_transition(const struct outage_context 
     return change;
 }
 
-/* Appends a clause that follows "because", such as "it was shutting down". If the replica lagged
- * and a controller outage delayed its removal, also says so. */
-static void append_why_replica_left_isr(const struct outage_context *ctx,
-                                        const struct isr_change *change, struct text *text)
+/* Returns a clause that follows "because", such as "it was shutting down". */
+static const char *why_replica_left_isr_text(const struct explain *explain,
+                                             const struct isr_change *change)
+{
+    if (change->reason == METADATA_FENCED)
+        return "its broker session had expired";
+    if (change->reason == METADATA_SHUTDOWN)
+        return "it was shutting down";
+    if (change->reason == METADATA_ISR_SHRINK)
+        return str("it had not caught up with the leader for %s (%s)",
+                   str_duration(explain->page.scenario->elector_options.lag_ns),
+                   setting_name(explain, "replica.lag.time.max.ms", "elector.replica_lag"));
+    if (metadata_reason_unclean(change->reason))
+        return "an out-of-sync replica had been elected";
+    return str("of a metadata change (%s)", metadata_reason_name(change->reason));
+}
+
+/* Says when and why the broker left the ISR. If it lagged and a controller outage delayed its
+ * removal, also says so. */
+static const char *left_isr_text(const struct outage_context *ctx, uint32_t broker,
+                                 const struct isr_change *change)
 {
     const struct explain *explain = ctx->explain;
-    if (change->reason == METADATA_FENCED)
-        text_add(text, "its broker session had expired");
-    else if (change->reason == METADATA_SHUTDOWN)
-        text_add(text, "it was shutting down");
-    else if (change->reason == METADATA_ISR_SHRINK)
-        text_add(text, "it had not caught up with the leader for %s (%s)",
-                 short_duration(explain->page.scenario->elector_options.lag_ns).text,
-                 setting_name(explain, "replica.lag.time.max.ms", "elector.replica_lag"));
-    else if (metadata_reason_unclean(change->reason))
-        text_add(text, "an out-of-sync replica had been elected");
-    else
-        text_add(text, "of a metadata change (%s)", metadata_reason_name(change->reason));
-    if (change->reason != METADATA_ISR_SHRINK)
-        return;
+    const char *left = str("%s left the ISR at %s because %s.", name_of(explain, broker),
+                           str_at(change->at_ns), why_replica_left_isr_text(explain, change));
     uint64_t lag_ns = explain->page.scenario->elector_options.lag_ns;
+    if (change->reason != METADATA_ISR_SHRINK)
+        return left;
     for (uint32_t i = 1; i < explain->page.episode_count; i++) {
-        const struct episode *raft_outage = &explain->page.episodes[i];
-        if (raft_outage->end_ns > ctx->outage->from_ns + lag_ns &&
-            raft_outage->end_ns <= change->at_ns && change->at_ns - raft_outage->end_ns < lag_ns) {
-            text_add(text, ". The ISR could not shrink until a controller was available, at %s",
-                     short_at(raft_outage->end_ns).text);
-            return;
-        }
+        uint64_t end_ns = explain->page.episodes[i].end_ns;
+        if (end_ns > ctx->outage->from_ns + lag_ns && end_ns <= change->at_ns &&
+            change->at_ns - end_ns < lag_ns)
+            return str("%s The ISR could not shrink until a controller was available, at %s.", left,
+                       str_at(end_ns));
     }
+    return left;
 }
 
 /* Describes when and why each out-of-sync replica left the ISR. */
-static void append_out_of_sync_replicas(struct outage_context *ctx, const struct isr_change *change,
-                                        struct text *text)
+static const char *out_of_sync_replicas_text(struct outage_context *ctx,
+                                             const struct isr_change *change)
 {
     uint16_t all = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
+    struct strs sentences = {0};
     for (uint16_t out = (uint16_t)(all & ~change->isr); out; out &= (uint16_t)(out - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(out),
                  broker = broker_at_position(ctx, position);
         const struct isr_change *left = last_isr_transition(ctx, change, position);
-        text_add(text, " %s left the ISR at %s because ", name_of(ctx->explain, broker),
-                 short_at(left->at_ns).text);
-        append_why_replica_left_isr(ctx, left, text);
-        text_add(text, ".");
+        strs_add(&sentences, left_isr_text(ctx, broker, left));
         uint64_t lag_ns = min_u64(left->at_ns, ctx->explain->page.scenario->elector_options.lag_ns);
         struct message_filter missed = {
             .node = broker, .from_ns = left->at_ns, .to_ns = left->at_ns};
@@ -227,20 +223,20 @@ static void append_out_of_sync_replicas(struct outage_context *ctx, const struct
         else if (left->reason == METADATA_ISR_SHRINK)
             missed = select_replication_messages(broker, left->agreed,
                                                  timespan(left->at_ns - lag_ns, left->at_ns));
-        delayed_message_text(ctx->explain,
-                             find_worst_message_delay(&ctx->explain->watch->waits, missed), text);
-        blame_fault_once(ctx, fault_delaying_messages(ctx->explain, missed), text);
+        strs_add(&sentences,
+                 delayed_message_text(
+                     ctx->explain, find_worst_message_delay(&ctx->explain->watch->waits, missed)));
+        strs_add(&sentences, blame_fault_once(ctx, fault_delaying_messages(ctx->explain, missed)));
         if (left->reason == METADATA_FENCED)
-            append_why_heartbeat_was_not_sent(ctx, broker, left->at_ns, text);
+            strs_add(&sentences, why_heartbeat_was_not_sent_text(ctx, broker, left->at_ns));
     }
+    return strs_join(sentences, " ");
 }
 
-/* Adds a line that says which replicas were in sync when the leader was lost, and why the others
- * were not. */
-static void add_isr_line(struct outage_context *ctx, struct lines *lines)
+/* Says which replicas were in sync when the leader was lost, and why the others were not. */
+static const char *isr_text(struct outage_context *ctx)
 {
     const struct isr_change *change = ctx->before;
-    struct text *text = lines_add(lines, "ISR");
     uint16_t all = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
     uint16_t out = (uint16_t)(all & ~change->isr);
     uint64_t latest_ns = 0;
@@ -248,23 +244,14 @@ static void add_isr_line(struct outage_context *ctx, struct lines *lines)
         uint64_t at_ns = last_isr_transition(ctx, change, (uint32_t)__builtin_ctz(set))->at_ns;
         latest_ns = at_ns > latest_ns ? at_ns : latest_ns;
     }
-    if (!out && metadata_count(all) == 1) {
-        append_replica_names(ctx, all, text);
-        text_add(text, " was the only replica (replication factor 1).");
-        return;
-    }
-    if (!out) {
-        text_add(text, "All replicas (");
-        append_replica_names(ctx, all, text);
-        text_add(text, ") had been in sync since %s.", short_at(latest_ns).text);
-        return;
-    }
-    text_add(text, "Of the replicas ");
-    append_replica_names(ctx, all, text);
-    text_add(text, change->isr ? ", only " : ", none");
-    append_replica_names(ctx, change->isr, text);
-    text_add(text, " %s in sync.", was_or_were(change->isr));
-    append_out_of_sync_replicas(ctx, change, text);
+    if (!out && metadata_count(all) == 1)
+        return str("%s was the only replica (replication factor 1).", replica_names_text(ctx, all));
+    if (!out)
+        return str("All replicas (%s) had been in sync since %s.", replica_names_text(ctx, all),
+                   str_at(latest_ns));
+    return str("Of the replicas %s, %s %s in sync. %s", replica_names_text(ctx, all),
+               change->isr ? str("only %s", replica_names_text(ctx, change->isr)) : "none",
+               was_or_were(change->isr), out_of_sync_replicas_text(ctx, change));
 }
 
 /* ---- a partition without a leader ---- */
@@ -299,8 +286,27 @@ static bool was_handed_over_on_shutdown(const struct explain *explain,
     return first && first->agreed && first->reason == METADATA_SHUTDOWN;
 }
 
-/* Appends how many of its partitions a broker handed over after SIGTERM. */
-static void append_shutdown_handover(const struct outage_context *ctx, struct text *text)
+/* Returns why the partition was not handed over on shutdown, without a full stop, or "". */
+static const char *handover_obstacle_text(const struct outage_context *ctx)
+{
+    const struct explain *explain = ctx->explain;
+    const struct partition_episode *failover = ctx->outage->episode;
+    if (was_handed_over_on_shutdown(explain, failover) || !ctx->before)
+        return "";
+    uint16_t others =
+        ctx->before->isr & (uint16_t)~metadata_bit(&explain->page.scenario->layout,
+                                                   failover->partition, failover->lost);
+    const char *name = partition_name_of(explain, failover->partition);
+    if (!others && ctx->topic->replication_factor == 1)
+        return str("%s has no other replica (replication factor 1)", name);
+    if (!others)
+        return str("No other replica of %s was in sync", name);
+    return IF(!(others & ~replicas_down_at(ctx, failover->begin_ns)),
+              "The other in-sync replicas of %s were down or shutting down", name);
+}
+
+/* Says how many of its partitions a broker handed over after SIGTERM. */
+static const char *shutdown_handover_text(const struct outage_context *ctx)
 {
     const struct explain *explain = ctx->explain;
     const struct partition_episode *failover = ctx->outage->episode, *all;
@@ -320,29 +326,15 @@ static void append_shutdown_handover(const struct outage_context *ctx, struct te
                                              .node = failover->lost,
                                              .effects = EFFECT(SHUTS_DOWN)},
                        NULL);
-    if (signal && failover->begin_ns - signal->began_ns >= LONG_WAIT_NS)
-        text_add(text, "had been shutting down for %s ",
-                 short_span(failover->begin_ns - signal->began_ns).text);
-    else
-        text_add(text, "got SIGTERM ");
-    if (moved == led)
-        text_add(text, "and handed over the partitions that it led");
-    else if (moved)
-        text_add(text, "and handed over %u of the %u partitions that it led", moved, led);
-    else
-        text_add(text, "but could not hand over any partition");
-    if (was_handed_over_on_shutdown(explain, failover) || !ctx->before)
-        return;
-    uint16_t others =
-        ctx->before->isr & (uint16_t)~metadata_bit(&explain->page.scenario->layout,
-                                                   failover->partition, failover->lost);
-    struct short_text name = partition_name(explain->page.scenario, failover->partition);
-    if (!others && ctx->topic->replication_factor == 1)
-        text_add(text, ". %s has no other replica (replication factor 1)", name.text);
-    else if (!others)
-        text_add(text, ". No other replica of %s was in sync", name.text);
-    else if (!(others & ~replicas_down_at(ctx, failover->begin_ns)))
-        text_add(text, ". The other in-sync replicas of %s were down or shutting down", name.text);
+    uint64_t stopping_ns = signal ? failover->begin_ns - signal->began_ns : 0;
+    const char *began = stopping_ns >= LONG_WAIT_NS
+                            ? str("had been shutting down for %s", str_span(stopping_ns))
+                            : "got SIGTERM";
+    const char *result =
+        moved == led ? "and handed over the partitions that it led"
+        : moved      ? str("and handed over %u of the %u partitions that it led", moved, led)
+                     : "but could not hand over any partition";
+    return JOIN(". ", str("%s %s", began, result), handover_obstacle_text(ctx));
 }
 
 /* Returns the fault that made the broker's disk hang at `at_ns`, if any. A stuck leader without
@@ -355,18 +347,17 @@ static struct blamed_fault fault_hanging_disk(const struct outage_context *ctx, 
     return (struct blamed_fault){.fault = fault_find(ctx->explain->cluster, query), .query = query};
 }
 
-/* Appends why the leader was stuck at `at_ns`. The caller has already appended its name. */
-static void append_why_stuck(const struct outage_context *ctx, uint32_t leader, uint64_t at_ns,
-                             struct text *text)
+/* Returns why the leader was stuck at `at_ns`, to follow its name. */
+static const char *why_stuck_text(const struct outage_context *ctx, uint32_t leader, uint64_t at_ns)
 {
-    text_add(text, "was the leader, but it %s",
-             fault_hanging_disk(ctx, leader, at_ns).fault ? "could not store records"
-                                                          : "was cut off from its followers");
+    return str("was the leader, but it %s", fault_hanging_disk(ctx, leader, at_ns).fault
+                                                ? "could not store records"
+                                                : "was cut off from its followers");
 }
 
-/* Appends why the broker stopped leading, such as "crashed" or "gave leadership back to the
- * preferred replica". The caller has already appended the broker's name. */
-static void append_why_leadership_ended(const struct outage_context *ctx, struct text *text)
+/* Returns why the broker stopped leading, to follow its name: for example, "crashed" or "gave
+ * leadership back to the preferred replica". */
+static const char *why_leadership_ended_text(const struct outage_context *ctx)
 {
     static const char *const words[PARTITION_CAUSE_COUNT] = {
         [PARTITION_LOST_START] = "had no leader yet",
@@ -385,32 +376,29 @@ static void append_why_leadership_ended(const struct outage_context *ctx, struct
                                       .node = failover->lost,
                                       .effects = EFFECT(PAUSES)};
     if (failover->cause == PARTITION_LOST_STOP)
-        append_shutdown_handover(ctx, text);
-    else if (failover->cause == PARTITION_LOST_STUCK)
-        append_why_stuck(ctx, failover->lost, failover->begin_ns, text);
-    else if (failover->cause == PARTITION_LOST_CRASH)
-        text_add(text, "%s", ending_words(how_broker_process_ended(cluster, failover))->past);
-    else if (failover->cause == PARTITION_LOST_PAUSE && fault_find(cluster, pause))
-        text_add(text, "was paused");
-    else if (failover->outcome == PARTITION_KEPT)
-        text_add(text, "was re-elected while it was still the leader");
-    else
-        text_add(text, "%s", words[failover->cause]);
+        return shutdown_handover_text(ctx);
+    if (failover->cause == PARTITION_LOST_STUCK)
+        return why_stuck_text(ctx, failover->lost, failover->begin_ns);
+    if (failover->cause == PARTITION_LOST_CRASH)
+        return ending_words(how_broker_process_ended(cluster, failover))->past;
+    if (failover->cause == PARTITION_LOST_PAUSE && fault_find(cluster, pause))
+        return "was paused";
+    if (failover->outcome == PARTITION_KEPT)
+        return "was re-elected while it was still the leader";
+    return words[failover->cause];
 }
 
-bool no_controller_text(const struct explain *explain, const struct partition_episode *failover,
-                        struct text *text)
+const char *no_controller_text(const struct explain *explain,
+                               const struct partition_episode *failover)
 {
     const struct episode *last = &explain->page.episodes[explain->page.episode_count - 1];
     bool decided = failover->decided_ns != UINT64_MAX && failover->decided_ns >= failover->begin_ns;
     if (failover->outcome != PARTITION_OPEN || decided || last->outcome != OUTCOME_OPEN ||
         !has_controller(explain->run))
-        return false;
-    text_add(
-        text,
-        " Partition leaders are elected by the controller, and there was no controller after %s.",
-        short_at(last->begin_ns).text);
-    return true;
+        return "";
+    return str(
+        "Partition leaders are elected by the controller, and there was no controller after %s.",
+        str_at(last->begin_ns));
 }
 
 /* Returns the fencing of the lost leader during the outage, or NULL. */
@@ -425,18 +413,15 @@ static const struct fencing *fencing_of_lost_leader(const struct outage_context 
     return NULL;
 }
 
-static void append_hung_disk_remedy(const struct explain *explain, uint32_t leader,
-                                    struct text *text)
+static const char *hung_disk_remedy_text(const struct explain *explain, uint32_t leader)
 {
-    text_add(text,
-             " The controller did not notice the problem, because broker heartbeats do not use the "
-             "data disk. The controller will not elect another replica until %s is stopped.",
-             name_of(explain, leader));
+    return str("The controller did not notice the problem, because broker heartbeats do not use "
+               "the data disk. The controller will not elect another replica until %s is stopped.",
+               name_of(explain, leader));
 }
 
 /* Names the fault that made the leader stuck at `at_ns`, and says why no election followed. */
-static void blame_stuck_leader(struct outage_context *ctx, uint32_t leader, uint64_t at_ns,
-                               struct text *text)
+static const char *blame_stuck_leader(struct outage_context *ctx, uint32_t leader, uint64_t at_ns)
 {
     const struct explain *explain = ctx->explain;
     uint32_t partition = ctx->outage->partition;
@@ -446,13 +431,13 @@ static void blame_stuck_leader(struct outage_context *ctx, uint32_t leader, uint
     for (uint32_t id = 0; (id = raft_set_next(&replicas, id));)
         link = likelier_fault(link, fault_of_link(explain, select_replication_messages(
                                                                id, leader, timespan_at(at_ns))));
-    blame_fault_once(ctx, disk.fault ? disk : link, text);
-    if (disk.fault && has_controller(explain->run))
-        append_hung_disk_remedy(explain, leader, text);
+    return SENTENCES(
+        blame_fault_once(ctx, disk.fault ? disk : link),
+        disk.fault && has_controller(explain->run) ? hung_disk_remedy_text(explain, leader) : "");
 }
 
 /* Describes the later fault, if any, that cost a stuck leader its leadership. */
-static void append_how_stuck_leader_was_lost(struct outage_context *ctx, struct text *text)
+static const char *how_stuck_leader_was_lost_text(struct outage_context *ctx)
 {
     const struct explain *explain = ctx->explain;
     const struct partition_outage *outage = ctx->outage;
@@ -462,19 +447,18 @@ static void append_how_stuck_leader_was_lost(struct outage_context *ctx, struct 
                                      .node = leader,
                                      .effects = EFFECTS_ENDING_PROCESS | EFFECT(KEEPS_DOWN)};
     const struct deed *ended = fault_next(explain->cluster, &down, NULL);
-    if (ended && (!fencing || ended->began_ns <= fencing->at_ns)) {
-        text_add(text, " %s remained the leader until ", name_of(explain, leader));
-        fault_with_times_text(explain, ended, &down, text);
-        text_add(text, ".");
-    } else if (fencing && fencing->reason == METADATA_FENCED) {
-        const struct blamed_fault blamed =
-            fault_delaying_messages(explain, select_heartbeats_before(ctx, leader, fencing->at_ns));
-        if (!blamed.fault || blamed.fault->began_ns <= outage->from_ns)
-            return;
-        text_add(text, " At %s %s " HEARTBEATS_LOST ".", short_at(blamed.fault->began_ns).text,
-                 name_of(explain, leader));
-        blame_fault_once(ctx, blamed, text);
-    }
+    if (ended && (!fencing || ended->began_ns <= fencing->at_ns))
+        return str("%s remained the leader until %s.", name_of(explain, leader),
+                   fault_with_times_text(explain, ended, &down));
+    if (!fencing || fencing->reason != METADATA_FENCED)
+        return "";
+    const struct blamed_fault blamed =
+        fault_delaying_messages(explain, select_heartbeats_before(ctx, leader, fencing->at_ns));
+    if (!blamed.fault || blamed.fault->began_ns <= outage->from_ns)
+        return "";
+    return SENTENCES(str("At %s %s " HEARTBEATS_LOST ".", str_at(blamed.fault->began_ns),
+                         name_of(explain, leader)),
+                     blame_fault_once(ctx, blamed));
 }
 
 /* Returns the last change in which a broker took over without ending the outage, because that
@@ -493,14 +477,21 @@ static const struct isr_change *stuck_successor(const struct explain *explain,
     return NULL;
 }
 
-static void append_stuck_successor(struct outage_context *ctx, const struct isr_change *successor,
-                                   struct text *text)
+/* Names the fault that made the lost leader stuck, and the one that cost it its leadership. */
+static const char *stuck_leader_text(struct outage_context *ctx)
 {
-    text_add(text, "From %s %s ", short_at(successor->at_ns).text,
-             name_of(ctx->explain, successor->leader));
-    append_why_stuck(ctx, successor->leader, successor->at_ns, text);
-    text_add(text, ".");
-    blame_stuck_leader(ctx, successor->leader, successor->at_ns, text);
+    const struct partition_episode *failover = ctx->outage->episode;
+    const char *blame = blame_stuck_leader(ctx, failover->lost, failover->begin_ns);
+    return SENTENCES(blame, how_stuck_leader_was_lost_text(ctx));
+}
+
+static const char *stuck_successor_text(struct outage_context *ctx,
+                                        const struct isr_change *successor)
+{
+    return SENTENCES(str("From %s %s %s.", str_at(successor->at_ns),
+                         name_of(ctx->explain, successor->leader),
+                         why_stuck_text(ctx, successor->leader, successor->at_ns)),
+                     blame_stuck_leader(ctx, successor->leader, successor->at_ns));
 }
 
 /* Returns what the partition lacked, such as "had no leader". */
@@ -514,35 +505,33 @@ static const char *outage_phrase(const struct explain *explain,
                : "had no leader";
 }
 
-/* Adds a line that says since when the old leader had led, when and why it stopped, and which fault
- * was the likely cause. */
-static void add_lost_leader_line(struct outage_context *ctx, struct lines *lines)
+/* Says when and why the broker stopped leading. Cites the line of `fault`, unless it is NULL. */
+static const char *leadership_end_text(const struct outage_context *ctx, const struct deed *fault)
+{
+    const struct partition_episode *failover = ctx->outage->episode;
+    return IF(failover->lost, "At %s %s %s%s.", str_at(failover->begin_ns),
+              name_of(ctx->explain, failover->lost), why_leadership_ended_text(ctx),
+              scenario_line_text(ctx->explain, fault));
+}
+
+/* Says since when the old leader had led, when and why it stopped, and which fault was the likely
+ * cause. */
+static const char *lost_leader_text(struct outage_context *ctx)
 {
     const struct explain *explain = ctx->explain;
     const struct partition_episode *failover = ctx->outage->episode;
     const struct isr_change *change = ctx->before, *before = change;
-    struct text *text = lines_add(lines, failover->lost ? "lost" : "at first");
-    if (!failover->lost) {
-        text_add(text, "The partition never had a leader.");
-        return;
-    }
+    if (!failover->lost)
+        return "The partition never had a leader.";
     while (before && before->leader != failover->lost)
         before = isr_previous_change(ctx->isr, before);
     for (; before && before->leader == failover->lost;
          before = isr_previous_change(ctx->isr, before))
         change = before;
-    if (change)
-        text_add(text, "%s had been the leader since %s. ", name_of(explain, failover->lost),
-                 short_at(change->at_ns).text);
-    text_add(text, "At %s %s ", short_at(failover->begin_ns).text,
-             name_of(explain, failover->lost));
-    append_why_leadership_ended(ctx, text);
-    text_add(text, ".");
-    if (failover->cause == PARTITION_LOST_STUCK) {
-        blame_stuck_leader(ctx, failover->lost, failover->begin_ns, text);
-        append_how_stuck_leader_was_lost(ctx, text);
-        return;
-    }
+    const char *since = IF(change, "%s had been the leader since %s.",
+                           name_of(explain, failover->lost), str_at(change->at_ns));
+    if (failover->cause == PARTITION_LOST_STUCK)
+        return SENTENCES(since, leadership_end_text(ctx, NULL), stuck_leader_text(ctx));
     uint64_t seen_ns = partition_cause_is_fault(failover->cause) && failover->elected_ns < NS_MAX
                            ? failover->elected_ns
                            : failover->begin_ns;
@@ -554,21 +543,19 @@ static void add_lost_leader_line(struct outage_context *ctx, struct lines *lines
         blamed = (struct blamed_fault){
             .fault = fault_that_ended_process(explain->cluster, failover->lost, failover->begin_ns),
             .query = {.node = failover->lost}};
-    if (blamed.fault && failover->cause == PARTITION_LOST_CRASH) {
-        ctx->last_named = blamed.fault;
-        cite_fault_line(explain, blamed.fault, text);
-    }
-    blame_fault_once(ctx, blamed, text);
-    if (partition_failover_exceeds_outage(ctx->outage))
-        text_add(text, " %s kept working as leader until at least %s.",
-                 name_of(explain, failover->lost),
-                 short_at(ctx->outage->to_ns - ctx->outage->length_ns).text);
+    const struct deed *crash = failover->cause == PARTITION_LOST_CRASH ? blamed.fault : NULL;
+    if (crash)
+        ctx->last_named = crash;
+    return SENTENCES(since, leadership_end_text(ctx, crash), blame_fault_once(ctx, blamed),
+                     IF(partition_failover_exceeds_outage(ctx->outage),
+                        "%s kept working as leader until at least %s.",
+                        name_of(explain, failover->lost),
+                        str_at(ctx->outage->to_ns - ctx->outage->length_ns)));
 }
 
-/* Adds a hint to check the controller, if the controller fenced all other brokers at once although
- * they were running. */
-static void append_hint_if_all_fenced(const struct explain *explain, const struct fencing *fencing,
-                                      struct text *text)
+/* Returns a hint to check the controller, if the controller fenced all other brokers at once
+ * although they were running. */
+static const char *hint_if_all_fenced(const struct explain *explain, const struct fencing *fencing)
 {
     const struct brokers_seen *seen = &explain->watch->brokers;
     uint64_t near_ns = explain->page.scenario->elector_options.heartbeat_ns;
@@ -583,49 +570,41 @@ static void append_hint_if_all_fenced(const struct explain *explain, const struc
     uint32_t count = raft_set_count(&fenced);
     uint32_t others = raft_set_count(&explain->page.scenario->brokers) -
                       raft_set_has(&explain->page.scenario->brokers, fencing->controller);
-    if (fencing->heard_ns < NS_MAX && count > 1 && count >= others)
-        text_add(text,
-                 " The controller fenced all %u other brokers at about the same time although they "
-                 "were up, so check the controller and its network.",
-                 count);
+    return IF(fencing->heard_ns < NS_MAX && count > 1 && count >= others,
+              "The controller fenced all %u other brokers at about the same time although they "
+              "were up, so check the controller and its network.",
+              count);
 }
 
-/* Adds a line that explains how the broker's session expired and when the controller fenced it.
- * Adds nothing if the broker was fenced for another reason. */
-static void add_session_expiry_line(const struct outage_context *ctx, const struct fencing *fencing,
-                                    struct lines *lines)
+/* Explains how the broker's session expired, and when the controller fenced it. */
+static const char *session_expiry_text(const struct outage_context *ctx,
+                                       const struct fencing *fencing)
 {
     const struct explain *explain = ctx->explain;
     const char *controller = name_of(explain, fencing->controller);
     const char *broker = name_of(explain, fencing->broker);
-    if (fencing->reason != METADATA_FENCED)
-        return;
-    struct text *text = lines_add(lines, "session");
-    if (fencing->heard_ns < NS_MAX)
-        text_add(text, "The controller %s last received a heartbeat from %s at %s.", controller,
-                 broker, short_at(fencing->heard_ns).text);
-    else
-        text_add(text,
-                 "%s became the controller at %s, which restarted every broker's session timeout.",
-                 controller, short_at(fencing->controller_elected_ns).text);
-    append_why_heartbeat_was_missing(ctx, fencing->broker, fencing->at_ns, text);
     const struct elector_options *options = &explain->page.scenario->elector_options;
-    text_add(text, " A broker session expires after %s (%s)",
-             short_duration(options->timeout_ns).text,
-             setting_name(explain, "broker.session.timeout.ms", "elector.timeout"));
-    if (options->check_ns)
-        text_add(text, ", and the controller checks for expired sessions every %s",
-                 short_duration(options->check_ns).text);
-    text_add(text, ". The controller fenced %s at %s and then looked for a new leader.", broker,
-             short_at(fencing->at_ns).text);
-    if (fencing->started_ns > ctx->outage->from_ns &&
-        !find_broker_wait(&explain->watch->brokers, AWAITS_RESTART, fencing->broker, fencing->at_ns,
-                          fencing->at_ns))
-        text_add(text,
-                 " %s had restarted at %s, but a broker cannot register until its old session has "
-                 "expired.",
-                 broker, short_at(fencing->started_ns).text);
-    append_hint_if_all_fenced(explain, fencing, text);
+    bool restarted = fencing->started_ns > ctx->outage->from_ns &&
+                     !find_broker_wait(&explain->watch->brokers, AWAITS_RESTART, fencing->broker,
+                                       fencing->at_ns, fencing->at_ns);
+    return SENTENCES(
+        fencing->heard_ns < NS_MAX
+            ? str("The controller %s last received a heartbeat from %s at %s.", controller, broker,
+                  str_at(fencing->heard_ns))
+            : str("%s became the controller at %s, which restarted every broker's session timeout.",
+                  controller, str_at(fencing->controller_elected_ns)),
+        why_heartbeat_was_missing_text(ctx, fencing->broker, fencing->at_ns),
+        str("A broker session expires after %s (%s)%s.", str_duration(options->timeout_ns),
+            setting_name(explain, "broker.session.timeout.ms", "elector.timeout"),
+            IF(options->check_ns, ", and the controller checks for expired sessions every %s",
+               str_duration(options->check_ns))),
+        str("The controller fenced %s at %s and then looked for a new leader.", broker,
+            str_at(fencing->at_ns)),
+        IF(restarted,
+           "%s had restarted at %s, but a broker cannot register until its old session has "
+           "expired.",
+           broker, str_at(fencing->started_ns)),
+        hint_if_all_fenced(explain, fencing));
 }
 
 /* Returns the metadata change that left the partition without a leader after the fencing, or
@@ -654,27 +633,40 @@ static const struct record *first_replica_start(const struct outage_context *ctx
     return NULL;
 }
 
-/* Adds a sentence and returns true if the partition has several replicas and all were down at
- * `at_ns`. */
-static bool append_all_replicas_down(const struct outage_context *ctx, uint64_t at_ns,
-                                     struct text *text)
+/* Returns a sentence if the partition has several replicas and all were down at `at_ns`. */
+static const char *all_replicas_down_text(const struct outage_context *ctx, uint64_t at_ns)
 {
     uint16_t all = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
     if (metadata_count(all) == 1 || replicas_down_at(ctx, at_ns) != all)
-        return false;
+        return "";
     const struct record *back = first_replica_start(ctx, at_ns);
-    if (!back) {
-        text_add(text, " All replicas were down: ");
-        append_replica_names(ctx, all, text);
-        text_add(text, ".");
-        return true;
-    }
+    if (!back)
+        return str("All replicas were down: %s.", replica_names_text(ctx, all));
     const struct isr_change *then = isr_at(ctx->isr, ctx->outage->partition, back->at_ns);
     uint16_t bit = metadata_bit(&ctx->explain->page.scenario->layout, then->partition, back->node);
-    text_add(text, " All replicas were down until %s restarted at %s%s.",
-             name_of(ctx->explain, back->node), short_at(back->at_ns).text,
-             (then->isr | then->elr) & bit ? "" : ", but that broker was no longer in the ISR");
-    return true;
+    return str("All replicas were down until %s restarted at %s%s.",
+               name_of(ctx->explain, back->node), str_at(back->at_ns),
+               (then->isr | then->elr) & bit ? "" : ", but that broker was no longer in the ISR");
+}
+
+/* Says which replicas could be elected after the broker was fenced, and why no others could. */
+static const char *eligible_replicas_text(const struct outage_context *ctx,
+                                          const struct fencing *fencing,
+                                          const struct isr_change *after)
+{
+    const struct metadata_layout *layout = &ctx->explain->page.scenario->layout;
+    uint16_t may = after->isr | after->elr;
+    bool itself = may == metadata_bit(layout, ctx->outage->partition, fencing->broker);
+    return SENTENCES(may ? str("Only %s%s %s in the ISR%s%s.", replica_names_text(ctx, may),
+                               IF(itself, " itself"), was_or_were(may),
+                               IF(after->elr, " or among the eligible leader replicas (ELR)"),
+                               IF(!itself, ", but had no broker session"))
+                         : "The ISR was empty.",
+                     IF(may != metadata_all(layout, ctx->outage->partition) && !ctx->topic->unclean,
+                        "The other replicas may lack acknowledged records, and cannot be elected "
+                        "while %s is false.",
+                        setting_name(ctx->explain, "unclean.leader.election.enable",
+                                     "unclean_leader_election")));
 }
 
 /* Explains why no replica could take over after the leader was fenced. Adds nothing if one
@@ -686,98 +678,80 @@ static void add_no_successor_line(const struct outage_context *ctx, const struct
     const struct metadata_layout *layout = &ctx->explain->page.scenario->layout;
     if (!after || metadata_count(metadata_all(layout, ctx->outage->partition)) == 1)
         return;
-    uint16_t may = after->isr | after->elr;
-    struct text *text = lines_add(lines, "nobody");
-    text_add(text, "No replica could take over.");
-    if (append_all_replicas_down(ctx, after->at_ns, text))
-        return;
-    if (may) {
-        bool itself = may == metadata_bit(layout, ctx->outage->partition, fencing->broker);
-        text_add(text, " Only ");
-        append_replica_names(ctx, may, text);
-        text_add(text, "%s %s in the ISR%s%s.", itself ? " itself" : "", was_or_were(may),
-                 after->elr ? " or among the eligible leader replicas (ELR)" : "",
-                 itself ? "" : ", but had no broker session");
-    } else {
-        text_add(text, " The ISR was empty.");
-    }
-    if (may != metadata_all(layout, ctx->outage->partition) && !ctx->topic->unclean)
-        text_add(text,
-                 " The other replicas may lack acknowledged records, and cannot be elected while "
-                 "%s is false.",
-                 setting_name(ctx->explain, "unclean.leader.election.enable",
-                              "unclean_leader_election"));
+    const char *down = all_replicas_down_text(ctx, after->at_ns);
+    lines_add(lines, "nobody",
+              SENTENCES("No replica could take over.",
+                        *down ? down : eligible_replicas_text(ctx, fencing, after)));
 }
 
 /* Explains what kept a running replica from being elected: its old session after a shutdown, or the
  * wait for an unclean election. */
-static void append_why_election_waited(const struct outage_context *ctx, struct text *text)
+static const char *why_election_waited_text(const struct outage_context *ctx)
 {
     const struct partition_outage *outage = ctx->outage;
     const struct isr_change *change = isr_at(ctx->isr, outage->partition, outage->to_ns);
     while (change && change->agreed)
         change = isr_previous_change(ctx->isr, change);
     if (!change || change->at_ns < outage->from_ns)
-        return;
+        return "";
+    struct strs sentences = {0};
     if (outage->episode->cause == PARTITION_LOST_STOP)
-        append_old_session_waits(ctx, change->isr | change->elr,
-                                 timespan(outage->from_ns, outage->to_ns), text);
+        strs_add(&sentences, old_session_waits_text(ctx, change->isr | change->elr,
+                                                    timespan(outage->from_ns, outage->to_ns)));
     if (change->reason == METADATA_REASSIGNED && ctx->topic->unclean &&
         ctx->explain->page.scenario->elector == &elector_kraft)
-        text_add(
-            text,
-            " The topic allows an unclean election, but a reassignment does not start one. The "
-            "controller checks for such partitions every %s (unclean.leader.election.interval.ms).",
-            short_duration(elector_kraft.unclean_check_ns).text);
+        strs_add(&sentences, str("The topic allows an unclean election, but a reassignment does "
+                                 "not start one. The controller checks for such partitions every "
+                                 "%s (unclean.leader.election.interval.ms).",
+                                 str_duration(elector_kraft.unclean_check_ns)));
+    return strs_join(sentences, " ");
 }
 
-static void add_outage_end_line(const struct outage_context *ctx, struct lines *lines)
+/* Says why the partition had no new leader when the run ended, if that is known. */
+static const char *why_outage_lasted_text(const struct outage_context *ctx)
 {
     const struct explain *explain = ctx->explain;
     const struct partition_episode *failover = ctx->outage->episode;
-    struct text *text = lines_add(lines, "ended");
+    bool decided = failover->decided_ns != UINT64_MAX && failover->decided_ns >= failover->begin_ns;
+    const char *no_controller = no_controller_text(explain, failover);
+    if (*no_controller || decided || fencing_of_lost_leader(ctx))
+        return no_controller;
+    return has_controller(explain->run) && partition_cause_is_fault(failover->cause) &&
+                   failover->cause != PARTITION_LOST_STUCK
+               ? "The controller had not yet fenced the old leader."
+               : "No new leader was chosen.";
+}
+
+static const char *outage_end_text(const struct outage_context *ctx)
+{
+    const struct explain *explain = ctx->explain;
+    const struct partition_episode *failover = ctx->outage->episode;
     const char *leader = name_of(explain, failover->leader);
     const struct isr_change *successor = stuck_successor(explain, ctx->outage);
-    if (failover->outcome == PARTITION_OPEN) {
-        bool decided =
-            failover->decided_ns != UINT64_MAX && failover->decided_ns >= failover->begin_ns;
-        text_add(text, "The outage lasted until the end of the run.");
-        if (!no_controller_text(explain, failover, text) && !decided &&
-            !fencing_of_lost_leader(ctx))
-            text_add(text, has_controller(explain->run) &&
-                                   partition_cause_is_fault(failover->cause) &&
-                                   failover->cause != PARTITION_LOST_STUCK
-                               ? " The controller had not yet fenced the old leader."
-                               : " No new leader was chosen.");
-        return;
-    }
+    if (failover->outcome == PARTITION_OPEN)
+        return SENTENCES("The outage lasted until the end of the run.",
+                         why_outage_lasted_text(ctx));
     if (successor
             ? successor->leader == failover->leader
-            : failover->cause == PARTITION_LOST_STUCK && failover->outcome == PARTITION_RESUMED) {
-        text_add(text, "%s recovered at %s, and remained the leader.", leader,
-                 short_at(failover->end_ns).text);
-        return;
-    }
-    if (failover->outcome == PARTITION_RESUMED) {
-        text_add(text, "%s resumed as leader before a replacement was chosen.", leader);
-        return;
-    }
+            : failover->cause == PARTITION_LOST_STUCK && failover->outcome == PARTITION_RESUMED)
+        return str("%s recovered at %s, and remained the leader.", leader,
+                   str_at(failover->end_ns));
+    if (failover->outcome == PARTITION_RESUMED)
+        return str("%s resumed as leader before a replacement was chosen.", leader);
     const struct isr_change *is = isr_at(ctx->isr, ctx->outage->partition, failover->end_ns);
     const struct isr_change *elected = is;
     for (; is && is->agreed == failover->leader; is = isr_previous_change(ctx->isr, is))
         elected = is->metadata ? is : elected;
     if (!elected)
-        return;
-    text_add(text, "%s was elected at %s", leader, short_at(elected->at_ns).text);
-    if (metadata_reason_unclean(elected->reason))
-        text_add(text, " although it was not in the ISR");
-    else if (elected->reason == METADATA_UNFENCED)
-        text_add(text, ", as soon as it was back");
-    text_add(text, ".");
-    append_why_election_waited(ctx, text);
-    if (failover->end_ns > elected->at_ns + NS_PER_MS)
-        text_add(text, " %s took over at %s, when it received the metadata update.", leader,
-                 short_at(failover->end_ns).text);
+        return "";
+    const char *how = metadata_reason_unclean(elected->reason)
+                          ? " although it was not in the ISR"
+                          : IF(elected->reason == METADATA_UNFENCED, ", as soon as it was back");
+    return SENTENCES(str("%s was elected at %s%s.", leader, str_at(elected->at_ns), how),
+                     why_election_waited_text(ctx),
+                     IF(failover->end_ns > elected->at_ns + NS_PER_MS,
+                        "%s took over at %s, when it received the metadata update.", leader,
+                        str_at(failover->end_ns)));
 }
 
 /* ---- a leader, but no acknowledgements ---- */
@@ -810,18 +784,14 @@ static bool leader_or_min_isr_differs(const struct outage_context *ctx, const st
 }
 
 /* Describes when and why the replica left the ISR, if it had left by `to_ns`. */
-static void append_when_replica_left_isr(const struct outage_context *ctx, uint32_t position,
-                                         uint64_t to_ns, struct text *text)
+static const char *when_replica_left_isr_text(const struct outage_context *ctx, uint32_t position,
+                                              uint64_t to_ns)
 {
     const struct isr_change *change = isr_at(ctx->isr, ctx->outage->partition, to_ns);
     if (!change || change->isr & metadata_at(position))
-        return;
+        return "";
     change = last_isr_transition(ctx, change, position);
-    text_add(text, " %s left the ISR at %s because ",
-             name_of(ctx->explain, broker_at_position(ctx, position)),
-             short_at(change->at_ns).text);
-    append_why_replica_left_isr(ctx, change, text);
-    text_add(text, ".");
+    return left_isr_text(ctx, broker_at_position(ctx, position), change);
 }
 
 /* A period within a partition outage, and the reason why no write was acknowledged during it. */
@@ -938,57 +908,55 @@ static struct stall_period find_stall_reason(const struct outage_context *ctx, u
     return period;
 }
 
-/* Adds a clause saying that the producer was still using a broker that is not the leader. */
-static void append_client_on_stale_leader(const struct explain *explain,
-                                          const struct delivery *stuck, struct text *text)
+/* Returns a clause saying that the producer was still using a broker that is not the leader. */
+static const char *client_on_stale_leader_text(const struct explain *explain,
+                                               const struct delivery *stuck)
 {
     uint64_t timeout_ns = explain->page.scenario->clients[stuck->client - 1].timeout_ns;
     if (stuck->stage != DELIVERY_REFUSED && stuck->sent_ns <= stuck->from_ns &&
         stuck->to_ns - stuck->sent_ns <= timeout_ns + LONG_WAIT_NS)
-        text_add(text, "the producer was still waiting for a reply from %s (%s)",
-                 name_of(explain, stuck->broker),
-                 setting_name(explain, "request.timeout.ms", "produce.timeout"));
-    else
-        text_add(text, "the producer had not yet switched over from %s",
-                 name_of(explain, stuck->broker));
+        return str("the producer was still waiting for a reply from %s (%s)",
+                   name_of(explain, stuck->broker),
+                   setting_name(explain, "request.timeout.ms", "produce.timeout"));
+    return str("the producer had not yet switched over from %s", name_of(explain, stuck->broker));
 }
 
 /* Explains what delayed the ISR change that would have ended the stall. */
-static void append_why_isr_change_waited(const struct outage_context *ctx,
-                                         const struct stall_period *period, struct text *text)
+static const char *why_isr_change_waited_text(const struct outage_context *ctx,
+                                              const struct stall_period *period)
 {
     const struct explain *explain = ctx->explain;
     uint16_t all = metadata_all(&explain->page.scenario->layout, ctx->outage->partition);
     uint16_t missing = period->too_few ? all & (uint16_t)~period->change->isr : 0;
+    struct strs sentences = {0};
     /* The full report says this where it lists the replicas that left the ISR. */
     for (uint16_t set = missing; set && is_brief(explain); set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         const struct isr_change *left = last_isr_transition(ctx, period->change, position);
         if (left->reason == METADATA_FENCED)
-            append_why_heartbeat_was_not_sent(ctx, broker_at_position(ctx, position), left->at_ns,
-                                              text);
+            strs_add(&sentences, why_heartbeat_was_not_sent_text(
+                                     ctx, broker_at_position(ctx, position), left->at_ns));
     }
-    append_old_session_waits(ctx, missing, timespan(period->from_ns, period->to_ns), text);
+    strs_add(&sentences,
+             old_session_waits_text(ctx, missing, timespan(period->from_ns, period->to_ns)));
     const struct broker_wait *wait =
         find_broker_wait(&explain->watch->brokers, AWAITS_OLD_CONTROLLER, period->leader,
                          period->from_ns, period->to_ns);
     if (!wait)
-        return;
+        return strs_join(sentences, " ");
     uint64_t length_ns =
         min_u64(wait->to_ns, period->to_ns) - max_u64(wait->from_ns, period->from_ns);
     if (length_ns >= LONG_WAIT_NS)
-        text_add(text,
-                 " %s's request to change the ISR waited %s for the old controller %s. A broker "
-                 "tries the new controller only after a request fails.",
-                 name_of(explain, period->leader), short_span(length_ns).text,
-                 name_of(explain, wait->controller));
+        strs_add(&sentences,
+                 str("%s's request to change the ISR waited %s for the old controller %s. A broker "
+                     "tries the new controller only after a request fails.",
+                     name_of(explain, period->leader), str_span(length_ns),
+                     name_of(explain, wait->controller)));
+    return strs_join(sentences, " ");
 }
 
-/* Gives the reason for a write stall, as in "n1 was the leader, but it could not store records." If
- * that reason covers less than 90 % of `whole_ns`, also says how long it applied. */
-static void append_write_stall_reason(const struct outage_context *ctx,
-                                      const struct stall_period *period, uint64_t whole_ns,
-                                      struct text *text)
+/* Returns a clause that says what held up the records, such as "it could not store records". */
+static const char *stall_clause(const struct outage_context *ctx, const struct stall_period *period)
 {
     static const char *const words[] = {
         [DELIVERY_NONE] = "no record was acknowledged",
@@ -1003,43 +971,46 @@ static void append_write_stall_reason(const struct outage_context *ctx,
     };
     const struct explain *explain = ctx->explain;
     const struct delivery *stuck = &period->delivery;
-    if (period->leader && ctx->outage->alike)
-        text_add(text, "%s was the leader of %s, but ", name_of(explain, period->leader),
-                 partition_name(explain->page.scenario, ctx->outage->partition).text);
-    else if (period->leader)
-        text_add(text, "%s was the leader, but ", name_of(explain, period->leader));
-    if (period->length_ns < whole_ns - whole_ns / 10)
-        text_add(text, "for %s of that time ", short_span(period->length_ns).text);
-    if (!period->leader) {
-        text_add(text, "there was no leader");
-    } else if (period->too_few) {
-        text_add(text, "only ");
-        append_replica_names(ctx, period->change->isr, text);
-        text_add(text, " %s in the ISR, and %s is %u", was_or_were(period->change->isr),
-                 setting_name(explain, "min.insync.replicas", "min_insync_replicas"),
-                 ctx->topic->min_insync);
-    } else if (period->leader_state) {
-        text_add(text, "%s", period->leader_state);
-    } else if (stuck->broker && stuck->broker != period->leader) {
-        append_client_on_stale_leader(explain, stuck, text);
-    } else if (stuck->stage == DELIVERY_QUEUED) {
-        text_add(text, "the producer's connection to it was held up by %s",
-                 partition_name(explain->page.scenario, stuck->ahead).text);
-        if (stuck->follower)
-            text_add(text, ", which waited for %s", name_of(explain, stuck->follower));
-    } else if (stuck->behind) {
-        text_add(text, "it waited for ");
-        append_replica_names(ctx, stuck->behind, text);
-        if (stuck->behind & ~period->change->isr)
-            text_add(text, ", which it counted as in sync");
-        else
-            text_add(text, ", which %s still in the ISR", was_or_were(stuck->behind));
-    } else {
-        text_add(text, "%s", words[stuck->stage]);
-    }
-    text_add(text, ".");
-    if (period->too_few || (stuck->behind && stuck->broker == period->leader))
-        append_why_isr_change_waited(ctx, period, text);
+    if (!period->leader)
+        return "there was no leader";
+    if (period->too_few)
+        return str("only %s %s in the ISR, and %s is %u",
+                   replica_names_text(ctx, period->change->isr), was_or_were(period->change->isr),
+                   setting_name(explain, "min.insync.replicas", "min_insync_replicas"),
+                   ctx->topic->min_insync);
+    if (period->leader_state)
+        return period->leader_state;
+    if (stuck->broker && stuck->broker != period->leader)
+        return client_on_stale_leader_text(explain, stuck);
+    if (stuck->stage == DELIVERY_QUEUED)
+        return str("the producer's connection to it was held up by %s%s",
+                   partition_name_of(explain, stuck->ahead),
+                   IF(stuck->follower, ", which waited for %s", name_of(explain, stuck->follower)));
+    if (stuck->behind & ~period->change->isr)
+        return str("it waited for %s, which it counted as in sync",
+                   replica_names_text(ctx, stuck->behind));
+    if (stuck->behind)
+        return str("it waited for %s, which %s still in the ISR",
+                   replica_names_text(ctx, stuck->behind), was_or_were(stuck->behind));
+    return words[stuck->stage];
+}
+
+/* Gives the reason for a write stall, as in "n1 was the leader, but it could not store records." If
+ * that reason covers less than 90 % of `whole_ns`, also says how long it applied. */
+static const char *write_stall_reason_text(const struct outage_context *ctx,
+                                           const struct stall_period *period, uint64_t whole_ns)
+{
+    const struct explain *explain = ctx->explain;
+    const struct delivery *stuck = &period->delivery;
+    bool awaits_isr = period->too_few || (stuck->behind && stuck->broker == period->leader);
+    return JOIN(
+        " ",
+        IF(period->leader, "%s was the leader%s, but", name_of(explain, period->leader),
+           IF(ctx->outage->alike, " of %s", partition_name_of(explain, ctx->outage->partition))),
+        IF(period->length_ns < whole_ns - whole_ns / 10, "for %s of that time",
+           str_span(period->length_ns)),
+        str("%s.", stall_clause(ctx, period)),
+        awaits_isr ? why_isr_change_waited_text(ctx, period) : "");
 }
 
 /* Returns a bit mask of the followers that the leader was waiting for during this stall. */
@@ -1050,10 +1021,10 @@ static uint16_t awaited_followers(const struct stall_period *period)
                : 0;
 }
 
-/* Appends a sentence on the longest message delay between the leader and the followers that it
+/* Returns a sentence on the longest message delay between the leader and the followers that it
  * waited for. */
-static void append_longest_replication_delay(const struct outage_context *ctx,
-                                             const struct stall_period *period, struct text *text)
+static const char *longest_replication_delay_text(const struct outage_context *ctx,
+                                                  const struct stall_period *period)
 {
     const struct message_wait *longest = NULL;
     for (uint16_t set = awaited_followers(period); set; set &= (uint16_t)(set - 1))
@@ -1061,44 +1032,44 @@ static void append_longest_replication_delay(const struct outage_context *ctx,
             longest, find_worst_message_delay(
                          &ctx->explain->watch->waits,
                          select_follower_messages(ctx, period, (uint32_t)__builtin_ctz(set))));
-    delayed_message_text(ctx->explain, longest, text);
+    return delayed_message_text(ctx->explain, longest);
 }
 
 /* If records were waiting for the leader's disk, explains why the controller did not react. */
-static void explain_unnoticed_hung_disk(const struct outage_context *ctx,
-                                        const struct stall_period *period, struct text *text)
+static const char *explain_unnoticed_hung_disk(const struct outage_context *ctx,
+                                               const struct stall_period *period)
 {
     if (period->delivery.stage == DELIVERY_STORING &&
         period->delivery.broker == period->change->leader)
-        append_hung_disk_remedy(ctx->explain, period->leader, text);
+        return hung_disk_remedy_text(ctx->explain, period->leader);
+    return "";
 }
 
-/* Appends a sentence if the producer's metadata request for the new leader also timed out, which
+/* Returns a sentence if the producer's metadata request for the new leader also timed out, which
  * cost the producer a second timeout. */
-static void append_metadata_request_timeout(const struct outage_context *ctx,
-                                            const struct stall_period *period, struct text *text)
+static const char *metadata_request_timeout_text(const struct outage_context *ctx,
+                                                 const struct stall_period *period)
 {
     const struct explain *explain = ctx->explain;
     const struct delivery *stuck = &period->delivery;
     const struct metadata_request *lookup =
         find_timed_out_metadata_request(&explain->watch->brokers.deliveries, stuck);
     if (!lookup || stuck->broker == period->leader)
-        return;
-    text_add(text,
-             " The producer looks up the leader after a request fails or times out. At %s it asked "
-             "%s and got no reply, so it waited another %s (%s).",
-             short_at(lookup->from_ns).text, name_of(explain, lookup->broker),
-             short_duration(explain->page.scenario->clients[stuck->client - 1].timeout_ns).text,
-             setting_name(explain, "request.timeout.ms", "produce.timeout"));
+        return "";
+    return str("The producer looks up the leader after a request fails or times out. At %s it "
+               "asked %s and got no reply, so it waited another %s (%s).",
+               str_at(lookup->from_ns), name_of(explain, lookup->broker),
+               str_duration(explain->page.scenario->clients[stuck->client - 1].timeout_ns),
+               setting_name(explain, "request.timeout.ms", "produce.timeout"));
 }
 
-/* Appends a sentence about one more partition, if any, that stalled only as a side effect. For most
+/* Returns a sentence about one more partition, if any, that stalled only as a side effect. For most
  * of this period, that partition's records were waiting for space in the producer's buffer or for a
  * shared connection. */
-static void append_side_effect_stall(const struct outage_context *ctx,
-                                     const struct stall_period *period, struct text *text)
+static const char *side_effect_stall_text(const struct outage_context *ctx,
+                                          const struct stall_period *period)
 {
-    const struct scenario *scenario = ctx->explain->page.scenario;
+    const struct explain *explain = ctx->explain;
     const struct deliveries *all = &ctx->explain->watch->brokers.deliveries;
     for (size_t i = 0; ctx->outage->alike && i < all->count; i++) {
         const struct delivery *one = &all->items[i];
@@ -1107,43 +1078,43 @@ static void append_side_effect_stall(const struct outage_context *ctx,
             min_u64(one->to_ns, period->to_ns) <=
                 max_u64(one->from_ns, period->from_ns) + (period->to_ns - period->from_ns) / 2)
             continue;
-        text_add(text, " Meanwhile %s waited ", partition_name(scenario, one->partition).text);
         if (one->stage == DELIVERY_BLOCKED)
-            text_add(text, "because the producer's buffer was full (%s).",
-                     setting_name(ctx->explain, "buffer.memory", "produce.buffer"));
-        else
-            text_add(text, "behind %s on the producer's connection to %s.",
-                     partition_name(scenario, one->ahead).text, name_of(ctx->explain, one->broker));
-        return;
+            return str("Meanwhile %s waited because the producer's buffer was full (%s).",
+                       partition_name_of(explain, one->partition),
+                       setting_name(ctx->explain, "buffer.memory", "produce.buffer"));
+        return str("Meanwhile %s waited behind %s on the producer's connection to %s.",
+                   partition_name_of(explain, one->partition),
+                   partition_name_of(explain, one->ahead), name_of(explain, one->broker));
     }
+    return "";
 }
 
-/* Adds a line that says how long and why writes stalled in this period. Unless the report is brief,
- * it also names the faults, delayed messages and ISR changes involved. */
-static void add_stall_period_line(struct outage_context *ctx, const struct stall_period *period,
-                                  struct lines *lines)
+/* Says how long and why writes stalled in this period. Unless the report is brief, also names the
+ * faults, delayed messages and ISR changes involved. */
+static const char *stall_period_text(struct outage_context *ctx, const struct stall_period *period)
 {
-    struct text *text = lines_add(lines, short_at(period->from_ns).text);
-    text_add(text, "For %s, ", short_span(period->to_ns - period->from_ns).text);
-    append_write_stall_reason(ctx, period, period->to_ns - period->from_ns, text);
-    append_metadata_request_timeout(ctx, period, text);
+    uint64_t length_ns = period->to_ns - period->from_ns;
+    struct strs sentences = {0};
+    strs_add(&sentences, str("For %s, %s", str_span(length_ns),
+                             write_stall_reason_text(ctx, period, length_ns)));
+    strs_add(&sentences, metadata_request_timeout_text(ctx, period));
     if (is_brief(ctx->explain))
-        return;
+        return strs_join(sentences, " ");
     if (period->too_few)
-        append_out_of_sync_replicas(ctx, period->change, text);
+        strs_add(&sentences, out_of_sync_replicas_text(ctx, period->change));
     else if (!awaited_followers(period))
-        blame_fault_once(ctx, period->blamed, text);
-    explain_unnoticed_hung_disk(ctx, period, text);
-    append_longest_replication_delay(ctx, period, text);
+        strs_add(&sentences, blame_fault_once(ctx, period->blamed));
+    strs_add(&sentences, explain_unnoticed_hung_disk(ctx, period));
+    strs_add(&sentences, longest_replication_delay_text(ctx, period));
     for (uint16_t set = awaited_followers(period); set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
-        blame_fault_once(
-            ctx,
-            fault_delaying_messages(ctx->explain, select_follower_messages(ctx, period, position)),
-            text);
-        append_when_replica_left_isr(ctx, position, period->to_ns, text);
+        strs_add(&sentences, blame_fault_once(ctx, fault_delaying_messages(
+                                                       ctx->explain, select_follower_messages(
+                                                                         ctx, period, position))));
+        strs_add(&sentences, when_replica_left_isr_text(ctx, position, period->to_ns));
     }
-    append_side_effect_stall(ctx, period, text);
+    strs_add(&sentences, side_effect_stall_text(ctx, period));
+    return strs_join(sentences, " ");
 }
 
 /* Returns how long a period within the outage must be to get its own description: 5 % of the
@@ -1216,14 +1187,16 @@ static struct stall_period stall_period_starting_at(const struct outage_context 
 
 /* Splits the outage into periods that each have one cause, and adds a line for each that lasted at
  * least 5 % of the outage. */
-static void add_write_stall_lines(struct outage_context *ctx, struct lines *lines)
+static struct lines write_stall_lines(struct outage_context *ctx)
 {
+    struct lines lines = {0};
     for (struct stall_period period = {.to_ns = ctx->outage->from_ns};
          period.to_ns < ctx->outage->to_ns;) {
         period = stall_period_starting_at(ctx, period.to_ns);
         if (period.to_ns - period.from_ns >= min_described_duration_ns(ctx->outage))
-            add_stall_period_line(ctx, &period, lines);
+            lines_add(&lines, str_at(period.from_ns), stall_period_text(ctx, &period));
     }
+    return lines;
 }
 
 /* Splits the outage into periods that each have one cause, and returns the period in which records
@@ -1242,47 +1215,45 @@ static struct stall_period longest_stall_period(const struct outage_context *ctx
 /* ---- one outage ---- */
 
 /* Names the affected partitions, as in "orders/3 and 3 other partitions". */
-static void append_partition_names(const struct explain *explain,
-                                   const struct partition_outage *outage, struct text *text)
+static const char *partition_names_text(const struct explain *explain,
+                                        const struct partition_outage *outage)
 {
-    text_add(text, "%s", partition_name(explain->page.scenario, outage->partition).text);
-    if (outage->alike)
-        text_add(text, " and %s", format_count_of_others(outage->alike, "partition").text);
+    return JOIN(" and ", partition_name_of(explain, outage->partition),
+                outage->alike ? format_count_of_others(outage->alike, "partition") : "");
 }
 
-/* Adds a title for the outage, such as "orders/3 had no leader for 7.96 s". */
-static void append_outage_title(const struct explain *explain,
-                                const struct partition_outage *outage, struct text *text)
+const char *partition_outage_title(const struct explain *explain,
+                                   const struct partition_outage *outage)
 {
-    append_partition_names(explain, outage, text);
+    const char *names = partition_names_text(explain, outage);
     if (partition_failover_exceeds_outage(outage) && !outage->open)
-        text_add(text, " got a new leader after %s",
-                 short_span(outage->to_ns - outage->from_ns).text);
-    else if (outage->length_ns)
-        text_add(text, " %s for %s", outage_phrase(explain, outage),
-                 short_span(outage->length_ns).text);
-    else
-        text_add(text, " changed leader without downtime");
+        return str("%s got a new leader after %s", names,
+                   str_span(outage->to_ns - outage->from_ns));
+    if (outage->length_ns)
+        return str("%s %s for %s", names, outage_phrase(explain, outage),
+                   str_span(outage->length_ns));
+    return str("%s changed leader without downtime", names);
 }
 
-static void add_partition_outage_lines(struct outage_context *ctx, struct lines *lines)
+static struct lines partition_outage_lines(struct outage_context *ctx)
 {
-    if (!ctx->outage->episode) {
-        add_write_stall_lines(ctx, lines);
-        return;
-    }
-    add_lost_leader_line(ctx, lines);
+    struct lines lines = {0};
+    if (!ctx->outage->episode)
+        return write_stall_lines(ctx);
+    lines_add(&lines, ctx->outage->episode->lost ? "lost" : "at first", lost_leader_text(ctx));
     if (ctx->before)
-        add_isr_line(ctx, lines);
+        lines_add(&lines, "ISR", isr_text(ctx));
     const struct fencing *fencing = fencing_of_lost_leader(ctx);
     if (fencing) {
-        add_session_expiry_line(ctx, fencing, lines);
-        add_no_successor_line(ctx, fencing, lines);
+        if (fencing->reason == METADATA_FENCED)
+            lines_add(&lines, "session", session_expiry_text(ctx, fencing));
+        add_no_successor_line(ctx, fencing, &lines);
     }
     const struct isr_change *successor = stuck_successor(ctx->explain, ctx->outage);
     if (successor)
-        append_stuck_successor(ctx, successor, lines_add(lines, "stuck"));
-    add_outage_end_line(ctx, lines);
+        lines_add(&lines, "stuck", stuck_successor_text(ctx, successor));
+    lines_add(&lines, "ended", outage_end_text(ctx));
+    return lines;
 }
 
 static struct outage_context outage_context_of(const struct explain *explain,
@@ -1297,163 +1268,148 @@ static struct outage_context outage_context_of(const struct explain *explain,
         .before = isr_at(isr, outage->partition, outage->from_ns ? outage->from_ns - 1 : 0)};
 }
 
-void describe_partition_outages(const struct explain *explain,
-                                void (*tell)(void *context, const char *title, struct lines *lines),
-                                void *context)
+uint32_t describe_partition_outages(const struct explain *explain,
+                                    struct outage_section sections[PARTITION_OUTAGES_SHOWN])
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = run_partition_outages(explain->run, outages);
-    for (uint32_t i = 0; i < count && i < PARTITION_OUTAGES_SHOWN; i++) {
+    count = (uint32_t)min_u64(count, PARTITION_OUTAGES_SHOWN);
+    for (uint32_t i = 0; i < count; i++) {
         const struct partition_outage *outage = &outages[i];
         struct outage_context ctx = outage_context_of(explain, outage);
-        struct lines lines = {0};
-        struct text title = {0};
-        append_outage_title(explain, outage, &title);
-        text_add(&title, " (%s to %s)", short_at(outage->from_ns).text,
-                 short_at(outage->to_ns).text);
-        add_partition_outage_lines(&ctx, &lines);
-        tell(context, text_of(&title), &lines);
-        lines_close(&lines);
-        text_close(&title);
+        sections[i].title = str("%s (%s to %s)", partition_outage_title(explain, outage),
+                                str_at(outage->from_ns), str_at(outage->to_ns));
+        sections[i].lines = partition_outage_lines(&ctx);
     }
+    return count;
 }
 
-void add_partition_timeline_lines(const struct explain *explain,
-                                  const struct partition_outage *outage, struct lines *lines)
+struct lines partition_timeline_lines(const struct explain *explain,
+                                      const struct partition_outage *outage)
 {
+    struct lines lines = {0};
     struct outage_context ctx = outage_context_of(explain, outage);
     const struct partition_episode *failover = outage->episode;
     if (!failover) {
-        add_write_stall_lines(&ctx, lines);
-        if (lines->count == 1) /* drop a one-line timeline: it would repeat the summary */
-            lines_close(lines);
-        return;
+        lines = write_stall_lines(&ctx);
+        /* Drop a one-line timeline: it would repeat the summary. */
+        return lines.count == 1 ? (struct lines){0} : lines;
     }
     const struct fencing *fencing = fencing_of_lost_leader(&ctx);
     if (!fencing || fencing->reason != METADATA_FENCED)
-        return;
+        return lines;
     const char *controller = name_of(explain, fencing->controller);
     const char *broker = name_of(explain, fencing->broker);
     if (fencing->heard_ns < NS_MAX)
-        text_add(lines_add(lines, short_at(fencing->heard_ns).text),
-                 "The controller %s received the last heartbeat from %s.", controller, broker);
+        lines_add(
+            &lines, str_at(fencing->heard_ns),
+            str("The controller %s received the last heartbeat from %s.", controller, broker));
     else
-        text_add(lines_add(lines, short_at(fencing->controller_elected_ns).text),
-                 "%s became the controller.", controller);
-    struct text *text = lines_add(lines, short_at(fencing->at_ns).text);
-    text_add(text, "%s fenced %s, whose session had expired.", controller, broker);
-    append_hint_if_all_fenced(explain, fencing, text);
+        lines_add(&lines, str_at(fencing->controller_elected_ns),
+                  str("%s became the controller.", controller));
+    lines_add(&lines, str_at(fencing->at_ns),
+              SENTENCES(str("%s fenced %s, whose session had expired.", controller, broker),
+                        hint_if_all_fenced(explain, fencing)));
     const struct isr_change *successor = stuck_successor(explain, outage);
     if (failover->outcome != PARTITION_OPEN)
-        text_add(lines_add(lines, short_at(failover->end_ns).text), "%s %s as leader of %s.",
-                 name_of(explain, failover->leader),
-                 failover->leader == (successor ? successor->leader : failover->lost) ? "resumed"
-                                                                                      : "took over",
-                 partition_name(explain->page.scenario, outage->partition).text);
+        lines_add(&lines, str_at(failover->end_ns),
+                  str("%s %s as leader of %s.", name_of(explain, failover->leader),
+                      failover->leader == (successor ? successor->leader : failover->lost)
+                          ? "resumed"
+                          : "took over",
+                      partition_name(explain->page.scenario, outage->partition).text));
+    return lines;
 }
 
-bool partition_headline(const struct explain *explain, uint64_t least_ns, struct text *text)
+bool find_worst_partition_outage(const struct explain *explain, uint64_t least_ns,
+                                 struct partition_outage *worst)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = run_partition_outages(explain->run, outages);
     if (!count || outages[0].length_ns <= least_ns)
         return false;
-    if (text)
-        append_outage_title(explain, &outages[0], text);
+    if (worst)
+        *worst = outages[0];
     return true;
+}
+
+/* If the lost leader's session had to expire, says why that delayed or prevented an election. */
+static const char *session_summary(const struct outage_context *ctx)
+{
+    const struct explain *explain = ctx->explain;
+    const struct partition_episode *failover = ctx->outage->episode;
+    const struct fencing *fencing = failover->lost ? fencing_of_lost_leader(ctx) : NULL;
+    if (!fencing || fencing->reason != METADATA_FENCED)
+        return "";
+    const char *timeout = setting_name(explain, "broker.session.timeout.ms", "elector.timeout");
+    const struct isr_change *nobody = leaderless_change_after(ctx, fencing);
+    const char *why = nobody ? all_replicas_down_text(ctx, nobody->at_ns) : "";
+    if (*why)
+        return why;
+    if (nobody)
+        why = ctx->topic->replication_factor == 1
+                  ? "There is no other replica (replication factor 1)."
+                  : "No in-sync replica was left to take over.";
+    else if (fencing->heard_ns == NS_MAX)
+        why = str(
+            "%s had just become the controller, which restarted %s's session timeout of %s (%s).",
+            name_of(explain, fencing->controller), name_of(explain, failover->lost),
+            str_duration(explain->page.scenario->elector_options.timeout_ns), timeout);
+    else
+        why = str("The controller could not elect a new leader until %s's session expired, %s "
+                  "after its last heartbeat (%s).",
+                  name_of(explain, failover->lost), str_span(fencing->at_ns - fencing->heard_ns),
+                  timeout);
+    return SENTENCES(why, why_heartbeat_was_missing_text(ctx, fencing->broker, fencing->at_ns));
 }
 
 /* Summarizes the loss of a partition leader and its cause, beginning like "At 20.105 s n2 crashed.
  * orders/1 had no leader for 7.819 s." */
-static void append_leader_loss_summary(struct outage_context *ctx, struct text *text)
+static const char *leader_loss_summary(struct outage_context *ctx)
 {
     const struct explain *explain = ctx->explain;
     const struct partition_outage *outage = ctx->outage;
     const struct partition_episode *failover = outage->episode;
-    const struct fencing *fencing = failover->lost ? fencing_of_lost_leader(ctx) : NULL;
-    if (failover->lost) {
-        text_add(text, "At %s %s ", short_at(failover->begin_ns).text,
-                 name_of(explain, failover->lost));
-        append_why_leadership_ended(ctx, text);
-        text_add(text, ". ");
-    }
-    append_partition_names(explain, outage, text);
+    const struct isr_change *successor = stuck_successor(explain, outage);
+    const char *names = partition_names_text(explain, outage);
+    struct strs sentences = {0};
+    strs_add(&sentences, leadership_end_text(ctx, NULL));
     if (partition_failover_exceeds_outage(outage) && !outage->open)
-        text_add(text, " got a new leader after %s, including %s without a working leader.",
-                 short_span(outage->to_ns - outage->from_ns).text,
-                 short_span(outage->length_ns).text);
+        strs_add(&sentences,
+                 str("%s got a new leader after %s, including %s without a working leader.", names,
+                     str_span(outage->to_ns - outage->from_ns), str_span(outage->length_ns)));
     else
-        text_add(text, " %s for %s%s.", outage_phrase(explain, outage),
-                 short_span(outage->length_ns).text,
-                 outage->open ? ", until the end of the run" : "");
-    if (failover->cause == PARTITION_LOST_STUCK && is_brief(explain)) {
-        blame_stuck_leader(ctx, failover->lost, failover->begin_ns, text);
-        append_how_stuck_leader_was_lost(ctx, text);
-    }
-    no_controller_text(explain, failover, text);
-    if (!fencing || fencing->reason != METADATA_FENCED)
-        return;
-    const char *timeout = setting_name(explain, "broker.session.timeout.ms", "elector.timeout");
-    struct short_text length = short_duration(explain->page.scenario->elector_options.timeout_ns);
-    const struct isr_change *nobody = leaderless_change_after(ctx, fencing);
-    if (nobody && append_all_replicas_down(ctx, nobody->at_ns, text))
-        return;
-    if (nobody)
-        text_add(text, ctx->topic->replication_factor == 1
-                           ? " There is no other replica (replication factor 1)."
-                           : " No in-sync replica was left to take over.");
-    else if (fencing->heard_ns == NS_MAX)
-        text_add(
-            text,
-            " %s had just become the controller, which restarted %s's session timeout of %s (%s).",
-            name_of(explain, fencing->controller), name_of(explain, failover->lost), length.text,
-            timeout);
-    else
-        text_add(text,
-                 " The controller could not elect a new leader until %s's session expired, %s "
-                 "after its last heartbeat (%s).",
-                 name_of(explain, failover->lost),
-                 short_span(fencing->at_ns - fencing->heard_ns).text, timeout);
-    append_why_heartbeat_was_missing(ctx, fencing->broker, fencing->at_ns, text);
+        strs_add(&sentences, str("%s %s for %s%s.", names, outage_phrase(explain, outage),
+                                 str_span(outage->length_ns),
+                                 outage->open ? ", until the end of the run" : ""));
+    if (failover->cause == PARTITION_LOST_STUCK && is_brief(explain))
+        strs_add(&sentences, stuck_leader_text(ctx));
+    strs_add(&sentences, SENTENCES(no_controller_text(explain, failover), session_summary(ctx),
+                                   why_election_waited_text(ctx)));
+    if (successor)
+        strs_add(&sentences, stuck_successor_text(ctx, successor));
+    return strs_join(sentences, " ");
 }
 
-uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_ns,
-                                  struct text *text)
+const char *partition_outage_summary(const struct explain *explain,
+                                     const struct partition_outage *outage)
 {
-    struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = run_partition_outages(explain->run, outages);
-    if (!count || outages[0].length_ns <= least_ns)
-        return UINT32_MAX;
-    struct outage_context ctx = outage_context_of(explain, &outages[0]);
-    if (outages[0].episode) {
-        const struct isr_change *successor = stuck_successor(explain, &outages[0]);
-        append_leader_loss_summary(&ctx, text);
-        append_why_election_waited(&ctx, text);
-        if (successor) {
-            text_add(text, " ");
-            append_stuck_successor(&ctx, successor, text);
-        }
-        return outages[0].alike + 1;
-    }
+    struct outage_context ctx = outage_context_of(explain, outage);
+    if (outage->episode)
+        return leader_loss_summary(&ctx);
     struct stall_period period = longest_stall_period(&ctx);
-    text_add(text, "Writes to ");
-    append_partition_names(explain, &outages[0], text);
-    struct lines timeline = {0};
-    if (is_brief(explain) && partitions_are_worst(explain))
-        add_partition_timeline_lines(explain, &outages[0], &timeline);
-    if (timeline.count) { /* leave out the reasons here, because the timeline gives them */
-        text_add(text, " stalled from %s to %s.", short_at(outages[0].from_ns).text,
-                 short_at(outages[0].to_ns).text);
-    } else {
-        text_add(text, period.leader ? " stalled for %s. " : " stalled for %s: ",
-                 short_span(outages[0].length_ns).text);
-        append_write_stall_reason(&ctx, &period, outages[0].length_ns, text);
-        append_metadata_request_timeout(&ctx, &period, text);
-    }
-    lines_close(&timeline);
-    blame_fault_once(&ctx, period.blamed, text);
-    if (is_brief(explain))
-        explain_unnoticed_hung_disk(&ctx, &period, text);
-    append_longest_replication_delay(&ctx, &period, text);
-    return 0;
+    const char *names = partition_names_text(explain, outage);
+    /* Leave out the reasons if the timeline gives them. */
+    bool has_timeline = is_brief(explain) && partitions_are_worst(explain) &&
+                        partition_timeline_lines(explain, outage).count;
+    const char *stall = has_timeline
+                            ? str("Writes to %s stalled from %s to %s.", names,
+                                  str_at(outage->from_ns), str_at(outage->to_ns))
+                            : str("Writes to %s stalled for %s%s %s", names,
+                                  str_span(outage->length_ns), period.leader ? "." : ":",
+                                  write_stall_reason_text(&ctx, &period, outage->length_ns));
+    return SENTENCES(stall, has_timeline ? "" : metadata_request_timeout_text(&ctx, &period),
+                     blame_fault_once(&ctx, period.blamed),
+                     is_brief(explain) ? explain_unnoticed_hung_disk(&ctx, &period) : "",
+                     longest_replication_delay_text(&ctx, &period));
 }

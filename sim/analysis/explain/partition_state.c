@@ -69,36 +69,28 @@ struct troubled find_unhealthy_partitions(const struct cluster_state *cluster)
     return unhealthy;
 }
 
-void unhealthy_partitions_text(const struct cluster_state *cluster,
-                               const struct troubled *unhealthy, struct text *text)
+const char *unhealthy_partitions_text(const struct cluster_state *cluster,
+                                      const struct troubled *unhealthy)
 {
-    text_add(text, "The cluster has %s: %u leaderless and %u under-replicated.",
-             short_counted(data_partition_count(cluster->scenario), "partition").text,
-             unhealthy->leaderless, unhealthy->under_replicated);
+    return str("The cluster has %s: %u leaderless and %u under-replicated.",
+               str_counted(data_partition_count(cluster->scenario), "partition"),
+               unhealthy->leaderless, unhealthy->under_replicated);
 }
 
-void partition_state_text(const struct cluster_state *cluster, uint32_t partition,
-                          struct text *text)
+const char *partition_state_text(const struct cluster_state *cluster, uint32_t partition)
 {
     const struct metadata_layout *layout = cluster->brokers->layout;
     const struct metadata_partition *state = &newest_metadata(cluster)[partition];
     const char *obstacle =
         state->leader ? why_not_leading(cluster, partition, state->leader) : NULL;
-    const char *joint = ". The ISR is ";
-    text_add(text, "%s ", partition_name(cluster->scenario, partition).text);
-    if (!state->leader)
-        text_add(text, "has no leader");
-    else if (obstacle)
-        text_add(text, "is assigned to the leader %s, which %s", node_name(cluster, state->leader),
-                 obstacle);
-    else
-        text_add(text, "is led by %s", node_name(cluster, state->leader));
-    for (uint32_t position = 0; position < layout->stride; position++) {
-        if (!(state->isr & metadata_at(position)))
-            continue;
-        text_add(text, "%s%s", joint,
-                 node_name(cluster, metadata_replica(layout, partition, position)));
-        joint = ", ";
-    }
-    text_add(text, ".");
+    const char *leader = !state->leader ? "has no leader"
+                         : obstacle     ? str("is assigned to the leader %s, which %s",
+                                              node_name(cluster, state->leader), obstacle)
+                                        : str("is led by %s", node_name(cluster, state->leader));
+    struct strs isr = {0};
+    for (uint32_t position = 0; position < layout->stride; position++)
+        if (state->isr & metadata_at(position))
+            strs_add(&isr, node_name(cluster, metadata_replica(layout, partition, position)));
+    return SENTENCES(str("%s %s.", partition_name(cluster->scenario, partition).text, leader),
+                     IF(isr.count, "The ISR is %s.", strs_join(isr, ", ")));
 }

@@ -3,7 +3,7 @@
 #ifndef SIM_ANALYSIS_EXPLAIN_PARTITION_STATE_H
 #define SIM_ANALYSIS_EXPLAIN_PARTITION_STATE_H
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/cluster/state.h"
 
 enum { UNHEALTHY_NAMED_MAX = 6 };
@@ -23,11 +23,10 @@ uint32_t count_partitions_led(const struct cluster_state *cluster, uint32_t id);
 /* Counts the leaderless and under-replicated data partitions in the newest metadata that any node
  * has applied. Lists the first few, leaderless ones first. */
 struct troubled find_unhealthy_partitions(const struct cluster_state *cluster);
-/* Adds a sentence with the numbers of leaderless and under-replicated partitions. */
-void unhealthy_partitions_text(const struct cluster_state *cluster,
-                               const struct troubled *unhealthy, struct text *text);
+/* Returns a sentence with the numbers of leaderless and under-replicated partitions. */
+const char *unhealthy_partitions_text(const struct cluster_state *cluster,
+                                      const struct troubled *unhealthy);
 /* Describes one partition, as in "orders/1 is led by n2. The ISR is n2, n3, n1." */
-void partition_state_text(const struct cluster_state *cluster, uint32_t partition,
-                          struct text *text);
+const char *partition_state_text(const struct cluster_state *cluster, uint32_t partition);
 
 #endif

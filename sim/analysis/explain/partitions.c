@@ -1,5 +1,4 @@
 /* Partitions in words: what was lost, what the elector decided and why; alike ones told once. */
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -103,75 +102,58 @@ static void join(const struct explain *explain, struct group *group, const struc
 
 /* ---- in words ---- */
 
-static void range_text(uint64_t least_ns, uint64_t most_ns, struct text *text)
+static const char *range_text(uint64_t least_ns, uint64_t most_ns)
 {
-    text_add(text, "%s", short_span(least_ns).text);
-    if (strcmp(short_span(least_ns).text, short_span(most_ns).text) != 0)
-        text_add(text, " to %s", short_span(most_ns).text);
+    const char *least = str_span(least_ns), *most = str_span(most_ns);
+    return strcmp(least, most) == 0 ? least : str("%s to %s", least, most);
 }
 
-static void lost_text(const struct explain *explain, const struct group *group, struct text *text)
+static const char *lost_text(const struct explain *explain, const struct group *group)
 {
     const struct partition_episode *one = group->one;
-    text_add(text, "%s was affected at %s, when ",
-             partition_name(explain->page.scenario, one->partition).text,
-             short_at(one->begin_ns).text);
-    text_add(text, "%s", partition_loss_text(explain->cluster, one));
-    text_add(text, ".");
-    if (one->lost)
-        text_add(text, " The leader was %s.", name_of(explain, one->lost));
-    if (group->count > 1 && group->from_ns == group->to_ns)
-        text_add(text, " The same happened to %s.",
-                 format_count_of_others(group->count - 1, "partition").text);
-    else if (group->count > 1)
-        text_add(text, " There were %s such cases between %s and %s.",
-                 short_count(group->count).text, short_at(group->from_ns).text,
-                 short_at(group->to_ns).text);
+    const char *others =
+        group->from_ns == group->to_ns
+            ? str("The same happened to %s.", format_count_of_others(group->count - 1, "partition"))
+            : str("There were %s such cases between %s and %s.", str_count(group->count),
+                  str_at(group->from_ns), str_at(group->to_ns));
+    return SENTENCES(str("%s was affected at %s, when %s.",
+                         partition_name_of(explain, one->partition), str_at(one->begin_ns),
+                         partition_loss_text(explain->cluster, one)),
+                     IF(one->lost, "The leader was %s.", name_of(explain, one->lost)),
+                     group->count > 1 ? others : "");
 }
 
-static void decided_text(const struct explain *explain, const struct group *group,
-                         struct text *text)
+static const char *decided_text(const struct explain *explain, const struct group *group)
 {
     const struct partition_episode *one = group->one;
     const char *elector = name_of(explain, group->elector);
     const char *role = explain->page.scenario->elector->controller ? "controller" : "elector on";
-    if (group->reason == NO_DETAIL && group->note == NO_DETAIL &&
-        !no_controller_text(explain, one, text))
-        text_add(text, " No new leader was chosen.");
-    if (group->reason != NO_DETAIL) {
-        text_add(text, " The %s %s made its decision", role, elector);
-        if (one->decided_ns >= one->begin_ns && one->cause != PARTITION_LOST_START) {
-            text_add(text, " after ");
-            range_text(group->detect_least_ns, group->detect_most_ns, text);
-        }
-        text_add(text, " (reason: %s).", metadata_reason_name(group->reason));
+    if (group->reason == NO_DETAIL && group->note == NO_DETAIL) {
+        const char *no_controller = no_controller_text(explain, one);
+        return *no_controller ? no_controller : "No new leader was chosen.";
     }
-    if (group->note != NO_DETAIL)
-        text_add(text, " The %s %s made %s that had no effect (reason: %s).", role, elector,
-                 short_counted(group->notes, "decision").text, elector_note_name(group->note));
+    const char *after = IF(one->decided_ns >= one->begin_ns && one->cause != PARTITION_LOST_START,
+                           " after %s", range_text(group->detect_least_ns, group->detect_most_ns));
+    return SENTENCES(IF(group->reason != NO_DETAIL, "The %s %s made its decision%s (reason: %s).",
+                        role, elector, after, metadata_reason_name(group->reason)),
+                     IF(group->note != NO_DETAIL,
+                        "The %s %s made %s that had no effect (reason: %s).", role, elector,
+                        str_counted(group->notes, "decision"), elector_note_name(group->note)));
 }
 
-static void end_text(const struct explain *explain, const struct group *group, struct text *text)
+static const char *end_text(const struct explain *explain, const struct group *group)
 {
     const struct partition_episode *one = group->one;
-    switch ((enum partition_outcome)one->outcome) {
-    case PARTITION_OPEN:
-        text_add(text, " When the run ended, there had been no %sleader for ",
-                 one->cause == PARTITION_LOST_STUCK ? "working " : "");
-        break;
-    case PARTITION_RESUMED:
-        text_add(text, " The same broker resumed as leader after ");
-        break;
-    case PARTITION_KEPT:
-        text_add(text, " The leader did not change, and the election took ");
-        break;
-    case PARTITION_ELECTED:
-        text_add(text, " %s took over after ",
-                 group->count == 1 ? name_of(explain, one->leader) : "A leader");
-        break;
-    }
-    range_text(group->least_ns, group->most_ns, text);
-    text_add(text, ".");
+    const char *length = range_text(group->least_ns, group->most_ns);
+    if (one->outcome == PARTITION_OPEN)
+        return str("When the run ended, there had been no %sleader for %s.",
+                   IF(one->cause == PARTITION_LOST_STUCK, "working "), length);
+    if (one->outcome == PARTITION_RESUMED)
+        return str("The same broker resumed as leader after %s.", length);
+    if (one->outcome == PARTITION_KEPT)
+        return str("The leader did not change, and the election took %s.", length);
+    return str("%s took over after %s.",
+               group->count == 1 ? name_of(explain, one->leader) : "A leader", length);
 }
 
 /* The summary leaves out outages that have a section of their own, and first elections that
@@ -185,8 +167,9 @@ static bool is_told(const struct partition_outage *outages, uint32_t count,
     return episode->cause == PARTITION_LOST_START && episode->outcome == PARTITION_ELECTED;
 }
 
-void partition_lines(const struct explain *explain, struct lines *lines)
+struct lines partition_lines(const struct explain *explain)
 {
+    struct lines lines = {0};
     const struct measures *measures = explain->run->measures;
     const struct partition_episode *episodes;
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
@@ -195,7 +178,7 @@ void partition_lines(const struct explain *explain, struct lines *lines)
     struct group groups[GROUPS_MAX];
     uint32_t group_count = 0, untold = 0;
     if (!count)
-        return;
+        return lines;
     struct index index = index_open(explain);
     for (uint32_t i = 0; i < count; i++) {
         struct group one;
@@ -222,38 +205,37 @@ void partition_lines(const struct explain *explain, struct lines *lines)
         const char *words = groups[i].one->cause == PARTITION_LOST_CRASH
                                 ? ending_words(groups[i].ending)->word
                                 : partition_cause_words((enum partition_cause)groups[i].one->cause);
-        struct text *text = lines_add(lines, words);
-        lost_text(explain, &groups[i], text);
-        decided_text(explain, &groups[i], text);
-        end_text(explain, &groups[i], text);
+        lines_add(&lines, words,
+                  SENTENCES(lost_text(explain, &groups[i]), decided_text(explain, &groups[i]),
+                            end_text(explain, &groups[i])));
     }
     if (untold)
-        text_add(lines_add(lines, ".."), "The list omits %s.",
-                 format_count_of_others(untold, "election").text);
+        lines_add(&lines, "..",
+                  str("The list omits %s.", format_count_of_others(untold, "election")));
+    return lines;
 }
 
 /* The longest stall that has nothing to do with the outage that the summary describes. */
-static void other_stall_text(const struct explain *explain, struct text *text)
+static const char *other_stall_text(const struct explain *explain)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = run_partition_outages(explain->run, outages);
     for (const struct partition_outage *one = outages + 1; one < outages + count; one++)
-        if (!one->episode && (one->from_ns > outages->to_ns || one->to_ns < outages->from_ns)) {
-            text_add(text, " %s, writes to %s stalled from %s to %s.",
-                     one->from_ns < outages->from_ns ? "Earlier" : "Later",
-                     partition_name(explain->page.scenario, one->partition).text,
-                     short_at(one->from_ns).text, short_at(one->to_ns).text);
-            return;
-        }
+        if (!one->episode && (one->from_ns > outages->to_ns || one->to_ns < outages->from_ns))
+            return str("%s, writes to %s stalled from %s to %s.",
+                       one->from_ns < outages->from_ns ? "Earlier" : "Later",
+                       partition_name(explain->page.scenario, one->partition).text,
+                       str_at(one->from_ns), str_at(one->to_ns));
+    return "";
 }
 
-void partitions_summary(const struct explain *explain, uint32_t told, struct text *text)
+const char *partitions_summary(const struct explain *explain, uint32_t told)
 {
     const struct partition_episode *episodes;
     uint32_t count = measures_partitions(explain->run->measures, &episodes);
     uint32_t lost = 0, open = 0, kept = 0, moved = 0;
     if (!count)
-        return;
+        return "";
     uint64_t most_ns = 0;
     for (uint32_t i = 0; i < count; i++) {
         uint64_t begin_ns = episodes[i].begin_ns, stopped_ns = episodes[i].stopped_ns;
@@ -273,28 +255,18 @@ void partitions_summary(const struct explain *explain, uint32_t told, struct tex
     bool first = told == UINT32_MAX; /* the worst is yet to be told */
     uint64_t wait_ns = (uint64_t)(run_metric(explain->run, "produce.stall_ms") * (double)NS_PER_MS);
     lost = first || lost > told ? lost : 0;
-    if (lost)
-        text_add(text,
-                 lost == 1 ? " A partition lost its leader %s, for %s"
-                           : " Partitions lost their leader %s in total, for up to %s",
-                 short_times(lost).text, short_span(most_ns).text);
-    if (lost && open)
-        text_add(text, ". At the end, %s still had no leader",
-                 short_counted(open, "partition").text);
-    if (lost)
-        text_add(text, ".");
-    if (moved)
-        text_add(text, " Partition leadership moved %s without downtime.", short_times(moved).text);
-    if (first && wait_ns >= NS_PER_S)
-        text_add(text, " Writes to a partition stalled for %s.", short_span(wait_ns).text);
-    if (!first)
-        other_stall_text(explain, text);
-    if (kept)
-        text_add(text, " A healthy partition leader was replaced or re-elected %s.",
-                 short_times(kept).text);
+    return SENTENCES(
+        IF(lost == 1, "A partition lost its leader once, for %s.", str_span(most_ns)),
+        IF(lost > 1, "Partitions lost their leader %s in total, for up to %s.", str_times(lost),
+           str_span(most_ns)),
+        IF(lost && open, "At the end, %s still had no leader.", str_counted(open, "partition")),
+        IF(moved, "Partition leadership moved %s without downtime.", str_times(moved)),
+        first ? IF(wait_ns >= NS_PER_S, "Writes to a partition stalled for %s.", str_span(wait_ns))
+              : other_stall_text(explain),
+        IF(kept, "A healthy partition leader was replaced or re-elected %s.", str_times(kept)));
 }
 
-void exited_brokers_summary(const struct explain *explain, struct text *text)
+const char *exited_brokers_summary(const struct explain *explain)
 {
     const struct brokers_seen *seen = &explain->watch->brokers;
     struct raft_set exited = {0};
@@ -306,13 +278,10 @@ void exited_brokers_summary(const struct explain *explain, struct text *text)
         first_ns = min_u64(first_ns, seen->waits[i].from_ns);
     }
     if (first_ns == NS_MAX)
-        return;
-    text_add(text, " ");
-    names_text(explain, &exited, text);
-    text_add(
-        text,
-        " could not register with a controller within %s (initial.broker.registration.timeout.ms) "
-        "and exited%s at %s. Such a broker stays down until it is started again.",
-        short_duration(BROKER_REGISTRATION_TIMEOUT_NS).text,
-        raft_set_count(&exited) > 1 ? ", the first" : "", short_at(first_ns).text);
+        return "";
+    return str("%s could not register with a controller within %s "
+               "(initial.broker.registration.timeout.ms) "
+               "and exited%s at %s. Such a broker stays down until it is started again.",
+               names_text(explain, &exited), str_duration(BROKER_REGISTRATION_TIMEOUT_NS),
+               raft_set_count(&exited) > 1 ? ", the first" : "", str_at(first_ns));
 }

@@ -256,10 +256,10 @@ static const struct deed *action_removing_voter(const struct explain *explain,
                : NULL;
 }
 
-/* Appends a sentence if new voters raised the quorum size, such as from 2 to 3. Counts only the
+/* Returns a sentence if new voters raised the quorum size, such as from 2 to 3. Counts only the
  * voters that joined since a node last stopped being a voter. */
-static void append_quorum_growth(const struct explain *explain, const struct no_quorum *missing,
-                                 struct text *text)
+static const char *quorum_growth_text(const struct explain *explain,
+                                      const struct no_quorum *missing)
 {
     const struct membership *all = explain->watch->memberships;
     struct raft_set joined = {{0}};
@@ -275,42 +275,39 @@ static void append_quorum_growth(const struct explain *explain, const struct no_
     }
     uint32_t now = raft_set_count(&missing->members.voters), more = raft_set_count(&joined);
     if (!more || more >= now || (now - more) / 2 == now / 2)
-        return;
-    text_add(text, " The quorum grew from %u to %u when ", (now - more) / 2 + 1, now / 2 + 1);
-    names_text(explain, &joined, text);
-    text_add(text, " joined.");
+        return "";
+    return str("The quorum grew from %u to %u when %s joined.", (now - more) / 2 + 1, now / 2 + 1,
+               names_text(explain, &joined));
 }
 
-/* Adds a clause that says how and why the node stopped being a voter. */
-static void append_removal_reason(const struct explain *explain, const struct membership *removal,
-                                  struct text *text)
+/* Returns a clause that says how and why the node stopped being a voter. */
+static const char *removal_reason_text(const struct explain *explain,
+                                       const struct membership *removal)
 {
     const struct deed *operator_action = action_removing_voter(explain, removal);
-    if (removal->departure == DEPARTURE_LEAVES) {
-        text_add(text, ", when it left the cluster after SIGTERM (stop_leaves)");
-    } else if (removal->departure == DEPARTURE_DEAD) {
+    if (removal->departure == DEPARTURE_LEAVES)
+        return ", when it left the cluster after SIGTERM (stop_leaves)";
+    if (removal->departure == DEPARTURE_DEAD) {
         uint64_t after_ns = explain->cluster->nodes[removal->leader]->host.dead_after_ns;
-        text_add(text, ", when autopilot on the leader %s removed it as dead",
-                 name_of(explain, removal->leader));
-        if (after_ns)
-            text_add(text, " after at least %s without contact", short_duration(after_ns).text);
-        text_add(text, " (remove_dead_after)");
-    } else if (operator_action) {
-        text_add(text, ", when an operator %s",
-                 removal->member ? "made it a learner" : "removed it");
-        scenario_line_text(explain, operator_action->item + 1, text);
+        return str(", when autopilot on the leader %s removed it as dead%s (remove_dead_after)",
+                   name_of(explain, removal->leader),
+                   IF(after_ns, " after at least %s without contact", str_duration(after_ns)));
     }
+    return IF(operator_action, ", when an operator %s%s",
+              removal->member ? "made it a learner" : "removed it",
+              scenario_line_text(explain, operator_action));
 }
 
 /* Names the last voters that were removed or demoted, because their votes might have made a
  * quorum. */
-static void append_removed_voters(const struct explain *explain, const struct no_quorum *missing,
-                                  struct text *text)
+static const char *removed_voters_text(const struct explain *explain,
+                                       const struct no_quorum *missing)
 {
     enum { SHOWN_MAX = 2 };
     const struct watch *watch = explain->watch;
     uint32_t with = raft_set_count(&missing->most) + 1, described = 0;
     uint32_t voters = raft_set_count(&missing->members.voters) + 1;
+    struct strs sentences = {0};
     for (uint32_t i = watch->membership_count; i-- > 0 && described < SHOWN_MAX;) {
         const struct membership *removal = &watch->memberships[i];
         if (removal->votes ||
@@ -318,13 +315,14 @@ static void append_removed_voters(const struct explain *explain, const struct no
                                               watch->membership_count))
             continue;
         described++;
-        text_add(text, " %s stopped being a voter at %s", name_of(explain, removal->node),
-                 short_at(removal->at_ns).text);
-        append_removal_reason(explain, removal, text);
-        text_add(text, ".");
+        strs_add(&sentences,
+                 str("%s stopped being a voter at %s%s.", name_of(explain, removal->node),
+                     str_at(removal->at_ns), removal_reason_text(explain, removal)));
         if (raft_set_has(&missing->near, removal->node) && with * 2 > voters)
-            text_add(text, " Otherwise, %u of %u voters would have formed a quorum.", with, voters);
+            strs_add(&sentences,
+                     str("Otherwise, %u of %u voters would have formed a quorum.", with, voters));
     }
+    return strs_join(sentences, " ");
 }
 
 /* Why a voter was missing. */
@@ -422,11 +420,12 @@ static const char *absence_phrase(enum absent how)
 }
 
 /* Explains why each voter was missing, as in "n2 and n3 were down because of a crash (line 20)." */
-static void append_why_voters_were_absent(const struct explain *explain,
-                                          const struct no_quorum *missing, struct text *text)
+static const char *why_voters_were_absent_text(const struct explain *explain,
+                                               const struct no_quorum *missing)
 {
     struct raft_set described = missing->most;
     const struct raft_set *voters = &missing->members.voters;
+    struct strs sentences = {0};
     for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id)) {
         if (raft_set_has(&described, id))
             continue;
@@ -446,37 +445,30 @@ static void append_why_voters_were_absent(const struct explain *explain,
                          raft_set_count(&alike) + 1 == raft_set_count(&missing->running);
         if (all_apart)
             alike = missing->running;
-        text_add(text, " ");
-        names_text(explain, &alike, text);
-        text_add(text, " %s %s", raft_set_count(&alike) > 1 ? "were" : "was",
-                 absence_phrase(absence.how));
-        if (absence.how == ABSENT_CUT && missing->hub)
-            text_add(text, " from %s", all_apart ? "each other" : name_of(explain, missing->hub));
-        if (absence.how == ABSENT_DOWN || absence.how == ABSENT_CUT)
-            because_of_fault_text(explain, absence.fault, text);
-        else if (absence.fault)
-            scenario_line_text(explain, absence.fault->item + 1, text);
-        text_add(text, ".");
+        const char *from = IF(absence.how == ABSENT_CUT && missing->hub, " from %s",
+                              all_apart ? "each other" : name_of(explain, missing->hub));
+        const char *cause = absence.how == ABSENT_DOWN || absence.how == ABSENT_CUT
+                                ? because_of_fault_text(explain, absence.fault)
+                                : scenario_line_text(explain, absence.fault);
+        strs_add(&sentences, str("%s %s %s%s%s.", names_text(explain, &alike),
+                                 raft_set_count(&alike) > 1 ? "were" : "was",
+                                 absence_phrase(absence.how), from, cause));
     }
+    return strs_join(sentences, " ");
 }
 
-/* Appends "NAMES PHRASE and cannot vote.", where PHRASE is `one` for a single node and `many` for
- * several. Appends nothing for an empty set. */
-static void append_nodes_that_cannot_vote(const struct explain *explain,
-                                          const struct raft_set *nodes, const char *one,
-                                          const char *many, struct text *text)
+/* Returns "NAMES PHRASE and cannot vote.", where PHRASE is `one` for a single node and `many` for
+ * several. Returns "" for an empty set. */
+static const char *cannot_vote_text(const struct explain *explain, const struct raft_set *nodes,
+                                    const char *one, const char *many)
 {
-    if (!raft_set_count(nodes))
-        return;
-    text_add(text, " ");
-    names_text(explain, nodes, text);
-    text_add(text, " %s and cannot vote.", raft_set_count(nodes) > 1 ? many : one);
+    return IF(raft_set_count(nodes), "%s %s and cannot vote.", names_text(explain, nodes),
+              raft_set_count(nodes) > 1 ? many : one);
 }
 
 /* Names the servers that were up but could not vote, because they were learners or never joined.
  * Brokers are skipped because they are not meant to vote. */
-static void append_non_voters(const struct explain *explain, const struct no_quorum *missing,
-                              struct text *text)
+static const char *non_voters_text(const struct explain *explain, const struct no_quorum *missing)
 {
     const struct watch *watch = explain->watch;
     struct raft_set learners = {{0}}, non_members = {{0}};
@@ -489,10 +481,10 @@ static void append_non_voters(const struct explain *explain, const struct no_quo
                  !last_membership_change(watch, id, missing->since_ns, watch->membership_count))
             raft_set_add(&non_members, id);
     }
-    append_nodes_that_cannot_vote(explain, &learners, "was up, but is a learner",
-                                  "were up, but are learners", text);
-    append_nodes_that_cannot_vote(explain, &non_members, "was up, but is not a member",
-                                  "were up, but are not members", text);
+    return SENTENCES(cannot_vote_text(explain, &learners, "was up, but is a learner",
+                                      "were up, but are learners"),
+                     cannot_vote_text(explain, &non_members, "was up, but is not a member",
+                                      "were up, but are not members"));
 }
 
 uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_quorum *missing)
@@ -500,14 +492,13 @@ uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_
     return raft_set_count(&missing->writing) ? explain->watch->slowest_write_ns : 0;
 }
 
-/* Appends the duration of the longest disk write, if a voter was blocked by disk writes. */
-static void append_slowest_disk_write(const struct explain *explain,
-                                      const struct no_quorum *missing, struct text *text)
+/* Gives the duration of the longest disk write, if a voter was blocked by disk writes. */
+static const char *slowest_disk_write_text(const struct explain *explain,
+                                           const struct no_quorum *missing)
 {
     uint64_t longest_ns = quorum_slowest_write_ns(explain, missing);
-    if (longest_ns)
-        text_add(text, " Disk writes took up to %s, longer than the election timeout.",
-                 short_span(longest_ns).text);
+    return IF(longest_ns, "Disk writes took up to %s, longer than the election timeout.",
+              str_span(longest_ns));
 }
 
 static bool is_over_10_percent_longer(uint64_t one_ns, uint64_t other_ns)
@@ -515,41 +506,38 @@ static bool is_over_10_percent_longer(uint64_t one_ns, uint64_t other_ns)
     return one_ns > other_ns + other_ns / 10;
 }
 
-/* Appends "FROM to TO", or "FROM on" if `to_ns` is NONE_NS. */
-static void append_time_range(uint64_t from_ns, uint64_t to_ns, struct text *text)
+/* Returns "FROM to TO", or "FROM on" if `to_ns` is NONE_NS. */
+static const char *time_range_text(uint64_t from_ns, uint64_t to_ns)
 {
-    text_add(text, "%s", short_at(from_ns).text);
-    if (to_ns == NONE_NS)
-        text_add(text, " on");
-    else
-        text_add(text, " to %s", short_at(to_ns).text);
+    return to_ns == NONE_NS ? str("%s on", str_at(from_ns))
+                            : str("%s to %s", str_at(from_ns), str_at(to_ns));
 }
 
-/* Appends the start and end of the period without a quorum, as in "From 2.000 s to 5.000 s, ", and
- * returns true. Appends nothing and returns false if that period covers the whole outage. If the
- * quorum was missing for notably longer than this period, a sentence that says so comes first. */
-static bool append_quorum_loss_period(const struct explain *explain,
-                                      const struct no_quorum *missing, uint32_t outage_index,
-                                      struct text *text)
+/* Makes the clause a sentence that begins with the period without a quorum, as in "From 2.000 s
+ * to 5.000 s, ...", unless that period covers the whole outage. If the quorum was missing for
+ * notably longer than this period, a sentence that says so comes first. */
+static const char *with_quorum_loss_period(const struct explain *explain,
+                                           const struct no_quorum *missing, uint32_t outage_index,
+                                           const char *clause)
 {
+    if (outage_index == NO_EPISODE)
+        return str("%s.", str_capital(clause));
     const struct episode *outage = &explain->page.episodes[outage_index];
     uint64_t to_ns = min_u64(missing->to_ns, outage->end_ns);
     if (missing->since_ns <= outage->begin_ns && to_ns == outage->end_ns)
-        return false;
+        return str("%s.", str_capital(clause));
     uint64_t whole_to_ns = min_u64(quorum_regained_ns(explain->watch, missing), outage->end_ns);
     uint64_t whole_ns = outage_overlap_ns(explain, outage_index, missing->from_ns, whole_to_ns);
-    if (is_over_10_percent_longer(quorum_missing_ns(explain, outage_index), whole_ns)) {
-        text_add(text, "The quorum was lost more than once. ");
-    } else if (is_over_10_percent_longer(
-                   whole_ns, outage_overlap_ns(explain, outage_index, missing->since_ns, to_ns))) {
-        text_add(text, "There was no quorum from ");
-        append_time_range(max_u64(missing->from_ns, outage->begin_ns), whole_to_ns, text);
-        text_add(text, ". ");
-    }
-    text_add(text, "From ");
-    append_time_range(max_u64(missing->since_ns, outage->begin_ns), to_ns, text);
-    text_add(text, ", ");
-    return true;
+    const char *whole = "";
+    if (is_over_10_percent_longer(quorum_missing_ns(explain, outage_index), whole_ns))
+        whole = "The quorum was lost more than once.";
+    else if (is_over_10_percent_longer(
+                 whole_ns, outage_overlap_ns(explain, outage_index, missing->since_ns, to_ns)))
+        whole = str("There was no quorum from %s.",
+                    time_range_text(max_u64(missing->from_ns, outage->begin_ns), whole_to_ns));
+    return SENTENCES(
+        whole, str("From %s, %s.",
+                   time_range_text(max_u64(missing->since_ns, outage->begin_ns), to_ns), clause));
 }
 
 bool is_membership_unsettled(const struct no_quorum *missing)
@@ -557,46 +545,37 @@ bool is_membership_unsettled(const struct no_quorum *missing)
     return raft_set_count(&missing->most) > raft_set_count(&missing->members.voters) / 2;
 }
 
-void quorum_text(const struct explain *explain, const struct no_quorum *missing,
-                 uint32_t outage_index, struct text *text)
+/* Returns a clause about the voters that were left, such as "only n3 could respond". */
+static const char *remaining_voters_clause(const struct explain *explain,
+                                           const struct no_quorum *missing)
 {
     const struct raft_set *voters = &missing->members.voters;
     uint32_t needed = raft_set_count(voters) / 2 + 1, run = raft_set_count(&missing->running);
-    if (is_membership_unsettled(missing)) {
-        bool timed = outage_index != NO_EPISODE &&
-                     append_quorum_loss_period(explain, missing, outage_index, text);
-        text_add(text,
-                 "%s membership change was in progress, and no voter could reach a quorum of its "
-                 "own configuration.",
-                 timed ? "a" : "A");
-        append_why_voters_were_absent(explain, missing, text);
-        return;
-    }
-    if (raft_set_count(voters) == 1) {
-        names_text(explain, voters, text);
-        text_add(text, " is the only voter.");
-    } else {
-        bool timed = outage_index != NO_EPISODE &&
-                     append_quorum_loss_period(explain, missing, outage_index, text);
-        if (run >= needed) {
-            text_add(text, timed ? "no " : "No ");
-            text_add(text, needed == 2 ? "two" : "group of %u", needed);
-            text_add(text, " voters could reach each other%s.",
-                     run == raft_set_count(voters) ? ", although all were up" : "");
-        } else if (run) {
-            text_add(text, timed ? "only " : "Only ");
-            names_text(explain, &missing->running, text);
-            text_add(text, " could respond.");
-        } else {
-            text_add(text, "%s voter could respond.", timed ? "no" : "No");
-        }
-        text_add(text, " A quorum needs %u of the voters (", needed);
-        names_text(explain, voters, text);
-        text_add(text, ").");
-    }
-    append_why_voters_were_absent(explain, missing, text);
-    append_non_voters(explain, missing, text);
-    append_slowest_disk_write(explain, missing, text);
-    append_quorum_growth(explain, missing, text);
-    append_removed_voters(explain, missing, text);
+    if (is_membership_unsettled(missing))
+        return "a membership change was in progress, and no voter could reach a quorum of its own "
+               "configuration";
+    if (run >= needed)
+        return str("no %s voters could reach each other%s",
+                   needed == 2 ? "two" : str("group of %u", needed),
+                   IF(run == raft_set_count(voters), ", although all were up"));
+    return run ? str("only %s could respond", names_text(explain, &missing->running))
+               : "no voter could respond";
+}
+
+const char *quorum_text(const struct explain *explain, const struct no_quorum *missing,
+                        uint32_t outage_index)
+{
+    const struct raft_set *voters = &missing->members.voters;
+    const char *remaining = with_quorum_loss_period(explain, missing, outage_index,
+                                                    remaining_voters_clause(explain, missing));
+    const char *absent = why_voters_were_absent_text(explain, missing);
+    if (is_membership_unsettled(missing))
+        return SENTENCES(remaining, absent);
+    return SENTENCES(raft_set_count(voters) == 1
+                         ? str("%s is the only voter.", names_text(explain, voters))
+                         : str("%s A quorum needs %u of the voters (%s).", remaining,
+                               raft_set_count(voters) / 2 + 1, names_text(explain, voters)),
+                     absent, non_voters_text(explain, missing),
+                     slowest_disk_write_text(explain, missing),
+                     quorum_growth_text(explain, missing), removed_voters_text(explain, missing));
 }

@@ -1,5 +1,4 @@
 /* Explains how acknowledged records were lost when a partition's leader changed. */
-#include <inttypes.h>
 
 #include "sim/analysis/explain/partitions.h"
 #include "sim/observe/judge/promise.h"
@@ -51,9 +50,9 @@ static struct raft_set all_replicas(const struct explain *explain, const struct 
                        metadata_all(&explain->page.scenario->layout, lost->partition));
 }
 
-/* Appends a sentence that blames the lost Kafka records on wiped disks. */
-static void append_disk_wipe_cause(const struct explain *explain, const struct records_lost *lost,
-                                   const struct deed *wipe, struct text *text)
+/* Returns a sentence that blames the lost Kafka records on wiped disks. */
+static const char *disk_wipe_cause_text(const struct explain *explain,
+                                        const struct records_lost *lost, const struct deed *wipe)
 {
     const struct raft_set replicas = all_replicas(explain, lost);
     bool all = true;
@@ -63,15 +62,11 @@ static void append_disk_wipe_cause(const struct explain *explain, const struct r
         own.to = (uint16_t)id;
         all &= its && !has_rejoined_isr_since(explain, &own, its->began_ns);
     }
-    if (all && raft_set_count(&replicas) > 1) {
-        text_add(text, "The disks of all replicas were wiped: ");
-        names_text(explain, &replicas, text);
-        text_add(text, ".");
-        return;
-    }
-    text_add(text, "The disk of %s was wiped at %s, and %s.", name_of(explain, lost->to),
-             short_at(wipe->began_ns).text,
-             all ? "it was the only replica" : "no other in-sync replica was left");
+    if (all && raft_set_count(&replicas) > 1)
+        return str("The disks of all replicas were wiped: %s.", names_text(explain, &replicas));
+    return str("The disk of %s was wiped at %s, and %s.", name_of(explain, lost->to),
+               str_at(wipe->began_ns),
+               all ? "it was the only replica" : "no other in-sync replica was left");
 }
 
 /* Returns true if the partition's last leader is down for good and no broker took over. Its records
@@ -83,9 +78,9 @@ static bool is_last_leader_gone_for_good(const struct explain *explain,
            is_permanently_down(explain, lost->to);
 }
 
-/* Appends that the lost Kafka records were stored only on brokers that never come back. */
-static void append_replicas_gone_for_good(const struct explain *explain,
-                                          const struct records_lost *lost, struct text *text)
+/* Says that the lost Kafka records were stored only on brokers that never come back. */
+static const char *replicas_gone_for_good_text(const struct explain *explain,
+                                               const struct records_lost *lost)
 {
     const struct raft_set replicas = all_replicas(explain, lost);
     struct raft_set gone = {{0}};
@@ -93,10 +88,9 @@ static void append_replicas_gone_for_good(const struct explain *explain,
         if (is_permanently_down(explain, id))
             raft_set_add(&gone, id);
     bool all = raft_set_count(&gone) == raft_set_count(&replicas);
-    text_add(text, "The records were stored only on ");
-    names_text(explain, &gone, text);
-    text_add(text, ", which never come%s back%s.", raft_set_count(&gone) == 1 ? "s" : "",
-             all ? ", so the partition has no replica left" : "");
+    return str("The records were stored only on %s, which never come%s back%s.",
+               names_text(explain, &gone), raft_set_count(&gone) == 1 ? "s" : "",
+               all ? ", so the partition has no replica left" : "");
 }
 
 static bool has_acks_1_producer(const struct scenario *scenario, uint32_t partition)
@@ -109,10 +103,9 @@ static bool has_acks_1_producer(const struct scenario *scenario, uint32_t partit
     return false;
 }
 
-/* Appends why acknowledged Kafka records were lost: a wiped disk, replicas that never return, a
+/* Returns why acknowledged Kafka records were lost: a wiped disk, replicas that never return, a
  * lost page cache, an unclean election, or unfinished replication. */
-static void append_loss_reason(const struct explain *explain, const struct records_lost *lost,
-                               struct text *text)
+static const char *loss_reason_text(const struct explain *explain, const struct records_lost *lost)
 {
     const struct isr_change *change =
         isr_at(explain->watch->brokers.isr, lost->partition, lost->at_ns);
@@ -120,52 +113,55 @@ static void append_loss_reason(const struct explain *explain, const struct recor
     const char *from = name_of(explain, lost->from), *to = name_of(explain, lost->to);
     const struct deed *wipe = last_disk_wipe(explain, lost, lost->to);
     if (wipe && !has_rejoined_isr_since(explain, lost, wipe->began_ns))
-        append_disk_wipe_cause(explain, lost, wipe, text);
-    else if (is_last_leader_gone_for_good(explain, lost))
-        append_replicas_gone_for_good(explain, lost, text);
-    else if (cache && change && metadata_reason_unclean(change->reason))
-        text_add(text,
-                 "%s lost the records from its page cache when it lost power at %s. It was "
-                 "elected anyway, because no replica was known to be complete.",
-                 to, short_at(cache->at_ns).text);
-    else if (cache)
-        text_add(text,
-                 "%s lost the records from its page cache when it lost power at %s. Kafka "
-                 "acknowledges a record before it is on disk.",
-                 name_of(explain, cache->broker), short_at(cache->at_ns).text);
-    else if (change && metadata_reason_unclean(change->reason))
-        text_add(text, "%s was elected although it was not in sync.", to);
-    else
-        text_add(text, "%sThe old leader, %s, had not yet replicated these records to %s.",
-                 has_acks_1_producer(explain->page.scenario, lost->partition)
-                     ? "With acks=1, a leader acknowledges a record before any follower has it. "
-                     : "",
-                 from, lost->from == lost->to ? "its followers" : to);
+        return disk_wipe_cause_text(explain, lost, wipe);
+    if (is_last_leader_gone_for_good(explain, lost))
+        return replicas_gone_for_good_text(explain, lost);
+    if (cache && change && metadata_reason_unclean(change->reason))
+        return str("%s lost the records from its page cache when it lost power at %s. It was "
+                   "elected anyway, because no replica was known to be complete.",
+                   to, str_at(cache->at_ns));
+    if (cache)
+        return str("%s lost the records from its page cache when it lost power at %s. Kafka "
+                   "acknowledges a record before it is on disk.",
+                   name_of(explain, cache->broker), str_at(cache->at_ns));
+    if (change && metadata_reason_unclean(change->reason))
+        return str("%s was elected although it was not in sync.", to);
+    return str("%sThe old leader, %s, had not yet replicated these records to %s.",
+               has_acks_1_producer(explain->page.scenario, lost->partition)
+                   ? "With acks=1, a leader acknowledges a record before any follower has it. "
+                   : "",
+               from, lost->from == lost->to ? "its followers" : to);
 }
 
-uint64_t records_lost_summary(const struct explain *explain, struct text *text)
+uint64_t count_lost_records(const struct explain *explain)
 {
-    const struct records_lost *losses, *worst = NULL;
+    const struct records_lost *losses;
     size_t count = measures_records_lost(explain->run->measures, &losses);
     uint64_t sum = 0;
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < count; i++)
         sum += losses[i].count;
-        worst = !worst || losses[i].count > worst->count ? &losses[i] : worst;
-    }
-    if (!worst || !text)
-        return sum;
-    text_add(text, "%s acknowledged record%s lost. ", short_count(sum).text,
-             sum == 1 ? " was" : "s were");
-    if (worst->count < sum)
-        text_add(text, "%s of them were in %s. ", short_count(worst->count).text,
-                 partition_name(explain->page.scenario, worst->partition).text);
-    append_loss_reason(explain, worst, text);
-    text_add(text, " ");
     return sum;
 }
 
-void add_lost_records_lines(const struct explain *explain, struct lines *lines)
+const char *records_lost_summary(const struct explain *explain)
 {
+    const struct records_lost *losses, *worst = NULL;
+    size_t count = measures_records_lost(explain->run->measures, &losses);
+    uint64_t sum = count_lost_records(explain);
+    for (size_t i = 0; i < count; i++)
+        worst = !worst || losses[i].count > worst->count ? &losses[i] : worst;
+    if (!worst)
+        return "";
+    return SENTENCES(
+        str("%s acknowledged record%s lost.", str_count(sum), sum == 1 ? " was" : "s were"),
+        IF(worst->count < sum, "%s of them were in %s.", str_count(worst->count),
+           partition_name_of(explain, worst->partition)),
+        loss_reason_text(explain, worst));
+}
+
+struct lines lost_records_lines(const struct explain *explain)
+{
+    struct lines lines = {0};
     const struct records_lost *losses;
     size_t count = measures_records_lost(explain->run->measures, &losses);
     uint64_t more = 0;
@@ -175,18 +171,17 @@ void add_lost_records_lines(const struct explain *explain, struct lines *lines)
             more += lost->count;
             continue;
         }
-        struct text *text =
-            lines_add(lines, partition_name(explain->page.scenario, lost->partition).text);
-        text_add(text, "%s acknowledged record%s missing", short_count(lost->count).text,
-                 lost->count == 1 ? " is" : "s are");
-        if (!is_last_leader_gone_for_good(explain, lost))
-            text_add(text, " from the log of %s", name_of(explain, lost->to));
-        if (lost->from != lost->to)
-            text_add(text, ", which took over from %s", name_of(explain, lost->from));
-        text_add(text, ". ");
-        append_loss_reason(explain, lost, text);
+        const char *words = str(
+            "%s acknowledged record%s missing%s%s. %s", str_count(lost->count),
+            lost->count == 1 ? " is" : "s are",
+            IF(!is_last_leader_gone_for_good(explain, lost), " from the log of %s",
+               name_of(explain, lost->to)),
+            IF(lost->from != lost->to, ", which took over from %s", name_of(explain, lost->from)),
+            loss_reason_text(explain, lost));
+        lines_add(&lines, partition_name_of(explain, lost->partition), words);
     }
     if (more)
-        text_add(lines_add(lines, ".."), "The list omits %s.",
-                 format_count_of_others(more, "lost record").text);
+        lines_add(&lines, "..",
+                  str("The list omits %s.", format_count_of_others(more, "lost record")));
+    return lines;
 }

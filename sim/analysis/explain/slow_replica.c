@@ -1,6 +1,5 @@
 /* Finds a replica that is slow but stays in the ISR. Each record with acks=all waits for it only
  * briefly, so the run shows no outage. */
-#include <inttypes.h>
 
 #include "sim/analysis/explain/blame.h"
 #include "sim/analysis/explain/partitions.h"
@@ -18,10 +17,9 @@ uint32_t slow_replica(const struct explain *explain)
     return all_ns >= NS_PER_S && seen->slow[slowest].sum_ns * 3 >= all_ns * 2 ? slowest : 0;
 }
 
-/* Appends why the broker `slow` was a slow replica, if that is known: a fault, or a long round trip
+/* Returns why the broker `slow` was a slow replica, if that is known: a fault, or a long round trip
  * to the leader. */
-static void append_why_replica_is_slow(const struct explain *explain, uint32_t slow,
-                                       struct text *text)
+static const char *why_replica_is_slow_text(const struct explain *explain, uint32_t slow)
 {
     const struct slowness *slowness = &explain->watch->brokers.slow[slow];
     struct blamed_fault blamed = fault_delaying_messages(
@@ -30,37 +28,37 @@ static void append_why_replica_is_slow(const struct explain *explain, uint32_t s
     uint64_t trip_ns = slowness->leader == slow
                            ? 0
                            : round_trip_ns(explain->page.scenario, slow, slowness->leader);
-    if (blamed.fault) {
-        append_blame_sentence(explain, &blamed, text);
-    } else if (trip_ns * 2 > slowness->sum_ns / slowness->count) {
-        text_add(text, " The round trip to the leader %s takes %s.",
-                 name_of(explain, slowness->leader), short_span(trip_ns).text);
-    }
+    if (blamed.fault)
+        return blame_sentence(explain, &blamed);
+    return IF(trip_ns * 2 > slowness->sum_ns / slowness->count,
+              "The round trip to the leader %s takes %s.", name_of(explain, slowness->leader),
+              str_span(trip_ns));
 }
 
-void add_slow_replica_lines(const struct explain *explain, struct lines *lines)
+struct lines slow_replica_lines(const struct explain *explain)
 {
+    struct lines lines = {0};
     uint32_t slow = slow_replica(explain);
     if (!slow)
-        return;
+        return lines;
     const struct slowness *slowness = &explain->watch->brokers.slow[slow];
     const char *name = name_of(explain, slow);
-    struct text *text = lines_add(lines, name);
-    text_add(text, "From %s to ", short_at(slowness->from_ns).text);
-    text_add(text, "%s, writes waited for %s, the slowest replica in the ISR. ",
-             short_at(slowness->to_ns).text, name);
-    text_add(text,
-             slowness->leader == slow
-                 ? "It was the leader and took %s on average to store a record."
-                 : "On average, its next fetch came %s after the leader's reply.",
-             short_span(slowness->sum_ns / slowness->count).text);
-    append_why_replica_is_slow(explain, slow, text);
-    text_add(lines_add(lines, "settings"),
-             "No setting makes a slow replica faster. With acks=all, a write waits for every "
-             "replica in the ISR, regardless of %s. %s stays in the ISR as long as it catches up "
-             "within %s (%s). Fix its disk or network, or move its replicas to another broker%s.",
-             setting_name(explain, "min.insync.replicas", "min_insync_replicas"), name,
-             short_duration(explain->page.scenario->elector_options.lag_ns).text,
-             setting_name(explain, "replica.lag.time.max.ms", "elector.replica_lag"),
-             setting_name(explain, " (kafka-reassign-partitions.sh)", ""));
+    lines_add(&lines, name,
+              SENTENCES(str("From %s to %s, writes waited for %s, the slowest replica in the ISR.",
+                            str_at(slowness->from_ns), str_at(slowness->to_ns), name),
+                        str(slowness->leader == slow
+                                ? "It was the leader and took %s on average to store a record."
+                                : "On average, its next fetch came %s after the leader's reply.",
+                            str_span(slowness->sum_ns / slowness->count)),
+                        why_replica_is_slow_text(explain, slow)));
+    lines_add(
+        &lines, "settings",
+        str("No setting makes a slow replica faster. With acks=all, a write waits for every "
+            "replica in the ISR, regardless of %s. %s stays in the ISR as long as it catches up "
+            "within %s (%s). Fix its disk or network, or move its replicas to another broker%s.",
+            setting_name(explain, "min.insync.replicas", "min_insync_replicas"), name,
+            str_duration(explain->page.scenario->elector_options.lag_ns),
+            setting_name(explain, "replica.lag.time.max.ms", "elector.replica_lag"),
+            setting_name(explain, " (kafka-reassign-partitions.sh)", "")));
+    return lines;
 }

@@ -10,16 +10,14 @@ static const struct catch_ups *catch_ups_of(const struct explain *explain)
 }
 
 /* Formats a number of bytes, such as "1.5 MB". */
-static struct short_text format_byte_size(uint64_t bytes)
+static const char *format_byte_size(uint64_t bytes)
 {
     static const char *const units[] = {"B", "kB", "MB", "GB"};
-    struct short_text text;
     double size = (double)bytes;
     size_t unit = 0;
     for (; size >= 999.5 && unit + 1 < countof(units); unit++)
         size /= 1000;
-    snprintf(text.text, sizeof text.text, "%.3g %s", size, units[unit]);
-    return text;
+    return str("%.3g %s", size, units[unit]);
 }
 
 /* ---- heartbeats behind a snapshot ---- */
@@ -82,22 +80,20 @@ const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explai
                : blocking_snapshot(explain, outage->lost, outage->by, outage->begin_ns);
 }
 
-void blocked_heartbeats_text(const struct explain *explain, uint32_t outage_index,
-                             struct text *text)
+const char *blocked_heartbeats_text(const struct explain *explain, uint32_t outage_index)
 {
     const struct snapshot_transfer *snapshot_transfer =
         snapshot_blocking_heartbeats(explain, outage_index);
     if (!snapshot_transfer)
-        return;
+        return "";
     uint64_t bandwidth = shared_bandwidth(explain->page.scenario, snapshot_transfer,
                                           explain->page.episodes[outage_index].by);
-    text_add(text,
-             " The %s from %s were queued behind a %s snapshot for %s. That transfer began at %s "
-             "and needs the full bandwidth for %s.",
-             leader_heartbeat_noun(explain), name_of(explain, snapshot_transfer->from),
-             format_byte_size(snapshot_transfer->bytes).text,
-             name_of(explain, snapshot_transfer->to), short_at(snapshot_transfer->sent_ns).text,
-             short_span(transfer_duration_ns(snapshot_transfer, bandwidth)).text);
+    return str("The %s from %s were queued behind a %s snapshot for %s. That transfer began at %s "
+               "and needs the full bandwidth for %s.",
+               leader_heartbeat_noun(explain), name_of(explain, snapshot_transfer->from),
+               format_byte_size(snapshot_transfer->bytes), name_of(explain, snapshot_transfer->to),
+               str_at(snapshot_transfer->sent_ns),
+               str_span(transfer_duration_ns(snapshot_transfer, bandwidth)));
 }
 
 /* ---- snapshots that are out of date ---- */
@@ -129,76 +125,73 @@ const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *a
     return most;
 }
 
-void catch_up_summary(const struct explain *explain, struct text *text)
+/* Returns a sentence on what kept the follower from catching up. */
+static const char *catch_up_obstacle_text(const struct explain *explain, const struct catch_up *one)
 {
-    const struct run *run = explain->run;
-    const struct catch_up *one = worst_failing_catch_up(run);
-    if (!one)
-        return;
     const struct snapshot_transfer *outdated = most_outdated_snapshot(catch_ups_of(explain), one);
-    text_add(text, " ");
-    text_add(text, "%s", catch_up_text(run->cluster, one));
     if (outdated)
-        text_add(text,
-                 ". %s %s already out of date when restored. During one transfer (%s), %s entries "
-                 "were written, but %s keeps only %s when it compacts its log.",
-                 short_counted(one->outdated, "snapshot").text, one->outdated == 1 ? "was" : "were",
-                 short_span(outdated->end_ns - outdated->sent_ns).text,
-                 short_count(outdated->written).text, name_of(explain, outdated->from),
-                 short_count(run->cluster->nodes[outdated->from]->host.snapshot.keep).text);
-    else if (one->restored_ns == NS_MAX)
-        text_add(text, ". No snapshot was restored before the run ended.");
-    else
-        text_add(text, ". It restored a snapshot at %s, but is still %s entries behind.",
-                 short_at(one->restored_ns).text, short_count(one->lag).text);
+        return str("%s %s already out of date when restored. During one transfer (%s), %s entries "
+                   "were written, but %s keeps only %s when it compacts its log.",
+                   str_counted(one->outdated, "snapshot"), one->outdated == 1 ? "was" : "were",
+                   str_span(outdated->end_ns - outdated->sent_ns), str_count(outdated->written),
+                   name_of(explain, outdated->from),
+                   str_count(explain->cluster->nodes[outdated->from]->host.snapshot.keep));
+    if (one->restored_ns == NS_MAX)
+        return "No snapshot was restored before the run ended.";
+    return str("It restored a snapshot at %s, but is still %s entries behind.",
+               str_at(one->restored_ns), str_count(one->lag));
+}
+
+const char *catch_up_summary(const struct explain *explain)
+{
+    const struct catch_up *one = worst_failing_catch_up(explain->run);
+    return IF(one, "%s. %s", catch_up_text(explain->cluster, one),
+              catch_up_obstacle_text(explain, one));
 }
 
 /* ---- the explanation's section on snapshots ---- */
 
-static void describe_snapshot_transfer(const struct explain *explain,
-                                       const struct snapshot_transfer *snapshot_transfer,
-                                       struct text *text)
+static const char *describe_snapshot_transfer(const struct explain *explain,
+                                              const struct snapshot_transfer *transfer)
 {
-    text_add(text, "At %s %s began to send %s a snapshot up to index %s",
-             short_at(snapshot_transfer->sent_ns).text, name_of(explain, snapshot_transfer->from),
-             name_of(explain, snapshot_transfer->to), short_count(snapshot_transfer->index).text);
-    if (snapshot_transfer->end_ns == NS_MAX)
-        text_add(text, ". The snapshot had not been restored when the run ended.");
-    else
-        text_add(text,
-                 snapshot_transfer->restored ? ". The snapshot was restored %s later."
-                                             : ". The transfer was abandoned %s later.",
-                 short_span(snapshot_transfer->end_ns - snapshot_transfer->sent_ns).text);
-    if (snapshot_transfer->outdated_by)
-        text_add(text,
-                 " By then the leader's log started at index %s, so another snapshot was needed.",
-                 short_count(snapshot_transfer->outdated_by).text);
+    return SENTENCES(
+        str("At %s %s began to send %s a snapshot up to index %s.", str_at(transfer->sent_ns),
+            name_of(explain, transfer->from), name_of(explain, transfer->to),
+            str_count(transfer->index)),
+        transfer->end_ns == NS_MAX
+            ? "The snapshot had not been restored when the run ended."
+            : str("The %s %s later.",
+                  transfer->restored ? "snapshot was restored" : "transfer was abandoned",
+                  str_span(transfer->end_ns - transfer->sent_ns)),
+        IF(transfer->outdated_by,
+           "By then the leader's log started at index %s, so another snapshot was needed.",
+           str_count(transfer->outdated_by)));
 }
 
-void snapshot_lines(const struct explain *explain, struct lines *lines)
+struct lines snapshot_lines(const struct explain *explain)
 {
+    struct lines lines = {0};
     const struct catch_ups *all = catch_ups_of(explain);
     const struct catch_up *one = find_worst_catch_up(all);
     uint32_t starved = 0;
     if (!one)
-        return;
-    for (size_t i = 0; i < all->snapshot_transfer_count && lines->count < TRANSFERS_SHOWN; i++)
+        return lines;
+    for (size_t i = 0; i < all->snapshot_transfer_count && lines.count < TRANSFERS_SHOWN; i++)
         if (belongs_to_catch_up(&all->snapshot_transfers[i], one))
-            describe_snapshot_transfer(explain, &all->snapshot_transfers[i],
-                                       lines_add(lines, "snapshot"));
-    struct text *text = lines_add(lines, "result");
-    text_add(text, "%s", catch_up_text(explain->cluster, one));
-    text_add(text, ".%s",
-             one->end == CATCH_UP_OPEN && is_voter(explain->cluster, one->node)
-                 ? " Until it catches up, the cluster tolerates one failure fewer."
-                 : "");
-    if (all->count > 1)
-        text_add(text, " This was the worst of %s cases in which a follower needed a snapshot.",
-                 short_count(all->count).text);
+            lines_add(&lines, "snapshot",
+                      describe_snapshot_transfer(explain, &all->snapshot_transfers[i]));
+    lines_add(&lines, "result",
+              SENTENCES(str("%s.", catch_up_text(explain->cluster, one)),
+                        IF(one->end == CATCH_UP_OPEN && is_voter(explain->cluster, one->node),
+                           "Until it catches up, the cluster tolerates one failure fewer."),
+                        IF(all->count > 1,
+                           "This was the worst of %s cases in which a follower needed a snapshot.",
+                           str_count(all->count))));
     for (uint32_t i = 1; i < explain->page.episode_count; i++)
         starved += snapshot_blocking_heartbeats(explain, i) != NULL;
     if (starved)
-        text_add(lines_add(lines, "leaders"),
-                 "The leader was lost %s while its %s waited behind a snapshot.",
-                 short_times(starved).text, leader_heartbeat_noun(explain));
+        lines_add(&lines, "leaders",
+                  str("The leader was lost %s while its %s waited behind a snapshot.",
+                      str_times(starved), leader_heartbeat_noun(explain)));
+    return lines;
 }

@@ -18,12 +18,11 @@ const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *a
 const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
                                                              uint32_t outage_index);
 
-/* Appends sentences, beginning with a space, if a snapshot delayed the leader's heartbeats. */
-void blocked_heartbeats_text(const struct explain *explain, uint32_t outage_index,
-                             struct text *text);
-/* Appends sentences, beginning with a space, if a follower had trouble catching up. */
-void catch_up_summary(const struct explain *explain, struct text *text);
-/* Adds lines on the snapshot transfers and the result of the run's worst catch-up. */
-void snapshot_lines(const struct explain *explain, struct lines *lines);
+/* Returns sentences if a snapshot delayed the leader's heartbeats. */
+const char *blocked_heartbeats_text(const struct explain *explain, uint32_t outage_index);
+/* Returns sentences if a follower had trouble catching up. */
+const char *catch_up_summary(const struct explain *explain);
+/* Returns lines on the snapshot transfers and the result of the run's worst catch-up. */
+struct lines snapshot_lines(const struct explain *explain);
 
 #endif

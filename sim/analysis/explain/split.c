@@ -34,31 +34,26 @@ static bool find_split_vote_campaigns(const struct explain *explain, const struc
            (rivals[0]->failure == FAILURE_SPLIT || rivals[1]->failure == FAILURE_SPLIT);
 }
 
-bool split_vote_text(const struct explain *explain, uint32_t outage_index, struct text *text)
+const char *split_vote_text(const struct explain *explain, uint32_t outage_index)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
     const struct campaign *campaigns = explain->page.campaigns, *rivals[2];
     if (!scenario_is_kraft(explain->page.scenario) ||
         !find_split_vote_campaigns(explain, outage, rivals))
-        return false;
+        return "";
     uint32_t one = fetch_timeout_campaign(explain, outage, rivals[0]->node);
     uint32_t other = fetch_timeout_campaign(explain, outage, rivals[1]->node);
     if (one == NO_CAMPAIGN || other == NO_CAMPAIGN)
-        return false;
+        return "";
     uint64_t apart_ns = max_u64(campaigns[one].at_ns, campaigns[other].at_ns) -
                         min_u64(campaigns[one].at_ns, campaigns[other].at_ns);
     if (apart_ns > explain->watch->starts[one].drawn / TOGETHER)
-        return false;
-    text_add(
-        text,
-        "The fetch timeout is not randomized, and the leader answers all pending fetches at once. "
-        "As a result, %s and %s timed out ",
-        name_of(explain, rivals[0]->node), name_of(explain, rivals[1]->node));
-    if (apart_ns < NS_PER_MS / 10)
-        text_add(text, "at the same time");
-    else
-        text_add(text, "only %s apart", short_span(apart_ns).text);
-    text_add(text, ". %s voted for itself before the other's request arrived.",
-             campaigns[one].prevote ? "Both won their pre-votes, and each" : "Each");
-    return true;
+        return "";
+    return str("The fetch timeout is not randomized, and the leader answers all pending fetches at "
+               "once. As a result, %s and %s timed out %s. %s voted for itself before the other's "
+               "request arrived.",
+               name_of(explain, rivals[0]->node), name_of(explain, rivals[1]->node),
+               apart_ns < NS_PER_MS / 10 ? "at the same time"
+                                         : str("only %s apart", str_span(apart_ns)),
+               campaigns[one].prevote ? "Both won their pre-votes, and each" : "Each");
 }

@@ -1,7 +1,6 @@
 /* One instant in words: the state of each node, the messages on their way, and why there is no
  * working leader. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
@@ -10,7 +9,6 @@
 #include "sim/analysis/explain/sections.h"
 #include "sim/cluster/world/world.h"
 #include "sim/observe/judge/holdup.h"
-#include "sim/scenario/epochs.h"
 
 /* ---- the nodes ---- */
 
@@ -38,110 +36,94 @@ static const struct deed *deed_on(const struct cluster_state *cluster, uint32_t 
     return NULL;
 }
 
-static void stopped_text(const struct explain *explain, uint32_t id, struct text *text)
+static const char *stopped_text(const struct explain *explain, uint32_t id)
 {
     const struct cluster_state *cluster = explain->cluster;
     const struct deed *deed = deed_on(cluster, id);
     uint64_t since_ns = explain->watch->nodes[id].stopped_ns;
-    text_add(text, "%s %s", since_ns == NONE_NS ? "is" : "has been",
-             cluster->nodes[id]->running ? "blocked" : "down");
-    if (since_ns != NONE_NS)
-        text_add(text, " since %s", short_at(since_ns).text);
-    because_of_fault_text(explain, deed, text);
-    text_add(text, ".");
+    const char *state = cluster->nodes[id]->running ? "blocked" : "down";
+    return str("%s %s%s.", name_of(explain, id),
+               since_ns == NONE_NS ? str("is %s", state)
+                                   : str("has been %s since %s", state, str_at(since_ns)),
+               because_of_fault_text(explain, deed));
 }
 
-static void timer_text(const struct explain *explain, uint32_t id, struct text *text)
+static const char *timer_text(const struct explain *explain, uint32_t id)
 {
     const struct cluster_state *cluster = explain->cluster;
     uint64_t due_ns = node_election_due_ns(world_of(cluster), id);
-    if (due_ns < NS_MAX)
-        text_add(text, " Its election timer expires in %s, at %s.",
-                 short_span(due_ns - cluster->now_ns).text, short_at(due_ns).text);
+    return IF(due_ns < NS_MAX, "Its election timer expires in %s, at %s.",
+              str_span(due_ns - cluster->now_ns), str_at(due_ns));
 }
 
-static void log_text(const struct explain *explain, const struct node_state *node,
-                     struct text *text)
+static const char *log_text(const struct explain *explain, const struct node_state *node)
 {
     if (node->view->last)
-        text_add_translated(text, explain->page.scenario,
-                            " Its log ends at index %" PRIu64 " (term %" PRIu64 ").",
-                            node->view->last, node_entry(node, node->view->last).term);
-    else
-        text_add(text, " Its log is empty.");
+        return translated(explain, "Its log ends at index %" PRIu64 " (term %" PRIu64 ").",
+                          node->view->last, node_entry(node, node->view->last).term);
+    return "Its log is empty.";
 }
 
-static void votes_text(const struct explain *explain, uint32_t id, struct text *text)
+static const char *votes_text(const struct explain *explain, uint32_t id)
 {
     uint32_t last = explain->watch->nodes[id].last;
     if (!last)
-        return;
+        return "";
     const struct campaign *campaign = &explain->page.campaigns[last - 1];
     struct answers answers = {{0}, 0};
     answers_add(explain, last - 1, &answers);
-    text_add(text, " It began its campaign at %s, and so far has votes from ",
-             short_at(campaign->at_ns).text);
     struct raft_set votes = votes_of(explain, last - 1);
-    names_text(explain, &votes, text);
-    text_add(text, ".");
-    answers_text(explain, &answers, text);
+    return SENTENCES(str("It began its campaign at %s, and so far has votes from %s.",
+                         str_at(campaign->at_ns), names_text(explain, &votes)),
+                     answers_text(explain, &answers));
 }
 
-static void follower_text(const struct explain *explain, uint32_t id, struct text *text)
+static const char *role_text(const struct explain *explain, uint32_t id)
 {
     const struct raft_view *view = explain->cluster->nodes[id]->view;
     const struct watched_node *node = &explain->watch->nodes[id];
-    if (view->lead)
-        text_add(text, " and follows %s", name_of(explain, view->lead));
-    else
-        text_add(text, " and has no leader");
-    if (view->vote)
-        text_add(text, ". It voted for %s",
-                 view->vote == id ? "itself" : name_of(explain, view->vote));
-    text_add(text, ".");
-    if (node->heard && node->heard_ns != NONE_NS)
-        text_add(text, " It last heard from %s at %s.", name_of(explain, node->heard),
-                 short_at(node->heard_ns).text);
+    const char *role =
+        translated(explain, "%s is %s %s in term %" PRIu64, name_of(explain, id),
+                   view->role == RAFT_LEADER ? "the" : "a", raft_role_name(view->role), view->term);
+    bool campaigns = view->role == RAFT_CANDIDATE || view->role == RAFT_PRE_CANDIDATE;
+    if (view->role != RAFT_FOLLOWER)
+        return SENTENCES(str("%s.", role), campaigns ? votes_text(explain, id) : "");
+    return SENTENCES(view->lead ? str("%s and follows %s.", role, name_of(explain, view->lead))
+                                : str("%s and has no leader.", role),
+                     IF(view->vote, "It voted for %s.",
+                        view->vote == id ? "itself" : name_of(explain, view->vote)),
+                     IF(node->heard && node->heard_ns != NONE_NS, "It last heard from %s at %s.",
+                        name_of(explain, node->heard), str_at(node->heard_ns)));
 }
 
-static void node_text(const struct explain *explain, uint32_t id, struct text *text)
+static const char *membership_text(const struct cluster_state *cluster, uint32_t id)
+{
+    if (!members_have(&cluster->members, id))
+        return "It is not a member.";
+    if (!members_vote(&cluster->members, id))
+        return "It is a learner and cannot vote.";
+    return IF(cluster->nodes[id]->view->role == RAFT_LEADER && !health_has_quorum(cluster, id),
+              "It cannot reach a quorum.");
+}
+
+static const char *node_text(const struct explain *explain, uint32_t id)
 {
     const struct cluster_state *cluster = explain->cluster;
     const struct node_state *node = cluster->nodes[id];
-    text_add(text, "%s ", name_of(explain, id));
-    if (!node->running && !node->incarnation) {
-        text_add(text, "has not started.");
-        return;
-    }
-    if (!node_runs(cluster, id)) {
-        stopped_text(explain, id, text);
-        if (node->running)
-            text_add_translated(text, explain->page.scenario, " It was a %s in term %" PRIu64 ".",
-                                raft_role_name(node->view->role), node->view->term);
-        return;
-    }
-    text_add_translated(text, explain->page.scenario, "is %s %s in term %" PRIu64,
-                        node->view->role == RAFT_LEADER ? "the" : "a",
-                        raft_role_name(node->view->role), node->view->term);
-    if (node->view->role == RAFT_FOLLOWER)
-        follower_text(explain, id, text);
-    else
-        text_add(text, ".");
-    if (node->view->role == RAFT_CANDIDATE || node->view->role == RAFT_PRE_CANDIDATE)
-        votes_text(explain, id, text);
-    if (!members_have(&cluster->members, id))
-        text_add(text, " It is not a member.");
-    else if (!members_vote(&cluster->members, id))
-        text_add(text, " It is a learner and cannot vote.");
-    else if (node->view->role == RAFT_LEADER && !health_has_quorum(cluster, id))
-        text_add(text, " It cannot reach a quorum.");
-    timer_text(explain, id, text);
-    log_text(explain, node, text);
-    if (node->disk.count)
-        text_add(text, " It has %s pending.", short_counted(node->disk.count, "disk write").text);
-    if (count_partitions_led(cluster, id))
-        text_add(text, " It leads %s.",
-                 short_counted(count_partitions_led(cluster, id), "partition").text);
+    if (!node->running && !node->incarnation)
+        return str("%s has not started.", name_of(explain, id));
+    if (!node->running)
+        return stopped_text(explain, id);
+    if (!node_runs(cluster, id))
+        return SENTENCES(stopped_text(explain, id),
+                         translated(explain, "It was a %s in term %" PRIu64 ".",
+                                    raft_role_name(node->view->role), node->view->term));
+    uint32_t led = count_partitions_led(cluster, id);
+    return SENTENCES(
+        role_text(explain, id), membership_text(cluster, id), timer_text(explain, id),
+        log_text(explain, node),
+        IF(node->disk.count, "It has %s pending.", str_counted(node->disk.count, "disk write")),
+        IF(led, "It leads %s.", str_counted(led, "partition")));
 }
 
 /* ---- what is under way ---- */
@@ -151,28 +133,25 @@ static void messages_line(const struct explain *explain, struct lines *lines)
     enum { TOLD = 6 };
     const struct flights *flights = &explain->watch->flights;
     uint32_t count = 0;
-    struct text said = {0};
+    struct strs said = {0};
     for (size_t i = 0; i < flights->count; i++) {
         const struct record *record = &flights->items[i];
-        if (!record->node)
-            continue;
-        if (count++ < TOLD)
-            text_add(&said, "%s%s from %s to %s (sent at %s)", count > 1 ? ", " : "",
-                     message_noun(record->message).text, name_of(explain, record->node),
-                     name_of(explain, record->peer), short_at(record->at_ns).text);
+        if (record->node && count++ < TOLD)
+            strs_add(&said, str("%s from %s to %s (sent at %s)", message_noun(record->message).text,
+                                name_of(explain, record->node), name_of(explain, record->peer),
+                                str_at(record->at_ns)));
     }
-    if (count > TOLD)
-        text_add(&said, " and %u more", count - TOLD);
     if (count)
-        text_add(lines_add(lines, "on the way"), "%s %s in flight: %s.",
-                 short_counted(count, "message").text, count == 1 ? "is" : "are", text_of(&said));
-    text_close(&said);
+        lines_add(lines, "on the way",
+                  str("%s %s in flight: %s%s.", str_counted(count, "message"),
+                      count == 1 ? "is" : "are", strs_join(said, ", "),
+                      IF(count > TOLD, " and %u more", count - TOLD)));
 }
 
 static void under_way_line(const struct explain *explain, struct lines *lines)
 {
     const struct cluster_state *cluster = explain->cluster;
-    struct text said = {0};
+    struct strs said = {0};
     const struct fault_query query = {.running = true};
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
         if (!deed_is_lasting(deed))
@@ -181,13 +160,12 @@ static void under_way_line(const struct explain *explain, struct lines *lines)
         for (uint32_t id = raft_set_next(&deed->hit, 0); id; id = raft_set_next(&deed->hit, id))
             if (!fault_matches(cluster, deed, &(struct fault_query){.running = true, .node = id}))
                 raft_set_remove(&rest.hit, id);
-        text_add(&said, "%s", said.count ? ", and by " : "The cluster has been affected by ");
-        fault_phrase_text(explain, &rest, &said);
-        text_add(&said, " since %s", short_at(deed->began_ns).text);
+        strs_add(&said,
+                 str("%s since %s", fault_phrase_text(explain, &rest), str_at(deed->began_ns)));
     }
     if (said.count)
-        text_add(lines_add(lines, "faults"), "%s.", text_of(&said));
-    text_close(&said);
+        lines_add(lines, "faults",
+                  str("The cluster has been affected by %s.", strs_join(said, ", and by ")));
 }
 
 /* ---- why nothing happens ---- */
@@ -223,42 +201,35 @@ static uint32_t first_due(const struct cluster_state *cluster)
 }
 
 /* It is elected and reaches a quorum, and yet does not work. */
-static void idle_leader_text(const struct explain *explain, uint32_t leader, struct text *text)
+static const char *idle_leader_text(const struct explain *explain, uint32_t leader)
 {
     const struct node_state *node = explain->cluster->nodes[leader];
-    const struct deed *deed;
-    text_add(text, "%s is the leader, but ", name_of(explain, leader));
     if (node->view->transferee) {
-        deed = deed_on(explain->cluster, node->view->transferee);
-        text_add(text, "accepts no commands while it transfers leadership to %s",
-                 name_of(explain, node->view->transferee));
-        if (deed) {
-            text_add(text, ", which cannot take over because of ");
-            fault_phrase_text(explain, deed, text);
-        }
-        text_add(text, ".");
-    } else if (node->disk.hung && node->options.leader_writes_first) {
-        text_add(text,
-                 "its disk write has hung since %s, and it sends entries only once they are on "
-                 "disk. It is still sending heartbeats.",
-                 short_at(node->disk.began_ns).text);
-    } else if (!health_commits(explain->cluster, leader)) {
-        text_add(text, "too few voters can write to their disks.");
-    } else if (health_is_stuck(explain->cluster, leader)) {
-        const struct stall_watch *stall = &health_of(explain->cluster)->stall;
-        text_add(text,
-                 stall->deferred > stall->commit
-                     ? "has applied nothing since %s, because its disk is slow."
-                 : node->view->last > node->view->commit
-                     ? "has committed nothing since %s, although commands are waiting."
-                     : "has had no answers from a quorum since %s.",
-                 short_at(health_of(explain->cluster)->serving_since_ns).text);
-    } else {
-        text_add_translated(text, explain->page.scenario, "no entry of its term is committed yet.");
+        const struct deed *deed = deed_on(explain->cluster, node->view->transferee);
+        return str(
+            "accepts no commands while it transfers leadership to %s%s.",
+            name_of(explain, node->view->transferee),
+            IF(deed, ", which cannot take over because of %s", fault_phrase_text(explain, deed)));
     }
+    if (node->disk.hung && node->options.leader_writes_first)
+        return str("its disk write has hung since %s, and it sends entries only once they are on "
+                   "disk. It is still sending heartbeats.",
+                   str_at(node->disk.began_ns));
+    if (!health_commits(explain->cluster, leader))
+        return "too few voters can write to their disks.";
+    if (health_is_stuck(explain->cluster, leader)) {
+        const struct stall_watch *stall = &health_of(explain->cluster)->stall;
+        return str(stall->deferred > stall->commit
+                       ? "has applied nothing since %s, because its disk is slow."
+                   : node->view->last > node->view->commit
+                       ? "has committed nothing since %s, although commands are waiting."
+                       : "has had no answers from a quorum since %s.",
+                   str_at(health_of(explain->cluster)->serving_since_ns));
+    }
+    return translated(explain, "no entry of its term is committed yet.");
 }
 
-static void why_text(const struct explain *explain, struct text *text)
+static const char *why_text(const struct explain *explain)
 {
     const struct cluster_state *cluster = explain->cluster;
     const struct health *health = health_of(cluster);
@@ -267,30 +238,27 @@ static void why_text(const struct explain *explain, struct text *text)
     candidate = candidate ? candidate : first_of_role(cluster, RAFT_PRE_CANDIDATE);
     const char *leader = first_of_role(cluster, RAFT_LEADER) ? "working leader" : "leader";
     if (health->serving && disk->holds_node)
-        text_add(text, "%s is the leader, but has waited for a disk write since %s.",
-                 name_of(explain, health->serving), short_at(disk->began_ns).text);
-    else if (health->serving)
-        text_add(text, "%s is a working leader.", name_of(explain, health->serving));
-    else if (current_quorum_loss(explain))
-        quorum_text(explain, current_quorum_loss(explain), NO_EPISODE, text);
-    else if (health->effective)
-        idle_leader_text(explain, health->effective, text);
-    else if (candidate)
-        text_add(text, "There is no %s. %s is campaigning and has not won yet.", leader,
-                 name_of(explain, candidate));
-    else if (removed_leader(cluster))
-        text_add(text,
-                 "There is no working leader. %s was removed from the cluster but still sends "
-                 "%s, so no follower campaigns.",
-                 name_of(explain, removed_leader(cluster)), leader_heartbeat_noun(explain));
-    else if (due)
-        text_add(
-            text,
+        return str("%s is the leader, but has waited for a disk write since %s.",
+                   name_of(explain, health->serving), str_at(disk->began_ns));
+    if (health->serving)
+        return str("%s is a working leader.", name_of(explain, health->serving));
+    if (current_quorum_loss(explain))
+        return quorum_text(explain, current_quorum_loss(explain), NO_EPISODE);
+    if (health->effective)
+        return str("%s is the leader, but %s", name_of(explain, health->effective),
+                   idle_leader_text(explain, health->effective));
+    if (candidate)
+        return str("There is no %s. %s is campaigning and has not won yet.", leader,
+                   name_of(explain, candidate));
+    if (removed_leader(cluster))
+        return str("There is no working leader. %s was removed from the cluster but still sends "
+                   "%s, so no follower campaigns.",
+                   name_of(explain, removed_leader(cluster)), leader_heartbeat_noun(explain));
+    if (due)
+        return str(
             "There is no %s, and no node is campaigning yet. %s is the next to time out, at %s.",
-            leader, name_of(explain, due),
-            short_at(node_election_due_ns(world_of(cluster), due)).text);
-    else
-        text_add(text, "There is no %s, and no node is campaigning.", leader);
+            leader, name_of(explain, due), str_at(node_election_due_ns(world_of(cluster), due)));
+    return str("There is no %s, and no node is campaigning.", leader);
 }
 
 static void partition_lines(const struct explain *explain, struct lines *lines)
@@ -298,69 +266,66 @@ static void partition_lines(const struct explain *explain, struct lines *lines)
     struct troubled troubled = find_unhealthy_partitions(explain->cluster);
     if (!explain->page.scenario->layout.partition_count)
         return;
-    unhealthy_partitions_text(explain->cluster, &troubled, lines_add(lines, "partitions"));
+    lines_add(lines, "partitions", unhealthy_partitions_text(explain->cluster, &troubled));
     for (uint32_t i = 0; i < troubled.named; i++)
-        partition_state_text(explain->cluster, troubled.partitions[i], lines_add(lines, ""));
+        lines_add(lines, "", partition_state_text(explain->cluster, troubled.partitions[i]));
 }
 
-void state_lines(const struct explain *explain, struct lines *lines)
+struct lines state_lines(const struct explain *explain)
 {
+    struct lines lines = {0};
     enum { NODES_TOLD = 15 };
     const struct scenario *scenario = explain->page.scenario;
-    why_text(explain, lines_add(lines, "so"));
+    lines_add(&lines, "so", why_text(explain));
     for (uint32_t id = 1; id <= scenario->node_count && id <= NODES_TOLD; id++)
-        node_text(explain, id, lines_add(lines, scenario->nodes[id].name));
+        lines_add(&lines, scenario->nodes[id].name, node_text(explain, id));
     if (scenario->node_count > NODES_TOLD)
-        text_add(lines_add(lines, ".."), "The list omits %s.",
-                 format_count_of_others(scenario->node_count - NODES_TOLD, "node").text);
-    partition_lines(explain, lines);
-    messages_line(explain, lines);
-    add_current_delay_lines(explain, lines);
-    under_way_line(explain, lines);
+        lines_add(&lines, "..",
+                  str("The list omits %s.",
+                      format_count_of_others(scenario->node_count - NODES_TOLD, "node")));
+    partition_lines(explain, &lines);
+    messages_line(explain, &lines);
+    add_current_delay_lines(explain, &lines);
+    under_way_line(explain, &lines);
+    return lines;
 }
 
 /* A wait counts as an outage only once it has lasted, but then from its beginning. */
-static void hindsight_text(const struct explain *explain, uint32_t at, struct text *summary)
+static const char *hindsight_text(const struct explain *explain, const struct episode *episode)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    if (!episode->awaited)
-        return;
-    text_clear(summary);
-    text_add(summary, "%s is the leader, but has waited for %s since %s.",
-             name_of(explain, episode->lost),
-             episode->awaited == AWAITED_ANSWERS ? "answers from a quorum"
-             : episode->awaited == AWAITED_APPLY ? "its disk"
-                                                 : "a commit",
-             short_at(episode->begin_ns).text);
+    return str("%s is the leader, but has waited for %s since %s.", name_of(explain, episode->lost),
+               episode->awaited == AWAITED_ANSWERS ? "answers from a quorum"
+               : episode->awaited == AWAITED_APPLY ? "its disk"
+                                                   : "a commit",
+               str_at(episode->begin_ns));
 }
 
 void next_lines(const struct explain *explain, struct lines *lines)
 {
     const struct page *page = &explain->page;
     uint64_t at_ns = explain->options->at_ns;
-    struct text *text = NULL;
-    for (uint32_t i = 0; !text && i < page->campaign_count; i++) {
+    const char *campaign_words = "", *leader_words = "";
+    for (uint32_t i = 0; !*campaign_words && i < page->campaign_count; i++) {
         const struct campaign *campaign = &page->campaigns[i];
         if (campaign->at_ns < at_ns)
             continue;
-        text = lines_add(lines, "next");
-        text_add_translated(
-            text, explain->page.scenario, "%s will ask for %s at %s, %s term %" PRIu64 ".",
-            name_of(explain, campaign->node), campaign->prevote ? "pre-votes" : "votes",
-            short_at(campaign->at_ns).text, campaign->prevote ? "for" : "in", campaign->term);
+        campaign_words =
+            translated(explain, "%s will ask for %s at %s, %s term %" PRIu64 ".",
+                       name_of(explain, campaign->node), campaign->prevote ? "pre-votes" : "votes",
+                       str_at(campaign->at_ns), campaign->prevote ? "for" : "in", campaign->term);
     }
     for (uint32_t i = 0; i < page->episode_count; i++) {
         const struct episode *episode = &page->episodes[i];
         if (episode->end_ns < at_ns || episode->begin_ns > at_ns)
             continue;
-        if (i && episode->begin_ns < at_ns && episode->noticed_ns > at_ns)
-            hindsight_text(explain, i, &lines->items[0].text);
-        text = text ? text : lines_add(lines, "next");
-        if (episode->outcome == OUTCOME_OPEN)
-            text_add(text, " There will be no working leader for the rest of the run.");
-        else
-            text_add(text, " %s will become a working leader at %s.",
-                     name_of(explain, episode->leader), short_at(episode->end_ns).text);
-        return;
+        if (i && episode->begin_ns < at_ns && episode->noticed_ns > at_ns && episode->awaited)
+            lines->items[0].text = hindsight_text(explain, episode);
+        leader_words = episode->outcome == OUTCOME_OPEN
+                           ? "There will be no working leader for the rest of the run."
+                           : str("%s will become a working leader at %s.",
+                                 name_of(explain, episode->leader), str_at(episode->end_ns));
+        break;
     }
+    if (*campaign_words || *leader_words)
+        lines_add(lines, "next", SENTENCES(campaign_words, leader_words));
 }

@@ -12,7 +12,6 @@
 #include "sim/analysis/explain/summary.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/observe/run/account.h"
-#include "sim/scenario/epochs.h"
 #include "sim/show/run_judgement.h"
 
 uint32_t worst_outage_index(const struct explain *explain)
@@ -62,8 +61,8 @@ bool partitions_are_worst(const struct explain *explain)
         return true;
     return gravest != HARM_safety && gravest != HARM_no_leader &&
            explain->page.episodes[0].outcome != OUTCOME_OPEN &&
-           (records_lost_summary(explain, NULL) ||
-            partition_headline(explain, raft_harm_ns(explain), NULL));
+           (count_lost_records(explain) ||
+            find_worst_partition_outage(explain, raft_harm_ns(explain), NULL));
 }
 
 bool catch_up_is_worst(const struct explain *explain)
@@ -78,104 +77,91 @@ bool catch_up_is_worst(const struct explain *explain)
            one->end_ns - one->begin_ns > without_ns(explain);
 }
 
-/* Appends what stood out in a run without a harm, and returns the quantity that measures it. */
-static enum gauge harmless_headline(const struct explain *explain, struct text *text)
+static const char *leader_noun(const struct explain *explain)
+{
+    return has_controller(explain->run) ? "controller" : "leader";
+}
+
+struct headline {
+    enum gauge gauge;
+    const char *words;
+};
+
+/* Returns what stood out in a run without a harm, and the quantity that measures it. */
+static struct headline harmless_headline(const struct explain *explain)
 {
     const struct run *run = explain->run;
     uint32_t count = explain->page.episode_count - 1;
     bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
     const struct service_wait *wait = longest_unexplained_wait(run);
-    if (open && !count) {
-        text_add(text, "the run ended before there was a working %s",
-                 has_controller(run) ? "controller" : "leader");
-        return GAUGE_NOTHING;
-    }
+    struct partition_outage outage;
+    if (open && !count)
+        return (struct headline){GAUGE_NOTHING, str("the run ended before there was a working %s",
+                                                    leader_noun(explain))};
     if (wait && wait->to_ns - wait->from_ns > without_ns(explain) &&
-        !partition_headline(explain, wait->to_ns - wait->from_ns, NULL)) {
-        long_wait_headline(explain, wait, text);
-        return GAUGE_WAIT;
-    }
-    if (catch_up_is_worst(explain)) {
-        text_add(text, "%s", catch_up_text(run->cluster, worst_failing_catch_up(run)));
-        return GAUGE_CATCH_UP;
-    }
-    if (partition_headline(explain, raft_harm_ns(explain), text))
-        return GAUGE_WAIT;
-    if (count) {
-        text_add(text, "%s%s without a %s%s", open ? "at least " : "",
-                 short_span(without_ns(explain)).text,
-                 has_controller(explain->run) ? "controller" : "leader",
-                 count > 1 ? " in total" : "");
-        return GAUGE_LEADERLESS;
-    }
-    if (slow_replica(explain)) {
-        text_add(text, "records waited for %s", name_of(explain, slow_replica(explain)));
-        return GAUGE_WAIT;
-    }
-    text_add(text, "no leader was lost");
+        !find_worst_partition_outage(explain, wait->to_ns - wait->from_ns, NULL))
+        return (struct headline){GAUGE_WAIT, long_wait_headline(explain, wait)};
+    if (catch_up_is_worst(explain))
+        return (struct headline){GAUGE_CATCH_UP,
+                                 catch_up_text(run->cluster, worst_failing_catch_up(run))};
+    if (find_worst_partition_outage(explain, raft_harm_ns(explain), &outage))
+        return (struct headline){GAUGE_WAIT, partition_outage_title(explain, &outage)};
+    if (count)
+        return (struct headline){GAUGE_LEADERLESS,
+                                 str("%s%s without a %s%s", IF(open, "at least "),
+                                     str_span(without_ns(explain)), leader_noun(explain),
+                                     IF(count > 1, " in total"))};
+    if (slow_replica(explain))
+        return (struct headline){
+            GAUGE_WAIT, str("records waited for %s", name_of(explain, slow_replica(explain)))};
     const struct term_begun *terms;
     uint32_t at_startup = explain->page.episodes[0].terms;
-    if (measures_terms(run->measures, &terms) > at_startup)
-        return GAUGE_TERMS;
-    return at_startup > 1 ? GAUGE_LEADERLESS : GAUGE_NOTHING;
+    enum gauge gauge = measures_terms(run->measures, &terms) > at_startup ? GAUGE_TERMS
+                       : at_startup > 1                                   ? GAUGE_LEADERLESS
+                                                                          : GAUGE_NOTHING;
+    return (struct headline){gauge, "no leader was lost"};
 }
 
 enum gauge harmless_gauge(const struct explain *explain)
 {
-    struct explain silent = *explain;
-    struct text unused = {0};
-    silent.named = NULL; /* no fault counts as mentioned */
-    enum gauge gauge = harmless_headline(&silent, &unused);
-    text_close(&unused);
-    return find_failed_latency_check(explain->run) == UINT32_MAX ? gauge : GAUGE_LATENCY;
+    return find_failed_latency_check(explain->run) == UINT32_MAX ? harmless_headline(explain).gauge
+                                                                 : GAUGE_LATENCY;
 }
 
-void headline_text(const struct explain *explain, struct text *text)
+const char *headline_text(const struct explain *explain)
 {
     const struct run *run = explain->run;
     const struct judge *judge = &run->cluster->stream->judge;
-    const char *gap = run->account.harms ? "; " : "";
+    const struct service_wait *wait = longest_unexplained_wait(run);
+    enum harm_id harm = account_most_serious(&run->account);
     uint32_t latency = find_failed_latency_check(run);
-    if (judge->broken) {
-        text_add(text, "%s", broken_rule_text(run->scenario, judge->rule));
-        text_add(text, " at %s", short_instant(judge->at_ns).text);
-        return;
-    }
+    if (judge->broken)
+        return str("%s at %s", broken_rule_text(run->scenario, judge->rule),
+                   short_instant(judge->at_ns).text);
     /* The wait is that harm, and its own words have the cause. */
-    if (account_most_serious(&run->account) == HARM_client_outage &&
-        longest_unexplained_wait(run) && run->account.signs[HARM_client_outage].count == 1 &&
-        latency == UINT32_MAX) {
-        long_wait_headline(explain, longest_unexplained_wait(run), text);
-        return;
-    }
-    if (account_most_serious(&run->account) == HARM_not_survived && longest_unexplained_wait(run) &&
-        !run->liveness_absent && latency == UINT32_MAX) {
-        text_add(text, "the cluster %s; ", harm_at(HARM_not_survived)->predicate);
-        long_wait_headline(explain, longest_unexplained_wait(run), text);
-        return;
-    }
+    if (harm == HARM_client_outage && wait && run->account.signs[harm].count == 1 &&
+        latency == UINT32_MAX)
+        return long_wait_headline(explain, wait);
+    if (harm == HARM_not_survived && wait && !run->liveness_absent && latency == UINT32_MAX)
+        return str("the cluster %s; %s", harm_at(harm)->predicate,
+                   long_wait_headline(explain, wait));
+    const char *failed = run->liveness_absent ? "liveness was violated"
+                                              : IF(latency != UINT32_MAX, "%s was %s",
+                                                   run->findings[latency].expectation->text,
+                                                   run->findings[latency].got_text);
     if (run->account.harms)
-        text_add(text, "%s", account_harm_text(run, account_most_serious(&run->account)));
-    if (run->liveness_absent)
-        text_add(text, "%sliveness was violated", gap);
-    else if (latency != UINT32_MAX)
-        text_add(text, "%s%s was %s", gap, run->findings[latency].expectation->text,
-                 run->findings[latency].got_text);
-    else if (!run->account.harms && run->account.excused)
-        text_add(text, "%s", account_harm_text(run, harms_first_in_table(run->account.excused)));
-    else if (!run->account.harms)
-        harmless_headline(explain, text);
-    if (run->account.harms && longest_unexplained_wait(run) &&
-        account_most_serious(&run->account) != HARM_client_outage) {
-        text_add(text, "; ");
-        long_wait_text(run, longest_unexplained_wait(run), text);
-    }
+        return JOIN("; ", account_harm_text(run, harm), failed,
+                    wait && harm != HARM_client_outage ? long_wait_text(run, wait) : "");
+    if (*failed)
+        return failed;
+    return run->account.excused ? account_harm_text(run, harms_first_in_table(run->account.excused))
+                                : harmless_headline(explain).words;
 }
 
 /* ---- where the time went ---- */
 
 /* Why the episode's terms failed, most often first. */
-static void failures_text(const struct explain *explain, uint32_t at, struct text *text)
+static const char *failures_text(const struct explain *explain, uint32_t at)
 {
     const struct term_begun *terms;
     uint32_t failures[FAILURE_COUNT] = {0}, failed = 0, most = 0;
@@ -196,26 +182,17 @@ static void failures_text(const struct explain *explain, uint32_t at, struct tex
         most = failures[i] > failures[most] ? i : most;
         most_refused = refused[i] > refused[most_refused] ? i : most_refused;
     }
-    if (!failed && refused[most_refused] > 1)
-        text_add(
-            text, " %s pre-votes failed because %s.", short_count(refused[most_refused]).text,
-            translate_raft_terms(explain->page.scenario, failure_words((enum failure)most_refused))
-                .text);
+    const char *why =
+        translated_phrase(explain, failure_words((enum failure)(failed ? most : most_refused)));
     if (!failed)
-        return;
+        return IF(refused[most_refused] > 1, "%s pre-votes failed because %s.",
+                  str_count(refused[most_refused]), why);
     if (failed == 1)
-        text_add(
-            text, " One election failed because %s.",
-            translate_raft_terms(explain->page.scenario, failure_words((enum failure)most)).text);
-    else if (failed == failures[most])
-        text_add(
-            text, " %s elections failed, each time because %s.", short_count(failed).text,
-            translate_raft_terms(explain->page.scenario, failure_words((enum failure)most)).text);
-    else
-        text_add(
-            text, " %s elections failed, %s of them because %s.", short_count(failed).text,
-            failures[most] == 1 ? "one" : short_count(failures[most]).text,
-            translate_raft_terms(explain->page.scenario, failure_words((enum failure)most)).text);
+        return str("One election failed because %s.", why);
+    if (failed == failures[most])
+        return str("%s elections failed, each time because %s.", str_count(failed), why);
+    return str("%s elections failed, %s of them because %s.", str_count(failed),
+               failures[most] == 1 ? "one" : str_count(failures[most]), why);
 }
 
 /* The campaign that ended the detection: NO_CAMPAIGN if the phase is a sum of several times. */
@@ -230,62 +207,57 @@ static uint32_t detecting_campaign(const struct explain *explain, const struct e
 
 /* A leader that was removed, or waits for its disk, may still send heartbeats: as long as they
  * arrive, no follower campaigns. */
-static void detection_text(const struct explain *explain, uint32_t at, struct text *text)
+static const char *detection_reason(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     uint64_t detect_ns = episode->detect_ns - episode->quorum_ns;
     uint32_t campaign = detecting_campaign(explain, episode);
-    text_add(text, " Failure detection took %s", short_span(detect_ns).text);
-    if (campaign == NO_CAMPAIGN || is_forced(&explain->page.campaigns[campaign])) {
-        text_add(text, ".");
-        return;
-    }
+    if (campaign == NO_CAMPAIGN || is_forced(&explain->page.campaigns[campaign]))
+        return "";
     const struct campaign_start *start = &explain->watch->starts[campaign];
     const char *timeout = timeout_name(start);
     uint32_t node = explain->page.campaigns[campaign].node;
     uint32_t factor = explain->cluster->nodes[node]->host.restart_factor;
     if (detect_ns <= start->high * start->unit_ns &&
         start->restart.at_ns <= episode->quorum_ns + detect_ns / 2)
-        text_add(text, " because of the %s.", timeout);
-    else if (start->heard == episode->lost && start->heard_ns > episode->quorum_ns + detect_ns / 4)
-        text_add(text, " because %s from %s kept arriving until %s.",
-                 leader_heartbeat_noun(explain), name_of(explain, episode->lost),
-                 short_at(start->heard_ns).text);
-    else if (factor > 1 && start->drawn > start->high &&
-             !fault_find(explain->cluster,
-                         (struct fault_query){.node = node, .effects = EFFECT(SETS_TIMEOUT)}))
-        text_add(text, " because %s's first %s after its restart was %u times as long as usual.",
-                 name_of(explain, node), timeout, factor);
-    else if (timer_expired_on_schedule(explain, campaign))
-        text_add(text, " because %s's %s did not start until %s.", name_of(explain, node), timeout,
-                 short_at(start->restart.at_ns).text);
-    else if (start->polled && start->blocked_to_ns <= start->restart.at_ns)
-        text_add(text, " because followers check on the leader only once per election timeout.");
-    else
-        text_add(text, ".");
+        return str("because of the %s", timeout);
+    if (start->heard == episode->lost && start->heard_ns > episode->quorum_ns + detect_ns / 4)
+        return str("because %s from %s kept arriving until %s", leader_heartbeat_noun(explain),
+                   name_of(explain, episode->lost), str_at(start->heard_ns));
+    if (factor > 1 && start->drawn > start->high &&
+        !fault_find(explain->cluster,
+                    (struct fault_query){.node = node, .effects = EFFECT(SETS_TIMEOUT)}))
+        return str("because %s's first %s after its restart was %u times as long as usual",
+                   name_of(explain, node), timeout, factor);
+    if (timer_expired_on_schedule(explain, campaign))
+        return str("because %s's %s did not start until %s", name_of(explain, node), timeout,
+                   str_at(start->restart.at_ns));
+    if (start->polled && start->blocked_to_ns <= start->restart.at_ns)
+        return "because followers check on the leader only once per election timeout";
+    return "";
 }
 
 /* The part of an elected leader's episode that took most of it. */
-static void phase_text(const struct explain *explain, uint32_t at, struct text *text)
+static const char *phase_text(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     uint64_t all_ns = episode->end_ns - episode->begin_ns;
     uint64_t detect_ns = episode->detect_ns - episode->quorum_ns;
     uint64_t commit_ns = episode->end_ns - episode->elected_ns;
     if (episode->outcome != OUTCOME_ELECTED)
-        return;
+        return "";
     if ((episode->quorum_ns - episode->begin_ns) * 2 > all_ns)
-        text_add(text, " The cluster had no quorum for %s.",
-                 short_span(episode->quorum_ns - episode->begin_ns).text);
-    else if (detect_ns * 2 > all_ns)
-        detection_text(explain, at, text);
-    else if (commit_ns * 2 > all_ns)
-        text_add(text, " The new leader needed %s to %s.", short_span(commit_ns).text,
-                 first_commit_ns(explain, episode) == episode->end_ns ? "commit its first entry"
-                                                                      : "start serving");
-    else
-        text_add(text, " The election ended %s after the first campaign began.",
-                 short_span(episode->elected_ns - episode->detect_ns).text);
+        return str("The cluster had no quorum for %s.",
+                   str_span(episode->quorum_ns - episode->begin_ns));
+    if (detect_ns * 2 > all_ns)
+        return str("Failure detection took %s.",
+                   JOIN(" ", str_span(detect_ns), detection_reason(explain, at)));
+    if (commit_ns * 2 > all_ns)
+        return str("The new leader needed %s to %s.", str_span(commit_ns),
+                   first_commit_ns(explain, episode) == episode->end_ns ? "commit its first entry"
+                                                                        : "start serving");
+    return str("The election ended %s after the first campaign began.",
+               str_span(episode->elected_ns - episode->detect_ns));
 }
 
 /* Is a missing quorum all that needs to be said of an episode? */
@@ -297,50 +269,50 @@ static bool quorum_explains(const struct explain *explain, uint32_t at)
     return quorum_missing_ns(explain, at) * 2 >= episode->end_ns - episode->begin_ns;
 }
 
-static void episode_text(const struct explain *explain, uint32_t at, struct text *text)
+/* Says when and why the leader was lost, and how that outage ended. Begins with "at 2.000 s". */
+static const char *loss_and_end_text(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    if (at) {
-        text_add(text, "at %s%s ", short_at(episode->begin_ns).text,
-                 explain->page.episode_count > 2 ? ":" : "");
-        cause_text(explain, at, text);
-    }
-    if (at && episode->outcome == OUTCOME_OPEN)
-        text_add(text, ". The cluster never had a working %s again.",
-                 has_controller(explain->run) ? "controller" : "leader");
-    else if (episode->outcome == OUTCOME_RESUMED)
-        text_add(text, ". %s resumed as leader %s later, without an election.",
-                 name_of(explain, episode->leader),
-                 short_span(outage_duration_ns(explain->run, episode)).text);
-    else if (at)
-        text_add(text, ". %s %s %s later.", name_of(explain, episode->leader),
-                 episode->leader == episode->lost ? "became leader again" : "took over",
-                 short_span(outage_duration_ns(explain->run, episode)).text);
-    wiped_disks_text(explain, at, text);
+    const char *loss = str("at %s%s %s.", str_at(episode->begin_ns),
+                           IF(explain->page.episode_count > 2, ":"), cause_text(explain, at));
+    const char *leader = name_of(explain, episode->leader),
+               *length = str_span(outage_duration_ns(explain->run, episode));
+    if (episode->outcome == OUTCOME_OPEN)
+        return str("%s The cluster never had a working %s again.", loss, leader_noun(explain));
+    if (episode->outcome == OUTCOME_RESUMED)
+        return str("%s %s resumed as leader %s later, without an election.", loss, leader, length);
+    return str("%s %s %s %s later.", loss, leader,
+               episode->leader == episode->lost ? "became leader again" : "took over", length);
+}
+
+/* Says what caused the outage, and what made it last. */
+static const char *episode_text(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    struct strs sentences = {0};
+    strs_add(&sentences, wiped_disks_text(explain, at));
     const struct no_quorum *missing = quorum_loss_explaining(explain, at);
     if (missing) {
-        text_add(text, " ");
-        quorum_text(explain, missing, at, text);
+        strs_add(&sentences, quorum_text(explain, missing, at));
         if (quorum_explains(explain, at))
-            return;
+            return strs_join(sentences, " ");
     } else if (episode->awaited) {
-        outage_fault_text(explain, episode, text);
+        const struct deed *fault = fault_causing_outage(explain, episode);
+        strs_add(&sentences, fault ? likely_cause_text(explain, fault, NULL) : "");
     }
-    challenger_text(explain, at, text);
-    blocked_heartbeats_text(explain, at, text);
+    strs_add(&sentences, challenger_text(explain, at));
+    strs_add(&sentences, blocked_heartbeats_text(explain, at));
     if (is_stalled_leader_still_heard(explain, at))
-        text_add(text, " %s kept sending %s, so no follower campaigned.",
-                 name_of(explain, episode->lost), leader_heartbeat_noun(explain));
-    failed_transfer_text(explain, at, text);
-    phase_text(explain, at, text);
-    struct text split = {0};
-    if (split_vote_text(explain, at, &split))
-        text_add(text, " %s", text_of(&split));
-    text_close(&split);
-    connections_summary(explain, at, text);
+        strs_add(&sentences, str("%s kept sending %s, so no follower campaigned.",
+                                 name_of(explain, episode->lost), leader_heartbeat_noun(explain)));
+    strs_add(&sentences, failed_transfer_text(explain, at));
+    strs_add(&sentences, phase_text(explain, at));
+    strs_add(&sentences, split_vote_text(explain, at));
+    strs_add(&sentences, connections_summary(explain, at));
     if (!node_was_silent(silent_node_find(explain->run->silence, explain->cluster)))
-        failures_text(explain, at, text);
-    host_bugs_text(explain, at ? episode->lost : 1, text);
+        strs_add(&sentences, failures_text(explain, at));
+    strs_add(&sentences, host_bugs_text(explain, at ? episode->lost : 1));
+    return strs_join(sentences, " ");
 }
 
 /* Since when a leader of a term has led. */
@@ -356,7 +328,7 @@ static uint64_t led_from_ns(const struct explain *explain, uint32_t leader, uint
 }
 
 /* How a node came to answer a read that it should not have answered. */
-static void read_text(const struct explain *explain, struct text *text)
+static const char *read_text(const struct explain *explain)
 {
     const struct cluster_state *cluster = explain->cluster;
     uint32_t node = raft_set_next(&cluster->stream->judge.nodes, 0),
@@ -366,137 +338,135 @@ static void read_text(const struct explain *explain, struct text *text)
     /* "read-never-lost" is about the records of a partition, which no Raft read returns. */
     if (strncmp(rule, "read", 4) != 0 || strcmp(rule, "read-never-lost") == 0 ||
         way == RAFT_READ_INDEX)
-        return;
+        return "";
     if (way == RAFT_READ_LOCAL)
-        text_add(text, "%s answered the read from its local state, without asking any other node. ",
-                 name_of(explain, node));
-    else if (leader && leader != node)
-        text_add_translated(
-            text, explain->page.scenario,
-            "%s answered the read under its leader lease for term %" PRIu64
-            ", although %s had led term %" PRIu64 " since %s. ",
-            name_of(explain, node), cluster->nodes[node]->view->term, name_of(explain, leader),
-            cluster->nodes[leader]->view->term,
-            short_at(led_from_ns(explain, leader, cluster->nodes[leader]->view->term)).text);
+        return str("%s answered the read from its local state, without asking any other node.",
+                   name_of(explain, node));
+    if (leader && leader != node)
+        return translated(explain,
+                          "%s answered the read under its leader lease for term %" PRIu64
+                          ", although %s had led term %" PRIu64 " since %s.",
+                          name_of(explain, node), cluster->nodes[node]->view->term,
+                          name_of(explain, leader), cluster->nodes[leader]->view->term,
+                          str_at(led_from_ns(explain, leader, cluster->nodes[leader]->view->term)));
+    return "";
 }
 
 /* Only a scenario with "continue_after" goes on. */
-static void damage_text(const struct cluster_state *cluster, struct text *text)
+static const char *damage_text(const struct cluster_state *cluster)
 {
-    for (uint32_t i = 0; i < cluster->stream->damage_count; i++)
-        text_add(text, "%s rule %s was broken at %s: %s.", i > 0 ? " The" : "Then the",
-                 cluster->stream->damage[i].rule,
-                 short_instant(cluster->stream->damage[i].at_ns).text,
-                 cluster->stream->damage[i].sentence);
     if (cluster->stream->damage_count == 0)
-        text_add(text, cluster->now_ns == cluster->stream->judge.at_ns
-                           ? "The run stopped there."
-                           : "The run continued, and no other rule was broken.");
+        return cluster->now_ns == cluster->stream->judge.at_ns
+                   ? "The run stopped there."
+                   : "The run continued, and no other rule was broken.";
+    struct strs sentences = {0};
+    for (uint32_t i = 0; i < cluster->stream->damage_count; i++)
+        strs_add(&sentences, str("%s rule %s was broken at %s: %s.", i > 0 ? "The" : "Then the",
+                                 cluster->stream->damage[i].rule,
+                                 short_instant(cluster->stream->damage[i].at_ns).text,
+                                 cluster->stream->damage[i].sentence));
+    return strs_join(sentences, " ");
 }
 
-static void broken_text(const struct explain *explain, struct text *text)
+static const char *broken_text(const struct explain *explain)
 {
     struct forgotten forgotten;
-    text_add(text, "%s. ", explain->cluster->stream->judge.sentence);
-    read_text(explain, text);
-    if (find_lost_durable_state(explain, &forgotten)) {
-        lost_durable_state_text(explain, &forgotten, text);
-        text_add(text, " ");
-    }
-    if (measures_of_topics(explain->run->measures))
-        records_lost_summary(explain, text);
-    damage_text(explain->cluster, text);
+    return SENTENCES(
+        str("%s.", explain->cluster->stream->judge.sentence), read_text(explain),
+        find_lost_durable_state(explain, &forgotten) ? lost_durable_state_text(explain, &forgotten)
+                                                     : "",
+        measures_of_topics(explain->run->measures) ? records_lost_summary(explain) : "",
+        damage_text(explain->cluster));
 }
 
-static void liveness_reason_text(const struct run *run, struct text *text)
+/* Describes the startup election of a run that lost no leader. */
+static const char *startup_summary(const struct explain *explain)
 {
-    text_add(text,
-             run->liveness_absent ? "Liveness was violated: %s. "
-                                  : " Liveness was not checked at the end, because %s.",
-             run_liveness_reason(run).text);
+    const struct run *run = explain->run;
+    const struct episode *first = &explain->page.episodes[0];
+    if (first->outcome == OUTCOME_OPEN)
+        return SENTENCES("The cluster never had a working leader.", episode_text(explain, 0));
+    const char *start = str(
+        has_controller(run) ? "%s became the controller %s after the start and was never replaced."
+        : run->end == RUN_LIMIT
+            ? "%s became leader %s after the start and stayed leader until the run was cut off."
+            : "%s became leader %s after the start and stayed leader to the end.",
+        name_of(explain, first->leader), str_span(outage_duration_ns(explain->run, first)));
+    return SENTENCES(start, connections_summary(explain, 0), failures_text(explain, 0));
 }
 
-void summary_text(const struct explain *explain, struct text *text)
+/* Says how often the leader was lost, and describes the worst outage. */
+static const char *leader_losses_summary(const struct explain *explain)
 {
     const struct run *run = explain->run;
     uint32_t at = worst_outage_index(explain), count = explain->page.episode_count - 1;
-    const struct episode *first = &explain->page.episodes[0];
-    if (run->cluster->stream->judge.broken) {
-        broken_text(explain, text);
-        return;
-    }
-    consumers_summary(explain, text);
-    worst_harm_summary(explain, text);
-    const struct service_wait *wait = longest_unexplained_wait(run);
-    if (wait)
-        long_wait_summary(explain, wait, text);
-    if (find_failed_latency_check(run) != UINT32_MAX) {
-        latency_text(explain, find_failed_latency_check(run), text);
-        text_add(text, " ");
-    }
-    if (run->liveness_absent)
-        liveness_reason_text(run, text);
-    bool topics = measures_of_topics(run->measures);
-    bool office = has_controller(explain->run);
-    uint32_t told = UINT32_MAX;
-    records_lost_summary(explain, text);
-    if (topics && first->outcome != OUTCOME_OPEN)
-        told = partition_outage_summary(explain, raft_harm_ns(explain), text);
-    bool skips_start = is_brief(explain) && told != UINT32_MAX && !count;
-    if (told != UINT32_MAX && !skips_start)
-        text_add(text, " ");
     const struct episode *worst = &explain->page.episodes[at];
     bool handed_over = worst->cause == CAUSE_TRANSFER && worst->outcome == OUTCOME_ELECTED &&
                        worst->leader != worst->lost;
-    if (count && at == 0)
-        text_add(text, "The election at startup took %s, which was the longest outage.",
-                 short_span(outage_duration_ns(run, first)).text);
-    else if (count == 1)
-        text_add(text, "The %s %s once: ", office ? "controller" : "leader",
-                 handed_over ? "changed" : "was lost");
-    else if (count) {
-        text_add(text, "The cluster lost its %s %s, for a total of %s%s in a run of %s. ",
-                 office ? "controller" : "leader", short_times(count).text,
-                 explain->page.episodes[count].outcome == OUTCOME_OPEN ? "at least " : "",
-                 short_span(without_ns(explain)).text, short_span(run->simulated_ns).text);
-        if (!is_brief(explain) || harms_have(run->account.harms, HARM_long_outage))
-            text_add(text, "In addition, the election at startup took %s. ",
-                     short_span(outage_duration_ns(run, first)).text);
-        most_frequent_cause_text(explain, text);
-        text_add(text, "The %s outage began ", worst->outcome == OUTCOME_OPEN ? "last" : "longest");
-    } else if (first->outcome == OUTCOME_OPEN)
-        text_add(text, "The cluster never had a working leader.");
-    else if (!skips_start)
-        text_add(
-            text,
-            office ? "%s became the controller %s after the start and was never replaced."
-            : run->end == RUN_LIMIT
-                ? "%s became leader %s after the start and stayed leader until the run was cut off."
-                : "%s became leader %s after the start and stayed leader to the end.",
-            name_of(explain, first->leader),
-            short_span(outage_duration_ns(explain->run, first)).text);
-    if (count || first->outcome == OUTCOME_OPEN) {
-        episode_text(explain, at, text);
-    } else if (!skips_start) {
-        connections_summary(explain, 0, text);
-        failures_text(explain, 0, text);
-    }
-    if (count && at == 0)
-        text_add(text, " The cluster later lost its %s %s, for %s%s%s.",
-                 office ? "controller" : "leader", short_times(count).text,
-                 count > 1 ? "a total of " : "",
-                 explain->page.episodes[count].outcome == OUTCOME_OPEN ? "at least " : "",
-                 short_span(without_ns(explain)).text);
-    if (!run->liveness_absent && !run->liveness_holds)
-        liveness_reason_text(run, text);
-    exited_brokers_summary(explain, text);
-    partitions_summary(explain, told, text);
-    catch_up_summary(explain, text);
-    lesser_harms_summary(explain, text);
+    const char *startup = str_span(outage_duration_ns(run, &explain->page.episodes[0]));
+    const char *total =
+        str("%s%s", IF(explain->page.episodes[count].outcome == OUTCOME_OPEN, "at least "),
+            str_span(without_ns(explain)));
+    const char *details = episode_text(explain, at);
+    if (at == 0)
+        return SENTENCES(
+            str("The election at startup took %s, which was the longest outage.", startup), details,
+            str("The cluster later lost its %s %s, for %s%s.", leader_noun(explain),
+                str_times(count), IF(count > 1, "a total of "), total));
+    if (count == 1)
+        return SENTENCES(str("The %s %s once: %s", leader_noun(explain),
+                             handed_over ? "changed" : "was lost", loss_and_end_text(explain, at)),
+                         details);
+    return SENTENCES(
+        str("The cluster lost its %s %s, for a total of %s in a run of %s.", leader_noun(explain),
+            str_times(count), total, str_span(run->simulated_ns)),
+        IF(!is_brief(explain) || harms_have(run->account.harms, HARM_long_outage),
+           "In addition, the election at startup took %s.", startup),
+        most_frequent_cause_text(explain),
+        str("The %s outage began %s", worst->outcome == OUTCOME_OPEN ? "last" : "longest",
+            loss_and_end_text(explain, at)),
+        details);
 }
 
-void stopped_early_text(const struct explain *explain, struct text *text)
+const char *summary_text(const struct explain *explain)
 {
-    if (explain->run->end == RUN_LIMIT && explain->run->verdict == VERDICT_UNDECIDED)
-        text_add(text, "This run is incomplete and undecided: %s.", explain->run->why);
+    const struct run *run = explain->run;
+    if (run->cluster->stream->judge.broken)
+        return broken_text(explain);
+    struct strs sentences = {0};
+    strs_add(&sentences, consumers_summary(explain));
+    strs_add(&sentences, worst_harm_summary(explain));
+    const struct service_wait *wait = longest_unexplained_wait(run);
+    if (wait)
+        strs_add(&sentences, long_wait_summary(explain, wait));
+    if (find_failed_latency_check(run) != UINT32_MAX)
+        strs_add(&sentences, latency_text(explain, find_failed_latency_check(run)));
+    strs_add(&sentences,
+             IF(run->liveness_absent, "Liveness was violated: %s.", run_liveness_reason(run).text));
+    strs_add(&sentences, records_lost_summary(explain));
+    struct partition_outage outage;
+    uint32_t told = UINT32_MAX;
+    if (measures_of_topics(run->measures) && explain->page.episodes[0].outcome != OUTCOME_OPEN &&
+        find_worst_partition_outage(explain, raft_harm_ns(explain), &outage)) {
+        strs_add(&sentences, partition_outage_summary(explain, &outage));
+        told = outage.episode ? outage.alike + 1 : 0;
+    }
+    if (explain->page.episode_count > 1)
+        strs_add(&sentences, leader_losses_summary(explain));
+    else if (!is_brief(explain) || told == UINT32_MAX)
+        strs_add(&sentences, startup_summary(explain));
+    strs_add(&sentences,
+             IF(!run->liveness_absent && !run->liveness_holds,
+                "Liveness was not checked at the end, because %s.", run_liveness_reason(run).text));
+    strs_add(&sentences, exited_brokers_summary(explain));
+    strs_add(&sentences, partitions_summary(explain, told));
+    strs_add(&sentences, catch_up_summary(explain));
+    strs_add(&sentences, lesser_harms_summary(explain));
+    return strs_join(sentences, " ");
+}
+
+const char *stopped_early_text(const struct explain *explain)
+{
+    return IF(explain->run->end == RUN_LIMIT && explain->run->verdict == VERDICT_UNDECIDED,
+              "This run is incomplete and undecided: %s.", explain->run->why);
 }

@@ -20,10 +20,10 @@ enum gauge {
 
 /* Returns the quantity that the explanation reports if the run has no harm. */
 enum gauge harmless_gauge(const struct explain *explain);
-/* Appends one line that names the run's most serious harm, or else its most notable event. */
-void headline_text(const struct explain *explain, struct text *text);
-/* Appends a summary of the run in a few sentences. */
-void summary_text(const struct explain *explain, struct text *text);
+/* Returns one line that names the run's most serious harm, or else its most notable event. */
+const char *headline_text(const struct explain *explain);
+/* Returns a summary of the run in a few sentences. */
+const char *summary_text(const struct explain *explain);
 /* Returns true if the run has Kafka topics, and the Raft leader acts as their controller. Returns
  * false for a system that elects partition leaders without a controller. */
 bool has_controller(const struct run *run);
@@ -41,7 +41,7 @@ bool catch_up_is_worst(const struct explain *explain);
  * for the Raft leader. A loss of quorum that outlasts the extra time is always chosen. */
 uint32_t worst_outage_index(const struct explain *explain);
 
-/* Appends a sentence if the run is undecided because it hit a limit on events or simulated time. */
-void stopped_early_text(const struct explain *explain, struct text *text);
+/* Returns a sentence if the run is undecided because it hit a limit on events or simulated time. */
+const char *stopped_early_text(const struct explain *explain);
 
 #endif

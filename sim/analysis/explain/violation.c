@@ -2,12 +2,10 @@
  * led to them. */
 #include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/sections.h"
 #include "sim/observe/judge/holdup.h"
-#include "sim/scenario/epochs.h"
 #include "sim/show/ending.h"
 
 enum { CHAIN_DEPTH = 7, CHAIN_MAX = 24 };
@@ -111,82 +109,83 @@ static void add_crashes(const struct explain *explain, uint64_t from, uint64_t t
 
 /* ---- in words ---- */
 
-static void message_text(const struct explain *explain, const struct record *record,
-                         struct text *text)
+static const char *message_text(const struct explain *explain, const struct record *record)
 {
     bool arrives = record->kind == RECORD_DELIVERED;
     const char *node = record->node ? name_of(explain, record->node) : "a client";
     const char *peer = record->peer ? name_of(explain, record->peer) : "a client";
     bool vote = record->message == RAFT_MSG_VOTE_REPLY || record->message == RAFT_MSG_PREVOTE_REPLY;
     struct short_text noun = message_noun(record->message);
-    if (record->kind == RECORD_LOST) {
-        text_add(text, "the %s from %s to %s is lost (%s)", noun.text, node, peer,
-                 record_detail_name(record));
-        return;
-    }
-    text_add(text, arrives ? "%s receives the %s from %s" : "%s sends its %s to %s", node,
-             noun.text, peer);
-    if (record->term)
-        text_add_translated(text, explain->page.scenario, " in term %" PRIu64, record->term);
-    if (vote)
-        text_add(text, record->reject ? " (refused)" : " (granted)");
+    if (record->kind == RECORD_LOST)
+        return str("the %s from %s to %s is lost (%s)", noun.text, node, peer,
+                   record_detail_name(record));
+    return JOIN(" ",
+                str(arrives ? "%s receives the %s from %s" : "%s sends its %s to %s", node,
+                    noun.text, peer),
+                record->term ? translated(explain, "in term %" PRIu64, record->term) : "",
+                IF(vote, "(%s)", record->reject ? "refused" : "granted"));
 }
 
-void trace_event_text(const struct explain *explain, const struct record *record, struct text *text)
+const char *trace_event_text(const struct explain *explain, const struct record *record)
 {
     const char *node = name_of(explain, record->node);
-    if (kinds_have(KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST), record->kind)) {
-        message_text(explain, record, text);
-    } else if (record->kind == RECORD_CAMPAIGN) {
-        text_add_translated(text, explain->page.scenario, "%s asks for %s term %" PRIu64 " (%s)",
-                            node, record->prevote ? "pre-votes for" : "votes in", record->term,
-                            record_detail_name(record));
-    } else if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END) {
-        fault_phrase_text(explain, &explain->cluster->deeds[record->value], text);
-        text_add(text, record->kind == RECORD_ACTION_END ? " ends" : " begins");
-    } else if (record->kind == RECORD_WRITE) {
-        text_add(text, "%s starts disk write #%" PRIu64, node, record->value);
-    } else if (record->kind == RECORD_DURABLE) {
-        text_add(text, "write #%" PRIu64 " is durable on %s", record->value, node);
-    } else if (record->kind == RECORD_WRITE_LOST) {
-        text_add(text, "%s loses write #%" PRIu64 ", which was not durable", node, record->value);
-    } else if (record->kind == RECORD_CRASHED) {
+    switch (record->kind) {
+    case RECORD_SENT:
+    case RECORD_DELIVERED:
+    case RECORD_LOST:
+        return message_text(explain, record);
+    case RECORD_CAMPAIGN:
+        return translated(explain, "%s asks for %s term %" PRIu64 " (%s)", node,
+                          record->prevote ? "pre-votes for" : "votes in", record->term,
+                          record_detail_name(record));
+    case RECORD_ACTION_BEGIN:
+    case RECORD_ACTION_END:
+        return str("%s %s", fault_phrase_text(explain, &explain->cluster->deeds[record->value]),
+                   record->kind == RECORD_ACTION_END ? "ends" : "begins");
+    case RECORD_WRITE:
+        return str("%s starts disk write #%" PRIu64, node, record->value);
+    case RECORD_DURABLE:
+        return str("write #%" PRIu64 " is durable on %s", record->value, node);
+    case RECORD_WRITE_LOST:
+        return str("%s loses write #%" PRIu64 ", which was not durable", node, record->value);
+    case RECORD_CRASHED: {
         const struct deed *deed =
             fault_that_ended_process(explain->cluster, record->node, record->at_ns);
-        text_add(text, "%s %s", node, ending_words(how_fault_ends_process(deed))->present);
-    } else if (record->kind == RECORD_STARTED) {
-        text_add_translated(text, explain->page.scenario, "%s starts in term %" PRIu64, node,
-                            record->term);
-    } else if (record->kind == RECORD_PROPOSED) {
-        text_add(text, "a client's command reaches %s", node);
-    } else {
-        record_sentence(explain->page.scenario, record, text);
+        return str("%s %s", node, ending_words(how_fault_ends_process(deed))->present);
+    }
+    case RECORD_STARTED:
+        return translated(explain, "%s starts in term %" PRIu64, node, record->term);
+    case RECORD_PROPOSED:
+        return str("a client's command reaches %s", node);
+    default: {
+        struct text sentence = {0};
+        record_sentence(explain->page.scenario, record, &sentence);
+        return str_take(&sentence);
+    }
     }
 }
 
 /* A vote, or what a node claims, rests on a write: was it durable when the rule broke? */
-static void write_text(const struct explain *explain, uint64_t at, struct text *text)
+static const char *write_text(const struct explain *explain, uint64_t at)
 {
     const struct watch *watch = explain->watch;
     const struct seen *seen = trace_event_at(watch, at);
     uint64_t write = 0, i = at;
     if (seen->record.kind != RECORD_VOTED && seen->record.kind != RECORD_LOG)
-        return;
+        return "";
     for (; !write && i < watch->seen_count && trace_event_at(watch, i)->step == seen->step; i++)
         if (trace_event_at(watch, i)->record.kind == RECORD_WRITE &&
             trace_event_at(watch, i)->record.node == seen->record.node)
             write = trace_event_at(watch, i)->record.value;
     if (!write)
-        return;
+        return "";
     for (; i < watch->seen_count; i++)
         if (trace_event_at(watch, i)->record.kind == RECORD_DURABLE &&
             trace_event_at(watch, i)->record.node == seen->record.node &&
-            trace_event_at(watch, i)->record.value == write) {
-            text_add(text, " (write #%" PRIu64 ", durable at %s)", write,
-                     short_instant(trace_event_at(watch, i)->record.at_ns).text);
-            return;
-        }
-    text_add(text, " (write #%" PRIu64 ", not yet durable)", write);
+            trace_event_at(watch, i)->record.value == write)
+            return str("(write #%" PRIu64 ", durable at %s)", write,
+                       short_instant(trace_event_at(watch, i)->record.at_ns).text);
+    return str("(write #%" PRIu64 ", not yet durable)", write);
 }
 
 static bool is_evidence(const struct record *found, size_t count, const struct record *record)
@@ -202,14 +201,12 @@ static void tell(const struct explain *explain, const struct chain *chain,
 {
     for (uint32_t i = 0; i < chain->count; i++) {
         const struct record *record = &trace_event_at(explain->watch, chain->items[i])->record;
-        bool evidence = is_evidence(found, count, record);
-        struct text *text = lines_add(lines, short_instant(record->at_ns).text);
-        trace_event_text(explain, record, text);
-        if (!evidence)
-            continue;
-        write_text(explain, chain->items[i], text);
-        text_add(text, record_same(record, &found[count - 1]) ? " <- broken here"
-                                                              : " <- conflicting event");
+        const char *event = trace_event_text(explain, record);
+        if (is_evidence(found, count, record))
+            event = JOIN(" ", event, write_text(explain, chain->items[i]),
+                         record_same(record, &found[count - 1]) ? "<- broken here"
+                                                                : "<- conflicting event");
+        lines_add(lines, short_instant(record->at_ns).text, event);
     }
 }
 
@@ -265,6 +262,7 @@ static void forgotten_lines(const struct explain *explain, const struct forgotte
                             .term = forgotten->term,
                             .at_ns = loss->at_ns};
     uint64_t at = least_kept(explain->watch);
+    struct labelled_line *last = NULL;
     for (size_t i = 0; i < countof(steps); i++) {
         uint64_t found = find_on(explain->watch, at, steps[i], &wanted);
         if (found == NOWHERE || trace_event_at(explain->watch, found)->record.at_ns >
@@ -272,24 +270,25 @@ static void forgotten_lines(const struct explain *explain, const struct forgotte
             continue;
         at = found;
         const struct record *record = &trace_event_at(explain->watch, at)->record;
-        struct text *text = lines_add(lines, short_instant(record->at_ns).text);
-        trace_event_text(explain, record, text);
+        const char *note = "";
         if (steps[i] == stores_entry)
-            text_add(text, ", so entry %" PRIu64 " is stored", forgotten->entry);
+            note = str(", so entry %" PRIu64 " is stored", forgotten->entry);
         else if (steps[i] == starts_again && forgotten->entry)
-            text_add(text, ", and its log ends at index %" PRIu64 " <- conflicting event",
-                     loss->after.last);
+            note = str(", and its log ends at index %" PRIu64 " <- conflicting event",
+                       loss->after.last);
         else if (steps[i] == starts_again)
-            text_add_translated(text, explain->page.scenario,
-                                "; it had voted in term %" PRIu64 " <- conflicting event",
-                                loss->before.term);
+            note = translated(explain, "; it had voted in term %" PRIu64 " <- conflicting event",
+                              loss->before.term);
+        last = lines_add(lines, short_instant(record->at_ns).text,
+                         str("%s%s", trace_event_text(explain, record), note));
     }
-    if (lines->count)
-        text_add(&lines->items[lines->count - 1].text, " <- broken here");
+    if (last)
+        last->text = str("%s <- broken here", last->text);
 }
 
-void violation_lines(const struct explain *explain, struct lines *lines)
+struct lines violation_lines(const struct explain *explain)
 {
+    struct lines lines = {0};
     struct forgotten forgotten;
     const struct watch *watch = explain->watch;
     const struct judge *judge = &explain->cluster->stream->judge;
@@ -297,10 +296,10 @@ void violation_lines(const struct explain *explain, struct lines *lines)
     struct chain chain = {.count = 0};
     uint64_t first = NOWHERE, last = 0;
     if (!judge->broken)
-        return;
+        return lines;
     if (find_lost_durable_state(explain, &forgotten)) {
-        forgotten_lines(explain, &forgotten, lines);
-        return;
+        forgotten_lines(explain, &forgotten, &lines);
+        return lines;
     }
     size_t count = evidence_find(watch->evidence, judge, found);
     for (size_t i = count; i-- > 0;) {
@@ -314,5 +313,6 @@ void violation_lines(const struct explain *explain, struct lines *lines)
     if (first != NOWHERE)
         add_crashes(explain, first, last, &chain);
     stable_sort(chain.items, chain.count, sizeof *chain.items, compare_numbers);
-    tell(explain, &chain, found, count, lines);
+    tell(explain, &chain, found, count, &lines);
+    return lines;
 }

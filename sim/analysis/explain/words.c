@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/observe/judge/promise.h"
+#include "sim/scenario/epochs.h"
 #include "sim/show/ending.h"
 #include "sim/show/terminal/page.h"
 
@@ -22,45 +23,51 @@ const char *timeout_name(const struct campaign_start *start)
     return start->fetch_timeout ? "fetch timeout" : "election timeout";
 }
 
-void names_text(const struct explain *explain, const struct raft_set *set, struct text *text)
+const char *names_text(const struct explain *explain, const struct raft_set *set)
 {
     enum { NAMED_MAX = 6 };
-    uint32_t count = raft_set_count(set), at = 0;
-    if (count > NAMED_MAX) {
-        text_add(text, "%u nodes", count);
-        return;
-    }
-    for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id), at++)
-        text_add(text, "%s%s",
-                 at == 0           ? ""
-                 : at + 1 == count ? " and "
-                                   : ", ",
-                 name_of(explain, id));
+    struct strs names = {0};
+    if (raft_set_count(set) > NAMED_MAX)
+        return str("%u nodes", raft_set_count(set));
+    for (uint32_t id = 0; (id = raft_set_next(set, id));)
+        strs_add(&names, name_of(explain, id));
+    return strs_and(names);
 }
 
-void scenario_line_text(const struct explain *explain, uint32_t entry_number, struct text *text)
+const char *entry_place(const struct explain *explain, uint32_t entry_index)
 {
-    if (!entry_number)
-        return;
-    const struct place *place = &explain->page.scenario->items[entry_number - 1].place;
-    if (place->line)
-        text_add(text, " (line %u)", place->line);
-    else
-        text_add(text, " (%s)", place->path);
+    const struct place *place = &explain->page.scenario->items[entry_index].place;
+    return place->line ? str("line %u", place->line) : place->path;
 }
 
-struct short_text format_count_of_others(uint64_t count, const char *noun)
+const char *scenario_line_text(const struct explain *explain, const struct deed *fault)
 {
-    struct short_text result;
-    snprintf(result.text, sizeof result.text, "%.18s other %.12s%s", short_count(count).text, noun,
-             count == 1 ? "" : "s");
-    return result;
+    return IF(fault, " (%s)", entry_place(explain, fault->item));
 }
 
-void drop_trailing_char(struct text *text, char last)
+const char *format_count_of_others(uint64_t count, const char *noun)
 {
-    if (text->count && text->data[text->count - 1] == last)
-        text->data[--text->count] = '\0';
+    return str_counted(count, str("other %s", noun));
+}
+
+const char *partition_name_of(const struct explain *explain, uint32_t partition)
+{
+    return str("%s", partition_name(explain->page.scenario, partition).text);
+}
+
+const char *translated(const struct explain *explain, const char *format, ...)
+{
+    struct text text = {0};
+    va_list arguments;
+    va_start(arguments, format);
+    text_add_list(&text, translated_phrase(explain, format), arguments);
+    va_end(arguments);
+    return str_take(&text);
+}
+
+const char *translated_phrase(const struct explain *explain, const char *phrase)
+{
+    return str("%s", translate_raft_terms(explain->page.scenario, phrase).text);
 }
 
 /* ---- faults ---- */
@@ -139,36 +146,27 @@ static bool is_all_nodes(const struct explain *explain, const struct raft_set *n
     return raft_set_count(nodes) > 1 && raft_set_count(nodes) == explain->page.scenario->node_count;
 }
 
-/* Appends the words `before` and the nodes' names, as in " on n1 and n2" or " on all nodes". */
-static void append_preposition_and_nodes(const struct explain *explain, const char *before,
-                                         const struct raft_set *nodes, struct text *text)
+/* Returns the nodes' names, or "all nodes". */
+static const char *names_or_all(const struct explain *explain, const struct raft_set *nodes)
 {
-    text_add(text, " %s ", before);
-    if (is_all_nodes(explain, nodes))
-        text_add(text, "all nodes");
-    else
-        names_text(explain, nodes, text);
+    return is_all_nodes(explain, nodes) ? "all nodes" : names_text(explain, nodes);
 }
 
-/* Appends the groups of nodes that a network partition separates, as in " that cut off n1". */
-static void append_network_partition_groups(const struct explain *explain, const struct deed *fault,
-                                            struct text *text)
+/* Returns the groups of nodes that a network partition separates, as in "that cut off n1". */
+static const char *network_partition_groups_text(const struct explain *explain,
+                                                 const struct deed *fault)
 {
     const struct raft_set *sides = fault->sides;
-    if (fault->side_count != 2) {
-        text_add(text, " into %s", short_counted(fault->side_count, "group").text);
-        return;
-    }
-    if (!fault->both) {
-        append_preposition_and_nodes(explain, "from", &sides[0], text);
-        append_preposition_and_nodes(explain, "to", &sides[1], text);
-        return;
-    }
+    if (fault->side_count != 2)
+        return str("into %s", str_counted(fault->side_count, "group"));
+    if (!fault->both)
+        return str("from %s to %s", names_or_all(explain, &sides[0]),
+                   names_or_all(explain, &sides[1]));
     uint32_t first = raft_set_count(&sides[0]), second = raft_set_count(&sides[1]);
     bool swaps = second < first;
-    append_preposition_and_nodes(explain, "that cut off", &sides[swaps], text);
-    if (first + second < explain->page.scenario->node_count)
-        append_preposition_and_nodes(explain, "from", &sides[!swaps], text);
+    return str("that cut off %s%s", names_or_all(explain, &sides[swaps]),
+               IF(first + second < explain->page.scenario->node_count, " from %s",
+                  names_or_all(explain, &sides[!swaps])));
 }
 
 const char *dial_failure_phrase(const struct deed *fault)
@@ -191,53 +189,60 @@ const char *dial_failure_phrase(const struct deed *fault)
     return dial_obstacle(fault);
 }
 
-void fault_phrase_text(const struct explain *explain, const struct deed *fault, struct text *text)
+/* Returns what the fault hit, as in "of n1" or "between n1 and n2". */
+static const char *fault_targets_text(const struct explain *explain, const struct deed *fault)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct fault_name name = fault_name_of(fault);
-    text_add(text, "the %s", name.noun);
-    if (fault->side_count) {
-        append_network_partition_groups(explain, fault, text);
-    } else if (raft_set_count(&fault->hit)) {
-        append_preposition_and_nodes(explain, name.before_nodes ? name.before_nodes : "to and from",
-                                     &fault->hit, text);
-    } else if (name.before_nodes && fault->partition_count) {
+    if (fault->side_count)
+        return network_partition_groups_text(explain, fault);
+    if (raft_set_count(&fault->hit))
+        return str("%s %s", name.before_nodes ? name.before_nodes : "to and from",
+                   names_or_all(explain, &fault->hit));
+    if (name.before_nodes && fault->partition_count) {
         uint32_t first = fault->partitions[0];
-        text_add(text, " %s %s", name.before_nodes,
-                 fault->partition_count == 1
-                     ? partition_name(scenario, first).text
-                     : scenario->topic_names[scenario->layout.topic_of[first]]);
-    } else if (is_all_nodes(explain, &fault->from) && is_all_nodes(explain, &fault->to)) {
-        text_add(text, " between all nodes");
-    } else if (raft_set_count(&fault->from)) {
-        bool is_pair =
-            fault->both && raft_set_count(&fault->from) + raft_set_count(&fault->to) == 2;
-        append_preposition_and_nodes(explain, is_pair ? "between" : "from", &fault->from, text);
-        append_preposition_and_nodes(explain, is_pair ? "and" : "to", &fault->to, text);
-        text_add(text, "%s", fault->both && !is_pair ? " in both directions" : "");
+        return str("%s %s", name.before_nodes,
+                   fault->partition_count == 1
+                       ? partition_name_of(explain, first)
+                       : scenario->topic_names[scenario->layout.topic_of[first]]);
     }
-    if (is_brief(explain) && action_does(fault->action, EFFECT(BLOCKS_DIALS)) &&
-        dial_obstacle(fault))
-        text_add(text, " because %s", dial_failure_phrase(fault));
-    scenario_line_text(explain, fault->item + 1, text);
-    if (explain->named)
-        map_put(explain->named, fault->began_ns, fault->item + 1, 1);
+    if (is_all_nodes(explain, &fault->from) && is_all_nodes(explain, &fault->to))
+        return "between all nodes";
+    const char *from = names_or_all(explain, &fault->from), *to = names_or_all(explain, &fault->to);
+    if (!*from)
+        return "";
+    if (fault->both && raft_set_count(&fault->from) + raft_set_count(&fault->to) == 2)
+        return str("between %s and %s", from, to);
+    return str("from %s to %s%s", from, to, IF(fault->both, " in both directions"));
 }
 
-void fault_with_times_text(const struct explain *explain, const struct deed *fault,
-                           const struct fault_query *query, struct text *text)
+const char *fault_with_note_text(const struct explain *explain, const struct deed *fault,
+                                 const char *note)
+{
+    bool names_obstacle = is_brief(explain) && action_does(fault->action, EFFECT(BLOCKS_DIALS)) &&
+                          dial_obstacle(fault);
+    if (explain->named)
+        map_put(explain->named, fault->began_ns, fault->item + 1, 1);
+    return JOIN(" ", "the", fault_noun(fault), fault_targets_text(explain, fault),
+                IF(names_obstacle, "because %s", dial_failure_phrase(fault)),
+                str("(%s%s)", entry_place(explain, fault->item), note));
+}
+
+const char *fault_phrase_text(const struct explain *explain, const struct deed *fault)
+{
+    return fault_with_note_text(explain, fault, "");
+}
+
+const char *fault_with_times_text(const struct explain *explain, const struct deed *fault,
+                                  const struct fault_query *query)
 {
     bool lasts = deed_is_lasting(fault);
-    fault_phrase_text(explain, fault, text);
-    drop_trailing_char(text, ')');
-    text_add(text, ", %s %s", lasts ? "from" : "at", short_at(fault->began_ns).text);
     uint64_t end_ns = lasts ? fault_end_for_ns(explain->cluster, fault, query) : NS_MAX;
-    if (end_ns < NS_MAX)
-        text_add(text, " to %s", short_at(end_ns).text);
     uint64_t partly_ns = lasts ? fault_partly_healed_ns(explain->cluster, fault) : NS_MAX;
-    if (partly_ns < end_ns)
-        text_add(text, ", partly healed at %s", short_at(partly_ns).text);
-    text_add(text, ")");
+    const char *times = str(", %s %s%s%s", lasts ? "from" : "at", str_at(fault->began_ns),
+                            IF(end_ns < NS_MAX, " to %s", str_at(end_ns)),
+                            IF(partly_ns < end_ns, ", partly healed at %s", str_at(partly_ns)));
+    return fault_with_note_text(explain, fault, times);
 }
 
 bool is_fault_already_named(const struct explain *explain, const struct deed *fault)
@@ -247,33 +252,20 @@ bool is_fault_already_named(const struct explain *explain, const struct deed *fa
            map_find(explain->named, fault->began_ns, fault->item + 1);
 }
 
-void likely_cause_text(const struct explain *explain, const struct deed *fault,
-                       const struct fault_query *query, struct text *text)
+const char *likely_cause_text(const struct explain *explain, const struct deed *fault,
+                              const struct fault_query *query)
 {
-    if (is_fault_already_named(explain, fault))
-        return;
-    text_add(text, " The likely cause was ");
-    if (query)
-        fault_with_times_text(explain, fault, query, text);
-    else
-        fault_phrase_text(explain, fault, text);
-    text_add(text, ".");
+    return IF(!is_fault_already_named(explain, fault), "The likely cause was %s.",
+              query ? fault_with_times_text(explain, fault, query)
+                    : fault_phrase_text(explain, fault));
 }
 
-void because_of_fault_text(const struct explain *explain, const struct deed *fault,
-                           struct text *text)
+const char *because_of_fault_text(const struct explain *explain, const struct deed *fault)
 {
     if (!fault || (is_brief(explain) && is_fault_already_named(explain, fault)))
-        return;
-    text_add(text, " because of %s%s", fault_name_of(fault).article, fault_noun(fault));
-    scenario_line_text(explain, fault->item + 1, text);
-}
-
-void cite_fault_line(const struct explain *explain, const struct deed *fault, struct text *text)
-{
-    drop_trailing_char(text, '.');
-    scenario_line_text(explain, fault->item + 1, text);
-    text_add(text, ".");
+        return "";
+    return str(" because of %s%s%s", fault_name_of(fault).article, fault_noun(fault),
+               scenario_line_text(explain, fault));
 }
 
 const struct deed *longest_fault(const struct explain *explain, struct fault_query query,

@@ -34,7 +34,7 @@ struct advice {
     bool is_ordinary_failover; /* the impact was no worse than an ordinary failover */
     /* The causes: each fault or permanent condition (such as slow disks) without which the harm
      * disappears. */
-    struct lines necessary;
+    struct strs necessary;
     /* some fault could not be tested, because the reruns hit their limit on simulated events */
     bool partly_known;
     /* Set only if no single fault is necessary. `needs_faults`: the harm disappears when all faults
@@ -58,11 +58,11 @@ const char *recovery_title(const struct explain *explain);
 
 /* ---- in words (words.c) ---- */
 
-/* Appends sentences that name the causes of the run's problem: the faults and conditions without
- * which the problem disappears. Appends nothing if there is no problem to explain. */
-void necessary_causes_text(const struct advice *advice, struct text *text);
-/* Appends the advice section to `lines`. */
-void advice_lines(const struct explain *explain, const struct advice *advice, struct lines *lines);
+/* Returns sentences that name the causes of the run's problem: the faults and conditions without
+ * which the problem disappears. Returns "" if there is no problem to explain. */
+const char *necessary_causes_text(const struct advice *advice);
+/* Returns the advice section. */
+struct lines advice_lines(const struct explain *explain, const struct advice *advice);
 
 /* ---- internal to this folder ---- */
 

@@ -119,7 +119,7 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
         accidents &=
             !fault || (splits_network(scenario, fault) && is_fault_temporary(fixes, entry));
         bool lasts = entry->action->ends_by && part != ADDRESSES;
-        fix_set(fix, lasts ? "%s.for=0s" : "%s=null", timeline_entry_path(scenario, entry).text);
+        fix_set(fix, lasts ? "%s.for=0s" : "%s=null", timeline_entry_path(scenario, entry));
     }
     fix->only_mitigates = accidents && fix->variant.count;
     return fix;
@@ -151,7 +151,7 @@ static void name_slowness_as_cause(struct fix *fix, const char *what,
                                    const struct distribution *delay)
 {
     fix_format(fix, condition, "%s that take up to %s", what,
-               short_duration(round_near(distribution_high(delay), 2)).text);
+               str_duration(round_near(distribution_high(delay), 2)));
 }
 
 static void propose_faster_disks(struct fixes *fixes)
@@ -190,7 +190,7 @@ static void propose_better_cpus_and_clocks(struct fixes *fixes)
     fix = add_fault_removal(fixes, CLOCKS);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].drift_ppm) {
-            fix_set(fix, "clocks%s.drift_ppm=0", path_key(scenario->nodes[id].name).text);
+            fix_set(fix, "clocks%s.drift_ppm=0", path_key(scenario->nodes[id].name));
             fix_format(fix, condition, "clock drift");
         }
 }

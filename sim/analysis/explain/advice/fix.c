@@ -28,10 +28,15 @@ struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
     return fix;
 }
 
-void fix_reason_text(const char *colon, struct text *text)
+const char *fix_instruction(const struct fix *fix)
 {
-    if (*colon)
-        text_add(text, ". %c%s", toupper((unsigned char)colon[2]), colon + 3);
+    return fix->second ? fix->does : str("%.*s", (int)strcspn(fix->does, ":"), fix->does);
+}
+
+const char *fix_reason(const struct fix *fix)
+{
+    const char *colon = strchr(fix->does, ':');
+    return colon && !fix->second ? str_capital(colon + 2) : "";
 }
 
 void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
@@ -40,16 +45,11 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
     /* Describe a change to the cluster before an operation that moves its leader. */
     bool swaps = first->traits & MOVES_LEADER && !(second->traits & MOVES_LEADER);
     const struct fix *const both[] = {swaps ? second : first, swaps ? first : second};
-    struct text does = {0};
+    const char *does[countof(both)];
     for (size_t i = 0; i < countof(both); i++) {
-        int length = (int)strcspn(both[i]->does, ":");
-        text_add(&does, "%s%c%.*s", i ? ". In addition, " : "",
-                 i ? tolower((unsigned char)*both[i]->does) : *both[i]->does, length - 1,
-                 both[i]->does + 1);
-        if (*both[i]->own)
-            text_add(&does, " (%s)", both[i]->own);
-        fix_reason_text(both[i]->does + length, &does);
-
+        const char *instruction =
+            JOIN(" ", fix_instruction(both[i]), IF(*both[i]->own, "(%s)", both[i]->own));
+        does[i] = JOIN(". ", instruction, fix_reason(both[i]));
         pair->traits |= both[i]->traits;
         pair->shortens |= both[i]->shortens;
         pair->adds_extra_copies |= both[i]->adds_extra_copies;
@@ -60,19 +60,18 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
     variant_append_changes(&pair->variant, &second->variant);
     pair->second = second->kind;
     pair->effort = first->effort > second->effort ? first->effort : second->effort;
-    fix_format(pair, does, "%s", text_of(&does));
+    fix_format(pair, does, "%s. In addition, %c%s", does[0], tolower((unsigned char)*does[1]),
+               does[1] + 1);
     fix_format(pair, condition, "%s", *first->condition ? first->condition : second->condition);
-    text_close(&does);
 }
 
 void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
                    const struct raft_set *nodes)
 {
-    struct text list = {0};
+    struct strs names = {0};
     for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
-        text_add(&list, "%s\"%s\"", list.count ? "," : "", scenario->nodes[id].name);
-    fix_set(fix, "%s=[%s]", path, text_of(&list));
-    text_close(&list);
+        strs_add(&names, str("\"%s\"", scenario->nodes[id].name));
+    fix_set(fix, "%s=[%s]", path, strs_join(names, ","));
 }
 
 /* ---- the scenario ---- */
@@ -103,11 +102,9 @@ const char *system_of(const struct scenario *scenario)
     return scenario->nodes[1].backend.build ? NULL : scenario->preset;
 }
 
-struct short_text path_key(const char *name)
+const char *path_key(const char *name)
 {
-    struct short_text key;
-    snprintf(key.text, sizeof key.text, strchr(name, '.') ? "[\"%s\"]" : ".%s", name);
-    return key;
+    return str(strchr(name, '.') ? "[\"%s\"]" : ".%s", name);
 }
 
 /* Returns true if the fault cuts all links to and from node `id`, and no other links. */
@@ -154,12 +151,9 @@ static uint32_t entry_index(const struct scenario *scenario, const struct item *
     return (uint32_t)(entry - scenario->items) - (entry->chaos ? timeline_count(scenario) : 0);
 }
 
-struct short_text timeline_entry_path(const struct scenario *scenario, const struct item *entry)
+const char *timeline_entry_path(const struct scenario *scenario, const struct item *entry)
 {
-    struct short_text path;
-    snprintf(path.text, sizeof path.text, "%s[%u]", entry->chaos ? "chaos" : "timeline",
-             entry_index(scenario, entry));
-    return path;
+    return str("%s[%u]", entry->chaos ? "chaos" : "timeline", entry_index(scenario, entry));
 }
 
 const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *entry)
@@ -205,11 +199,8 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
 {
     const struct node_options from = node_options_of(typical_node(before)),
                               to = node_options_of(typical_node(after));
-    struct text own = {0};
-    text_add(&own, "%s", system_describe_changes(after->preset, &from, &to));
     if (!*fix->own)
-        fix_format(fix, own, "%s", text_of(&own));
-    text_close(&own);
+        fix_format(fix, own, "%s", system_describe_changes(after->preset, &from, &to));
     fix->is_setting = is_configuration_change(fix);
     fix->shortens |= shortens_timeouts(before, after);
     fix->lengthens = min_election_timeout_ns(&to.raft) > min_election_timeout_ns(&from.raft);

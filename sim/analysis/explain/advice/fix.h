@@ -142,9 +142,10 @@ struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind);
  * printf-formats one of the fix's text fields. */
 #define fix_set(fix, ...) variant_add_override(&(fix)->variant, __VA_ARGS__)
 #define fix_format(fix, member, ...) snprintf((fix)->member, sizeof(fix)->member, __VA_ARGS__)
-/* A fix's text has the form "instruction: reason". Given a pointer to the colon, adds the reason as
- * a sentence of its own. Adds nothing if `colon` points to the end of the string. */
-void fix_reason_text(const char *colon, struct text *text);
+/* A fix's text has the form "instruction: reason". These return its parts as sentences without a
+ * full stop. The whole text of a pair of fixes counts as the instruction. */
+const char *fix_instruction(const struct fix *fix);
+const char *fix_reason(const struct fix *fix);
 /* Appends a fix that combines two others. `second` must have been listed for the scenario with
  * `first` applied. */
 void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second);
@@ -157,10 +158,10 @@ const struct node_plan *typical_node(const struct scenario *scenario);
 const char *system_of(const struct scenario *scenario);
 /* These return a timeline entry's path in the scenario, such as "timeline[2]", and the entry's
  * JSON. */
-struct short_text timeline_entry_path(const struct scenario *scenario, const struct item *entry);
+const char *timeline_entry_path(const struct scenario *scenario, const struct item *entry);
 const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *entry);
 /* Formats a name as one component of a --set key path, such as .n1 or ["eu.a"]. */
-struct short_text path_key(const char *name);
+const char *path_key(const char *name);
 /* Returns the nodes that this fault hit, plus those that other timeline entries hit with the same
  * action at the same instant. */
 struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *fault);

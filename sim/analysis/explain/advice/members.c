@@ -20,30 +20,24 @@ static struct shape initial_members_of(const struct scenario *scenario)
                           scenario->members.learners, scenario->brokers};
 }
 
-/* Appends the node's quoted name to a list. A new node is named "n" plus its id, with a suffix if
+/* Returns the node's quoted name. A new node is named "n" plus its id, with a suffix if
  * that name is taken. */
-static void append_quoted_node_name(const struct scenario *scenario, uint32_t id, struct text *text)
+static const char *quoted_node_name(const struct scenario *scenario, uint32_t id)
 {
-    struct text name = {0};
-    if (id <= scenario->node_count)
-        text_add(&name, "%s", scenario->nodes[id].name);
-    else
-        text_add(&name, "n%u", id);
-    while (id > scenario->node_count && scenario_node(scenario, text_of(&name)))
-        text_add(&name, "b");
-    text_add(text, "%s\"%s\"", text->count ? "," : "", text_of(&name));
-    text_close(&name);
+    const char *name = id <= scenario->node_count ? scenario->nodes[id].name : str("n%u", id);
+    while (id > scenario->node_count && scenario_node(scenario, name))
+        name = str("%sb", name);
+    return str("\"%s\"", name);
 }
 
 /* Makes the fix set the scenario key cluster.`key` to a list of these nodes' names. */
 static void override_cluster_node_list(const struct fixes *fixes, struct fix *fix, const char *key,
                                        const struct raft_set *nodes)
 {
-    struct text list = {0};
+    struct strs names = {0};
     for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
-        append_quoted_node_name(fixes->scenario, id, &list);
-    fix_set(fix, "cluster.%s=[%s]", key, text_of(&list));
-    text_close(&list);
+        strs_add(&names, quoted_node_name(fixes->scenario, id));
+    fix_set(fix, "cluster.%s=[%s]", key, strs_join(names, ","));
 }
 
 /* Adds overrides that give the cluster these voters, learners and brokers. Uses the keys that the
@@ -124,12 +118,10 @@ static void assign_zones_to_nodes(const struct fixes *fixes, struct fix *fix,
     if (replaces)
         fix_set(fix, "cluster.zones={}");
     for (uint32_t zone = 0; zone < scenario->zone_count; zone++) {
-        struct text key = {0};
-        text_add(&key, "zones%s", path_key(scenario->zones[zone].name).text);
+        const char *key = str("zones%s", path_key(scenario->zones[zone].name));
         if (listed ? replaces
                    : memcmp(&zones[zone], &scenario->zones[zone].nodes, sizeof *zones) != 0)
-            override_cluster_node_list(fixes, fix, text_of(&key), &zones[zone]);
-        text_close(&key);
+            override_cluster_node_list(fixes, fix, key, &zones[zone]);
     }
     free(zones);
 }
@@ -158,14 +150,12 @@ static void exempt_moved_voters(const struct fixes *fixes, struct fix *fix,
             (cJSON_IsString(target) && strchr(target->valuestring, ':')))
             continue;
         struct raft_set rest = fault->hit;
-        struct text path = {0};
         set_remove_all(&rest, moved);
-        text_add(&path, "%s.node", timeline_entry_path(scenario, &scenario->items[i]).text);
+        const char *path = str("%s.node", timeline_entry_path(scenario, &scenario->items[i]));
         if (raft_set_count(&rest))
-            fix_set_nodes(fix, text_of(&path), scenario, &rest);
+            fix_set_nodes(fix, path, scenario, &rest);
         else
-            fix_set(fix, "%s=null", timeline_entry_path(scenario, &scenario->items[i]).text);
-        text_close(&path);
+            fix_set(fix, "%s=null", timeline_entry_path(scenario, &scenario->items[i]));
     }
 }
 
@@ -400,12 +390,12 @@ static void isolate_from_new_nodes(const struct fixes *fixes, struct fix *fix)
         uint32_t id = fault ? isolated_node(fixes, fault) : 0;
         if (!id || (fault->side_count && scenario->zone_count))
             continue;
-        const struct short_text path = timeline_entry_path(scenario, &scenario->items[i]);
+        const char *path = timeline_entry_path(scenario, &scenario->items[i]);
         const char *peers = raft_set_count(&fault->from) == 1 ? "to" : "from";
         if (fault->side_count)
-            fix_set(fix, "%s.sides[%d]=[\"others\"]", path.text, raft_set_has(fault->sides, id));
+            fix_set(fix, "%s.sides[%d]=[\"others\"]", path, raft_set_has(fault->sides, id));
         else if (json_member(timeline_entry_json(fixes, &scenario->items[i]), peers))
-            fix_set(fix, "%s.%s=null", path.text, peers);
+            fix_set(fix, "%s.%s=null", path, peers);
     }
 }
 
@@ -447,12 +437,12 @@ static void propose_more_voters(struct fixes *fixes)
     const char *voters = has_controller(fixes->run) ? "controller" : "voter";
     fix_format(fix, does, "Run %u %ss instead of %u%s: the quorum then survives %s", wanted, voters,
                count, scenario->zone_count == 2 ? ", with the new ones at a third site" : "",
-               short_counted(wanted / 2, "failure").text);
+               str_counted(wanted / 2, "failure"));
     fix->adds_extra_copies = count > 2 && count % 2;
     if (fix->adds_extra_copies)
         return;
     fix->effort = count > 2 ? EFFORT_SHAPE : EFFORT_STEP;
-    fix_format(fix, condition, "a cluster of %s, which %s", short_counted(count, voters).text,
+    fix_format(fix, condition, "a cluster of %s, which %s", str_counted(count, voters),
                count > 2 ? "survives no more failures than the next smaller size"
                          : "cannot survive any failure");
 }
@@ -480,7 +470,7 @@ static void propose_promoting_learners(struct fixes *fixes)
             raft_set_add(&added, id);
         if (!entry->chaos && as && strcmp(as->valuestring, "learner") == 0 &&
             count_common(&join->hit, &fixes->run->cluster->members.learners))
-            fix_set(fix, "%s.as=voter", timeline_entry_path(scenario, entry).text);
+            fix_set(fix, "%s.as=voter", timeline_entry_path(scenario, entry));
     }
     for (uint32_t id = 1; id <= shape.count && raft_set_count(&shape.voters) < 7; id++) {
         if (raft_set_has(&shape.voters, id) || raft_set_has(&added, id) ||

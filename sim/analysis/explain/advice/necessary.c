@@ -34,18 +34,16 @@ static struct raft_set necessary_nodes(struct advice *advice, const struct deed 
     const struct item *entry = &scenario->items[fault->item];
     struct raft_set necessary = {0};
     uint32_t count = raft_set_count(&fault->hit);
-    struct text path = {0};
-    text_add(&path, "%s.node", timeline_entry_path(scenario, entry).text);
+    const char *path = str("%s.node", timeline_entry_path(scenario, entry));
     for (uint32_t id = 0; !entry->chaos && count > 1 && count <= NODES_MAX &&
                           (id = raft_set_next(&fault->hit, id));) {
         struct raft_set others = fault->hit;
         struct fix fewer = {0};
         raft_set_remove(&others, id);
-        fix_set_nodes(&fewer, text_of(&path), scenario, &others);
+        fix_set_nodes(&fewer, path, scenario, &others);
         if (is_harm_gone_in_variant(advice, fewer.variant, budget))
             raft_set_add(&necessary, id);
     }
-    text_close(&path);
     return necessary;
 }
 
@@ -55,24 +53,19 @@ static void add_necessary_fault(const struct explain *explain, struct advice *ad
 {
     const struct raft_set nodes = necessary_nodes(advice, fault, budget);
     uint32_t count = raft_set_count(&nodes);
-    struct text *text = lines_add(&advice->necessary, "fault");
     const struct item *entry = &advice->scenario.items[fault->item];
-    if (entry->chaos || entry->turns > 1) {
-        text_add(text, entry->chaos ? "the recurring %s" : "the %s of one node after another",
-                 fault_noun(fault));
-        scenario_line_text(explain, fault->item + 1, text);
-    } else {
-        fault_phrase_text(explain, fault, text);
-    }
     /* For a safety violation, do not say which nodes matter most. The run stops at the first
      * violation, so it cannot show that the fault was harmless on the other nodes. */
-    if (advice->trials.goal.harm == HARM_safety || advice->partly_known || count == 0 ||
-        count == raft_set_count(&fault->hit))
-        return;
-    drop_trailing_char(text, ')');
-    text_add(text, "; ");
-    names_text(explain, &nodes, text);
-    text_add(text, count == 1 ? " matters most)" : " matter most)");
+    bool names_nodes = advice->trials.goal.harm != HARM_safety && !advice->partly_known &&
+                       count > 0 && count != raft_set_count(&fault->hit);
+    const char *note = IF(names_nodes, "; %s %s most", names_text(explain, &nodes),
+                          count == 1 ? "matters" : "matter");
+    strs_add(&advice->necessary,
+             entry->chaos || entry->turns > 1
+                 ? str(entry->chaos ? "the recurring %s (%s%s)"
+                                    : "the %s of one node after another (%s%s)",
+                       fault_noun(fault), entry_place(explain, fault->item), note)
+                 : fault_with_note_text(explain, fault, note));
 }
 
 void find_necessary_faults(const struct explain *explain, struct advice *advice,

@@ -413,16 +413,13 @@ static bool is_worse_across_seeds(const struct advice *advice, struct fix *fix)
 {
     const struct trials *trials = &advice->trials;
     struct scenario changed;
-    struct text loss = {0};
     bool valid = apply_variant(&fix->variant, &advice->scenario, &changed);
     must(valid);
     const struct scenario *const plans[2] = {&advice->scenario, &changed};
     struct change_trial *trial =
         run_change_trial(plans, trials->seed, trials->count, trials->jobs, 0);
     if (trial->verdict.rating == RATING_WORSE)
-        text_add(&loss, "%s", change_loss_text(&trial->verdict, "without it"));
-    fix_format(fix, loss, "%s", text_of(&loss));
-    text_close(&loss);
+        fix_format(fix, loss, "%s", change_loss_text(&trial->verdict, "without it"));
     change_trial_free(trial);
     scenario_close(&changed);
     return *fix->loss;
@@ -435,7 +432,6 @@ static bool misses_objective(const struct search *search, struct fix *fix)
 {
     const struct scenario *own = search->explain->run->scenario;
     struct scenario changed;
-    struct text words = {0};
     if (!own->objectives.count)
         return false;
     if (!apply_variant(&fix->variant, own, &changed)) {
@@ -445,11 +441,8 @@ static bool misses_objective(const struct search *search, struct fix *fix)
     }
     const struct objective_answers answers = objectives_test(&changed, search->advice->trials.jobs);
     const struct objective_answer *missed = objectives_find(&answers, OBJECTIVE_MISSED);
-    if (missed) {
-        text_add(&words, "%s", objective_name_text(missed));
-        fix_format(fix, misses, "%s (%s)", text_of(&words), missed->value_text);
-    }
-    text_close(&words);
+    if (missed)
+        fix_format(fix, misses, "%s (%s)", objective_name_text(missed), missed->value_text);
     scenario_close(&changed);
     return *fix->misses;
 }
@@ -498,8 +491,8 @@ static void add_conditions_as_causes(struct advice *advice)
             !*fix->condition || fix->second || (i > 0 && !(fix->traits & REMOVES_FAULTS)))
             continue;
         if (advice->needs_faults && !advice->necessary.count)
-            text_add(lines_add(&advice->necessary, "fault"), "the combination of faults");
-        text_add(lines_add(&advice->necessary, "condition"), "%s", fix->condition);
+            strs_add(&advice->necessary, "the combination of faults");
+        strs_add(&advice->necessary, str("%s", fix->condition));
     }
 }
 
@@ -551,7 +544,6 @@ void advice_close(struct advice *advice)
     variant_close(&advice->staging);
     variant_close(&advice->before);
     scenario_close(&advice->scenario);
-    lines_close(&advice->necessary);
     fixes_close(&advice->fixes);
     text_close(&advice->why_not_shorter);
 }

@@ -34,8 +34,7 @@ static void propose_dedicated_log_disk(struct fixes *fixes)
         fix_set(fix, "cluster.raft.snapshot.delays_syncs=0s");
     for (const cJSON *own = overrides ? overrides->child : NULL; own; own = own->next)
         if (has_delays_syncs_option(own))
-            fix_set(fix, "cluster.overrides%s.snapshot.delays_syncs=0s",
-                    path_key(own->string).text);
+            fix_set(fix, "cluster.overrides%s.snapshot.delays_syncs=0s", path_key(own->string));
 }
 
 /* Proposes a dedicated log disk, keeping more log entries, rarer compaction and smaller

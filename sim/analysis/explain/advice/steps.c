@@ -19,7 +19,7 @@ static const struct item *timeline_entry_of(const struct fixes *fixes, const str
 }
 
 /* Returns the path of the fault's timeline entry in the scenario, such as "timeline[2]". */
-static struct short_text entry_path_of(const struct fixes *fixes, const struct deed *fault)
+static const char *entry_path_of(const struct fixes *fixes, const struct deed *fault)
 {
     return timeline_entry_path(fixes->scenario, timeline_entry_of(fixes, fault));
 }
@@ -70,10 +70,9 @@ static void append_timeline_entry(const struct fixes *fixes, struct fix *fix, ui
 static void append_node_action_to_timeline(const struct fixes *fixes, struct fix *fix,
                                            uint64_t at_ns, const char *action, uint32_t node)
 {
-    struct text more = {0};
-    text_add(&more, "\"do\": \"%s\", \"node\": \"%s\"", action, fixes->scenario->nodes[node].name);
-    append_timeline_entry(fixes, fix, at_ns, text_of(&more));
-    text_close(&more);
+    append_timeline_entry(
+        fixes, fix, at_ns,
+        str("\"do\": \"%s\", \"node\": \"%s\"", action, fixes->scenario->nodes[node].name));
 }
 
 /* Replaces a target such as "leader" in the fault's timeline entry with the nodes that it hit in
@@ -83,12 +82,10 @@ static void pin_fault_to_nodes_hit(const struct fixes *fixes, struct fix *fix,
                                    const struct deed *fault)
 {
     const struct targets *targets = timeline_entry_of(fixes, fault)->subject;
-    struct text path = {0};
-    text_add(&path, "%s.node", entry_path_of(fixes, fault).text);
+    const char *path = str("%s.node", entry_path_of(fixes, fault));
     if (raft_set_count(&fault->hit) && targets && targets->count &&
         targets->items[0].kind != TARGET_NODES)
-        fix_set_nodes(fix, text_of(&path), fixes->scenario, &fault->hit);
-    text_close(&path);
+        fix_set_nodes(fix, path, fixes->scenario, &fault->hit);
 }
 
 /* ---- which faults were planned operations ---- */
@@ -192,18 +189,18 @@ static void propose_graceful_shutdown(struct fixes *fixes, bool transfers)
     for (const struct deed *operation = NULL;
          (operation = next_timeline_action(fixes, EFFECTS_ENDING_PROCESS, operation));) {
         bool kills = action_crashes(operation->action) || action_restarts(operation->action);
-        const struct short_text path = entry_path_of(fixes, operation);
+        const char *path = entry_path_of(fixes, operation);
         if (!is_planned_operation(fixes, operation) ||
             !(kills || action_does(operation->action, EFFECT(SHUTS_DOWN))))
             continue;
         any = true;
         add_caveat_for_possible_accident(fixes, fix, operation);
         if (kills)
-            fix_set(fix, "%s.do=stop", path.text);
+            fix_set(fix, "%s.do=stop", path);
         if (json_member(timeline_entry_json(fixes, timeline_entry_of(fixes, operation)), "power"))
-            fix_set(fix, "%s.power=null", path.text);
+            fix_set(fix, "%s.power=null", path);
         if (action_restarts(operation->action)) /* allow enough downtime for the transfer */
-            fix_set(fix, "%s.for=%s", path.text,
+            fix_set(fix, "%s.for=%s", path,
                     duration_write(round_up(min_election_timeout_ns(fixes->options) / 2, 1)).text);
     }
     if (any && transfers)
@@ -232,21 +229,18 @@ static void reassign_from_retiring_brokers(const struct fixes *fixes,
 {
     const struct scenario *scenario = fixes->scenario;
     struct raft_set staying = scenario->brokers;
-    struct text list = {0}, more = {0};
+    struct strs names = {0};
     for (const struct deed *operation = NULL;
          (operation = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), operation));)
         for (uint32_t id = 0;
              is_permanent_stop(operation) && (id = raft_set_next(&operation->hit, id));)
             raft_set_remove(&staying, id);
     for (uint32_t id = 0; (id = raft_set_next(&staying, id));)
-        text_add(&list, "%s\"%s\"", list.count ? ", " : "", scenario->nodes[id].name);
-    for (uint32_t i = 0; i < scenario->layout.topic_count; i++, text_clear(&more)) {
-        text_add(&more, "\"do\": \"reassign\", \"topic\": \"%s\", \"to\": [%s]",
-                 scenario->topic_names[i], text_of(&list));
-        append_timeline_entry(fixes, schedule->fix, schedule->free_ns, text_of(&more));
-    }
-    text_close(&list);
-    text_close(&more);
+        strs_add(&names, str("\"%s\"", scenario->nodes[id].name));
+    for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
+        append_timeline_entry(fixes, schedule->fix, schedule->free_ns,
+                              str("\"do\": \"reassign\", \"topic\": \"%s\", \"to\": [%s]",
+                                  scenario->topic_names[i], strs_join(names, ", ")));
     schedule->moved = true;
     schedule->free_ns += 2 * schedule->wait_ns;
     fix_format(schedule->fix, own, "kafka-reassign-partitions.sh");
@@ -271,11 +265,11 @@ static void add_steps_before_retirement(const struct fixes *fixes, struct step_s
 static void postpone_timeline_entry(const struct fixes *fixes, struct fix *fix,
                                     const struct deed *fault, uint64_t at_ns)
 {
-    const struct short_text path = entry_path_of(fixes, fault);
-    fix_set(fix, "%s.at=%s", path.text, duration_write(round_up(at_ns, 4)).text);
+    const char *path = entry_path_of(fixes, fault);
+    fix_set(fix, "%s.at=%s", path, duration_write(round_up(at_ns, 4)).text);
     if (action_is_lasting_fault(fault->action) && !timeline_entry_of(fixes, fault)->for_given &&
         fault_end_ns(fault) < NS_MAX)
-        fix_set(fix, "%s.for=%s", path.text, duration_write(fault_duration_ns(fixes, fault)).text);
+        fix_set(fix, "%s.for=%s", path, duration_write(fault_duration_ns(fixes, fault)).text);
 }
 
 /* Schedules an operator's action on node `id`, such as a restart, for schedule->free_ns, when the
@@ -284,12 +278,12 @@ static void postpone_timeline_entry(const struct fixes *fixes, struct fix *fix,
 static void schedule_step(const struct fixes *fixes, struct step_schedule *schedule,
                           const struct deed *operation, uint32_t id)
 {
-    const struct short_text path = entry_path_of(fixes, operation);
+    const char *path = entry_path_of(fixes, operation);
     if (id == 0 || id == raft_set_next(&operation->hit, 0)) {
         if (schedule->free_ns > operation->began_ns)
             postpone_timeline_entry(fixes, schedule->fix, operation, schedule->free_ns);
         if (id && (raft_set_count(&operation->hit) > 1 || schedule->retires))
-            fix_set(schedule->fix, "%s.node=%s", path.text, fixes->scenario->nodes[id].name);
+            fix_set(schedule->fix, "%s.node=%s", path, fixes->scenario->nodes[id].name);
         return;
     }
     cJSON *copy =
@@ -361,7 +355,7 @@ static void lengthen_rolling_interval(const struct fixes *fixes, struct step_sch
     if (first_ns > operation->began_ns)
         postpone_timeline_entry(fixes, schedule->fix, operation, first_ns);
     if (every_ns > old_ns)
-        fix_set(schedule->fix, "%s.every=%s", entry_path_of(fixes, operation).text,
+        fix_set(schedule->fix, "%s.every=%s", entry_path_of(fixes, operation),
                 duration_write(every_ns).text);
     schedule->free_ns = first_ns + entry->turns * every_ns;
     schedule->late_ns =
@@ -455,7 +449,7 @@ static void propose_joining_as_learner(struct fixes *fixes)
          (operation = next_timeline_action(fixes, EFFECT(ADDS_MEMBER), operation));)
         if (field_find(operation->action->fields, "as") &&
             is_voter(fixes->run->cluster, raft_set_next(&operation->hit, 0)))
-            fix_set(fix, "%s.as=learner", entry_path_of(fixes, operation).text);
+            fix_set(fix, "%s.as=learner", entry_path_of(fixes, operation));
 }
 
 /* Returns the fault that keeps the voter down or cut off at the end of the run, or NULL. */
@@ -516,8 +510,7 @@ static void propose_removing_dead_voters(struct fixes *fixes)
                 fault_keeping_voter_absent(fixes, raft_set_next(&removal->hit, 0))))
             continue;
         if (removal)
-            fix_set(fix - 1, "%s.node=%s", entry_path_of(fixes, removal).text,
-                    scenario->nodes[id].name);
+            fix_set(fix - 1, "%s.node=%s", entry_path_of(fixes, removal), scenario->nodes[id].name);
     }
 }
 
@@ -569,7 +562,7 @@ static void propose_starting_intact_nodes_first(struct fixes *fixes)
                 start_ns = max_u64(start_ns, fault_end_ns(down) + settling_ns(scenario));
         if (!start_ns)
             continue;
-        fix_set(fix, "%s.for=%s", entry_path_of(fixes, empty).text,
+        fix_set(fix, "%s.for=%s", entry_path_of(fixes, empty),
                 duration_write(round_up(start_ns - empty->began_ns, 3)).text);
         late_ns = max_u64(late_ns, start_ns - back_ns);
     }
@@ -658,7 +651,7 @@ static void propose_other_transfer_target(struct fixes *fixes)
         if (id == leader)
             continue;
         struct fix *fix = fix_add(fixes, &other);
-        fix_set(fix, "%s.to=%s", timeline_entry_path(scenario, &scenario->items[entry - 1]).text,
+        fix_set(fix, "%s.to=%s", timeline_entry_path(scenario, &scenario->items[entry - 1]),
                 scenario->nodes[id].name);
         fix_format(fix, does, "Transfer leadership to %s instead", scenario->nodes[id].name);
     }
@@ -678,12 +671,12 @@ static void propose_early_restarts(struct fixes *fixes)
     struct fix *fix = fix_add(fixes, &restored);
     for (uint32_t id = 0; (id = raft_set_next(&scenario->members.voters, id));)
         if (!fixes->run->cluster->nodes[id]->incarnation)
-            fix_set(fix, "cluster.overrides%s.start=0s", path_key(scenario->nodes[id].name).text);
+            fix_set(fix, "cluster.overrides%s.start=0s", path_key(scenario->nodes[id].name));
     for (const struct deed *fault = NULL;
          (fault = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), fault));) {
         uint64_t at_ns = reaction_time_ns(fixes, fault->began_ns);
         if (at_ns && at_ns < fault_end_ns(fault) && !action_destroys(fault->action))
-            fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault).text,
+            fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault),
                     duration_write(round_up(at_ns - fault->began_ns, 2)).text);
     }
 }
@@ -706,7 +699,7 @@ static void propose_replacing_lost_machines(struct fixes *fixes)
         if (!at_ns || at_ns >= fault_end_ns(fault) || raft_set_count(&fault->hit) != 1)
             continue;
         pin_fault_to_nodes_hit(fixes, fix, fault);
-        fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault).text,
+        fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault),
                 duration_write(round_up(at_ns + step_ns - fault->began_ns, 3)).text);
         if (!raft_set_has(&fixes->scenario->members.voters, id))
             continue;

@@ -1,7 +1,6 @@
 /* Proposes fixes that turn a Raft option on or off. Options that the real system does not offer are
  * dropped later, using its table of settings. */
 #include <stddef.h>
-#include <string.h>
 
 #include "sim/analysis/explain/advice/fix.h"
 #include "sim/base/quantity.h"
@@ -77,7 +76,7 @@ static void set_option_on_all_nodes(const struct fixes *fixes, struct fix *fix, 
     fix_set(fix, "cluster.raft.%s=%s", key, value);
     for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next)
         if (json_member(one, key))
-            fix_set(fix, "cluster.overrides%s.%s=%s", path_key(one->string).text, key, value);
+            fix_set(fix, "cluster.overrides%s.%s=%s", path_key(one->string), key, value);
 }
 
 /* Proposes to flip one option from the `toggles` table, if that is relevant to the run. Pre-vote is
@@ -134,7 +133,7 @@ static void propose_application_fixes(struct fixes *fixes)
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         faults |= scenario->nodes[id].host.faults;
         if (scenario->nodes[id].options.priority)
-            fix_set(fix, "cluster.overrides%s.priority=0", path_key(scenario->nodes[id].name).text);
+            fix_set(fix, "cluster.overrides%s.priority=0", path_key(scenario->nodes[id].name));
     }
     fix = fix_add(fixes, &repaired);
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
@@ -161,7 +160,7 @@ static void propose_nonblocking_writes(struct fixes *fixes)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *entry = &scenario->items[i];
         if (action_does(entry->action, EFFECT(HANGS_WRITES)))
-            fix_set(fix, "%s.blocks=writes", timeline_entry_path(scenario, entry).text);
+            fix_set(fix, "%s.blocks=writes", timeline_entry_path(scenario, entry));
     }
 }
 

@@ -220,26 +220,17 @@ static void propose_same_timers_everywhere(struct fixes *fixes, const struct raf
     const cJSON *overrides = json_member(json_member(fixes->tree, "cluster"), "overrides");
     struct fix *fix = fix_add(fixes, &equal);
     struct scenario alike = {0};
-    struct text text = {0};
-    for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next) {
-        text_add(&text, "cluster.overrides%s", path_key(one->string).text);
-        remove_timer_overrides(fix, one, text_of(&text));
-        text_clear(&text);
-    }
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        text_add(&text, "%s.set", timeline_entry_path(scenario, &scenario->items[i]).text);
+    for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next)
+        remove_timer_overrides(fix, one, str("cluster.overrides%s", path_key(one->string)));
+    for (uint32_t i = 0; i < scenario->item_count; i++)
         remove_timer_overrides(fix,
                                json_member(timeline_entry_json(fixes, &scenario->items[i]), "set"),
-                               text_of(&text));
-        text_clear(&text);
-    }
+                               str("%s.set", timeline_entry_path(scenario, &scenario->items[i])));
     if (fix->variant.count && apply_variant(&fix->variant, scenario, &alike))
         override_changed_timers(&fix->variant, &typical_node(&alike)->options, wanted);
     scenario_close(&alike);
     fix->shortens = shortens;
-    text_add(&text, "%s", system_describe_raft_changes(scenario->preset, NULL, wanted));
-    fix_format(fix, own, "%s", text_of(&text));
-    text_close(&text);
+    fix_format(fix, own, "%s", system_describe_raft_changes(scenario->preset, NULL, wanted));
 }
 
 /* Returns the options with the longest election timeout that any node had at the start or end of

@@ -212,7 +212,7 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
                                         "unclean.leader.election.enable =", "flush.messages ="};
     const struct scenario *scenario = fixes->scenario;
     struct fix *fix = fix_add(fixes, &row->kind);
-    struct text own = {0};
+    struct strs own = {0};
     int most = 0, brokers = (int)raft_set_count(&scenario->brokers);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
         const struct metadata_topic *topic = &scenario->topics[i];
@@ -223,10 +223,9 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
         const char *word = value ? "true" : "false";
         fix_set(fix, "topics[%u].%s=%s", i, keys[row->key],
                 row->key <= IN_SYNC ? number.text : word);
-        text_add(&own, "%s%s %s", own.count ? ", " : "", names[row->key],
-                 row->key == UNCLEAN ? word : number.text);
-        if (scenario->layout.topic_count > 1)
-            text_add(&own, " for %s", scenario->topic_names[i]);
+        strs_add(&own,
+                 JOIN(" ", names[row->key], row->key == UNCLEAN ? word : number.text,
+                      IF(scenario->layout.topic_count > 1, "for %s", scenario->topic_names[i])));
         if (row->key == REPLICAS && topic->replication_factor < 3)
             fix_format(fix, condition, "a replication factor of %u", topic->replication_factor);
         /* If the minimum ISR size equals the replication factor, no broker may fail. So lowering
@@ -242,7 +241,7 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
     if (row->key == REPLICAS && most > brokers) {
         if (!add_brokers(fixes, fix, (uint32_t)(most - brokers)))
             variant_close(&fix->variant);
-        text_add(&own, ", on %d brokers", most);
+        strs_add(&own, str("on %d brokers", most));
     }
     if (row->key == REPLICAS && most > 3) {
         fix->effort = EFFORT_SERVERS;
@@ -253,8 +252,7 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
             "in this run");
     }
     if (is_kafka(scenario))
-        fix_format(fix, own, "%s", text_of(&own));
-    text_close(&own);
+        fix_format(fix, own, "%s", strs_join(own, ", "));
 }
 
 /* Proposes changes to topic settings, partition election rules and broker timers. */

@@ -50,7 +50,6 @@ static bool repair_ends_outage(const struct explain *explain, const struct raft_
     const struct short_text at = duration_write(when.from_ns);
     struct scenario changed = {0};
     struct fix repair = {0};
-    struct text key = {0};
     /* A run does not wait for the end of an outage that it expects. */
     fix_set(&repair, "expect={}");
     fix_set(&repair, "expected_harms=[]");
@@ -61,22 +60,20 @@ static bool repair_ends_outage(const struct explain *explain, const struct raft_
                 .text);
     fix_set(&repair, "timeline[%u]={\"at\": \"%s\", \"do\": \"heal\"}", timeline_count(scenario),
             at.text);
-    text_add(&key, "timeline[%u].node", timeline_count(scenario));
-    fix_set_nodes(&repair, text_of(&key), scenario, nodes);
+    fix_set_nodes(&repair, str("timeline[%u].node", timeline_count(scenario)), scenario, nodes);
     const struct raft_set exited = exited_brokers(explain, *nodes, when.from_ns);
     if (!set_empty(&exited)) { /* no fault keeps them down, so "heal" does not start them */
         fix_set(&repair, "timeline[%u]={\"at\": \"%s\", \"do\": \"restart\"}",
                 timeline_count(scenario) + 1, at.text);
-        text_clear(&key);
-        text_add(&key, "timeline[%u].node", timeline_count(scenario) + 1);
-        fix_set_nodes(&repair, text_of(&key), scenario, &exited);
+        fix_set_nodes(&repair, str("timeline[%u].node", timeline_count(scenario) + 1), scenario,
+                      &exited);
     }
     for (uint32_t id = 0; (id = raft_set_next(nodes, id));)
         if (!explain->cluster->nodes[id]->incarnation ||
             (scenario->nodes[id].start != NODE_NEVER &&
              scenario->nodes[id].start_ns > when.from_ns))
-            fix_set(&repair, "cluster.overrides%s.start=%s",
-                    path_key(scenario->nodes[id].name).text, at.text);
+            fix_set(&repair, "cluster.overrides%s.start=%s", path_key(scenario->nodes[id].name),
+                    at.text);
     bool ends = apply_variant(&repair.variant, scenario, &changed);
     if (ends) {
         struct run *run = run_new();
@@ -90,7 +87,6 @@ static bool repair_ends_outage(const struct explain *explain, const struct raft_
     }
     scenario_close(&changed);
     variant_close(&repair.variant);
-    text_close(&key);
     return ends;
 }
 
@@ -153,11 +149,10 @@ static void add_hung_disk_advice(const struct explain *explain, struct recovery_
             explain, &former->hung, REPAIR_ALL, OUTAGES_OF(LEADER),
             time_for_repair(explain, explain->page.episodes[outage_index].begin_ns)))
         return;
-    struct text *text = add_recovery_step(advice, RECOVERY_START, "disks");
-    text_add(text, "Fix the disks of ");
-    names_text(explain, &former->hung, text);
-    text_add(text, ", or replace these servers. An entry is committed only when a quorum has "
-                   "written it to disk.");
+    text_add(add_recovery_step(advice, RECOVERY_START, "disks"),
+             "Fix the disks of %s, or replace these servers. An entry is committed only when a "
+             "quorum has written it to disk.",
+             names_text(explain, &former->hung));
 }
 
 static bool are_all_running(const struct explain *explain, const struct raft_set *nodes)
@@ -260,8 +255,6 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
     const struct raft_set erased = extract_erased_nodes(explain, missing->from_ns, &absent);
     uint32_t count = raft_set_count(&absent);
     bool is_over = explain->page.episodes[explain->page.episode_count - 1].outcome != OUTCOME_OPEN;
-    struct text names = {0}, erased_names = {0};
-    names_text(explain, &erased, &erased_names);
     struct trouble trouble = {
         .system = system,
         .version = dash ? dash + 1 : "",
@@ -270,7 +263,7 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
         .absence = !count_common(&absent, &missing->up)                ? ABSENT_DOWN
                    : count_common(&absent, &missing->running) == count ? ABSENT_CUT_OFF
                                                                        : ABSENT_MIXED,
-        .erased = text_of(&erased_names),
+        .erased = names_text(explain, &erased),
         .erased_count = raft_set_count(&erased),
         .stays_away = !is_over || !set_empty(&erased) || !are_all_running(explain, &absent),
         .majority = is_over                                                   ? MAJORITY_UNKNOWN
@@ -287,12 +280,9 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
         if (trouble.enough && extent > least && extent == REPAIR_RECONNECT)
             trouble.absence = ABSENT_DOWN_AND_CUT_OFF;
     }
-    names_text(explain, &absent, &names);
-    trouble.absent = text_of(&names);
+    trouble.absent = names_text(explain, &absent);
     trouble.absent_count = raft_set_count(&absent);
     add_cluster_recovery_steps(advice, &trouble);
-    text_close(&erased_names);
-    text_close(&names);
 }
 
 /* Adds advice for an operator on recovering from hung disks or a lasting quorum loss. */
@@ -403,11 +393,10 @@ static bool return_restores_partition(const struct explain *explain, struct raft
 static void add_exited_brokers_step(const struct explain *explain, const struct raft_set *exited,
                                     bool needs_repair, struct recovery_steps *advice)
 {
-    struct text *text = add_recovery_step(advice, RECOVERY_START, "start");
-    text_add(text, needs_repair ? "Repair the links and disks, then start " : "Start ");
-    names_text(explain, exited, text);
-    text_add(text,
-             " again. A broker that exited because it could not register still has its data.");
+    text_add(add_recovery_step(advice, RECOVERY_START, "start"),
+             "%s %s again. A broker that exited because it could not register still has its data.",
+             needs_repair ? "Repair the links and disks, then start" : "Start",
+             names_text(explain, exited));
 }
 
 /* Adds advice for an operator on getting leaders for the offline partitions, if there are any. */
@@ -418,30 +407,26 @@ static void add_offline_partition_advice(const struct explain *explain,
     struct offline offline = find_offline_partitions(explain);
     if (!offline.count)
         return;
-    struct text names = {0}, in_sync = {0}, others = {0}, erased_names = {0};
     struct raft_set erased =
         extract_erased_nodes(explain, explain->run->simulated_ns, &offline.eligible);
     const struct raft_set erased_others =
         extract_erased_nodes(explain, explain->run->simulated_ns, &offline.others);
     set_add_all(&erased, &erased_others);
-    names_text(explain, &erased, &erased_names);
-    text_add(&names, "%s", partition_name(scenario, offline.first).text);
-    if (offline.count > 1)
-        text_add(&names, " and %s", format_count_of_others(offline.count - 1, "partition").text);
-    names_text(explain, &offline.eligible, &in_sync);
-    names_text(explain, &offline.others, &others);
+    const char *names =
+        JOIN(" and ", partition_name_of(explain, offline.first),
+             offline.count > 1 ? format_count_of_others(offline.count - 1, "partition") : "");
     const struct raft_set in_sync_running = running_nodes(explain, offline.eligible);
     const struct raft_set others_running = running_nodes(explain, offline.others);
-    struct offline_partitions evidence = {.names = text_of(&names),
-                                          .in_sync = text_of(&in_sync),
-                                          .others = text_of(&others),
-                                          .erased =
-                                              set_empty(&erased) ? NULL : text_of(&erased_names),
-                                          .in_sync_count = raft_set_count(&offline.eligible),
-                                          .other_count = raft_set_count(&offline.others),
-                                          .in_sync_run = !set_empty(&in_sync_running),
-                                          .others_run = !set_empty(&others_running),
-                                          .allows_unclean = offline.unclean};
+    struct offline_partitions evidence = {
+        .names = names,
+        .in_sync = names_text(explain, &offline.eligible),
+        .others = names_text(explain, &offline.others),
+        .erased = set_empty(&erased) ? NULL : names_text(explain, &erased),
+        .in_sync_count = raft_set_count(&offline.eligible),
+        .other_count = raft_set_count(&offline.others),
+        .in_sync_run = !set_empty(&in_sync_running),
+        .others_run = !set_empty(&others_running),
+        .allows_unclean = offline.unclean};
     for (size_t i = 0; i < explain->watch->brokers.cache_count; i++)
         evidence.lost_cache |=
             raft_set_has(&offline.eligible, explain->watch->brokers.caches[i].broker);
@@ -463,10 +448,6 @@ static void add_offline_partition_advice(const struct explain *explain,
         add_exited_brokers_step(explain, &exited, evidence.needs_repair, advice);
     else
         add_partition_recovery_steps(advice, &evidence);
-    text_close(&names);
-    text_close(&in_sync);
-    text_close(&others);
-    text_close(&erased_names);
 }
 
 void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice)

@@ -1,6 +1,4 @@
 /* The same facts for programs: raftsim-explain/1. */
-#include <inttypes.h>
-#include <string.h>
 
 #include "sim/analysis/explain/advice/advice.h"
 #include "sim/analysis/explain/campaign.h"
@@ -15,93 +13,75 @@
 #include "sim/show/notes.h"
 #include "sim/show/transport.h"
 
-static void add_text(cJSON *object, const char *name, const struct text *text)
+static const char *or_null(const char *words)
 {
-    cJSON_AddStringToObject(object, name, text_of(text));
+    return *words ? words : NULL;
 }
 
-static void add_lines(cJSON *object, const char *name, struct lines *lines)
+static cJSON *tree_of_time(uint64_t at_ns)
 {
-    cJSON_AddItemToObject(object, name, lines_to_json(lines));
+    return at_ns == NONE_NS ? cJSON_CreateNull() : tree_of_ms(at_ns);
 }
 
-static void add_at(cJSON *object, const char *name, uint64_t at_ns)
-{
-    if (at_ns == NONE_NS)
-        cJSON_AddNullToObject(object, name);
-    else
-        tree_add_ms(object, name, at_ns);
-}
-
-static void add_wait(const struct explain *explain, const struct message_wait *wait, cJSON *object)
+static cJSON *tree_of_wait(const struct explain *explain, const struct message_wait *wait)
 {
     static const char *const ends[] = {
         [WAIT_OPEN] = NULL, [WAIT_ARRIVED] = "arrived", [WAIT_LOST] = "lost"};
     if (!wait)
-        return;
-    struct text text = {0};
-    cJSON *tree = cJSON_AddObjectToObject(object, "held_up");
-    tree_add_text(tree, "message", raft_message_name(wait->stall.message));
-    tree_add_text(tree, "from", name_of(explain, wait->stall.node));
-    tree_add_text(tree, "to", name_of(explain, wait->stall.peer));
-    tree_add_ms(tree, "at_ms", wait_sent_ns(wait));
-    tree_add_ms(tree, "waited_ms", wait->stall.value);
-    tree_add_text(tree, "why", wait->stall.detail ? record_detail_name(&wait->stall) : NULL);
-    tree_add_count(tree, "losses", wait->stall.index);
-    tree_add_text(tree, "end", ends[wait->end]);
-    delayed_message_text(explain, wait, &text);
-    add_text(tree, "text", &text);
-    text_close(&text);
+        return NULL;
+    return OBJECT(KEY("message", raft_message_name(wait->stall.message)),
+                  KEY("from", name_of(explain, wait->stall.node)),
+                  KEY("to", name_of(explain, wait->stall.peer)),
+                  KEY("at_ms", tree_of_ms(wait_sent_ns(wait))),
+                  KEY("waited_ms", tree_of_ms(wait->stall.value)),
+                  KEY("why", wait->stall.detail ? record_detail_name(&wait->stall) : NULL),
+                  KEY("losses", wait->stall.index), KEY("end", ends[wait->end]),
+                  KEY("text", delayed_message_text(explain, wait)));
+}
+
+static cJSON *tree_of_ballot(const struct explain *explain, uint32_t at,
+                             const struct watched_vote *ballot)
+{
+    const struct campaign *campaign = &explain->page.campaigns[at];
+    return OBJECT(KEY("voter", name_of(explain, ballot->voter)),
+                  KEY("answer", answer_name(vote_request_outcome(campaign, ballot))),
+                  KEY("sent_ms", tree_of_time(ballot->sent_ns)),
+                  KEY("arrived_ms", tree_of_time(ballot->arrived_ns)),
+                  KEY("answered_ms", tree_of_time(ballot->answered_ns)),
+                  KEY("heard_ms", tree_of_time(ballot->heard_ns)),
+                  KEY("held_up", tree_of_wait(explain, delay_blocking_vote(explain, at, ballot))));
 }
 
 static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];
-    cJSON *tree = cJSON_CreateObject();
-    tree_add_ms(tree, "at_ms", campaign->at_ns);
-    cJSON_AddStringToObject(tree, "node", name_of(explain, campaign->node));
-    tree_add_count(tree, "term", campaign->term);
-    cJSON_AddBoolToObject(tree, "prevote", campaign->prevote);
-    cJSON_AddStringToObject(tree, "trigger", trigger_name(campaign->trigger));
-    tree_add_ms(tree, "timeout_ms", start->drawn * start->unit_ns);
-    add_at(tree, "heard_ms", start->heard ? start->heard_ns : NONE_NS);
-    add_wait(explain, delay_causing_campaign(explain, at), tree);
-    cJSON_AddBoolToObject(tree, "won", campaign->won);
-    cJSON_AddStringToObject(tree, "failure", failure_name(campaign->failure));
-    cJSON *ballots = cJSON_AddArrayToObject(tree, "ballots");
-    for (uint32_t i = 0; i < start->count; i++) {
-        const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddStringToObject(item, "voter", name_of(explain, ballot->voter));
-        cJSON_AddStringToObject(item, "answer",
-                                answer_name(vote_request_outcome(campaign, ballot)));
-        add_at(item, "sent_ms", ballot->sent_ns);
-        add_at(item, "arrived_ms", ballot->arrived_ns);
-        add_at(item, "answered_ms", ballot->answered_ns);
-        add_at(item, "heard_ms", ballot->heard_ns);
-        add_wait(explain, delay_blocking_vote(explain, at, ballot), item);
-        cJSON_AddItemToArray(ballots, item);
-    }
-    return tree;
+    cJSON *ballots = cJSON_CreateArray();
+    for (uint32_t i = 0; i < start->count; i++)
+        ADD_ITEM(ballots, tree_of_ballot(explain, at, &explain->watch->ballots[start->first + i]));
+    return OBJECT(KEY("at_ms", tree_of_ms(campaign->at_ns)),
+                  KEY("node", name_of(explain, campaign->node)), KEY("term", campaign->term),
+                  KEY("prevote", campaign->prevote),
+                  KEY("trigger", trigger_name(campaign->trigger)),
+                  KEY("timeout_ms", tree_of_ms(start->drawn * start->unit_ns)),
+                  KEY("heard_ms", tree_of_time(start->heard ? start->heard_ns : NONE_NS)),
+                  KEY("held_up", tree_of_wait(explain, delay_causing_campaign(explain, at))),
+                  KEY("won", campaign->won), KEY("failure", failure_name(campaign->failure)),
+                  KEY("ballots", ballots));
 }
 
 static cJSON *tree_of_episode(const struct explain *explain, uint32_t at)
 {
     enum { CAMPAIGNS_MAX = 100 };
     const struct episode *episode = &explain->page.episodes[at];
-    struct lines lines = {0};
-    cJSON *tree = cJSON_CreateObject();
-    cJSON_AddStringToObject(tree, "cause", cause_name(episode->cause));
-    tree_add_ms(tree, "at_ms", episode->begin_ns);
-    add_at(tree, "end_ms", episode->outcome == OUTCOME_OPEN ? NONE_NS : episode->end_ns);
-    episode_lines(explain, at, &lines);
-    add_lines(tree, "words", &lines);
-    cJSON *campaigns = cJSON_AddArrayToObject(tree, "campaigns");
+    cJSON *campaigns = cJSON_CreateArray();
     for (uint32_t i = 0; i < episode->campaign_count && i < CAMPAIGNS_MAX; i++)
         if (explain->page.campaigns[episode->campaign_first + i].episode == at)
             cJSON_AddItemToArray(campaigns, tree_of_campaign(explain, episode->campaign_first + i));
-    return tree;
+    return OBJECT(
+        KEY("cause", cause_name(episode->cause)), KEY("at_ms", tree_of_ms(episode->begin_ns)),
+        KEY_OR_NULL(episode->outcome != OUTCOME_OPEN, "end_ms", tree_of_time(episode->end_ns)),
+        KEY("words", lines_to_json(episode_lines(explain, at))), KEY("campaigns", campaigns));
 }
 
 static void add_episodes(const struct explain *explain, cJSON *tree)
@@ -112,29 +92,21 @@ static void add_episodes(const struct explain *explain, cJSON *tree)
         cJSON_AddItemToArray(episodes, tree_of_episode(explain, i));
 }
 
-static void add_sets(cJSON *tree, const char *name, const struct trial_variant *variant)
+static struct strs sets_of(const struct trial_variant *variant)
 {
-    cJSON *sets = cJSON_AddArrayToObject(tree, name);
-    for (size_t i = 0; i < variant->count; i++)
-        cJSON_AddItemToArray(sets, cJSON_CreateString(variant->sets[i]));
+    return strs_of((const char *const *)variant->sets, variant->count);
 }
 
-static void add_harm(cJSON *tree, const char *name, enum harm_id id)
+static const char *harm_name_or_null(enum harm_id id)
 {
-    tree_add_text(tree, name, id == HARM_COUNT ? NULL : harm_at(id)->name);
+    return id == HARM_COUNT ? NULL : harm_at(id)->name;
 }
 
 /* NAME_ms and NAME_count, of which one is null. */
-static void add_amount(cJSON *tree, const char *name, const struct goal *goal, uint64_t amount)
+static cJSON *amount_keys(const char *name, const struct goal *goal, uint64_t amount)
 {
-    struct text key = {0};
-    text_add(&key, "%s_ms", name);
-    tree_add_value(tree, text_of(&key),
-                   (struct value){amount_is_time(goal), value_ms(amount).number});
-    text_clear(&key);
-    text_add(&key, "%s_count", name);
-    tree_add_value(tree, text_of(&key), (struct value){!amount_is_time(goal), (double)amount});
-    text_close(&key);
+    return OBJECT(KEY_OR_NULL(amount_is_time(goal), str("%s_ms", name), value_ms(amount).number),
+                  KEY_OR_NULL(!amount_is_time(goal), str("%s_count", name), (double)amount));
 }
 
 static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
@@ -142,123 +114,86 @@ static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct fix_result *judgement = &fix->judgement;
     const struct goal *goal = &advice->trials.goal;
-    cJSON *tree = cJSON_CreateObject();
-    add_sets(tree, "set", &fix->variant);
-    tree_add_text(tree, "own_names", *fix->own ? fix->own : NULL);
-    cJSON_AddBoolToObject(tree, "helps", fix->helps);
-    cJSON_AddBoolToObject(tree, "setting", fix->is_setting);
-    cJSON_AddBoolToObject(tree, "same_faults", !judgement->other_faults && !judgement->other_roles);
-    cJSON_AddStringToObject(tree, "does", fix->does);
-    tree_add_text(tree, "price", fix->kind->price);
-    add_harm(tree, "leaves", judgement->left);
-    add_harm(tree, "adds", judgement->added);
-    tree_add_text(tree, "worse", *fix->loss ? fix->loss : NULL);
-    if (*fix->fatal_zone)
-        tree_add_text(tree, "fatal_zone", fix->fatal_zone);
-    if (*fix->misses)
-        tree_add_text(tree, "misses", fix->misses);
-    add_amount(tree, "without", goal, problem_size_to_show(goal, after));
-    add_amount(tree, "without_before", goal, problem_size_to_show(goal, before));
-    tree_add_count(tree, "terms", after->terms);
-    tree_add_count(tree, "terms_before", before->terms);
+    cJSON *tree =
+        OBJECT(KEY("set", sets_of(&fix->variant)), KEY("own_names", *fix->own ? fix->own : NULL),
+               KEY("helps", fix->helps), KEY("setting", fix->is_setting),
+               KEY("same_faults", (bool)(!judgement->other_faults && !judgement->other_roles)),
+               KEY("does", fix->does), KEY("price", fix->kind->price),
+               KEY("leaves", harm_name_or_null(judgement->left)),
+               KEY("adds", harm_name_or_null(judgement->added)),
+               KEY("worse", *fix->loss ? fix->loss : NULL),
+               KEY_IF(*fix->fatal_zone, "fatal_zone", fix->fatal_zone),
+               KEY_IF(*fix->misses, "misses", fix->misses),
+               KEYS_OF(amount_keys("without", goal, problem_size_to_show(goal, after))),
+               KEYS_OF(amount_keys("without_before", goal, problem_size_to_show(goal, before))),
+               KEY("terms", after->terms), KEY("terms_before", before->terms));
     if (!fix->helps)
         return tree;
-    tree_add_count(tree, "seeds", judgement->seeds);
-    tree_add_count(tree, "seeds_better", judgement->better);
-    add_amount(tree, "median", goal, judgement->median);
-    add_amount(tree, "median_before", goal, judgement->median_before);
-    return tree;
+    return ADD_KEYS(tree, KEY("seeds", judgement->seeds), KEY("seeds_better", judgement->better),
+                    KEYS_OF(amount_keys("median", goal, judgement->median)),
+                    KEYS_OF(amount_keys("median_before", goal, judgement->median_before)));
 }
 
 static void add_advice(const struct explain *explain, const struct advice *advice, cJSON *tree)
 {
-    struct text cause = {0};
-    struct lines lines = {0};
-    necessary_causes_text(advice, &cause);
-    tree_add_text(tree, "cause", cause.count ? text_of(&cause) : NULL);
-    text_close(&cause);
-    cJSON *list = cJSON_AddArrayToObject(tree, "necessary");
-    for (uint32_t i = 0; i < advice->necessary.count; i++)
-        cJSON_AddItemToArray(list, cJSON_CreateString(text_of(&advice->necessary.items[i].text)));
-    cJSON_AddBoolToObject(tree, "ordinary", advice->is_ordinary_failover);
-    add_sets(tree, "advice_about", &advice->staging);
-    list = cJSON_AddArrayToObject(tree, "advice");
+    cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < advice->fixes.count; i++)
         cJSON_AddItemToArray(list, tree_of_fix(advice, &advice->fixes.items[i]));
-    advice_lines(explain, advice, &lines);
-    add_lines(tree, "advice_words", &lines);
+    ADD_KEYS(tree, KEY("cause", or_null(necessary_causes_text(advice))),
+             KEY("necessary", advice->necessary), KEY("ordinary", advice->is_ordinary_failover),
+             KEY("advice_about", sets_of(&advice->staging)), KEY("advice", list),
+             KEY("advice_words", lines_to_json(advice_lines(explain, advice))));
 }
 
 static void add_instant(struct explain *explain, struct watch *watch, cJSON *tree)
 {
-    struct lines lines = {0};
     bool over = watch_go(watch, explain->options->at_ns);
     reload_outages_and_campaigns(explain);
-    state_lines(explain, &lines);
+    struct lines lines = state_lines(explain);
     if (!over)
         watch_go(watch, NS_MAX);
     reload_outages_and_campaigns(explain);
     next_lines(explain, &lines);
-    tree_add_ms(tree, "at_ms", explain->options->at_ns);
-    if (over)
-        tree_add_ms(tree, "run_ended_ms", explain->run->simulated_ns);
-    add_lines(tree, "state", &lines);
+    ADD_KEYS(tree, KEY("at_ms", tree_of_ms(explain->options->at_ns)),
+             KEY_IF(over, "run_ended_ms", tree_of_ms(explain->run->simulated_ns)),
+             KEY("state", lines_to_json(lines)));
 }
 
-static void add_outage(void *outages, const char *title, struct lines *lines)
+static cJSON *tree_of_partition_outages(const struct explain *explain)
 {
-    cJSON *tree = cJSON_CreateObject();
-    cJSON_AddStringToObject(tree, "title", title);
-    add_lines(tree, "words", lines);
-    cJSON_AddItemToArray(outages, tree);
+    struct outage_section outages[PARTITION_OUTAGES_SHOWN];
+    uint32_t count = describe_partition_outages(explain, outages);
+    cJSON *list = cJSON_CreateArray();
+    for (uint32_t i = 0; i < count; i++)
+        ADD_ITEM(list, OBJECT(KEY("title", outages[i].title),
+                              KEY("words", lines_to_json(outages[i].lines))));
+    return list;
 }
 
 static void add_run(const struct explain *explain, cJSON *tree)
 {
-    struct lines lines = {0};
-    struct text text = {0};
     const struct objective_answers objectives = run_objectives(explain->run);
     objectives_add_json(tree, &objectives);
     tree_add_harms(tree, explain->run);
-    headline_text(explain, &text);
-    add_text(tree, "headline", &text);
-    text_clear(&text);
-    summary_text(explain, &text);
-    add_text(tree, "gist", &text);
-    text_clear(&text);
-    stopped_early_text(explain, &text);
-    tree_add_text(tree, "cut_off", text.count ? text_of(&text) : NULL);
-    text_clear(&text);
-    text_add(&text, "%s", settings_caveat(explain->page.scenario));
-    tree_add_text(tree, "settings", text.count ? text_of(&text) : NULL);
-    text_clear(&text);
-    text_add(&text, "%s", transport_warning(explain->page.scenario, "--set"));
-    tree_add_text(tree, "caveat", text.count ? text_of(&text) : NULL);
-    text_close(&text);
-    violation_lines(explain, &lines);
-    add_lines(tree, "violation", &lines);
+    ADD_KEYS(tree, KEY("headline", headline_text(explain)), KEY("gist", summary_text(explain)),
+             KEY("cut_off", or_null(stopped_early_text(explain))),
+             KEY("settings", or_null(settings_caveat(explain->page.scenario))),
+             KEY("caveat", or_null(transport_warning(explain->page.scenario, "--set"))),
+             KEY("violation", lines_to_json(violation_lines(explain))));
     last_output_add_json(tree, explain->run->last_output.text);
     add_episodes(explain, tree);
-    idle_campaign_lines(explain, &lines);
-    add_lines(tree, "while_a_leader_served", &lines);
-    describe_partition_outages(explain, add_outage,
-                               cJSON_AddArrayToObject(tree, "partition_outages"));
-    partition_lines(explain, &lines);
-    add_lines(tree, "partitions", &lines);
-    add_slow_replica_lines(explain, &lines);
-    add_lines(tree, "slow_replica", &lines);
-    add_lost_records_lines(explain, &lines);
-    add_lines(tree, "records_lost", &lines);
-    snapshot_lines(explain, &lines);
-    add_lines(tree, "snapshots", &lines);
-    connection_lines(explain, &lines);
-    add_lines(tree, "connections", &lines);
     struct recovery_steps recovery_steps = {.count = 0};
     list_recovery_steps(explain, &recovery_steps);
-    cJSON_AddItemToObject(tree, "recovery", recovery_steps_json(&recovery_steps));
+    ADD_KEYS(tree, KEY("while_a_leader_served", lines_to_json(idle_campaign_lines(explain))),
+             KEY("partition_outages", tree_of_partition_outages(explain)),
+             KEY("partitions", lines_to_json(partition_lines(explain))),
+             KEY("slow_replica", lines_to_json(slow_replica_lines(explain))),
+             KEY("records_lost", lines_to_json(lost_records_lines(explain))),
+             KEY("snapshots", lines_to_json(snapshot_lines(explain))),
+             KEY("connections", lines_to_json(connection_lines(explain))),
+             KEY("recovery", recovery_steps_json(&recovery_steps)),
+             KEY("if_links_keep_order", lines_to_json(reordering_warning_lines(explain))));
     recovery_steps_close(&recovery_steps);
-    warn_if_reordering_hides_losses(explain, &lines);
-    add_lines(tree, "if_links_keep_order", &lines);
 }
 
 void explain_json(const struct report *report, struct watch *watch,
@@ -267,10 +202,9 @@ void explain_json(const struct report *report, struct watch *watch,
     struct explain_options complete = *options;
     complete.verbose = true;
     struct explain explain = explain_of(report, watch, &complete);
-    cJSON *tree = cJSON_CreateObject();
-    cJSON_AddStringToObject(tree, "schema", "raftsim-explain/1");
-    cJSON_AddStringToObject(tree, "scenario", report->run->scenario->given_name);
-    tree_add_count(tree, "seed", report->run->seed);
+    cJSON *tree =
+        OBJECT(KEY("schema", "raftsim-explain/1"),
+               KEY("scenario", report->run->scenario->given_name), KEY("seed", report->run->seed));
     notes_add_json(tree, report->run->scenario);
     action_notes_add_json(tree, report->run);
     if (options->at_given) {
@@ -288,10 +222,7 @@ void explain_json(const struct report *report, struct watch *watch,
             explain_add_page_json(explain, &advice, tree);
         advice_close(&advice);
     }
-    struct text replay = {0};
-    text_add(&replay, "%s", report_replay(report));
-    add_text(tree, "replay", &replay);
-    text_close(&replay);
+    ADD_KEYS(tree, KEY("replay", report_replay(report)));
     tree_print(tree, out);
     cJSON_Delete(tree);
 }

@@ -20,19 +20,16 @@
 
 enum { EPISODES_TOLD = 3 };
 
-static void title(const struct page *page, const char *words)
+static void section(const struct explain *explain, const char *title, struct lines lines)
 {
-    text_add(doc_paragraph(page->doc, "\n", 0), "%s", words);
-    doc_paint(page->doc, PAINT_TITLE);
+    if (lines.count)
+        DOC_SAY(explain->page.doc, title, .gap = true, .paint = PAINT_TITLE);
+    lines_print(&explain->page, lines);
 }
 
-static void section(const struct page *page, const char *name, struct lines *lines)
+static void paragraph(const struct explain *explain, const char *words)
 {
-    if (lines->count) {
-        title(page, name);
-        lines_print(page, lines);
-    }
-    lines_close(lines);
+    DOC_SAY(explain->page.doc, words, .gap = true, .indent = 2);
 }
 
 /* ---- which episodes ---- */
@@ -55,28 +52,21 @@ static bool is_told(const struct explain *explain, uint32_t at)
     return longer < EPISODES_TOLD;
 }
 
-static void episode_title(const struct explain *explain, uint32_t at)
+static const char *episode_title(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    struct text text = {0};
-    if (at)
-        text_add(&text, "%s %u of %u, ",
-                 has_controller(explain->run) ? "CONTROLLER OUTAGE" : "OUTAGE", at,
-                 explain->page.episode_count - 1);
-    else
-        text_add(&text, "START, ");
+    const char *name =
+        at ? str("%s %u of %u", has_controller(explain->run) ? "CONTROLLER OUTAGE" : "OUTAGE", at,
+                 explain->page.episode_count - 1)
+           : "START";
     if (episode->outcome == OUTCOME_OPEN)
-        text_add(&text, "from %s to the end", short_at(episode->begin_ns).text);
-    else
-        text_add(&text, "%s to %s: %s without a %s", short_at(episode->begin_ns).text,
-                 short_at(episode->end_ns).text,
-                 short_span(episode->end_ns - episode->begin_ns).text,
-                 has_controller(explain->run) ? "controller" : "leader");
-    title(&explain->page, text_of(&text));
-    text_close(&text);
+        return str("%s, from %s to the end", name, str_at(episode->begin_ns));
+    return str("%s, %s to %s: %s without a %s", name, str_at(episode->begin_ns),
+               str_at(episode->end_ns), str_span(episode->end_ns - episode->begin_ns),
+               has_controller(explain->run) ? "controller" : "leader");
 }
 
-static void untold_line(const struct explain *explain, uint32_t told)
+static const char *untold_text(const struct explain *explain, uint32_t told)
 {
     const struct page *page = &explain->page;
     uint32_t elected = 0, count = page->episode_count - told;
@@ -85,42 +75,35 @@ static void untold_line(const struct explain *explain, uint32_t told)
         elected += !is_told(explain, i) && page->episodes[i].outcome == OUTCOME_ELECTED;
     count -= start;
     if (count == 1)
-        text_add(doc_paragraph(page->doc, "\n", 2),
-                 "There was one other outage, which ended %s an election. The longest outages are "
-                 "shown above.",
-                 elected ? "in" : "without");
-    else if (count)
-        text_add(doc_paragraph(page->doc, "\n", 2),
-                 "There were %s other outages, of which %s ended in an election. The longest "
-                 "outages are shown above.",
-                 short_count(count).text, short_count(elected).text);
+        return str(
+            "There was one other outage, which ended %s an election. The longest outages are "
+            "shown above.",
+            elected ? "in" : "without");
+    return IF(count,
+              "There were %s other outages, of which %s ended in an election. The longest "
+              "outages are shown above.",
+              str_count(count), str_count(elected));
 }
 
 static void episodes(const struct explain *explain)
 {
     uint32_t told = 0;
     for (uint32_t i = 0; i < explain->page.episode_count; i++) {
-        struct lines lines = {0};
         if (!is_told(explain, i))
             continue;
         told++;
-        episode_title(explain, i);
-        episode_lines(explain, i, &lines);
-        lines_print(&explain->page, &lines);
-        lines_close(&lines);
+        section(explain, episode_title(explain, i), episode_lines(explain, i));
         if (i == worst_outage_index(explain) && explain->page.episodes[i].terms > 1)
             campaign_table(explain, i);
     }
-    untold_line(explain, told);
+    paragraph(explain, untold_text(explain, told));
 }
 
 /* ---- the rest ---- */
 
 static void advice_section(const struct explain *explain, const struct advice *advice)
 {
-    struct lines lines = {0};
-    advice_lines(explain, advice, &lines);
-    section(&explain->page, "WHAT WOULD HAVE HELPED", &lines);
+    section(explain, "WHAT WOULD HAVE HELPED", advice_lines(explain, advice));
 }
 
 /* Prints the run's verdict, then a title with what stood out, unless the verdict says the same. */
@@ -128,15 +111,11 @@ static void print_verdict_and_title(const struct explain *explain)
 {
     const struct page *page = &explain->page;
     struct judgement judgement = run_judgement(explain->run);
-    struct text headline = {0};
-    headline_text(explain, &headline);
+    const char *headline = headline_text(explain);
+    bool repeats = strstr(judgement_reason(&judgement), headline);
     judgement_print(&judgement, page->doc);
-    struct text *title = doc_paragraph(page->doc, "", 0);
-    text_add(title, "%s, seed %" PRIu64, page->scenario->name, explain->run->seed);
-    if (!strstr(text_of(&judgement.reason), text_of(&headline)))
-        text_add(title, ": %s", text_of(&headline));
-    text_close(&headline);
-    judgement_close(&judgement);
+    DOC_SAY(page->doc, str("%s, seed %" PRIu64 "%s", page->scenario->name, explain->run->seed,
+                           IF(!repeats, ": %s", headline)));
 }
 
 static void head(const struct explain *explain, const struct advice *advice)
@@ -145,17 +124,17 @@ static void head(const struct explain *explain, const struct advice *advice)
     print_verdict_and_title(explain);
     const struct objective_answers objectives = run_objectives(explain->run);
     objectives_write(&objectives, NULL, page->doc);
-    stopped_early_text(explain, doc_paragraph(page->doc, "\n", 2));
+    paragraph(explain, stopped_early_text(explain));
     print_node_behaviour_warning(silent_node_find(explain->run->silence, explain->cluster),
                                  page->doc);
     notes_print(page->scenario, NULL, page->doc);
     action_notes_print(explain->run, page->doc);
-    necessary_causes_text(advice, doc_paragraph(page->doc, "\n", 2));
+    paragraph(explain, necessary_causes_text(advice));
     if (!is_brief(explain)) /* the next mention of the fault adds its times */
         map_clear(explain->named);
-    summary_text(explain, doc_paragraph(page->doc, "\n", 2));
-    text_add(doc_paragraph(page->doc, "\n", 2), "%s", settings_caveat(page->scenario));
-    text_add(doc_paragraph(page->doc, "\n", 2), "%s", system_start_warning(page->scenario));
+    paragraph(explain, summary_text(explain));
+    paragraph(explain, settings_caveat(page->scenario));
+    paragraph(explain, system_start_warning(page->scenario));
     print_transport_warning(page->scenario, "\n", 2, page->doc);
 }
 
@@ -199,63 +178,46 @@ static void foot(const struct explain *explain)
     doc_print(page->doc, "\n");
     if (!is_brief(explain))
         page_command(page, "again", report_replay(page->report));
-    struct text *instant = doc_command(page->doc, "instant", 11);
-    text_add(instant, "%s", page_seed_command(page, "explain"));
-    text_add(instant, " --at %" PRIu64 "ms", worst_instant_ns(explain) / NS_PER_MS);
+    const char *instant = str("%s --at %" PRIu64 "ms", page_seed_command(page, "explain"),
+                              worst_instant_ns(explain) / NS_PER_MS);
+    page_command(page, "instant", instant);
     page_command(page, "plot", page_seed_command(page, "plot"));
-    if (is_brief(explain))
-        text_add(doc_paragraph(page->doc, "", 0),
-                 "Add -v for the details of each outage and all the advice.");
-}
-
-static void partition_outage(void *page, const char *name, struct lines *lines)
-{
-    section(page, name, lines);
+    DOC_SAY(page->doc,
+            IF(is_brief(explain), "Add -v for the details of each outage and all the advice."));
 }
 
 static void partitions(const struct explain *explain)
 {
-    struct page copy = explain->page;
-    struct lines lines = {0};
-    add_lost_records_lines(explain, &lines);
-    section(&copy, "RECORDS LOST", &lines);
-    describe_partition_outages(explain, partition_outage, &copy);
-    partition_lines(explain, &lines);
-    section(&copy, "OTHER PARTITION ELECTIONS", &lines);
-    add_slow_replica_lines(explain, &lines);
-    section(&copy, "A SLOW REPLICA", &lines);
+    section(explain, "RECORDS LOST", lost_records_lines(explain));
+    struct outage_section outages[PARTITION_OUTAGES_SHOWN];
+    uint32_t count = describe_partition_outages(explain, outages);
+    for (uint32_t i = 0; i < count; i++)
+        section(explain, outages[i].title, outages[i].lines);
+    section(explain, "OTHER PARTITION ELECTIONS", partition_lines(explain));
+    section(explain, "A SLOW REPLICA", slow_replica_lines(explain));
 }
 
 static void recovery_and_order(const struct explain *explain)
 {
-    const struct page *page = &explain->page;
     struct lines lines = {0};
     struct recovery_steps recovery_steps = {.count = 0};
     list_recovery_steps(explain, &recovery_steps);
     for (uint32_t i = 0; i < recovery_steps.count; i++)
-        text_add(lines_add(&lines, recovery_steps.steps[i].what), "%s",
-                 text_of(&recovery_steps.steps[i].text));
+        lines_add(&lines, recovery_steps.steps[i].what, text_of(&recovery_steps.steps[i].text));
     if (recovery_steps.count &&
         recovery_steps.steps[recovery_steps.count - 1].kind >= RECOVERY_MEMBERS)
-        text_add(lines_add(&lines, "note"),
-                 "Steps that change members or can lose data were not simulated.");
+        lines_add(&lines, "note", "Steps that change members or can lose data were not simulated.");
+    section(explain, recovery_title(explain), lines);
     recovery_steps_close(&recovery_steps);
-    section(page, recovery_title(explain), &lines);
-    warn_if_reordering_hides_losses(explain, &lines);
-    section(page, "IF MESSAGES ARRIVED IN ORDER", &lines);
+    section(explain, "IF MESSAGES ARRIVED IN ORDER", reordering_warning_lines(explain));
 }
 
 static void raft_leaders(const struct explain *explain)
 {
-    const struct page *page = &explain->page;
-    struct lines lines = {0};
     episodes(explain);
-    idle_campaign_lines(explain, &lines);
-    section(page, "FAILED CAMPAIGNS WHILE THERE WAS A LEADER", &lines);
-    snapshot_lines(explain, &lines);
-    section(page, "SNAPSHOTS", &lines);
-    connection_lines(explain, &lines);
-    section(page, "CONNECTIONS", &lines);
+    section(explain, "FAILED CAMPAIGNS WHILE THERE WAS A LEADER", idle_campaign_lines(explain));
+    section(explain, "SNAPSHOTS", snapshot_lines(explain));
+    section(explain, "CONNECTIONS", connection_lines(explain));
     recovery_and_order(explain);
 }
 
@@ -264,22 +226,18 @@ static void worst_section(const struct explain *explain)
 {
     const struct page *page = &explain->page;
     struct partition_outage outage;
-    struct lines lines = {0};
     if (worst_partition_outage(explain, &outage)) {
-        add_partition_timeline_lines(explain, &outage, &lines);
-        section(page, "TIMELINE", &lines);
+        section(explain, "TIMELINE", partition_timeline_lines(explain, &outage));
     } else if (catch_up_is_worst(explain)) {
-        snapshot_lines(explain, &lines);
-        section(page, "SNAPSHOTS", &lines);
+        section(explain, "SNAPSHOTS", snapshot_lines(explain));
     } else if (page->episode_count == 1 && slow_replica(explain)) {
-        add_slow_replica_lines(explain, &lines);
-        section(page, "A SLOW REPLICA", &lines);
+        section(explain, "A SLOW REPLICA", slow_replica_lines(explain));
     } else if (!worst_wait(explain)) {
-        if (page->episode_count == 1)
-            idle_campaign_lines(explain, &lines);
+        struct lines lines =
+            page->episode_count == 1 ? idle_campaign_lines(explain) : (struct lines){0};
         if (!lines.count && is_told(explain, worst_outage_index(explain)))
             campaign_table(explain, worst_outage_index(explain));
-        section(page, "FAILED CAMPAIGNS WHILE THERE WAS A LEADER", &lines);
+        section(explain, "FAILED CAMPAIGNS WHILE THERE WAS A LEADER", lines);
     }
 }
 
@@ -292,22 +250,19 @@ static void open_end_section(const struct explain *explain)
                          harms_have(explain->run->account.harms, HARM_no_leader);
     if (last && page->episodes[last].outcome == OUTCOME_OPEN && !is_in_summary)
         ended_line(explain, last, &lines);
-    section(page, "NO LEADER AT THE END", &lines);
+    section(explain, "NO LEADER AT THE END", lines);
 }
 
 /* What is worst comes first, and what would have helped against it next. */
 static void all_of_it(const struct explain *explain, const struct advice *advice)
 {
-    struct lines lines = {0};
     head(explain, advice);
     if (explain->cluster->stream->blamed.node) {
-        doc_heading(explain->page.doc, "HOW THE RULE WAS BROKEN");
-        doc_print(explain->page.doc, "\n");
+        DOC_SECTION(explain->page.doc, "HOW THE RULE WAS BROKEN");
         page_blamed_answer(&explain->page);
     } else {
-        violation_lines(explain, &lines);
+        section(explain, "HOW THE RULE WAS BROKEN", violation_lines(explain));
     }
-    section(&explain->page, "HOW THE RULE WAS BROKEN", &lines);
     page_user_log(&explain->page);
     if (is_brief(explain)) {
         if (!explain->cluster->stream->judge.broken) {
@@ -346,25 +301,22 @@ void explain_add_page_json(struct explain explain, const struct advice *advice, 
 
 static void one_instant(struct explain *explain, struct watch *watch)
 {
-    struct lines lines = {0};
     const struct page *page = &explain->page;
     bool over = watch_go(watch, explain->options->at_ns);
     reload_outages_and_campaigns(explain);
     doc_print(page->doc, "%s, seed %" PRIu64 ", at %s", page->scenario->name,
               page->report->run->seed,
-              short_at(over ? explain->run->simulated_ns : explain->options->at_ns).text);
+              str_at(over ? explain->run->simulated_ns : explain->options->at_ns));
     if (over && explain->run->simulated_ns < explain->options->at_ns)
-        doc_print(page->doc, " (the run ended before %s)\n",
-                  short_at(explain->options->at_ns).text);
+        doc_print(page->doc, " (the run ended before %s)\n", str_at(explain->options->at_ns));
     else
         doc_print(page->doc, "%s\n", over ? " (the end of the run)" : "");
-    state_lines(explain, &lines);
+    struct lines lines = state_lines(explain);
     if (!over)
         watch_go(watch, NS_MAX);
     reload_outages_and_campaigns(explain);
     next_lines(explain, &lines);
-    lines_print(page, &lines);
-    lines_close(&lines);
+    lines_print(page, lines);
 }
 
 void explain_page(const struct report *report, struct watch *watch,

@@ -18,8 +18,9 @@ static bool reorders_long_delays(const struct scenario *scenario)
     return false;
 }
 
-void warn_if_reordering_hides_losses(const struct explain *explain, struct lines *lines)
+struct lines reordering_warning_lines(const struct explain *explain)
 {
+    struct lines lines = {0};
     /* Rerun the scenario with in-order links, and warn if the cluster then loses its leader more
      * than twice as often. */
     enum { EVENTS_TIMES = 4, EVENTS_MORE = 100000 };
@@ -30,15 +31,17 @@ void warn_if_reordering_hides_losses(const struct explain *explain, struct lines
     struct trial_variant fifo = {0};
     if (original->scenario->tcp || !reorders_long_delays(original->scenario) ||
         broke_safety_rule(&before))
-        return;
+        return lines;
     variant_add_override(&fifo, "network.order=fifo");
     trials_run(&trials, &fifo, 1);
     if (fifo.scores->decided && fifo.scores->losses > 2 * before.losses) {
-        text_add(lines_add(lines, "order"),
-                 "In this scenario, messages can overtake a delayed message. Over TCP they would "
-                 "queue behind it, and the cluster would lose its leader %s times instead of %s.",
-                 short_count(fifo.scores->losses).text, short_count(before.losses).text);
-        add_rerun_command_line(explain, &(struct trial_variant){0}, &fifo, lines);
+        lines_add(
+            &lines, "order",
+            str("In this scenario, messages can overtake a delayed message. Over TCP they would "
+                "queue behind it, and the cluster would lose its leader %s times instead of %s.",
+                str_count(fifo.scores->losses), str_count(before.losses)));
+        add_rerun_command_line(explain, &(struct trial_variant){0}, &fifo, &lines);
     }
     variant_close(&fifo);
+    return lines;
 }

@@ -8,7 +8,6 @@
 #include "sim/analysis/batch/batch.h"
 #include "sim/base/quantity.h"
 #include "sim/base/rng.h"
-#include "sim/scenario/file_edits.h"
 
 /* ---- variants ---- */
 
@@ -59,22 +58,17 @@ void variant_close(struct trial_variant *variant)
 void add_rerun_command_line(const struct explain *explain, const struct trial_variant *first,
                             const struct trial_variant *second, struct lines *lines)
 {
-    struct text *text = lines_add(lines, "");
-    lines->items[lines->count - 1].command = true;
-    text_add(text, "%s", report_command(explain->page.report, "run"));
-    text_add(text, " --seed %" PRIu64, explain->run->seed);
-    uint32_t count = (uint32_t)(first->count + second->count);
-    const char **sets = (const char **)allocate(count + 1U, sizeof *sets);
-    for (size_t i = 0; i < count; i++) {
-        sets[i] = i < first->count ? first->sets[i] : second->sets[i - first->count];
-        text_add(text, " --set ");
-        text_shell(text, sets[i]);
+    struct strs sets = {0};
+    struct strs words = STRS(report_command(explain->page.report, "run"),
+                             str("--seed %" PRIu64, explain->run->seed));
+    for (size_t i = 0; i < first->count + second->count; i++) {
+        const char *set = i < first->count ? first->sets[i] : second->sets[i - first->count];
+        strs_add(&sets, str("%s", set));
+        strs_add(&words, str("--set %s", str_shell(set)));
     }
-    const struct page *page = &explain->page;
-    if (page->doc && page->doc->format == DOC_JSON && !page->report->settings->count)
-        lines->items[lines->count - 1].edits =
-            settings_as_edits(page->scenario->file, &(struct settings){count, sets});
-    free((void *)sets);
+    struct labelled_line *line = lines_add(lines, "", strs_join(words, " "));
+    line->command = true;
+    line->sets = sets;
 }
 
 uint32_t timeline_count(const struct scenario *scenario)

@@ -156,9 +156,9 @@ void run_variants_against_baseline(struct trials *trials, struct trial_variant *
                                    size_t variant_count, const struct trial_variant *baseline,
                                    uint64_t budget);
 
-/* Adds a warning if the scenario is too optimistic because its messages can overtake each other.
+/* Returns a warning if the scenario is too optimistic because its messages can overtake each other.
  * Over TCP, a delayed message also holds up later heartbeats, so the cluster may lose its leader
  * far more often (order.c). */
-void warn_if_reordering_hides_losses(const struct explain *explain, struct lines *lines);
+struct lines reordering_warning_lines(const struct explain *explain);
 
 #endif

@@ -23,25 +23,26 @@ static struct text_table create_text_table(cJSON *tree, const char *name)
 }
 
 /* Appends a copy of the text, and returns its index in the table. */
-static uint32_t append_to_text_table(struct text_table *table, const struct text *text)
+static uint32_t append_to_text_table(struct text_table *table, const char *text)
 {
-    cJSON_AddItemToArray(table->list, cJSON_CreateString(text_of(text)));
+    cJSON_AddItemToArray(table->list, cJSON_CreateString(text));
     return table->count++;
 }
 
 /* ---- sentences ---- */
 
-/* Describes a disk event without its numbers, so that these frequent events share one text. Returns
- * false for other kinds of event. */
-static bool add_generic_sentence(const struct record *record, const char *node, struct text *text)
+/* Describes the event. The frequent disk events omit their numbers, to share one text. */
+static const char *event_sentence(const struct page_source *source, const struct record *record)
 {
+    const struct run *run = source->report->run;
+    const char *node = run->scenario->nodes[record->node].name;
     if (record->kind == RECORD_WRITE)
-        text_add(text, "%s writes to its disk", node);
-    else if (record->kind == RECORD_DURABLE)
-        text_add(text, "%s finishes a disk write", node);
-    else
-        return false;
-    return true;
+        return str("%s writes to its disk", node);
+    if (record->kind == RECORD_DURABLE)
+        return str("%s finishes a disk write", node);
+    if (record->kind == RECORD_USER_LOG)
+        return str("%s logs: %s", node, user_log_line(run->cluster, record->value)->text);
+    return describe_run_record(&(struct explained_run){source->report, source->watch}, record);
 }
 
 /* Hashes an event's index and value, so that events with different numbers get different sentences.
@@ -69,16 +70,9 @@ static uint32_t intern_event_sentence(const struct page_source *source, struct t
         map_put(&table->known, who, record->term ^ hash_of_index_and_value(record) << 20, 0);
     if (*known)
         return (uint32_t)*known;
-    struct text text = {0};
-    struct explained_run explained = {source->report, source->watch};
-    const char *node = source->report->run->scenario->nodes[record->node].name;
-    if (record->kind == RECORD_USER_LOG)
-        text_add(&text, "%s logs: %s", node,
-                 user_log_line(source->report->run->cluster, record->value)->text);
-    else if (!add_generic_sentence(record, node, &text))
-        describe_run_record(&explained, record, &text);
-    *known = append_to_text_table(table, &text);
-    text_close(&text);
+    struct str_scope scope = str_scope_begin();
+    *known = append_to_text_table(table, event_sentence(source, record));
+    str_scope_end(scope);
     return (uint32_t)*known;
 }
 
@@ -105,12 +99,8 @@ static uint32_t intern_event_label(struct text_table *table, const struct record
     if (!word)
         return 0;
     uint64_t *known = map_put(&table->known, record_info(record->kind)->detail, record->detail, 0);
-    if (!*known) {
-        struct text text = {0};
-        text_add(&text, "%s", word);
-        *known = append_to_text_table(table, &text);
-        text_close(&text);
-    }
+    if (!*known)
+        *known = append_to_text_table(table, word);
     return (uint32_t)*known;
 }
 

@@ -29,22 +29,12 @@ cJSON *microseconds_json(uint64_t ns)
     return ns >= NS_MAX ? cJSON_CreateNull() : cJSON_CreateNumber((double)ns_to_us_rounded_up(ns));
 }
 
-static void add_time_in_us(cJSON *object, const char *name, uint64_t ns)
+static cJSON *node_ids_json(const struct raft_set *set)
 {
-    cJSON_AddItemToObject(object, name, microseconds_json(ns));
-}
-
-static void move_text_into_json(cJSON *object, const char *name, struct text *text)
-{
-    cJSON_AddStringToObject(object, name, text_of(text));
-    text_close(text);
-}
-
-static void add_node_id_array(cJSON *object, const char *name, const struct raft_set *set)
-{
-    cJSON *list = cJSON_AddArrayToObject(object, name);
+    cJSON *list = cJSON_CreateArray();
     for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
-        cJSON_AddItemToArray(list, cJSON_CreateNumber(id));
+        ADD_ITEM(list, id);
+    return list;
 }
 
 /* ---- nodes ---- */
@@ -79,13 +69,9 @@ static cJSON *role_history_json(const struct page_source *source, uint32_t node)
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < lane->count; i++) {
         const struct look_change *change = &lane->items[i];
-        cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, microseconds_json(change->at_ns));
-        cJSON_AddItemToArray(item, cJSON_CreateNumber(change->look));
-        cJSON_AddItemToArray(item, cJSON_CreateNumber((double)change->term));
-        cJSON_AddItemToArray(item,
-                             cJSON_CreateNumber(campaign_number_for_role(source, node, change)));
-        cJSON_AddItemToArray(list, item);
+        ADD_ITEM(list, LIST(microseconds_json(change->at_ns), tree_of_count(change->look),
+                            cJSON_CreateNumber((double)change->term),
+                            TREE(campaign_number_for_role(source, node, change))));
     }
     return list;
 }
@@ -96,17 +82,15 @@ static void add_nodes_json(const struct page_source *source, cJSON *tree)
     for (uint32_t node = 1; node <= scenario_of(source)->node_count; node++) {
         const struct scenario *scenario = scenario_of(source);
         const struct node_plan *plan = &scenario->nodes[node];
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddStringToObject(item, "name", plan->name);
-        if (plan->zone)
-            cJSON_AddStringToObject(item, "zone", scenario->zones[plan->zone - 1].name);
-        cJSON_AddBoolToObject(item, "broker",
-                              scenario->elector && raft_set_has(&scenario->brokers, node));
-        cJSON_AddBoolToObject(item, "voter", members_vote(&scenario->members, node));
-        cJSON_AddBoolToObject(item, "timed", plan->backend.election_due != NULL);
-        cJSON_AddItemToObject(item, "lane", role_history_json(source, node));
-        cJSON_AddItemToObject(item, "leads", led_partition_counts_json(source->recording, node));
-        cJSON_AddItemToArray(nodes, item);
+        cJSON *item = OBJECT(
+            KEY("name", plan->name),
+            KEY_IF(plan->zone, "zone", scenario->zones[plan->zone - 1].name),
+            KEY("broker", (bool)(scenario->elector && raft_set_has(&scenario->brokers, node))),
+            KEY("voter", members_vote(&scenario->members, node)),
+            KEY("timed", (bool)(plan->backend.election_due != NULL)),
+            KEY("lane", role_history_json(source, node)),
+            KEY("leads", led_partition_counts_json(source->recording, node)));
+        ADD_ITEM(nodes, item);
     }
 }
 
@@ -118,20 +102,14 @@ static cJSON *fault_to_json(const struct page_source *source, const struct span 
     struct page page = {.report = source->report,
                         .scenario = scenario_of(source),
                         .name_width = PAGE_NAME_WIDTH_MAX};
-    struct text words = {0};
-    cJSON *item = cJSON_CreateObject();
-    text_add(&words, "%s", deed_text(&page, fault));
-    move_text_into_json(item, "words", &words);
-    add_time_in_us(item, "at", span->begin_ns);
-    add_time_in_us(item, "end", deed_is_lasting(fault) ? span->end_ns : span->begin_ns);
-    add_node_id_array(item, "nodes", &fault->hit);
     const struct item *entry = &page.scenario->items[fault->item];
-    if (entry->id && !entry->chaos && !entry->turns)
-        cJSON_AddStringToObject(item, "id", entry->id);
-    cJSON_AddStringToObject(item, "action", fault->action->name);
-    cJSON_AddBoolToObject(item, "harmless",
-                          action_does(fault->action, EFFECT(HEALS) | EFFECT(PROPOSES)));
-    return item;
+    return OBJECT(
+        KEY("words", deed_text(&page, fault)), KEY("at", microseconds_json(span->begin_ns)),
+        KEY("end", microseconds_json(deed_is_lasting(fault) ? span->end_ns : span->begin_ns)),
+        KEY("nodes", node_ids_json(&fault->hit)),
+        KEY_IF(entry->id && !entry->chaos && !entry->turns, "id", entry->id),
+        KEY("action", fault->action->name),
+        KEY("harmless", action_does(fault->action, EFFECT(HEALS) | EFFECT(PROPOSES))));
 }
 
 static void add_faults_json(const struct page_source *source, cJSON *tree)
@@ -150,30 +128,19 @@ static cJSON *campaign_to_json(const struct page_source *source, uint32_t campai
 {
     const struct campaign *campaigns;
     struct explained_run explained = explained_run_of(source);
-    struct text words = {0};
     measures_campaigns(source->report->run->measures, &campaigns);
     const struct campaign *campaign = &campaigns[campaign_index];
-    cJSON *item = cJSON_CreateObject();
-    cJSON_AddNumberToObject(item, "node", campaign->node);
-    add_time_in_us(item, "at", campaign->at_ns);
-    add_time_in_us(item, "heard", last_leader_contact_ns(&explained, campaign_index));
-    struct text silence = {0};
-    describe_delayed_heartbeat(&explained, campaign_index, &silence);
-    move_text_into_json(item, "silence", &silence);
-    tree_add_count(item, "term", campaign->term);
-    if (campaign->episode != UINT32_MAX)
-        cJSON_AddNumberToObject(item, "outage", campaign->episode);
-    cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
-    cJSON_AddStringToObject(item, "why", trigger_name(campaign->trigger));
-    add_node_id_array(item, "votes", &campaign->votes);
-    tree_add_count(item, "voters", campaign->voters);
-    tree_add_count(item, "needs", campaign->voters / 2 + 1);
-    cJSON_AddBoolToObject(item, "won", campaign->won);
-    cJSON_AddStringToObject(item, "failure",
-                            campaign->ended ? failure_name(campaign->failure) : "");
-    describe_campaign(&explained, campaign_index, &words);
-    move_text_into_json(item, "words", &words);
-    return item;
+    return OBJECT(
+        KEY("node", campaign->node), KEY("at", microseconds_json(campaign->at_ns)),
+        KEY("heard", microseconds_json(last_leader_contact_ns(&explained, campaign_index))),
+        KEY("silence", describe_delayed_heartbeat(&explained, campaign_index)),
+        KEY("term", campaign->term),
+        KEY_IF(campaign->episode != UINT32_MAX, "outage", campaign->episode),
+        KEY("prevote", campaign->prevote), KEY("why", trigger_name(campaign->trigger)),
+        KEY("votes", node_ids_json(&campaign->votes)), KEY("voters", campaign->voters),
+        KEY("needs", campaign->voters / 2 + 1), KEY("won", campaign->won),
+        KEY("failure", campaign->ended ? failure_name(campaign->failure) : ""),
+        KEY("words", describe_campaign(&explained, campaign_index)));
 }
 
 static void add_campaigns_json(const struct page_source *source, cJSON *tree)
@@ -181,22 +148,22 @@ static void add_campaigns_json(const struct page_source *source, cJSON *tree)
     const struct campaign *campaigns;
     uint32_t count = measures_campaigns(source->report->run->measures, &campaigns);
     cJSON *list = cJSON_AddArrayToObject(tree, "campaigns");
-    for (uint32_t i = 0; i < count; i++)
-        cJSON_AddItemToArray(list, campaign_to_json(source, i));
+    for (uint32_t i = 0; i < count; i++) {
+        struct str_scope scope = str_scope_begin();
+        ADD_ITEM(list, campaign_to_json(source, i));
+        str_scope_end(scope);
+    }
 }
 
 /* ---- outages ---- */
 
 void add_outage_phase(cJSON *phases, const char *words, uint64_t end_ns)
 {
-    cJSON *part = cJSON_CreateArray();
-    cJSON_AddItemToArray(part, cJSON_CreateString(words));
-    cJSON_AddItemToArray(part, microseconds_json(end_ns));
-    cJSON_AddItemToArray(phases, part);
+    ADD_ITEM(phases, LIST(TREE(words), microseconds_json(end_ns)));
 }
 
-/* Adds the array "parts" with the outage's phases. It stays empty unless a leader was elected. */
-static void add_failover_phases_json(cJSON *item, const struct episode *outage)
+/* Returns the outage's phases. The list is empty unless a leader was elected. */
+static cJSON *failover_phases_json(const struct episode *outage)
 {
     static const char *const words[PHASE_COUNT] = {
         [PHASE_NO_QUORUM] = "too few nodes for a majority",
@@ -205,10 +172,10 @@ static void add_failover_phases_json(cJSON *item, const struct episode *outage)
         [PHASE_VOTE] = "voting",
         [PHASE_COMMIT] = "first entry",
     };
-    cJSON *phases = cJSON_AddArrayToObject(item, "parts");
+    cJSON *phases = cJSON_CreateArray();
     uint64_t before_ns = outage->begin_ns;
     if (outage->outcome != OUTCOME_ELECTED)
-        return;
+        return phases;
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
         uint64_t end_ns = phase_begins_ns(outage, phase + 1);
         if (end_ns <= before_ns || end_ns > outage->end_ns)
@@ -216,6 +183,7 @@ static void add_failover_phases_json(cJSON *item, const struct episode *outage)
         add_outage_phase(phases, words[phase], end_ns);
         before_ns = end_ns;
     }
+    return phases;
 }
 
 /* Returns the JSON object with which the HTML page shows one outage. */
@@ -223,19 +191,14 @@ static cJSON *outage_to_json(const struct page_source *source, uint32_t outage_i
 {
     const struct episode *outages;
     struct explained_run explained = explained_run_of(source);
-    struct text cause = {0};
     measures_episodes(source->report->run->measures, &outages);
     const struct episode *outage = &outages[outage_index];
-    cJSON *item = cJSON_CreateObject();
-    cJSON_AddBoolToObject(item, "startup", outage_index == 0);
-    add_time_in_us(item, "at", outage->begin_ns);
-    add_time_in_us(item, "end", outage->end_ns);
-    describe_episode_cause(&explained, outage_index, &cause);
-    move_text_into_json(item, "cause", &cause);
-    cJSON_AddNumberToObject(item, "leader", outage->leader);
-    add_failover_phases_json(item, outage);
-    cJSON_AddItemToObject(item, "told", episode_paragraphs(&explained, outage_index));
-    return item;
+    return OBJECT(KEY("startup", (bool)(outage_index == 0)),
+                  KEY("at", microseconds_json(outage->begin_ns)),
+                  KEY("end", microseconds_json(outage->end_ns)),
+                  KEY("cause", describe_episode_cause(&explained, outage_index)),
+                  KEY("leader", outage->leader), KEY("parts", failover_phases_json(outage)),
+                  KEY("told", episode_paragraphs(&explained, outage_index)));
 }
 
 /* Adds the array "outages" with the Raft and partition outages. If there are topics, also adds the
@@ -245,8 +208,11 @@ static void add_outages_json(const struct page_source *source, cJSON *tree)
     const struct episode *outages;
     uint32_t count = measures_episodes(source->report->run->measures, &outages);
     cJSON *list = cJSON_AddArrayToObject(tree, "outages");
-    for (uint32_t i = 0; i < count; i++)
-        cJSON_AddItemToArray(list, outage_to_json(source, i));
+    for (uint32_t i = 0; i < count; i++) {
+        struct str_scope scope = str_scope_begin();
+        ADD_ITEM(list, outage_to_json(source, i));
+        str_scope_end(scope);
+    }
     add_partitions_json(source, tree, list);
 }
 
@@ -259,24 +225,10 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
     struct explained_run explained = explained_run_of(source);
     if (!run->cluster->stream->judge.broken)
         return;
-    cJSON *broken = cJSON_AddObjectToObject(tree, "broken");
-    add_time_in_us(broken, "at", run->cluster->stream->judge.at_ns);
-    cJSON_AddStringToObject(broken, "rule", run->cluster->stream->judge.rule);
-    cJSON_AddItemToObject(broken, "told", violation_paragraphs(&explained));
-}
-
-/* Adds the verdict's word, and its reason followed by the caveats. */
-static void add_verdict(const struct run *run, cJSON *tree)
-{
-    struct judgement judgement = run_judgement(run);
-    struct text caveats = {0};
-    text_add(&caveats, "%s", verdict_caveats_text(run));
-    if (caveats.count)
-        text_add(&judgement.reason, ". %s", text_of(&caveats));
-    cJSON_AddStringToObject(tree, "verdict", judgement_word_name(judgement.word));
-    cJSON_AddStringToObject(tree, "judged", text_of(&judgement.reason));
-    text_close(&caveats);
-    judgement_close(&judgement);
+    ADD_KEYS(tree,
+             KEY("broken", OBJECT(KEY("at", microseconds_json(run->cluster->stream->judge.at_ns)),
+                                  KEY("rule", run->cluster->stream->judge.rule),
+                                  KEY("told", violation_paragraphs(&explained)))));
 }
 
 /* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, summary, replay
@@ -284,41 +236,30 @@ static void add_verdict(const struct run *run, cJSON *tree)
 static void add_verdict_and_summary(const struct page_source *source, cJSON *tree)
 {
     const struct run *run = source->report->run;
-    struct text settings = {0}, summary = {0}, replay = {0};
+    const struct judgement judgement = run_judgement(run);
     struct explained_run explained = explained_run_of(source);
-    cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
-    text_add(&settings, "%s", settings_words(run->scenario));
-    text_add(&settings, ", seed %" PRIu64, run->seed);
-    move_text_into_json(tree, "settings", &settings);
-    add_verdict(run, tree);
+    ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
+             KEY("settings", str("%s, seed %" PRIu64, settings_words(run->scenario), run->seed)),
+             KEY("verdict", judgement_word_name(judgement.word)),
+             KEY("judged", JOIN(". ", judgement_reason(&judgement), verdict_caveats_text(run))));
     tree_add_harms(tree, run);
     notes_add_json(tree, run->scenario);
     action_notes_add_json(tree, run);
     add_node_behaviour_warning_json(tree, silent_node_find(run->silence, run->cluster));
-    cJSON_AddBoolToObject(tree, "passed", run_verdict_with_objectives(run) == VERDICT_PASS);
-    describe_run(&explained, &summary);
-    if (scenario_is_kraft(run->scenario))
-        cJSON_AddBoolToObject(tree, "kraft", true);
-    move_text_into_json(tree, "gist", &summary);
-    text_add(&replay, "%s", report_replay(source->report));
-    move_text_into_json(tree, "replay", &replay);
-    add_time_in_us(tree, "end", run->simulated_ns);
-    tree_add_count(tree, "count", source->recording->count);
-    tree_add_count(tree, "seen", source->recording->seen);
+    ADD_KEYS(tree, KEY("passed", (bool)(run_verdict_with_objectives(run) == VERDICT_PASS)),
+             KEY_IF(scenario_is_kraft(run->scenario), "kraft", (bool)true),
+             KEY("gist", describe_run(&explained)), KEY("replay", report_replay(source->report)),
+             KEY("end", microseconds_json(run->simulated_ns)),
+             KEY("count", source->recording->count), KEY("seen", source->recording->seen));
 }
 
 static void add_objectives_json(const struct run *run, cJSON *tree)
 {
     const struct objective_answers answers = run_objectives(run);
     cJSON *list = cJSON_AddArrayToObject(tree, "objectives");
-    for (uint32_t i = 0; i < answers.count; i++) {
-        struct text text = {0};
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddStringToObject(item, "what", objective_answer_word(&answers.items[i]));
-        text_add(&text, "%s", describe_objective_value(&answers.items[i]));
-        move_text_into_json(item, "text", &text);
-        cJSON_AddItemToArray(list, item);
-    }
+    for (uint32_t i = 0; i < answers.count; i++)
+        ADD_ITEM(list, OBJECT(KEY("what", objective_answer_word(&answers.items[i])),
+                              KEY("text", describe_objective_value(&answers.items[i]))));
 }
 
 cJSON *page_data_json(const struct page_source *source)

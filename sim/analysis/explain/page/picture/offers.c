@@ -57,19 +57,16 @@ static void add_what_if_action(const struct action *action, cJSON *offers)
         cJSON_Delete(example);
         return;
     }
-    cJSON *offer = cJSON_CreateObject();
-    cJSON_AddStringToObject(offer, "name", action->name);
-    cJSON_AddStringToObject(offer, "help", action->help);
-    cJSON_AddStringToObject(offer, "aim", target_key);
-    cJSON_AddBoolToObject(offer, "brokers", (action->traits & ACTION_ON_BROKERS) != 0);
-    cJSON_AddBoolToObject(offer, "voters", (action->inputs & VOTERS_INPUTS) != 0);
-    cJSON_AddBoolToObject(offer, "heals", action_does(action, EFFECT(HEALS)));
-    cJSON *ends = cJSON_AddArrayToObject(offer, "ends");
+    cJSON *ends = cJSON_CreateArray();
     for (size_t i = 0; i < action_count(); i++)
         if (action_repairs(action, action_at(i)))
-            cJSON_AddItemToArray(ends, cJSON_CreateString(action_at(i)->name));
-    cJSON_AddItemToObject(offer, "example", example);
-    cJSON_AddItemToArray(offers, offer);
+            ADD_ITEM(ends, action_at(i)->name);
+    ADD_ITEM(offers,
+             OBJECT(KEY("name", action->name), KEY("help", action->help), KEY("aim", target_key),
+                    KEY("brokers", (bool)((action->traits & ACTION_ON_BROKERS) != 0)),
+                    KEY("voters", (bool)((action->inputs & VOTERS_INPUTS) != 0)),
+                    KEY("heals", action_does(action, EFFECT(HEALS))), KEY("ends", ends),
+                    KEY("example", example)));
 }
 
 /* Returns a fault duration, in whole seconds, that lets every timeout expire and an election
@@ -84,43 +81,34 @@ static uint64_t fault_length_ns(const struct scenario *scenario)
     return (2 * longest_ns / NS_PER_S + 1) * NS_PER_S;
 }
 
-/* Adds the command for a what-if run. That run gets a new name, so that its page does not replace
- * this one. */
-static void add_what_if_command(const struct report *report, cJSON *tree)
+/* Returns a new name for a what-if run, so that its page does not replace this one. */
+static const char *what_if_name(const struct scenario *scenario)
 {
-    struct text name = {0}, command = {0};
-    text_file_name(&name, report->run->scenario->given_name);
-    text_add(&command, "%s", report_command(report, "plot"));
-    text_add(&command, " --seed %" PRIu64, report->run->seed);
-    const char *suffix = strstr(text_of(&name), SUFFIX);
-    if (suffix) { /* NAME-what-if is followed by NAME-what-if-2, and so on */
-        const char *number = suffix + strlen(SUFFIX);
-        text_add(&command, " --set name=%.*s" SUFFIX "-%lu", (int)(suffix - text_of(&name)),
-                 text_of(&name), *number == '-' ? strtoul(number + 1, NULL, 10) + 1 : 2);
-    } else {
-        text_add(&command, " --set name=%.40s" SUFFIX, text_of(&name));
-    }
-    cJSON_AddStringToObject(tree, "command", text_of(&command));
-    text_close(&name);
-    text_close(&command);
+    struct text file_name = {0};
+    text_file_name(&file_name, scenario->given_name);
+    const char *name = str_take(&file_name), *suffix = strstr(name, SUFFIX);
+    if (!suffix)
+        return str("%.40s" SUFFIX, name);
+    /* NAME-what-if is followed by NAME-what-if-2, and so on */
+    const char *number = suffix + strlen(SUFFIX);
+    return str("%.*s" SUFFIX "-%lu", (int)(suffix - name), name,
+               *number == '-' ? strtoul(number + 1, NULL, 10) + 1 : 2);
 }
 
-/* Adds "idle" if the last of the timeline's `count` actions, which a click may just have added,
- * changed nothing. It is "waiting" if it only lacked traffic, which a later click may bring. */
-static void add_idle_action(const struct cluster_state *cluster, uint32_t count, cJSON *what_if)
+/* Returns an object if the last of the timeline's `count` actions, which a click may just have
+ * added, changed nothing. It is "waiting" if it only lacked traffic, which a later click may bring.
+ */
+static cJSON *idle_action_json(const struct cluster_state *cluster, uint32_t count)
 {
     const struct deed *deed = fault_next(cluster, &(struct fault_query){.item = count}, NULL);
     if (deed && action_changed(cluster, deed) != CHANGED_NOTHING)
-        return;
+        return NULL;
     const struct no_effect_info *reason = deed ? no_effect_info(deed->no_effect) : NULL;
-    cJSON *idle = cJSON_AddObjectToObject(what_if, "idle");
-    cJSON_AddStringToObject(idle, "because",
-                            reason ? reason->words
-                                   : "its node was paused or down, or the run stopped first");
-    cJSON_AddBoolToObject(
-        idle, "waiting",
-        reason && action_is_lasting_fault(deed->action) &&
-            (reason->kind == BECAUSE_TRAFFIC || deed->no_effect == NO_EFFECT_NO_WRITER));
+    bool waiting = reason && action_is_lasting_fault(deed->action) &&
+                   (reason->kind == BECAUSE_TRAFFIC || deed->no_effect == NO_EFFECT_NO_WRITER);
+    return OBJECT(KEY("because", reason ? reason->words
+                                        : "its node was paused or down, or the run stopped first"),
+                  KEY("waiting", waiting));
 }
 
 void add_what_if_menu(const struct page_source *source, cJSON *tree)
@@ -134,17 +122,18 @@ void add_what_if_menu(const struct page_source *source, cJSON *tree)
     for (size_t i = 0; i < action_count(); i++)
         if (can_offer_as_what_if(scenario, action_at(i)))
             add_what_if_action(action_at(i), offers);
-    add_what_if_command(source->report, what_if);
-    cJSON_AddNumberToObject(what_if, "position", position);
-    if (position)
-        add_idle_action(source->report->run->cluster, position, what_if);
-    /* The page's times are already scaled, so a file must stop scaling before it takes one. */
-    if (*time_scale_note(scenario->description))
-        cJSON_AddItemToObject(what_if, "edits",
-                              settings_as_edits(scenario->file, &(struct settings){0}));
-    cJSON_AddBoolToObject(what_if, "until", runs_may_end_early(scenario));
-    cJSON_AddItemToObject(what_if, "lasts", microseconds_json(fault_length_ns(scenario)));
-    cJSON_AddItemToObject(
-        what_if, "duration",
-        microseconds_json(scenario->duration_given ? scenario->duration_ns : NS_MAX));
+    ADD_KEYS(
+        what_if,
+        KEY("command",
+            str("%s --seed %" PRIu64 " --set name=%s", report_command(source->report, "plot"),
+                source->report->run->seed, what_if_name(scenario))),
+        KEY("position", position),
+        KEY_IF(position, "idle", idle_action_json(source->report->run->cluster, position)),
+        /* The page's times are already scaled, so a file must stop scaling before it takes one. */
+        KEY_IF(*time_scale_note(scenario->description), "edits",
+               settings_as_edits(scenario->file, &(struct settings){0})),
+        KEY("until", runs_may_end_early(scenario)),
+        KEY("lasts", microseconds_json(fault_length_ns(scenario))),
+        KEY("duration",
+            microseconds_json(scenario->duration_given ? scenario->duration_ns : NS_MAX)));
 }

@@ -8,7 +8,6 @@
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/measure/service.h"
 #include "sim/show/ending.h"
-#include "sim/show/json/tree.h"
 
 enum { ROWS_MAX = 8, NAMES_MAX = 3 };
 
@@ -59,10 +58,10 @@ static uint64_t last_heartbeat_ns(const struct page_source *source,
     return NS_MAX;
 }
 
-/* Adds "session" as [broker, from, to] if the election had to wait for the lost leader's session to
- * expire. Returns false otherwise. */
-static bool add_session_expiry_span(const struct page_source *source,
-                                    const struct partition_episode *failover, cJSON *item)
+/* Returns [broker, from, to] if the election had to wait for the lost leader's session to expire,
+ * and NULL otherwise. */
+static cJSON *session_expiry_json(const struct page_source *source,
+                                  const struct partition_episode *failover)
 {
     static const uint32_t losses = 1u << PARTITION_LOST_CRASH | 1u << PARTITION_LOST_PAUSE |
                                    1u << PARTITION_LOST_ISOLATE | 1u << PARTITION_LOST_SESSION;
@@ -71,12 +70,9 @@ static bool add_session_expiry_span(const struct page_source *source,
     uint64_t from_ns =
         waits && failover->decided_ns < NS_MAX ? last_heartbeat_ns(source, failover) : NS_MAX;
     if (from_ns >= NS_MAX)
-        return false;
-    cJSON *session = cJSON_AddArrayToObject(item, "session");
-    cJSON_AddItemToArray(session, cJSON_CreateNumber(failover->lost));
-    cJSON_AddItemToArray(session, microseconds_json(from_ns));
-    cJSON_AddItemToArray(session, microseconds_json(failover->decided_ns));
-    return true;
+        return NULL;
+    return LIST(TREE(failover->lost), microseconds_json(from_ns),
+                microseconds_json(failover->decided_ns));
 }
 
 /* Adds the array "parts" with the phases of a completed partition failover; it may stay empty. Also
@@ -84,21 +80,17 @@ static bool add_session_expiry_span(const struct page_source *source,
 static void add_failover_phases_json(const struct page_source *source,
                                      const struct partition_episode *failover, cJSON *item)
 {
-    bool session = add_session_expiry_span(source, failover, item);
-    cJSON *phases = cJSON_AddArrayToObject(item, "parts");
-    struct text words = {0};
+    cJSON *session = session_expiry_json(source, failover), *phases = cJSON_CreateArray();
+    ADD_KEYS(item, KEY("session", session), KEY("parts", phases));
     if (failover->outcome != PARTITION_ELECTED || failover->decided_ns <= failover->begin_ns ||
         failover->elected_ns < failover->decided_ns || failover->end_ns < failover->elected_ns)
         return;
-    if (session)
-        text_add(&words, "until %s's session expires",
-                 source->report->run->scenario->nodes[failover->lost].name);
-    else
-        text_add(&words, "until a leader is chosen");
-    add_outage_phase(phases, text_of(&words), failover->decided_ns);
+    const char *words = session ? str("until %s's session expires",
+                                      source->report->run->scenario->nodes[failover->lost].name)
+                                : "until a leader is chosen";
+    add_outage_phase(phases, words, failover->decided_ns);
     add_outage_phase(phases, "to commit the change", failover->elected_ns);
     add_outage_phase(phases, "until the new leader takes over", failover->end_ns);
-    text_close(&words);
 }
 
 /* Attaches the outage's explanation, which exists only for the worst outages. */
@@ -116,19 +108,13 @@ static void attach_outage_explanation(const struct page_source *source,
         }
 }
 
-/* Adds the cause, such as "its leader's broker crashed". For several partitions, "its" becomes
+/* Returns the cause, such as "its leader's broker crashed". For several partitions, "its" becomes
  * "their". */
-static void append_leader_loss_cause(const struct run *run,
-                                     const struct partition_episode *failover, bool several,
-                                     struct text *text)
+static const char *leader_loss_cause_text(const struct run *run,
+                                          const struct partition_episode *failover, bool several)
 {
-    struct text cause = {0};
-    text_add(&cause, "%s", partition_loss_text(run->cluster, failover));
-    if (several && strncmp(text_of(&cause), "its ", 4) == 0)
-        text_add(text, ": their %s", text_of(&cause) + 4);
-    else
-        text_add(text, ": %s", text_of(&cause));
-    text_close(&cause);
+    const char *cause = partition_loss_text(run->cluster, failover);
+    return several && strncmp(cause, "its ", 4) == 0 ? str("their %s", cause + 4) : cause;
 }
 
 /* Returns a single JSON outage for a group of partitions that lost their leaders at the same
@@ -139,28 +125,23 @@ static cJSON *grouped_outage_json(const struct page_source *source,
 {
     const struct run *run = source->report->run;
     const struct partition_episode *longest = failovers;
-    struct text names = {0};
+    struct strs names = {0};
     for (uint32_t i = 0; i < count; i++) {
         if (i < NAMES_MAX)
-            text_add(&names, "%s%s", i ? ", " : "",
-                     partition_name(run->scenario, failovers[i].partition).text);
+            strs_add(&names, str("%s", partition_name(run->scenario, failovers[i].partition).text));
         if (failover_length_ns(run, &failovers[i]) > failover_length_ns(run, longest))
             longest = &failovers[i];
     }
-    if (count > NAMES_MAX)
-        text_add(&names, " and %u more", count - NAMES_MAX);
-    append_leader_loss_cause(run, failovers, count > 1, &names);
-    cJSON *item = cJSON_CreateObject();
-    cJSON_AddNumberToObject(item, "partitions", count);
-    cJSON_AddItemToObject(item, "at", microseconds_json(failovers->begin_ns));
-    cJSON_AddItemToObject(
-        item, "end",
-        microseconds_json(longest->outcome == PARTITION_OPEN ? NS_MAX : longest->end_ns));
-    cJSON_AddStringToObject(item, "cause", text_of(&names));
-    cJSON_AddNumberToObject(item, "leader", longest->leader);
+    const char *cause = str("%s%s: %s", strs_join(names, ", "),
+                            IF(count > NAMES_MAX, " and %u more", count - NAMES_MAX),
+                            leader_loss_cause_text(run, failovers, count > 1));
+    cJSON *item =
+        OBJECT(KEY("partitions", count), KEY("at", microseconds_json(failovers->begin_ns)),
+               KEY("end", microseconds_json(longest->outcome == PARTITION_OPEN ? NS_MAX
+                                                                               : longest->end_ns)),
+               KEY("cause", cause), KEY("leader", longest->leader));
     add_failover_phases_json(source, longest, item);
     attach_outage_explanation(source, failovers, explanations, item);
-    text_close(&names);
     return item;
 }
 
@@ -174,25 +155,17 @@ static void add_write_stalls_json(const struct page_source *source, const cJSON 
     uint32_t count = run_partition_outages(run, stalls);
     for (uint32_t i = 0; i < count; i++) {
         const struct partition_outage *stall = &stalls[i];
-        struct text cause = {0};
         if (stall->episode)
             continue;
-        text_add(&cause, "writes stalled on %s",
-                 partition_name(run->scenario, stall->partition).text);
-        if (stall->alike)
-            text_add(&cause, " and %u more", stall->alike);
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddBoolToObject(item, "stall", true);
-        cJSON_AddNumberToObject(item, "partitions", stall->alike + 1);
-        cJSON_AddItemToObject(item, "at", microseconds_json(stall->from_ns));
-        cJSON_AddItemToObject(item, "end", microseconds_json(stall->open ? NS_MAX : stall->to_ns));
-        cJSON_AddStringToObject(item, "cause", text_of(&cause));
-        cJSON_AddArrayToObject(item, "parts");
-        if (i < (uint32_t)cJSON_GetArraySize(explanations))
-            cJSON_AddItemToObject(item, "told",
-                                  cJSON_Duplicate(cJSON_GetArrayItem(explanations, (int)i), true));
-        cJSON_AddItemToArray(outages, item);
-        text_close(&cause);
+        const char *cause =
+            str("writes stalled on %s%s", partition_name(run->scenario, stall->partition).text,
+                IF(stall->alike, " and %u more", stall->alike));
+        cJSON *told = cJSON_GetArrayItem(explanations, (int)i);
+        ADD_ITEM(outages, OBJECT(KEY("stall", (bool)true), KEY("partitions", stall->alike + 1),
+                                 KEY("at", microseconds_json(stall->from_ns)),
+                                 KEY("end", microseconds_json(stall->open ? NS_MAX : stall->to_ns)),
+                                 KEY("cause", cause), KEY("parts", cJSON_CreateArray()),
+                                 KEY_IF(told, "told", cJSON_Duplicate(told, true))));
     }
 }
 
@@ -262,13 +235,10 @@ static cJSON *partition_state_json(const struct page_source *source,
                                    const struct partition_move *move)
 {
     const struct metadata_layout *layout = &source->report->run->scenario->layout;
-    cJSON *item = cJSON_CreateArray();
-    cJSON_AddItemToArray(item, microseconds_json(move->at_ns));
-    cJSON_AddItemToArray(item, cJSON_CreateNumber(move->node));
+    cJSON *item = LIST(microseconds_json(move->at_ns), TREE(move->node));
     for (uint32_t position = 0; position < layout->stride; position++)
         if (move->isr & metadata_at(position))
-            cJSON_AddItemToArray(
-                item, cJSON_CreateNumber(metadata_replica(layout, move->partition, position)));
+            ADD_ITEM(item, metadata_replica(layout, move->partition, position));
     return item;
 }
 
@@ -279,32 +249,26 @@ static cJSON *partition_history_json(const struct page_source *source, uint32_t 
     const struct run *run = source->report->run;
     const struct partition_episode *failovers;
     uint32_t count = measures_partitions(run->measures, &failovers);
-    cJSON *row = cJSON_CreateObject();
-    cJSON_AddStringToObject(row, "name", partition_name(run->scenario, partition).text);
-    cJSON *changes = cJSON_AddArrayToObject(row, "changes");
+    cJSON *changes = cJSON_CreateArray(), *without = cJSON_CreateArray();
     for (size_t i = 0; i < source->recording->move_count; i++) {
         const struct partition_move *move = &source->recording->moves[i];
         if (move->partition == partition && move->kind == RECORD_PARTITION_CHANGED)
             cJSON_AddItemToArray(changes, partition_state_json(source, move));
     }
-    if (longest_write_stall_ns(run, partition)) {
-        struct stall longest = partition_longest_wait(run->measures, partition);
-        cJSON *stall = cJSON_AddArrayToObject(row, "stall");
-        cJSON_AddItemToArray(stall, microseconds_json(longest.from_ns));
-        cJSON_AddItemToArray(stall, microseconds_json(longest.to_ns));
-    }
-    cJSON *without = cJSON_AddArrayToObject(row, "without");
     for (uint32_t i = 0; i < count; i++) {
         if (failovers[i].partition != partition || failovers[i].outcome == PARTITION_KEPT)
             continue;
-        cJSON *times = cJSON_CreateArray();
-        cJSON_AddItemToArray(times, microseconds_json(failovers[i].begin_ns));
-        cJSON_AddItemToArray(times, microseconds_json(failovers[i].outcome == PARTITION_OPEN
-                                                          ? NS_MAX
-                                                          : failovers[i].end_ns));
-        cJSON_AddItemToArray(without, times);
+        uint64_t end_ns = failovers[i].outcome == PARTITION_OPEN ? NS_MAX : failovers[i].end_ns;
+        ADD_ITEM(without,
+                 LIST(microseconds_json(failovers[i].begin_ns), microseconds_json(end_ns)));
     }
-    return row;
+    struct stall longest = partition_longest_wait(run->measures, partition);
+    const struct short_text name = partition_name(run->scenario, partition);
+    return OBJECT(
+        KEY("name", name.text), KEY("changes", changes),
+        KEY_IF(longest_write_stall_ns(run, partition), "stall",
+               LIST(microseconds_json(longest.from_ns), microseconds_json(longest.to_ns))),
+        KEY("without", without));
 }
 
 void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *outages)
@@ -314,12 +278,11 @@ void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *o
     if (!count)
         return;
     add_partition_outages(source, outages);
-    cJSON *partitions = cJSON_AddObjectToObject(tree, "partitions");
-    tree_add_count(partitions, "count", data_partition_count(source->report->run->scenario));
-    cJSON_AddBoolToObject(partitions, "controller",
-                          source->report->run->scenario->elector->controller);
-    cJSON_AddItemToObject(partitions, "told", partition_paragraphs(&explained));
-    cJSON *rows = cJSON_AddArrayToObject(partitions, "rows");
+    cJSON *rows = cJSON_CreateArray();
+    ADD_KEYS(tree, KEY("partitions",
+                       OBJECT(KEY("count", data_partition_count(source->report->run->scenario)),
+                              KEY("controller", source->report->run->scenario->elector->controller),
+                              KEY("told", partition_paragraphs(&explained)), KEY("rows", rows))));
     bool *chosen = choose_partition_rows(source);
     for (uint32_t i = 0; i < count; i++)
         if (chosen[i])
@@ -331,10 +294,7 @@ void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *o
 
 static void append_led_partition_count(cJSON *list, uint64_t at_ns, uint32_t count)
 {
-    cJSON *item = cJSON_CreateArray();
-    cJSON_AddItemToArray(item, microseconds_json(at_ns));
-    cJSON_AddItemToArray(item, cJSON_CreateNumber(count));
-    cJSON_AddItemToArray(list, item);
+    ADD_ITEM(list, LIST(microseconds_json(at_ns), TREE(count)));
 }
 
 cJSON *led_partition_counts_json(const struct recording *recording, uint32_t node)

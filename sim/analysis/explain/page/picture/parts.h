@@ -4,6 +4,7 @@
 #define SIM_ANALYSIS_EXPLAIN_PAGE_PICTURE_PARTS_H
 
 #include "sim/analysis/explain/explain.h"
+#include "sim/base/object.h"
 #include "sim/observe/timeline/recording.h"
 #include "sim/show/browser/picture.h"
 

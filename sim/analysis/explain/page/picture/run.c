@@ -47,7 +47,6 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     struct picture_observers observers = {strip_new(), &recording, NULL};
     struct run_options options = {.subscribe = attach_page_observers, .context = &observers};
     struct record evidence[EVIDENCE_MAX];
-    struct text path = {0};
     struct report report = {.run = run,
                             .strip = observers.strip,
                             .program = picture->program,
@@ -60,10 +59,11 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
                      find_violation_evidence(&(struct explained_run){&report, watch}, evidence));
     text_file_name(name, picture->name);
     text_add(name, "-seed%" PRIu64 ".html", picture->seed);
-    text_add(&path, "%s/%s", picture->folder, text_of(name));
+    struct str_scope scope = str_scope_begin();
+    const char *path = str("%s/%s", picture->folder, text_of(name));
     bool ok = write_html_page(&(struct page_source){&report, watch, &recording}, observers.states,
-                              text_of(&path), error);
-    text_close(&path);
+                              path, error);
+    str_scope_end(scope);
     states_free(observers.states);
     recording_close(&recording);
     strip_free(observers.strip);

@@ -123,12 +123,10 @@ static void store_cut_links_if_changed(struct states *states, const struct clust
     if (memcmp(&cut, &states->cut[from], sizeof cut) == 0)
         return;
     states->cut[from] = cut;
-    cJSON *item = cJSON_CreateArray();
-    cJSON_AddItemToArray(item, microseconds_json(cluster->now_ns));
-    cJSON_AddItemToArray(item, cJSON_CreateNumber(from));
+    cJSON *item = LIST(microseconds_json(cluster->now_ns), TREE(from));
     for (uint32_t to = raft_set_next(&cut, 0); to; to = raft_set_next(&cut, to))
-        cJSON_AddItemToArray(item, cJSON_CreateNumber(to));
-    cJSON_AddItemToArray(states->cuts, item);
+        ADD_ITEM(item, to);
+    ADD_ITEM(states->cuts, item);
 }
 
 /* Appends [at, text] if the description of the unhealthy partitions has changed. */
@@ -136,20 +134,16 @@ static void store_partition_health_if_changed(struct states *states,
                                               const struct cluster_state *cluster)
 {
     struct troubled troubled = find_unhealthy_partitions(cluster);
-    struct text words = {0};
-    unhealthy_partitions_text(cluster, &troubled, &words);
-    for (uint32_t i = 0; i < troubled.named; i++) {
-        text_add(&words, "\n");
-        partition_state_text(cluster, troubled.partitions[i], &words);
-    }
-    if (strcmp(text_of(&words), text_of(&states->troubled)) != 0) {
-        cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, microseconds_json(cluster->now_ns));
-        cJSON_AddItemToArray(item, cJSON_CreateString(text_of(&words)));
-        cJSON_AddItemToArray(states->partitions, item);
-    }
-    text_close(&states->troubled);
-    states->troubled = words;
+    struct str_scope scope = str_scope_begin();
+    struct strs lines = STRS(unhealthy_partitions_text(cluster, &troubled));
+    for (uint32_t i = 0; i < troubled.named; i++)
+        strs_add(&lines, partition_state_text(cluster, troubled.partitions[i]));
+    const char *words = strs_join(lines, "\n");
+    if (strcmp(words, text_of(&states->troubled)) != 0)
+        ADD_ITEM(states->partitions, LIST(microseconds_json(cluster->now_ns), TREE(words)));
+    text_clear(&states->troubled);
+    text_add(&states->troubled, "%s", words);
+    str_scope_end(scope);
 }
 
 /* ---- lifecycle ---- */
