@@ -10,5 +10,7 @@
 #define HAS_COMMAND_LINE 1
 #define TERMINAL_HINT(text) text
 #endif
+/* For a hint that the playground words differently. Unlike TERMINAL_HINT, it takes any strings. */
+#define TERMINAL_HINT_OR(text, in_browser) (HAS_COMMAND_LINE ? (text) : (in_browser))
 
 #endif

@@ -104,11 +104,10 @@ static bool is_action_key(const char *key)
 static const char *setting_hint(const struct reader *reader, const char *key)
 {
     const cJSON *raft = json_member(json_member(reader->json->root, "cluster"), "raft");
-    const char *advice =
-        HAS_COMMAND_LINE
-            ? str("%suse --set %s=VALUE, or put it in the cluster.raft.settings file",
-                  json_member(raft, "preset") ? "" : "choose that system's preset and ", key)
-            : "use the matching key of cluster.raft, elector or topics";
+    const char *advice = TERMINAL_HINT_OR(
+        str("%suse --set %s=VALUE, or put it in the cluster.raft.settings file",
+            json_member(raft, "preset") ? "" : "choose that system's preset and ", key),
+        "use the matching key of cluster.raft, elector or topics");
     return str("; this is a real system's setting, so %s", advice);
 }
 

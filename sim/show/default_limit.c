@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/quantity.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/run/account.h"
@@ -49,9 +50,9 @@ void default_limits_print(struct default_limits limits, struct doc *doc)
     struct short_text suggested = duration_write(max_u64(
         round_down(limits.least_ns, 1), round_up((uint64_t)ceil(longest_ms * NS_PER_MS), 1)));
     const char *metric = limits.lacks_waits ? "failover_ms" : "client.wait_ms";
-    const char *objective = str(doc->format != DOC_JSON ? "--objective '%s<=%s'"
-                                                        : "\"objectives\": {\"%s\": \"<= %s\"}",
-                                metric, suggested.text);
+    const char *objective =
+        str(TERMINAL_HINT_OR("--objective '%s<=%s'", "\"objectives\": {\"%s\": \"<= %s\"}"), metric,
+            suggested.text);
     DOC_SAY(doc, str("Limit: %s%s per failover; set yours with%s", str_span(limits.least_ns),
                      IF(limits.most_ns > limits.least_ns, " to %s", str_span(limits.most_ns)),
                      IF(!limits.more_flags, " %s.", objective)));

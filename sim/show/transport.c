@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/quantity.h"
 
 static const struct link_class *link_class_of(const struct scenario *scenario, uint32_t from,
@@ -152,7 +153,7 @@ const char *transport_warning(const struct scenario *scenario, const char *flag)
 {
     if (scenario->needs_tcp || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
         return "";
-    const char *how = flag ? str("use %s", flag) : "set";
+    const char *how = *flag ? str("use %s", flag) : "set";
     const char *fault = scenario->transport_given ? NULL : find_fault_that_differs_on_tcp(scenario);
     return SENTENCES(IF(fault,
                         "Real clusters behave differently under %s. For realistic results, %s "
@@ -166,8 +167,8 @@ const char *transport_warning(const struct scenario *scenario, const char *flag)
 void print_transport_warning(const struct scenario *scenario, const char *label, size_t column,
                              struct doc *doc)
 {
-    DOC_SAY(doc, transport_warning(scenario, doc->format == DOC_JSON ? NULL : "--set"),
-            .label = label, .indent = column);
+    DOC_SAY(doc, transport_warning(scenario, TERMINAL_HINT("--set")), .label = label,
+            .indent = column);
 }
 
 const char *early_stop_warning(const struct scenario *scenario)

@@ -14,7 +14,7 @@ uint64_t least_bandwidth(const struct scenario *scenario);
 /* For a scenario that models a real system, returns a warning in two cases. (1) The scenario
  * chooses no transport, but has a fault that affects TCP differently from connectionless messages.
  * (2) Some versions of the system reconnect more slowly than simulated. `flag` is the command's
- * flag for changing a setting, such as "--set", or NULL to name only the key. */
+ * flag for changing a setting, such as "--set", or "" to name only the key. */
 const char *transport_warning(const struct scenario *scenario, const char *flag);
 /* Prints that warning as a paragraph. */
 void print_transport_warning(const struct scenario *scenario, const char *label, size_t column,

@@ -1,4 +1,5 @@
 /* Lists the scenario's actions as they happened, with the nodes that each one hit. */
+#include "sim/base/hint.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/show/terminal/page.h"
 
@@ -63,5 +64,5 @@ void page_actions(const struct page *page)
     if (shown < cluster->deed_count)
         doc_print(page->doc, "%*s.. %s more%s\n", WORDS_COLUMN, "",
                   str_count(cluster->deed_count - shown),
-                  page->doc->format == DOC_TEXT ? "; --format json lists all" : "");
+                  TERMINAL_HINT("; --format json lists all"));
 }

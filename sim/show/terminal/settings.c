@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/backends/ability.h"
+#include "sim/base/hint.h"
 #include "sim/base/quantity.h"
 #include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
@@ -248,8 +249,7 @@ void page_settings(const struct page *page)
     struct strs paragraphs =
         STRS(IF(*scenario->description, "Scenario: %s", scenario->description),
              page->report->brief ? settings_caveat(scenario) : settings_words(scenario),
-             system_start_warning(scenario),
-             transport_warning(scenario, page->doc->format == DOC_JSON ? NULL : "--set"));
+             system_start_warning(scenario), transport_warning(scenario, TERMINAL_HINT("--set")));
     if (page->doc->format == DOC_JSON)
         DOC_SECTION(page->doc, "SETTINGS");
     for (size_t i = 0; i < paragraphs.count; i++)
