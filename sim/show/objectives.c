@@ -51,9 +51,13 @@ const char *describe_objective_value(const struct objective_answer *answer)
 
 const char *objective_reason_text(const struct objective_answer *answer)
 {
-    return str("%s%s %s; the objective is %s%s", answer->objective->text,
+    /* The results below the verdict lead with the medians of these two. */
+    bool is_worst = answer->value.known && answer->samples > 1 && !answer->sample_unit &&
+                    metric_list_contains("failover_ms convergence_ms", answer->objective->text);
+    return str("%s%s %s%s; the objective is %s%s", answer->objective->text,
                answer->value.known ? " was" : ":", objective_value_text(answer),
-               answer->limit->text, objective_notes_text(answer));
+               IF(is_worst, " in the worst run"), answer->limit->text,
+               objective_notes_text(answer));
 }
 
 const struct objective_answer *deciding_objective(const struct objective_answers *answers)

@@ -156,6 +156,27 @@ static bool has_unexplained_failed_terms(const struct results *results)
            results->failed_terms.total > retried * TERMS_PER_RETRIED_ELECTION;
 }
 
+static uint64_t failover_count(const struct leader_results *leaders)
+{
+    uint64_t count = 0;
+    for (uint32_t i = 0; i < leaders->cause_count; i++)
+        count += leaders->failover[i].times.count;
+    return count;
+}
+
+/* The other lines count outages. Unless each run has one outage, of the same cause, their
+ * percentiles are not those that objectives judge; this line then gives those. */
+static const char *per_run_line(const struct results *results, enum result_kind kind)
+{
+    const struct result_cause *cause = results_main_failover(results);
+    const struct result_times times = results_per_run(results, kind);
+    if (!cause || times.count < 2)
+        return "";
+    uint64_t outages = failover_count(&results->raft) + failover_count(&results->partitions);
+    return IF(outages != cause->times.count || outages != results->run_failover.count,
+              "each run's longest: p50 %s, %s", time_text(times.p50), p99_and_longest(&times));
+}
+
 /* Returns the Raft leader's convergence times, first-term wins and failures. */
 static const char *raft_convergence_line(const struct results *results)
 {
@@ -167,6 +188,8 @@ static const char *raft_convergence_line(const struct results *results)
         times = "unknown (the cold start of real servers is not timed)";
     else if (results->only_cold_starts)
         prefix = cause_prefix(prefix, "cold start");
+    else if (!*prefix && *per_run_line(results, RESULT_CONVERGENCE))
+        prefix = "all elections: ";
     const char *wins =
         IF(raft->elections.total, "%s%s", first_term_wins(results, results->first_terms),
            IF(has_unexplained_failed_terms(results), " that had a quorum"));
@@ -178,18 +201,19 @@ static const char *raft_convergence_line(const struct results *results)
 static struct strs convergence_lines(const struct results *results)
 {
     const struct leader_results *partitions = &results->partitions;
+    const char *of_runs = per_run_line(results, RESULT_CONVERGENCE);
     const char *of_partitions =
         IF(has_convergence_data(partitions), "%s%s", leader_prefix(results, partitions),
            JOIN("; ", convergence_times(partitions), unconverged_count(partitions)));
     const char *median = IF(results->runs > 1, "p50 "), *of_raft = raft_convergence_line(results);
     if (!results->cold_starts.count)
-        return STRS(of_partitions, of_raft);
+        return STRS(of_runs, of_partitions, of_raft);
     const char *wait =
         IF(results->cold_waits.count, "; %s waited %s%s", results->topics ? "producers" : "clients",
            median, time_text(results->cold_waits.p50));
     if (results->only_cold_starts)
-        return STRS(of_partitions, str("%s%s", of_raft, wait));
-    return STRS(of_partitions, of_raft,
+        return STRS(of_runs, of_partitions, str("%s%s", of_raft, wait));
+    return STRS(of_runs, of_partitions, of_raft,
                 str("cold start: %s%s; %s%s", median, time_text(results->cold_starts.p50),
                     first_term_wins(results, results->cold_first_terms), wait));
 }
@@ -292,7 +316,8 @@ static const char *why_no_failover(const struct results *results)
 static struct strs failover_lines(const struct results *results)
 {
     const struct leader_results *first = results->topics ? &results->partitions : &results->raft;
-    struct strs lines = STRS(IF(!first->cause_count, "%snone (%s)", leader_prefix(results, first),
+    struct strs lines = STRS(per_run_line(results, RESULT_FAILOVER),
+                             IF(!first->cause_count, "%snone (%s)", leader_prefix(results, first),
                                 why_no_failover(results)));
     add_cause_lines(results, first, results->topics ? 1 : 2, &lines);
     double leaderless = results->topics ? 0 : results->leaderless_share.number;
@@ -395,6 +420,17 @@ const struct result_times *results_convergence_of(const struct results *results,
     return cause ? &cause->convergence : &results_leaders_of(results, NULL)->convergence;
 }
 
+struct result_times results_per_run(const struct results *results, enum result_kind kind)
+{
+    must(kind != RESULT_CHURN);
+    const struct result_cause *cause = results_main_failover(results);
+    if (kind == RESULT_FAILOVER)
+        return cause ? results->run_failover : (struct result_times){0};
+    const struct result_times *runs = &results->run_convergence;
+    bool any_converged = cause && (cause->convergence.count || runs->count > runs->unended);
+    return any_converged ? *runs : *results_convergence_of(results, cause);
+}
+
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs)
 {
     /* Most runs have exactly the minimum count, so the interval is computed for the excess over
@@ -412,15 +448,15 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
 struct short_text results_main_value(const struct results *results, enum result_kind kind)
 {
     const struct result_cause *cause = results_main_failover(results);
-    const struct result_times *converged = results_convergence_of(results, cause);
+    const struct result_times converged = results_per_run(results, RESULT_CONVERGENCE);
     if (!results->runs)
         return (struct short_text){"-"};
     if (kind == RESULT_CONVERGENCE)
-        return converged->count                                  ? result_time_text(converged->p50)
+        return converged.count                                   ? result_time_text(converged.p50)
                : results_leaders_of(results, cause)->unconverged ? (struct short_text){"never"}
                                                                  : (struct short_text){"none"};
     if (kind == RESULT_FAILOVER)
-        return cause ? result_time_text(cause->times.p50) : (struct short_text){"none"};
+        return cause ? result_time_text(results->run_failover.p50) : (struct short_text){"none"};
     struct short_text value;
     snprintf(value.text, sizeof value.text, "%s",
              results->topics
@@ -429,25 +465,34 @@ struct short_text results_main_value(const struct results *results, enum result_
     return value;
 }
 
+static const char *per_run_caption(const char *metric, const struct result_times *times)
+{
+    if (times->count == 1)
+        return str("%s, the longest in 1 run", metric);
+    return str("p50 of %s, the longest in each of %s runs; %s", metric, str_count(times->count),
+               p99_and_longest(times));
+}
+
 static const char *convergence_caption(const struct results *results)
 {
     const struct result_cause *cause = results_main_failover(results);
     const struct leader_results *leaders = results_leaders_of(results, cause),
                                 *raft = &results->raft;
-    const struct result_times *times = results_convergence_of(results, cause);
-    const char *which = leaders == raft && results->only_cold_starts
-                            ? " (cold start)"
-                            : IF(cause && leaders->cause_count > 1, " (%s)", cause->words.text);
-    const char *elections =
-        times->count > 1 ? str("p50 of %s elections%s; longest %s", str_count(times->count), which,
-                               time_text(times->longest))
-        : times->count   ? str("1 election%s", which)
-                         : IF(!leaders->unconverged, "the leader resumed without an election");
-    const char *wins =
-        IF(raft->elections.total, "%s%s", leaders == raft ? "" : leader_prefix(results, raft),
-           first_term_wins(results, results->first_terms));
-    return str("%s%s", leader_prefix(results, leaders),
-               JOIN("; ", elections, unconverged_count(leaders), wins));
+    const struct result_times times = results_per_run(results, RESULT_CONVERGENCE);
+    const char *whose = leader_prefix(results, leaders);
+    const char *elections = IF(!leaders->unconverged, "the leader resumed without an election");
+    if (times.count && cause) {
+        whose = "";
+        elections = per_run_caption("convergence_ms", &times);
+    } else if (times.count) {
+        elections = str("%s%s (cold start)%s", IF(times.count > 1, "p50 of "),
+                        str_counted(times.count, "election"),
+                        IF(times.count > 1, "; longest %s", time_text(times.longest)));
+    }
+    const char *wins = IF(raft->elections.total, "%s%s",
+                          leaders == raft && *whose ? "" : leader_prefix(results, raft),
+                          first_term_wins(results, results->first_terms));
+    return str("%s%s", whose, JOIN("; ", elections, unconverged_count(leaders), wins));
 }
 
 static const char *churn_caption(const struct results *results)
@@ -462,10 +507,9 @@ static const char *failover_caption(const struct results *results)
     const struct result_cause *cause = results_main_failover(results);
     if (!cause)
         return why_no_failover(results);
-    bool several = cause->times.count > 1;
-    return str("%s%s%s (%s)%s", leader_prefix(results, results_leaders_of(results, cause)),
-               IF(several, "p50 of "), str_counted(cause->times.count, "failover"),
-               cause->words.text, IF(several, "; %s", p99_and_longest(&cause->times)));
+    const char *whose = leader_prefix(results, results_leaders_of(results, cause));
+    return str("%s; main cause: %s%s", per_run_caption("failover_ms", &results->run_failover),
+               cause->words.text, IF(*whose, " (%.*s)", (int)strcspn(whose, ":"), whose));
 }
 
 const char *results_wait_name(const struct results *results)
@@ -496,14 +540,6 @@ static struct box longest_of(uint64_t count, struct result_time time, const char
 {
     return (struct box){time_text(time),
                         str("%s%s", caption, IF(count > 1, "; longest of %s", str_count(count)))};
-}
-
-static uint64_t failover_count(const struct leader_results *leaders)
-{
-    uint64_t count = 0;
-    for (uint32_t i = 0; i < leaders->cause_count; i++)
-        count += leaders->failover[i].times.count;
-    return count;
 }
 
 /* A median would hide the one outage of a run that never ended, so its box has the longest time. */

@@ -80,6 +80,9 @@ struct results {
      * leader's first commit. */
     bool followers_unseen;
     struct leader_results raft, partitions;
+    /* Each run's failover_ms and convergence_ms: its longest, of any leader and cause. A run that
+     * replaced no leader is left out of `run_convergence`. */
+    struct result_times run_failover, run_convergence;
     /* Cold starts are kept apart from failovers, because their times differ greatly.
      * raft.convergence covers only elections after a lost leader. If there were no such elections,
      * raft.convergence is a copy of `cold_starts`. */
@@ -120,6 +123,9 @@ const struct leader_results *results_leaders_of(const struct results *results,
 /* Returns the convergence times to show beside that cause; for NULL, the cold start's. */
 const struct result_times *results_convergence_of(const struct results *results,
                                                   const struct result_cause *cause);
+/* Returns the times that cards and tables show for convergence or failover: one per run, as
+ * objectives judge them. If no leader was lost, convergence is that of the cold start. */
+struct result_times results_per_run(const struct results *results, enum result_kind kind);
 /* Returns the 95 % interval of a count's mean per run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs);
 
@@ -131,8 +137,8 @@ void results_print(const struct results *results, struct doc *doc);
  * its heading. */
 const char *results_text(const struct results *results, enum result_kind kind);
 /* These give the two parts of a summary box in the HTML report: the main value, such as "1.13 s"
- * or "2.1 terms", and the caption below it, such as "p50 of 1,000 failovers (crash); p99 2.4 s,
- * longest 3.1 s". */
+ * or "2.1 terms", and the caption below it, such as "p50 of failover_ms, the longest in each of
+ * 1,000 runs; p99 2.4 s, longest 3.1 s". */
 struct short_text results_main_value(const struct results *results, enum result_kind kind);
 const char *results_caption(const struct results *results, enum result_kind kind);
 /* Adds the list "results", with {what, value, caption, text} for the box of each result. */

@@ -97,7 +97,20 @@ struct table_row *table_add(struct results_table *table, const struct results *r
         row->cause = failover->name;
         set_p50_and_p99(row->figures[QUANTITY_FAILOVER], &failover->times);
     }
+    const struct result_times convergence = results_per_run(results, RESULT_CONVERGENCE),
+                              failovers = results_per_run(results, RESULT_FAILOVER);
+    set_p50_and_p99(row->convergence_ms, &convergence);
+    set_p50_and_p99(row->failover_ms, &failovers);
     return row;
+}
+
+const struct table_statistic *table_shown_figures(const struct table_row *row,
+                                                  enum quantity quantity)
+{
+    if (quantity == QUANTITY_FAILOVER)
+        return row->failover_ms;
+    return quantity == QUANTITY_CONVERGENCE && row->cause ? row->convergence_ms
+                                                          : row->figures[quantity];
 }
 
 struct text *table_begin_detail(struct table_row *row)
@@ -197,8 +210,9 @@ static struct layout compute_layout(const struct results_table *table, size_t fi
     struct layout layout = {0};
     for (const struct table_row *row = table->rows + first; row < table->rows + end; row++) {
         for (size_t i = 0; i < countof(shown); i++)
-            layout.statistics[i] |= row->figures[shown[i].quantity][shown[i].statistic].known &&
-                                    !(shown[i].optional && doc_is_narrow(doc));
+            layout.statistics[i] |=
+                table_shown_figures(row, shown[i].quantity)[shown[i].statistic].known &&
+                !(shown[i].optional && doc_is_narrow(doc));
         layout.failed |= row->failed_share.number > 0;
         layout.change |= row->change.count && doc->format != DOC_TEXT;
         layout.details |= (row->details.count || row->unconverged) && doc->format != DOC_TEXT;
@@ -245,8 +259,9 @@ static void add_row(struct grid *grid, const struct results_table *table,
     if (layout->change)
         GRID_CELL(grid, text_of(&row->change));
     for (const struct shown *one = shown; one < shown + countof(shown); one++)
-        grid_add_cell(grid, table_statistic_cell(row->figures[one->quantity][one->statistic],
-                                                 one->quantity != QUANTITY_CHURN, doc));
+        grid_add_cell(grid,
+                      table_statistic_cell(table_shown_figures(row, one->quantity)[one->statistic],
+                                           one->quantity != QUANTITY_CHURN, doc));
     GRID_CELL(grid, str("%s", result_share_text(row->failed_share).text));
     GRID_CELL(grid, JOIN("; ", text_of(&row->details),
                          IF(row->unconverged, "%s did not converge",
@@ -286,7 +301,7 @@ static struct marks find_what_legend_must_explain(const struct results_table *ta
         const struct table_row *row = &table->rows[at];
         marks.of_partitions += row->of_partitions;
         for (size_t i = 0; i < countof(shown); i++) {
-            const struct table_statistic *both = row->figures[shown[i].quantity];
+            const struct table_statistic *both = table_shown_figures(row, shown[i].quantity);
             struct table_statistic one = both[shown[i].statistic];
             bool has_interval = one.known && one.bounds.known && !doc_is_narrow(doc);
             if (!layout.statistics[i])
@@ -311,11 +326,12 @@ void table_legend(const struct results_table *table, struct doc *doc)
                             ? "terms per run (with topics, partition leader changes)"
                             : "terms per run";
     const char *legend = SENTENCES(
-        IF(failover[STATISTIC_TYPICAL] || convergence || wait, "Times are medians%s.",
+        IF(failover[STATISTIC_TYPICAL] || convergence || wait,
+           "Times are medians of each run's longest%s.",
            IF(failover[STATISTIC_TAIL], ", except for the failover p99")),
         IF(convergence && doc->format != DOC_TEXT, "Convergence includes leadership transfers, but "
                                                    "not outages that ended without an election."),
-        IF(marks.lacks_tail, "A row with fewer than %d failovers has no p99.", RESULT_P99_SAMPLES),
+        IF(marks.lacks_tail, "A p99 needs %d runs with a failover.", RESULT_P99_SAMPLES),
         IF(marks.interval, "Ranges are 95 %% confidence intervals."),
         IF(marks.lower_bound,
            "\">=\" marks a lower bound, because some runs did not recover by themselves."),
@@ -343,6 +359,17 @@ static void write_statistic_cells(const struct table_statistic *statistic, struc
     csv_write_number(csv, bounded ? statistic->bounds.low : (double)NAN);
     csv_write_number(csv, bounded ? statistic->bounds.high : (double)NAN);
     csv_write_count(csv, statistic->at_least);
+}
+
+/* Writes the p50 and p99 of a metric of runs, or their headers if `both` is NULL. */
+static void write_run_metric(const char *name, const struct table_statistic *both, struct csv *csv)
+{
+    for (int i = 0; i < TABLE_STATISTICS; i++)
+        if (both)
+            write_statistic_cells(&both[i], csv);
+        else
+            write_statistic_headers(str("%s.%s", name, table_statistic_name(QUANTITY_FAILOVER, i)),
+                                    csv);
 }
 
 /* Writes one CSV row, or the header if `row` is NULL. */
@@ -379,6 +406,8 @@ static void write_row(const struct results_table *table, const struct table_row 
         csv_write_number(csv, row->failed_share.known ? row->failed_share.number : (double)NAN);
     else
         csv_write_text(csv, "failed_share.mean");
+    write_run_metric("failover_ms", row ? row->failover_ms : NULL, csv);
+    write_run_metric("convergence_ms", row ? row->convergence_ms : NULL, csv);
     csv_end_row(csv);
 }
 

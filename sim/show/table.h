@@ -59,7 +59,13 @@ struct table_row {
     struct table_statistic figures[QUANTITIES][TABLE_STATISTICS]; /* p50, p99 or mean */
     struct value failed_share;                                    /* as in struct results */
     struct value extras[TABLE_EXTRAS_MAX];
+    /* These have one sample per run, whereas `figures` has one per outage of `cause`. */
+    struct table_statistic convergence_ms[TABLE_STATISTICS], failover_ms[TABLE_STATISTICS];
 };
+
+/* Returns the statistics that people see: for convergence and failover, those of the runs. */
+const struct table_statistic *table_shown_figures(const struct table_row *row,
+                                                  enum quantity quantity);
 
 struct results_table {
     const char *keys[TABLE_KEYS_MAX];   /* "scenario", or the names of the parameters */

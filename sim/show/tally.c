@@ -52,14 +52,11 @@ struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_
                                   value_at_rank(sorted, ranks.high)};
 }
 
-/* Computes a metric's percentiles and their confidence intervals, with or without the times that
- * never ended. Also writes the percentiles 0 to 100 to `curve`, unless it is NULL. */
-static struct result_times summarise_times(const struct pool *pool, struct metric_ref ref,
-                                           bool with_unended, double *curve)
+/* Computes the percentiles of a metric's samples and their confidence intervals, and frees the
+ * samples. Also writes the percentiles 0 to 100 to `curve`, unless it is NULL. */
+static struct result_times summarise_samples(const struct pool *pool, struct metric_ref ref,
+                                             struct pooled samples, double *curve)
 {
-    struct pooled samples = pool_samples(pool, &ref);
-    if (!with_unended)
-        samples.all = samples.ended;
     struct result_times result = {.count = samples.all, .unended = samples.all - samples.ended};
     double *items = samples.items;
     if (result.count == 0) {
@@ -85,6 +82,68 @@ static struct result_times summarise_times(const struct pool *pool, struct metri
     result.p99_bounds.known &= !result.p99.at_least;
     free(items);
     return result;
+}
+
+/* Summarises a metric, with or without the times that never ended. */
+static struct result_times summarise_times(const struct pool *pool, struct metric_ref ref,
+                                           bool with_unended, double *curve)
+{
+    struct pooled samples = pool_samples(pool, &ref);
+    if (!with_unended)
+        samples.all = samples.ended;
+    return summarise_samples(pool, ref, samples, curve);
+}
+
+/* Raises each run's entry in `longest` to its outages' values of the metric, or their lower bounds.
+ * A cold start counts only if it never ended. */
+static void raise_to_longest_outage(const struct pool *pool, const char *name, double *longest)
+{
+    struct metric_ref ref = metric_named(name);
+    for (ref.cause = CAUSE_START; ref.cause < CAUSES_MAX; ref.cause++) {
+        ref.startup = ref.cause == CAUSE_START;
+        ref.one_cause = !ref.startup;
+        size_t rows = pool_rows(pool, &ref);
+        if (!rows)
+            continue;
+        double *values = pool_values(pool, &ref), *runs = pool_field(pool, &ref, POOL_RUN);
+        double *bounds = pool_field(pool, &ref, POOL_UNTIL_END_MS);
+        for (size_t i = 0; i < rows; i++)
+            if (!ref.startup || isinf(values[i]))
+                longest[(size_t)runs[i]] =
+                    fmax(longest[(size_t)runs[i]], isinf(values[i]) ? bounds[i] : values[i]);
+        free(values);
+        free(runs);
+        free(bounds);
+    }
+}
+
+/* Summarises failover_ms or convergence_ms over the runs that lost a leader. The metric is null if
+ * an outage never ended; the run's outages then give a lower bound. */
+static struct result_times summarise_runs(const struct pool *pool, const char *name,
+                                          const char *of_raft, const char *of_partitions)
+{
+    const struct metric_ref ref = metric_named(name);
+    double *longest = allocate((size_t)pool->runs + 1, sizeof *longest);
+    for (size_t run = 0; run < pool->runs; run++)
+        longest[run] = NAN;
+    raise_to_longest_outage(pool, of_raft, longest);
+    raise_to_longest_outage(pool, of_partitions, longest);
+    bool is_stored = columns_find(pool->columns, &ref) != NO_COLUMN; /* not in the oldest stores */
+    double *values = pool_values(pool, &ref);
+    size_t ended = 0, unended = 0;
+    for (size_t run = 0; run < pool->runs; run++) {
+        if (isnan(longest[run]))
+            continue;
+        if (isfinite(values[run]) || (!is_stored && !pool->has_unended))
+            values[ended++] = is_stored ? values[run] : longest[run];
+        else
+            longest[unended++] = longest[run];
+    }
+    statistics_sort(values, ended);
+    for (size_t i = 0; i < unended; i++)
+        values[ended + i] = longest[i];
+    free(longest);
+    return summarise_samples(pool, ref, (struct pooled){values, ended, ended + unended}, NULL);
 }
 
 /* Orders causes of failover: the slowest first, then the longest, and by name. */
@@ -338,6 +397,10 @@ struct results results_of_pool(const struct pool *pool, struct result_curves *cu
     results.only_cold_starts = !results.raft.convergence.count && results.cold_starts.count;
     if (results.only_cold_starts)
         results.raft.convergence = results.cold_starts;
+    results.run_failover =
+        summarise_runs(pool, "failover_ms", "failover.outage_ms", "partition.failover_ms");
+    results.run_convergence = summarise_runs(pool, "convergence_ms", "failover.convergence_ms",
+                                             "partition.convergence_ms");
     results.waits = summarise_times(pool, metric_named(RESULTS_WAIT), true, NULL);
     results.failed_share = mean_failed_share(pool);
     return results;

@@ -99,7 +99,7 @@ sweep = json.load(open('$folder/out'))
 assert sweep['partition_outages']['runs'] == 10 and sweep['outages']['count'] == 0, sweep
 assert 7000 < sweep['partition_outages']['median_ms'] < 11000, sweep"
 "$program" report "$folder/silent.db" --out "$folder/report" --jobs 1 >"$folder/out"
-holds "so does a report" grep -qz '<h2>Failover</h2>.*partitions: p50 of .*<h2>Producer wait</h2>.*Failover in detail' \
+holds "so does a report" grep -qz '<h2>Failover</h2>.*p50 of failover_ms.*(partitions).*<h2>Producer wait</h2>.*Failover in detail' \
     "$folder/report/index.html"
 silent sweep --seeds 1..3 --jobs 1 --set 'timeline=[{"at": "20s", "do": "crash", "node": "b2"}]'
 holds "a dead follower is an outage, but no failover" eval 'said "in 3 of 3 runs" && said "Failover partitions: none"'

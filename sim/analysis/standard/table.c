@@ -98,9 +98,9 @@ void fault_table_add_cells(struct fault_table table, const struct standard *stan
     doc_cell(doc, standard_row_label(row));
     doc_paint(doc, light_paint(line->light));
     doc_link(doc, text_of(&line->link));
-    add_time_cell(times->figures[QUANTITY_FAILOVER][STATISTIC_TYPICAL], doc);
+    add_time_cell(table_shown_figures(times, QUANTITY_FAILOVER)[STATISTIC_TYPICAL], doc);
     if (table.has_convergence)
-        add_time_cell(times->figures[QUANTITY_CONVERGENCE][STATISTIC_TYPICAL], doc);
+        add_time_cell(table_shown_figures(times, QUANTITY_CONVERGENCE)[STATISTIC_TYPICAL], doc);
     doc_cell(doc, churn.known
                       ? short_number(churn.number, churn.number < 1 ? 2 : churn.number < 10).text
                       : "-");

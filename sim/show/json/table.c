@@ -28,6 +28,14 @@ static cJSON *tree_of_quantity(const struct table_row *row, enum quantity quanti
     return object;
 }
 
+static cJSON *tree_of_run_metric(const struct table_statistic both[TABLE_STATISTICS])
+{
+    cJSON *object = cJSON_CreateObject();
+    tree_add_statistic(object, "p50", "", both[STATISTIC_TYPICAL]);
+    tree_add_statistic(object, "p99", "", both[STATISTIC_TAIL]);
+    return object;
+}
+
 cJSON *table_row_to_json(const struct results_table *table, const struct table_row *row)
 {
     cJSON *keys = cJSON_CreateObject(), *figures = cJSON_CreateObject();
@@ -39,5 +47,7 @@ cJSON *table_row_to_json(const struct results_table *table, const struct table_r
                   KEY("light", light_name(row->light)), KEY("change", or_null(&row->change)),
                   KEY("details", or_null(&row->details)), KEY("replay", or_null(&row->command)),
                   KEY("picture", or_null(&row->link)), KEY("runs", row->runs), KEYS_OF(figures),
-                  KEY("failed_share", tree_of_value(row->failed_share)));
+                  KEY("failed_share", tree_of_value(row->failed_share)),
+                  KEY("failover_ms", tree_of_run_metric(row->failover_ms)),
+                  KEY("convergence_ms", tree_of_run_metric(row->convergence_ms)));
 }

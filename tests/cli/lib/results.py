@@ -253,7 +253,10 @@ def expected_phrases(found, runs):
     churn, wait = found["term_churn"], found["failover"]["client_wait"]
     first, won = found["convergence"]["won_in_first_term"], found["convergence"]["won"]
     lead = found.get("partitions", found)
-    yield f"Convergence {'partitions: ' * topics}{format_duration_summary(lead['convergence'])}"
+    outages = [t["count"] for leaders in [found] + [lead] * topics for t in leaders["failover"]["causes"].values()]
+    per_run = "each run's longest: p50 " * (runs > 1 and (len(outages) > 1 or sum(outages) > runs))
+    yield "Convergence " + (per_run or "partitions: " * topics + format_duration_summary(lead["convergence"]))
+    yield "partitions: " * topics + format_duration_summary(lead["convergence"])
     yield (raft if found["failover"]["causes"] else format_cause_label(raft, "cold start")) + format_duration_summary(found["convergence"])
     share = 100 * first / won
     if runs > 1:
@@ -268,7 +271,7 @@ def expected_phrases(found, runs):
     yield f", {format_mean(failed)} with no winner" * (failed > 0) + f"; {format_mean(churn['leader_changes']['mean'])} leader change"
     if churn["terms"]["max"] > churn["terms"]["mean"]:
         yield f"worst run: {churn['terms']['max']} {term}s (seed {churn['terms']['max_seed']})"
-    yield "Failover " + "partitions (" * topics
+    yield "Failover " + (per_run or "partitions (" * topics)
     for subject, leaders in [(raft, found)] + [("partitions: ", lead)] * topics:
         for cause, t in leaders["failover"]["causes"].items():
             # The output names the kind of crash, and a zone failure is a power loss.
