@@ -20,6 +20,8 @@ make_older() {
 
 holds "objectives, checks and expected harms change no count and no finished outage" \
     python3 -B tests/drawn/judging_law.py "$program" "$folder" 1 24
+holds "sweep, test, report and a study of one row agree in status and results" \
+    python3 -B tests/drawn/one_tally.py "$program" "$folder" 1 10
 figures='[.metrics["produce.unknown"], .harms[].name]'
 holds "a loose objective adds no dropped records" \
     diff <(query "$figures" run "$dead") <(query "$figures" run "$dead" --objective 'cold_start_ms<=5m')

@@ -1,0 +1,91 @@
+"""Checks on random scenarios that `sweep`, `test`, `report` and a study of one row tally the same runs alike.
+
+usage: one_tally.py PROGRAM FOLDER FIRST_SEED LAST_SEED
+They must agree in the exit status, and in convergence, term churn and failover. Half the scenarios have topics.
+None has `sweep.expect`, which does not decide a study's status."""
+import json
+import math
+import os
+import random
+import re
+import shutil
+import subprocess
+import sys
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+
+from outage_scenarios import ALL_FAULTS, ordinary_failover, random_scenario, starting_at
+from outside_judge import Json
+
+RESULT_LINES = re.compile(r"^(?:Convergence|Term churn|Failover)  .*(?:\n {8}.*)*", re.MULTILINE)
+
+
+def judged_scenario(seed: int) -> Json:
+    """Each pair of seeds, one with topics and one without, is judged in another way."""
+    scenario = random_scenario(seed, ALL_FAULTS)
+    unit = ordinary_failover(scenario)
+    limit = f"<= {round(1000 * unit * random.Random(seed).uniform(0.01, 0.5))}ms"
+    lost_quorum = starting_at(unit * 0.7) | {"do": "crash", "node": "all"}
+    ways: list[Json] = [{}, {"strict": True}, {"objectives": {"failover_ms": limit}},
+                        {"expect": {"terms.begun": "<= 1"}},
+                        {"expect": {"liveness": "holds"}, "timeline": [lost_quorum], "chaos": []}]
+    return scenario | ways[seed // 2 % len(ways)]
+
+
+def is_among(figure: float, results: object) -> bool:
+    if isinstance(results, dict):
+        return is_among(figure, list(results.values()))
+    if isinstance(results, list):
+        return any(is_among(figure, part) for part in results)
+    return isinstance(results, (int, float)) and math.isclose(figure, results)
+
+
+def disagreements(program: str, folder: Path, counts: Counter[str]) -> Iterator[str]:
+    def run(command: str, *flags: str) -> subprocess.CompletedProcess[str]:
+        # PATH is unusable, because gnuplot would take most of the time.
+        return subprocess.run([program, command, "s.json", "--runs", "3", "--jobs", "1", *flags], cwd=folder,
+                              env=os.environ | {"PATH": "/nonexistent"}, capture_output=True, text=True, check=False)
+
+    sweep, test = run("sweep", "--format", "json"), run("test", "--format", "json")
+    report, study = run("report", "--out", "report"), run("report", "--out", "study", "--matrix", "name=law")
+    statuses = [ran.returncode for ran in (sweep, test, report, study)]
+    counts[f"status {sweep.returncode}"] += 1
+    if len(set(statuses)) > 1 or not sweep.stdout:
+        yield f"sweep, test, report and the study exit with {statuses} {sweep.stderr.strip()}"
+    lines = RESULT_LINES.findall(report.stderr)
+    if len(lines) < 3 or lines != RESULT_LINES.findall(run("sweep").stdout):
+        yield "sweep and report print different results"
+    results = json.loads(sweep.stdout)["results"]
+    tested = json.loads(test.stdout)["rows"][0]
+    studied = json.loads((folder / "study/results.json").read_text())["rows"][0]
+    for name, statistic in (("convergence", "p50_ms"), ("term_churn", "mean"), ("failover", "p50_ms")):
+        if tested[name] != studied[name]:
+            yield f"{name} is {tested[name]} in test, but {studied[name]} in the study"
+        # A row shows one of the sweep's causes, of the partitions or of the Raft leader.
+        figure = tested[name][statistic]
+        if figure is not None and not is_among(figure, [results[name], (results.get("partitions") or {}).get(name)]):
+            yield f"the sweep has no {name} of {figure}"
+
+
+def main() -> int:
+    if len(sys.argv) != 5:
+        sys.exit(__doc__)
+    counts = Counter({"failed seeds": 0})
+    for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
+        folder = Path(sys.argv[2]) / f"tally-{seed}"
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(parents=True)
+        (folder / "s.json").write_text(json.dumps(judged_scenario(seed)))
+        if violation := next(disagreements(os.path.abspath(sys.argv[1]), folder, counts), None):
+            print(f"seed {seed}: {violation} (see {folder})", flush=True)
+            counts["failed seeds"] += 1
+        else:
+            shutil.rmtree(folder)
+    untested = [status for status in ("status 0", "status 1", "status 6") if not counts[status]]
+    print(f"{dict(counts)}; never occurred: {untested}")
+    return 1 if counts["failed seeds"] or untested else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
