@@ -133,9 +133,9 @@ static enum junit_outcome junit_outcome_of_change(const struct compared_fault *f
 {
     if (!fault->b->outcome.complete)
         return junit_outcome_of(fault->b);
-    if (fault->gate == VERDICT_PASS)
+    if (fault->result.gate == VERDICT_PASS)
         return JUNIT_PASSED;
-    return fault->gate == VERDICT_UNDECIDED ? JUNIT_ERROR : JUNIT_FAILURE;
+    return fault->result.gate == VERDICT_UNDECIDED ? JUNIT_ERROR : JUNIT_FAILURE;
 }
 
 void fault_comparison_write_junit(const struct fault_comparison *all, struct junit_times times,
@@ -146,7 +146,7 @@ void fault_comparison_write_junit(const struct fault_comparison *all, struct jun
     fault_comparison_print(all, &screen);
     struct junit junit = begin_junit(all->b, &screen);
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++) {
-        if (fault->gate == VERDICT_PASS)
+        if (fault->result.gate == VERDICT_PASS)
             text_add(&message, "%s", text_of(&fault->b->reason));
         else
             describe_fault_result(fault, &message);

@@ -1,13 +1,11 @@
 #include "sim/analysis/standard/compare.h"
 
 #include <inttypes.h>
-#include <math.h>
 #include <string.h>
 
 #include "sim/analysis/standard/parts.h"
 #include "sim/analysis/standard/run.h"
 #include "sim/base/interrupt.h"
-#include "sim/observe/judge/stall.h"
 #include "sim/scenario/edits.h"
 #include "sim/scenario/settings.h"
 
@@ -85,48 +83,13 @@ bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
     for (struct standard_row *row = all->b->rows; row < all->b->end; row++)
         *all->end++ = (struct compared_fault){
             is_tested(row) ? find_tested_row(all->a, row->fault.name) : NULL, row,
-            .gate = VERDICT_PASS};
+            .result.gate = VERDICT_PASS};
     describe_changed_settings(all, false, &all->edits, &all->edited);
     describe_changed_code(all, &all->edits);
     return standard_faults_check_selection(all->b, error);
 }
 
 /* ---- running one fault ---- */
-
-/* Returns true if an inconclusive metric's mean has risen noticeably or is unknown. Only then
- * could more seeds prove a regression. */
-static bool seems_slower(const struct change_verdict *change)
-{
-    for (const struct comparison *c = change->comparisons; c < change->comparisons + change->count;
-         c++) {
-        const struct change *mean = c->unsettled_outages ? &c->outage : &c->changes[CHANGE_MEAN];
-        double margin = fmax(compare_margin(c) * mean->a.number, c->tolerance.least_ms);
-        if (c->verdict == RATING_UNSURE &&
-            (c->unsettled.suspect || !mean->gap.known || mean->gap.number > margin / 2))
-            return true;
-    }
-    return false;
-}
-
-/* Times under some faults vary too much to be proved equal. A row is in doubt only if B looks
- * worse. */
-static bool looks_worse(const struct change_verdict *change)
-{
-    return change->undecided || change->reason || change->harms.verdict == RATING_UNSURE ||
-           seems_slower(change);
-}
-
-static bool fault_needs_seeds(const struct change_request *request)
-{
-    if (runs_objectives_need_seeds(request->runs, request->after))
-        return true;
-    if (!change_needs_seeds(request))
-        return false;
-    struct change_verdict change = judge_change(request);
-    bool needed = looks_worse(&change);
-    change_close(&change);
-    return needed;
-}
 
 /* Runs both rows on the same seeds, which gives their outcomes and their difference. */
 static void run_both(const struct fault_comparison *all, struct compared_fault *fault,
@@ -182,13 +145,7 @@ static void rate_runs(const struct fault_comparison *all, struct compared_fault 
     bool enough_seeds = fault->b->outcome.sweep.runs >= fault->b->fault.seeds;
     if (fault->b->fault.exceeds_redundancy || both_must_churn(all, fault))
         return;
-    fault->has_times = !stays_down(fault->a);
-    if ((!fault->has_times && !harms_added(&change->harms) &&
-         !change_fails_far_more_requests(change)) ||
-        (change->rating == RATING_UNSURE && enough_seeds && !looks_worse(change)))
-        return;
-    fault->rating = change->rating;
-    fault->gate = change_gate(change);
+    fault->result = rate_fault_runs(change, stays_down(fault->a), enough_seeds);
 }
 
 static bool is_repaired(const struct compared_fault *fault)
@@ -197,56 +154,20 @@ static bool is_repaired(const struct compared_fault *fault)
            fault->a->verdict != STANDARD_UNDECIDED;
 }
 
-/* A row that `test` newly fails is worse, whatever its times. */
-static void rate_verdicts(struct compared_fault *fault)
-{
-    enum verdict before = standard_row_gate(fault->a), after = standard_row_gate(fault->b);
-    if (after < before && after < fault->gate) {
-        fault->by_verdict = true;
-        fault->rating = after == VERDICT_UNDECIDED ? RATING_UNSURE : RATING_WORSE;
-        fault->gate = after == VERDICT_LIVENESS ? VERDICT_EXPECTATION : after;
-    } else if (is_repaired(fault) && !fault->has_times && fault->gate == VERDICT_PASS) {
-        fault->by_verdict = true;
-        fault->rating = RATING_BETTER;
-    }
-}
-
 /* A deployment brings its own rows, so B can fail one that A lacks, or with other topics. */
 static void rate_variant(const struct fault_comparison *all, struct compared_fault *fault)
 {
     bool is_worse = fault->b->verdict == STANDARD_FAILED && is_newly_exposed(all, fault);
     if (is_worse || (!fault->a && fault->b->verdict == STANDARD_UNDECIDED)) {
-        fault->by_verdict = true;
-        fault->rating = is_worse ? RATING_WORSE : RATING_UNSURE;
-        fault->gate = is_worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
+        fault->result.by_verdict = true;
+        fault->result.rating = is_worse ? RATING_WORSE : RATING_UNSURE;
+        fault->result.gate = is_worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
     }
 }
 
 static bool differs_only_in_size(const struct fault_comparison *all)
 {
     return !all->edits.count && all->clusters[0]->combined == all->clusters[1]->combined;
-}
-
-static bool has_longer_timeouts(const struct scenario *one, const struct scenario *other)
-{
-    return longest_timeout_ns(one) > longest_timeout_ns(other) ||
-           shortest_election_ns(one) > shortest_election_ns(other) ||
-           one->elector_options.timeout_ns > other->elector_options.timeout_ns ||
-           one->elector_options.lag_ns > other->elector_options.lag_ns;
-}
-
-/* Returns true if B is only slower under this fault, and not because of longer timeouts. */
-static bool is_only_slower(const struct fault_comparison *all, const struct compared_fault *fault)
-{
-    const struct change_verdict *change = &fault->report.variants[1].change;
-    bool has_other_reason =
-        change->reason && change->reason != REASON_FAILED_REQUESTS &&
-        !(change->reason == REASON_COPIES && change->harms.acks.rating == RATING_BETTER);
-    return fault->gate != VERDICT_PASS && standard_row_gate(fault->b) == VERDICT_PASS &&
-           !has_other_reason && !change->undecided && !change_fails_far_more_requests(change) &&
-           (fault->b->verdict == STANDARD_SURVIVED || differs_only_in_size(all) ||
-            !harms_added(&change->harms)) &&
-           !has_longer_timeouts(&fault->b->scenario, &fault->a->scenario);
 }
 
 /* Harms and objectives rank above times, across the rows as within one comparison (change.h). So a
@@ -256,11 +177,12 @@ static void rank_harms_above_times(struct fault_comparison *all)
 {
     bool ranks_above = differs_only_in_size(all);
     for (struct compared_fault *fault = all->faults; fault < all->end; fault++)
-        ranks_above |= fault->rating == RATING_BETTER && is_repaired(fault);
-    for (struct compared_fault *fault = all->faults; ranks_above && fault < all->end; fault++) {
-        fault->outweighed = fault->report.runs && is_only_slower(all, fault);
-        fault->gate = fault->outweighed ? VERDICT_PASS : fault->gate;
-    }
+        ranks_above |= fault->result.rating == RATING_BETTER && is_repaired(fault);
+    for (struct compared_fault *fault = all->faults; ranks_above && fault < all->end; fault++)
+        if (fault->report.runs && standard_row_gate(fault->b) == VERDICT_PASS)
+            outweigh_slower_fault(
+                &fault->result, &fault->report.variants[1].change, fault->report.runs,
+                fault->b->verdict == STANDARD_SURVIVED || differs_only_in_size(all));
 }
 
 /* Appends a warning if cluster `b` tolerates fewer simultaneous failures than `a`. Each standard
@@ -286,27 +208,12 @@ static void add_fault_tolerance_warning(const struct cluster_spec *a, const stru
     }
 }
 
-/* Clean elections, and a higher min ISR that leaves a spare replica, only protect data. No row
- * shows their benefit while another setting still loses it, or if nothing was lost before. */
-static bool only_protects_data(const struct fault_comparison *all, const char *path)
+static struct data_protection protection_gained(const struct cluster_spec *a,
+                                                const struct cluster_spec *b)
 {
-    const struct cluster_spec *a = all->clusters[0], *b = all->clusters[1];
-    if (ends_with(path, ".min_insync_replicas"))
-        return b->min_isr > a->min_isr && b->min_isr < b->replicas;
-    return ends_with(path, ".unclean_leader_election") &&
-           !cJSON_IsTrue(json_member(b->topic, "unclean_leader_election"));
-}
-
-static void accept_protection_of_data(struct fault_comparison *all)
-{
-    struct differences *found = &all->unexercised;
-    size_t kept = 0;
-    for (size_t i = 0; i < found->count; i++)
-        if (only_protects_data(all, found->items[i].path))
-            difference_close(&found->items[i]);
-        else
-            found->items[kept++] = found->items[i];
-    found->count = kept;
+    return (struct data_protection){
+        .raises_min_isr = b->min_isr > a->min_isr && b->min_isr < b->replicas,
+        .elects_cleanly = !cJSON_IsTrue(json_member(b->topic, "unclean_leader_election"))};
 }
 
 static void find_untested_changes(struct fault_comparison *all)
@@ -315,11 +222,12 @@ static void find_untested_changes(struct fault_comparison *all)
     if (all->gate >= VERDICT_UNDECIDED) {
         for (struct compared_fault *fault = all->faults; fault < all->end; fault++)
             if (fault->report.runs)
-                untested_search_add(&search, fault->report.runs, fault->has_times);
+                untested_search_add(&search, fault->report.runs, fault->result.has_times);
         add_fault_tolerance_warning(all->clusters[0], all->clusters[1], &all->lost_reserve);
     }
     all->unexercised = untested_search_end(&search);
-    accept_protection_of_data(all);
+    accept_protection_of_data(&all->unexercised,
+                              protection_gained(all->clusters[0], all->clusters[1]));
     add_unsimulated_settings(&all->unexercised, all->shapes[0], all->shapes[1]);
     all->others = list_other_changes(all->shapes[0], all->shapes[1]);
 }
@@ -357,19 +265,14 @@ static void describe_unjudged(struct fault_comparison *all)
     describe_hidden_changes(all, text);
 }
 
-/* Returns the rating that a fault contributes to the whole. */
-static enum rating counted_rating(const struct compared_fault *fault)
-{
-    return fault->outweighed ? RATING_SAME : fault->rating;
-}
-
 static bool has_more_serious_result(const struct compared_fault *one,
                                     const struct compared_fault *other)
 {
-    if (one->gate != other->gate)
-        return one->gate < other->gate;
-    if (counted_rating(one) != counted_rating(other))
-        return rating_rank(counted_rating(one)) < rating_rank(counted_rating(other));
+    if (one->result.gate != other->result.gate)
+        return one->result.gate < other->result.gate;
+    if (counted_rating(&one->result) != counted_rating(&other->result))
+        return rating_rank(counted_rating(&one->result)) <
+               rating_rank(counted_rating(&other->result));
     return one->a && other->a && one->a->verdict != one->b->verdict &&
            other->a->verdict == other->b->verdict;
 }
@@ -380,15 +283,16 @@ static bool has_more_serious_result(const struct compared_fault *one,
 static void combine_verdicts(struct fault_comparison *all)
 {
     for (struct compared_fault *fault = all->faults; fault < all->end; fault++) {
-        fault->gate = objectives_verdict(&fault->b->outcome.sweep.objectives, fault->gate);
+        fault->result.gate =
+            objectives_verdict(&fault->b->outcome.sweep.objectives, fault->result.gate);
         if (standard_row_gate(fault->b) == VERDICT_SAFETY)
-            fault->gate = VERDICT_SAFETY;
-        all->rating = rating_worst(all->rating, counted_rating(fault));
+            fault->result.gate = VERDICT_SAFETY;
+        all->rating = rating_worst(all->rating, counted_rating(&fault->result));
         if (!all->leading || has_more_serious_result(fault, all->leading))
             all->leading = fault;
     }
     must(all->leading != NULL);
-    all->gate = all->leading->gate;
+    all->gate = all->leading->result.gate;
     find_untested_changes(all);
     describe_unjudged(all);
     all->crashed = standard_faults_crashed(all->b);
@@ -397,7 +301,7 @@ static void combine_verdicts(struct fault_comparison *all)
         all->rating = rating_worst(all->rating, RATING_UNSURE);
         all->gate = all->gate == VERDICT_PASS ? VERDICT_UNDECIDED : all->gate;
     }
-    if (!all->complete || (all->leading->gate == VERDICT_PASS &&
+    if (!all->complete || (all->leading->result.gate == VERDICT_PASS &&
                            (all->gate != VERDICT_PASS || all->rating == RATING_SAME)))
         all->leading = NULL;
 }
@@ -412,7 +316,7 @@ void fault_comparison_run(struct fault_comparison *all)
         if (fault->a) {
             run_both(all, fault, !is_worse);
             rate_runs(all, fault);
-            is_worse |= fault->gate < VERDICT_UNDECIDED;
+            is_worse |= fault->result.gate < VERDICT_UNDECIDED;
         } else if (is_tested(fault->b)) {
             fault->b->outcome =
                 run_fault_scenario(&fault->b->scenario, seeds_for_row(all->b, fault->b));
@@ -427,7 +331,8 @@ void fault_comparison_run(struct fault_comparison *all)
     for (struct compared_fault *fault = all->faults; fault < all->end; fault++) {
         if (fault->report.runs) {
             fault->report.variants[1].objectives = fault->b->outcome.sweep.objectives;
-            rate_verdicts(fault);
+            weigh_fault_verdicts(&fault->result, standard_row_gate(fault->a),
+                                 standard_row_gate(fault->b), is_repaired(fault));
         }
         if (fault->b->fault.variant_of)
             rate_variant(all, fault);

@@ -3,6 +3,7 @@
 #ifndef SIM_ANALYSIS_STANDARD_COMPARE_H
 #define SIM_ANALYSIS_STANDARD_COMPARE_H
 
+#include "sim/analysis/change/faults.h"
 #include "sim/analysis/standard/standard.h"
 #include "sim/base/paths.h"
 #include "sim/show/judgement.h"
@@ -11,11 +12,7 @@
 struct compared_fault {
     struct standard_row *a, *b;   /* `a` is NULL unless the fault is tested on both clusters */
     struct compare_report report; /* `runs` is NULL unless it was run on both */
-    enum rating rating;
-    bool has_times;  /* its times are results, and do not follow from the fault's length */
-    bool by_verdict; /* the rating comes from the rows' verdicts, not from `report` */
-    bool outweighed; /* B may be slower, but that ranks below what it gains */
-    enum verdict gate;
+    struct fault_rating result;
 };
 
 struct fault_comparison {

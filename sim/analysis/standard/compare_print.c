@@ -13,18 +13,18 @@
 
 const char *fault_result_label(const struct compared_fault *fault)
 {
-    if (fault->gate == VERDICT_SAFETY)
+    if (fault->result.gate == VERDICT_SAFETY)
         return "unsafe";
-    if (fault->gate == VERDICT_EXPECTATION)
-        return fault->rating == RATING_WORSE ? "worse" : "missed";
-    if (fault->gate == VERDICT_UNDECIDED)
-        return fault->rating == RATING_MIXED ? "mixed" : "unsure";
+    if (fault->result.gate == VERDICT_EXPECTATION)
+        return fault->result.rating == RATING_WORSE ? "worse" : "missed";
+    if (fault->result.gate == VERDICT_UNDECIDED)
+        return fault->result.rating == RATING_MIXED ? "mixed" : "unsure";
     if (!fault->report.runs)
         return fault->b->outcome.sweep.unexpected_news ? "weakness" : "not tested";
-    if (fault->outweighed)
+    if (fault->result.outweighed)
         return "cost";
-    if (fault->rating != RATING_SAME)
-        return rating_name(fault->rating);
+    if (fault->result.rating != RATING_SAME)
+        return rating_name(fault->result.rating);
     if (fault->b->verdict < STANDARD_SURVIVED)
         return "weakness";
     return fault->report.variants[1].change.rating == RATING_SAME ? "same" : "similar";
@@ -33,10 +33,10 @@ const char *fault_result_label(const struct compared_fault *fault)
 static enum light traffic_light_of_fault(const struct compared_fault *fault)
 {
     const struct change_verdict *change =
-        fault->has_times ? &fault->report.variants[1].change : NULL;
-    return light_of(fault->gate == VERDICT_PASS, fault->b->verdict < STANDARD_SURVIVED ||
-                                                     fault->outweighed ||
-                                                     (change && change_has_caveat(change)));
+        fault->result.has_times ? &fault->report.variants[1].change : NULL;
+    return light_of(fault->result.gate == VERDICT_PASS, fault->b->verdict < STANDARD_SURVIVED ||
+                                                            fault->result.outweighed ||
+                                                            (change && change_has_caveat(change)));
 }
 
 /* Adds the command that explains why B did not survive, or else the run that got slower most. */
@@ -69,14 +69,14 @@ static enum light fault_comparison_light(const struct fault_comparison *all)
 
 void describe_fault_result(const struct compared_fault *fault, struct text *text)
 {
-    if (fault->gate == VERDICT_SAFETY || !fault->report.runs)
+    if (fault->result.gate == VERDICT_SAFETY || !fault->report.runs)
         text_add(text, "%s", text_of(&fault->b->reason));
-    else if (!fault->by_verdict)
+    else if (!fault->result.by_verdict)
         text_add(text, "%s", compare_reason(&fault->report));
-    else if (fault->rating == RATING_BETTER)
+    else if (fault->result.rating == RATING_BETTER)
         text_add(text, "B survives this fault, and A did not.");
     else
-        text_add(text, "%s%s", fault->rating == RATING_WORSE ? "B is worse. " : "",
+        text_add(text, "%s%s", fault->result.rating == RATING_WORSE ? "B is worse. " : "",
                  text_of(&fault->b->reason));
     text_add(text, "%s", ends_with(text_of(text), ".") ? "" : ".");
 }
@@ -223,13 +223,13 @@ void fault_comparison_print_table(const struct fault_comparison *all, struct doc
         doc_row(doc, fault->b->fault.title);
         fault_table_add_cells(table, all->b, fault->b);
         if (!fault->report.runs ||
-            (fault->rating == RATING_SAME && fault->a->verdict == fault->b->verdict))
+            (fault->result.rating == RATING_SAME && fault->a->verdict == fault->b->verdict))
             continue;
         text_add(doc_row(doc, doc->format == DOC_TEXT ? "  " : "↳ "), "%sA had",
-                 fault->gate == VERDICT_UNDECIDED ? "undecided; "
-                 : fault->rating == RATING_WORSE  ? "B is worse; "
-                 : fault->rating == RATING_BETTER ? "B is better; "
-                                                  : "");
+                 fault->result.gate == VERDICT_UNDECIDED ? "undecided; "
+                 : fault->result.rating == RATING_WORSE  ? "B is worse; "
+                 : fault->result.rating == RATING_BETTER ? "B is better; "
+                                                         : "");
         doc_paint(doc, light_paint(traffic_light_of_fault(fault)));
         fault_table_add_cells(table, all->a, fault->a);
     }
@@ -253,7 +253,8 @@ static void print_details(const struct fault_comparison *all, struct doc *doc)
         text_add(doc_paragraph(doc, "\n", 0), "%c uses settings from %s.", "AB"[side],
                  all -> clusters[side] -> settings_summary);
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++) {
-        if (!fault->report.runs || (!fault->has_times && fault->rating == RATING_SAME))
+        if (!fault->report.runs ||
+            (!fault->result.has_times && fault->result.rating == RATING_SAME))
             continue;
         struct text *text = doc_paragraph(doc, "\n", 0);
         text_add(text, "%c%s, judged alone on %s. ", toupper((unsigned char)*fault->b->fault.title),
