@@ -27,20 +27,17 @@ void append_client_json(struct text *text, const struct cluster_spec *given, uin
              usual_client_of(given->preset->name)->keys);
 }
 
-void append_client_description(struct text *text, const struct cluster_spec *given)
+const char *describe_client(const struct cluster_spec *given)
 {
     static const char *const routes[] = {[ROUTING_ROTATE] = "rotating through all nodes",
                                          [ROUTING_ONE] = "using only the first node",
                                          [ROUTING_LEADER] = "following the leader"};
-    if (given->brokers) {
-        text_add(text,
-                 "the Java producer's and consumer's defaults, with a request timeout of 30 s "
-                 "and a deadline of 120 s (--set 'clients[0].produce.give_up=TIME')");
-        return;
-    }
+    if (given->brokers)
+        return "the Java producer's and consumer's defaults, with a request timeout of 30 s "
+               "and a deadline of 120 s (--set 'clients[0].produce.give_up=TIME')";
     const struct usual_client *usual = usual_client_of(given->preset->name);
     enum client_routing routing = client_routing_of(given);
-    text_add(text, "%s, %s (--client), with a deadline of %s (--client-timeout)", usual->name,
-             routing == ROUTING_ROTATE && usual->rotation ? usual->rotation : routes[routing],
-             short_duration(client_deadline_ns(given)).text);
+    return str("%s, %s (--client), with a deadline of %s (--client-timeout)", usual->name,
+               routing == ROUTING_ROTATE && usual->rotation ? usual->rotation : routes[routing],
+               str_duration(client_deadline_ns(given)));
 }

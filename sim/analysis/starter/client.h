@@ -11,8 +11,8 @@ void append_client_json(struct text *text, const struct cluster_spec *given, uin
                         uint64_t from_ns);
 /* Returns how long that client waits for a request, including its retries. */
 uint64_t client_deadline_ns(const struct cluster_spec *given);
-/* Adds the client's name and deadline, and the flags that change them. */
-void append_client_description(struct text *text, const struct cluster_spec *given);
+/* Returns the client's name and deadline, and the flags that change them. */
+const char *describe_client(const struct cluster_spec *given);
 enum client_routing client_routing_of(const struct cluster_spec *given);
 
 #endif

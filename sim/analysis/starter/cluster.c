@@ -77,31 +77,31 @@ struct cluster_spec cluster_with_settings_of(const struct cluster_spec *given,
     return changed;
 }
 
-static void describe_zones(struct text *text, const struct zones *zones)
+static const char *describe_zones(const struct zones *zones)
 {
+    struct strs names = {0};
     for (uint64_t zone = 0; zone < zones->count; zone++)
-        text_add(text, "%s%s", zone ? ", " : "", zones->names[zone]);
-    if (!zones->count)
-        text_add(text, "none");
+        strs_add(&names, zones->names[zone]);
+    return names.count ? strs_join(names, ", ") : "none";
 }
 
-static void describe_round_trip(struct text *text, const struct cluster_spec *given)
+static const char *describe_round_trip(const struct cluster_spec *given)
 {
     const struct zones *zones = &given->zones;
-    if (zones->shortest_ns < zones->longest_ns)
-        text_add(text, "%s to ", short_duration(zones->shortest_ns).text);
-    text_add(text, "%s", given->rtt ? "as measured" : short_duration(zones->longest_ns).text);
+    return str(
+        "%s%s",
+        IF(zones->shortest_ns < zones->longest_ns, "%s to ", str_duration(zones->shortest_ns)),
+        given->rtt ? "as measured" : str_duration(zones->longest_ns));
 }
 
-/* Writes how the timers differ from the preset's into the empty `text`, or "the defaults of
- * PRESET". */
-static void describe_timers(struct text *text, const struct cluster_spec *given)
+/* Returns how the timers differ from the preset's, or "the defaults of PRESET". */
+static const char *describe_timers(const struct cluster_spec *given)
 {
-    if (given->origins[SPEC_TIMERS].kind != SPEC_ASSUMED)
-        text_add(text, "%s",
-                 system_describe_changes(given->preset->name, NULL, &given->setup.options));
-    if (!text->count)
-        text_add(text, "the defaults of %s", given->preset->name);
+    const char *changes =
+        given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED
+            ? ""
+            : system_describe_changes(given->preset->name, NULL, &given->setup.options);
+    return *changes ? changes : str("the defaults of %s", given->preset->name);
 }
 
 static const char *storage_text(const struct cluster_spec *given)
@@ -111,77 +111,58 @@ static const char *storage_text(const struct cluster_spec *given)
     return given->brokers && !given->brokers_lose_disks ? "ephemeral on controllers" : "ephemeral";
 }
 
-static void describe_shared_failures(struct text *text, const struct cluster_spec *given)
+static const char *describe_shared_failures(const struct cluster_spec *given)
 {
-    if (given->voters_together > 1)
-        text_add(text, "%s", short_counted(given->voters_together, "voter").text);
-    if (given->brokers_together > 1)
-        text_add(text, "%s%s", text->count ? " or " : "",
-                 short_counted(given->brokers_together, "broker").text);
-    if (!text->count)
-        text_add(text, "1");
+    uint64_t voters = given->voters_together, brokers = given->brokers_together;
+    const char *together = JOIN(" or ", voters > 1 ? str_counted(voters, "voter") : "",
+                                brokers > 1 ? str_counted(brokers, "broker") : "");
+    return *together ? together : "1";
 }
 
 size_t list_spec_properties(const struct cluster_spec *given,
                             struct spec_value properties[SPEC_PROPERTIES])
 {
     struct {
-        const char *name;
+        const char *name, *value;
         uint64_t number;
-        struct text value;
     } all[SPEC_PROPERTIES] = {
         [SPEC_VOTERS] = {given->brokers ? "controllers" : "voters", .number = given->nodes},
         [SPEC_BROKERS] = {"brokers", .number = given->brokers},
         [SPEC_REPLICAS] = {"replicas", .number = given->replicas},
         [SPEC_MIN_ISR] = {"min ISR", .number = given->min_isr},
         [SPEC_OFFSETS_REPLICAS] = {"offsets replicas", .number = given->offsets_replicas},
-        [SPEC_ZONES] = {.name = "zones"},
-        [SPEC_STORAGE] = {.name = "disks"},
-        [SPEC_TOGETHER] = {.name = "down at once"},
-        [SPEC_RTT] = {.name = "round trip"},
-        [SPEC_DISK] = {.name = "disk sync"},
-        [SPEC_TIMERS] = {.name = "timers"},
-        [SPEC_CLIENT] = {.name = "client"},
+        [SPEC_ZONES] = {"zones", .value = describe_zones(&given->zones)},
+        [SPEC_STORAGE] = {"disks", .value = storage_text(given)},
+        [SPEC_TOGETHER] = {"down at once", .value = describe_shared_failures(given)},
+        [SPEC_RTT] = {"round trip", .value = describe_round_trip(given)},
+        [SPEC_DISK] = {"disk sync", .value = given->fsync ? "as measured" : "1 to 4 ms"},
+        [SPEC_TIMERS] = {"timers", .value = describe_timers(given)},
+        [SPEC_CLIENT] = {"client", .value = describe_client(given)},
     };
     if (given->elector && given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED)
         all[SPEC_TIMERS].name = "other timers";
     if (given->combined)
         all[SPEC_VOTERS].name = "combined controllers";
-    describe_zones(&all[SPEC_ZONES].value, &given->zones);
-    text_add(&all[SPEC_STORAGE].value, "%s", storage_text(given));
-    describe_shared_failures(&all[SPEC_TOGETHER].value, given);
-    describe_round_trip(&all[SPEC_RTT].value, given);
-    text_add(&all[SPEC_DISK].value, given->fsync ? "as measured" : "1 to 4 ms");
-    describe_timers(&all[SPEC_TIMERS].value, given);
-    append_client_description(&all[SPEC_CLIENT].value, given);
     size_t count = 0;
     for (enum spec_property i = 0; i < SPEC_PROPERTIES; i++) {
-        if (all[i].number)
-            text_add(&all[i].value, "%" PRIu64, all[i].number);
-        if (!all[i].value.count)
+        const char *value = all[i].number ? str("%" PRIu64, all[i].number) : all[i].value;
+        if (!value)
             continue;
         struct spec_value *fact = &properties[count++];
         *fact = (struct spec_value){i, all[i].name, .origin = given->origins[i]};
-        snprintf(fact->value, sizeof fact->value, "%s", text_of(&all[i].value));
-        text_close(&all[i].value);
+        snprintf(fact->value, sizeof fact->value, "%s", value);
     }
     return count;
 }
 
 const char *spec_origin_text(const struct spec_origin *origin)
 {
-    struct text *text = &(struct text){0};
-    text_escape(text, origin->kind == SPEC_ASSUMED ? "assumed" : origin->source);
-    if (origin->line)
-        text_add(text, ":%u", origin->line);
     const struct shape_count *fact = origin->unclear;
+    const char *place = str("%s%s", origin->kind == SPEC_ASSUMED ? "assumed" : origin->source,
+                            IF(origin->line, ":%u", origin->line));
     if (!fact)
-        return str_take(text);
-    text_add(text, ": ");
-    text_escape(text, fact->key);
-    text_add(text, " (");
-    text_escape(text, fact->file);
-    text_add(text, "%s%u) ", *fact->file ? ":" : "line ", fact->line);
-    text_escape(text, fact->state == SHAPE_AT_LEAST ? "gives only a lower bound" : fact->why);
-    return str_take(text);
+        return str_escaped(place);
+    return str_escaped(str("%s: %s (%s%s%u) %s", place, fact->key, fact->file,
+                           *fact->file ? ":" : "line ", fact->line,
+                           fact->state == SHAPE_AT_LEAST ? "gives only a lower bound" : fact->why));
 }

@@ -127,9 +127,8 @@ bool find_standard_fault(const struct cluster_spec *given, const char *name,
                   name, suggest_hint(&nearest).text);
 }
 
-void append_raftsim_new_command(struct text *text, const char *program,
-                                const struct cluster_spec *given, const struct cluster_fault *row)
+const char *raftsim_new_command(const char *program, const struct cluster_spec *given,
+                                const struct cluster_fault *row)
 {
-    text_shell(text, program);
-    text_add(text, " new%s --fault %s", given->flags, row->name);
+    return str("%s new%s --fault %s", str_shell(program), given->flags, row->name);
 }

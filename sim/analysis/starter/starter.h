@@ -170,9 +170,9 @@ void add_names_of_variants(const struct cluster_spec *given, struct paths *names
  * Fails if it is unknown or cannot be tested on this cluster. */
 bool find_standard_fault(const struct cluster_spec *given, const char *name,
                          struct cluster_fault *row, struct error *error);
-/* Adds "PROGRAM new --preset ... --fault NAME", quoted for a shell. */
-void append_raftsim_new_command(struct text *text, const char *program,
-                                const struct cluster_spec *given, const struct cluster_fault *row);
+/* Returns "PROGRAM new --preset ... --fault NAME", quoted for a shell. */
+const char *raftsim_new_command(const char *program, const struct cluster_spec *given,
+                                const struct cluster_fault *row);
 
 /* ---- the scenario of one fault (write.c) ---- */
 

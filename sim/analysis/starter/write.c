@@ -283,13 +283,11 @@ static bool validate_partial_scenario(const char *keys, uint64_t *seeds, struct 
 {
     struct scenario scenario;
     struct error why;
-    struct text text = {0};
-    text_add(&text, "%s}", keys);
-    bool valid = variant_read(&scenario, "new", text.data, &(struct settings){0}, &why);
+
+    bool valid = variant_read(&scenario, "new", str("%s}", keys), &(struct settings){0}, &why);
     if (valid)
         *seeds = objectives_default_runs(&scenario, *seeds);
     scenario_close(&scenario);
-    text_close(&text);
     if (valid)
         return true;
     /* Skip "file:line:column: $.path: ", because the user never saw that file. */
