@@ -47,7 +47,7 @@ static struct diagram new_fault_diagram(const struct standard *standard, struct 
         .x = x, .y = {.label = "", .lanes = true, .to = lanes}, .height = lanes * LANE_PIXELS};
     text_add(&diagram.y.ticks, "'' 0");
     text_add(&diagram.note, "%s; faults last %s", standard->cluster->preset->name,
-             short_span(STANDARD_FAULT_NS).text);
+             str_span(STANDARD_FAULT_NS));
     return diagram;
 }
 
@@ -69,11 +69,9 @@ static void add_bar(struct diagram *diagram, const struct standard *standard,
         in_key |= diagram->series[i].name && diagram->series[i].colour == colours[bar.light];
     if (!in_key)
         diagram_add(diagram, SERIES_BOXES, colours[bar.light], bar.meaning);
-    struct text words = {0};
-    text_add(&words, "%s: %s", row->fault.title, bar.value_text);
+    const char *words = str("%s: %s", row->fault.title, bar.value_text);
     bar_add(diagram, diagram->y.to - count_lanes(standard, row), bar.value, colours[bar.light],
-            text_of(&words));
-    text_close(&words);
+            words);
 }
 
 /* Draws the diagram, adds it to the page, and closes it. */
@@ -138,9 +136,8 @@ static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t pos
                              objective_state_name(answer->state)});
     }
     diagram_mark(&diagram, (double[]){limit->number, diagram.y.to}, BLACK, "limit");
-    char name[32];
-    snprintf(name, sizeof name, OBJECTIVE_NAME, position + 1);
-    return draw_chart(canvas, &diagram, name, "The vertical line is the objective's limit.");
+    return draw_chart(canvas, &diagram, str(OBJECTIVE_NAME, position + 1),
+                      "The vertical line is the objective's limit.");
 }
 
 enum drawn draw_fault_charts(const struct standard *standard, const char *folder, struct doc *page,

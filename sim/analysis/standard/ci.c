@@ -11,7 +11,6 @@ void standard_faults_write_markdown(const struct standard *standard, FILE *out)
     struct doc doc = {.format = DOC_MARKDOWN};
     struct judgement judgement = standard_faults_judgement(standard);
     pr_comment_add_headline(&doc, standard->cluster->preset->name, &judgement);
-    judgement_close(&judgement);
     standard_faults_print_findings(standard, &doc);
     standard_faults_print_cluster(standard, &doc);
     standard_faults_print_table(standard, &doc);
@@ -41,14 +40,10 @@ static void add_junit_properties(const struct standard_row *row, struct junit *j
     junit_add_objectives(junit, row->fault.name, &row->outcome.sweep.objectives);
     for (uint32_t left = row->outcome.sweep.unexpected_news; left;) {
         enum harm_id id = harms_pop_most_serious(&left, row->outcome.sweep.outweighed);
-        struct text name = {0}, value = {0};
-        text_add(&name, "harm.%s", harm_at(id)->name);
-        text_add(&value, "%s: %s %s", row->fault.name,
-                 short_counted(row->outcome.sweep.harms[id].unexpected, "run").text,
-                 harm_at(id)->predicate);
-        junit_add_property(junit, text_of(&name), text_of(&value));
-        text_close(&name);
-        text_close(&value);
+        junit_add_property(junit, str("harm.%s", harm_at(id)->name),
+                           str("%s: %s %s", row->fault.name,
+                               str_counted(row->outcome.sweep.harms[id].unexpected, "run"),
+                               harm_at(id)->predicate));
     }
 }
 
@@ -56,21 +51,14 @@ static void add_junit_properties(const struct standard_row *row, struct junit *j
 static void add_case(const struct standard *standard, struct junit_case one, struct junit *junit)
 {
     const struct cluster_spec *cluster = standard->cluster;
-    struct text class = {0};
-    text_add(&class, "faults.%s", cluster->preset->name);
-    one.class = text_of(&class);
+    one.class = str("faults.%s", cluster->preset->name);
     one.file = cluster->file ? cluster->file : cluster->preset->name;
     one.line = 1;
-    struct judgement judgement = {.word = one.outcome == JUNIT_FAILURE ? JUDGED_FAIL
-                                                                       : JUDGED_UNDECIDED};
-    struct text message = {0};
-    text_add(&judgement.reason, "%s", one.message);
-    text_add(&message, "%s", judgement_line(&judgement));
-    one.message = one.outcome == JUNIT_SKIPPED ? one.message : text_of(&message);
+    const struct judgement judgement =
+        judgement_of(one.outcome == JUNIT_FAILURE ? JUDGED_FAIL : JUDGED_UNDECIDED, one.message);
+    if (one.outcome != JUNIT_SKIPPED)
+        one.message = judgement_line(&judgement);
     junit_add_case(junit, &one);
-    judgement_close(&judgement);
-    text_close(&message);
-    text_close(&class);
 }
 
 static void add_row(const struct standard *standard, const struct standard_row *row,
@@ -120,12 +108,11 @@ void standard_faults_write_junit(const struct standard *standard, struct junit_t
     struct junit junit = begin_junit(standard, &screen);
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         add_row(standard, row,
-                (struct junit_case){.outcome = junit_outcome_of(row),
-                                    .message = text_of(&row->reason),
-                                    .type = row->cause},
+                (struct junit_case){
+                    .outcome = junit_outcome_of(row), .message = row->reason, .type = row->cause},
                 &junit);
     if (standard->doubt.forbids_pass)
-        add_undecided_settings(standard, text_of(&standard->doubt.reason), &junit);
+        add_undecided_settings(standard, standard->doubt.reason, &junit);
     junit_write(&junit, times, out);
 }
 
@@ -142,23 +129,18 @@ void fault_comparison_write_junit(const struct fault_comparison *all, struct jun
                                   FILE *out)
 {
     struct doc screen = {.columns = COLUMNS_USUAL};
-    struct text message = {0};
     fault_comparison_print(all, &screen);
     struct junit junit = begin_junit(all->b, &screen);
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++) {
-        if (fault->result.gate == VERDICT_PASS)
-            text_add(&message, "%s", text_of(&fault->b->reason));
-        else
-            describe_fault_result(fault, &message);
+        const char *message =
+            fault->result.gate == VERDICT_PASS ? fault->b->reason : describe_fault_result(fault);
         add_row(all->b, fault->b,
                 (struct junit_case){.outcome = junit_outcome_of_change(fault),
-                                    .message = text_of(&message),
+                                    .message = message,
                                     .type = fault_result_label(fault)},
                 &junit);
-        text_clear(&message);
     }
-    if (all->unjudged.count)
-        add_undecided_settings(all->b, text_of(&all->unjudged), &junit);
-    text_close(&message);
+    if (*all->unjudged)
+        add_undecided_settings(all->b, all->unjudged, &junit);
     junit_write(&junit, times, out);
 }

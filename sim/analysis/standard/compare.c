@@ -45,13 +45,10 @@ static void describe_changed_settings(const struct fault_comparison *all, bool a
 
 static void describe_changed_code(const struct fault_comparison *all, struct text *lines)
 {
-    struct text a = {0}, b = {0};
-    text_add(&a, "%s", settings_backend_flags(all->overrides_of_a));
-    text_add(&b, "%s", settings_backend_flags(all->request.settings));
-    if (strcmp(text_of(&a), text_of(&b)) != 0)
-        text_add(lines, "code:%s →%s\n", a.count ? a.data : " built in", text_of(&b));
-    text_close(&a);
-    text_close(&b);
+    const char *a = settings_backend_flags(all->overrides_of_a);
+    const char *b = settings_backend_flags(all->request.settings);
+    if (strcmp(a, b) != 0)
+        text_add(lines, "code:%s →%s\n", *a ? a : " built in", b);
 }
 
 static uint64_t count_topics(const struct standard_row *row)
@@ -185,10 +182,10 @@ static void rank_harms_above_times(struct fault_comparison *all)
                 fault->b->verdict == STANDARD_SURVIVED || differs_only_in_size(all));
 }
 
-/* Appends a warning if cluster `b` tolerates fewer simultaneous failures than `a`. Each standard
+/* Returns a warning if cluster `b` tolerates fewer simultaneous failures than `a`. Each standard
  * fault hits only one node or zone, so no comparison would show that. */
-static void add_fault_tolerance_warning(const struct cluster_spec *a, const struct cluster_spec *b,
-                                        struct text *text)
+static const char *fault_tolerance_warning(const struct cluster_spec *a,
+                                           const struct cluster_spec *b)
 {
     const struct {
         const char *name;
@@ -198,14 +195,14 @@ static void add_fault_tolerance_warning(const struct cluster_spec *a, const stru
                   {"replicas", a->replicas, b->replicas, false},
                   {"offsets replicas", a->offsets_replicas, b->offsets_replicas, false},
                   {"zones", a->zones.count, b->zones.count, true}};
-    for (size_t i = 0; i < countof(counts) && !text->count; i++) {
+    for (size_t i = 0; i < countof(counts); i++) {
         uint64_t before = counts[i].before, after = counts[i].after;
         if (counts[i].needs_majority ? (after + 1) / 2 < (before + 1) / 2 : after < before)
-            text_add(text,
-                     "B tolerates fewer simultaneous failures, because its %s fall from %" PRIu64
-                     " to %" PRIu64 ". No standard fault tests that.",
-                     counts[i].name, before, after);
+            return str("B tolerates fewer simultaneous failures, because its %s fall from %" PRIu64
+                       " to %" PRIu64 ". No standard fault tests that.",
+                       counts[i].name, before, after);
     }
+    return "";
 }
 
 static struct data_protection protection_gained(const struct cluster_spec *a,
@@ -219,11 +216,12 @@ static struct data_protection protection_gained(const struct cluster_spec *a,
 static void find_untested_changes(struct fault_comparison *all)
 {
     struct untested_search search = {0};
+    all->lost_reserve = "";
     if (all->gate >= VERDICT_UNDECIDED) {
         for (struct compared_fault *fault = all->faults; fault < all->end; fault++)
             if (fault->report.runs)
                 untested_search_add(&search, fault->report.runs, fault->result.has_times);
-        add_fault_tolerance_warning(all->clusters[0], all->clusters[1], &all->lost_reserve);
+        all->lost_reserve = fault_tolerance_warning(all->clusters[0], all->clusters[1]);
     }
     all->unexercised = untested_search_end(&search);
     accept_protection_of_data(&all->unexercised,
@@ -233,36 +231,36 @@ static void find_untested_changes(struct fault_comparison *all)
 }
 
 /* A flag applies to both sides, so it would hide a change to the same setting in the files. */
-static void describe_hidden_changes(const struct fault_comparison *all, struct text *text)
+static const char *describe_hidden_changes(const struct fault_comparison *all)
 {
     struct text lines = {0};
     struct paths filed = {0};
+    struct strs sentences = {0};
     describe_changed_settings(all, true, &lines, &filed);
     for (size_t i = 0; i < filed.count; i++)
         if (!paths_contain(&all->edited, filed.items[i]))
-            text_add(begin_sentence(text), "A flag overrides the change to %s.", filed.items[i]);
+            strs_add(&sentences, str("A flag overrides the change to %s.", filed.items[i]));
     text_close(&lines);
     paths_close(&filed);
+    return strs_join(sentences, " ");
 }
 
 static void describe_unjudged(struct fault_comparison *all)
 {
-    struct text *text = &all->unjudged;
-    if (all->unexercised.count)
-        text_add(text, "%s", describe_settings_no_fault_tests(&all->unexercised));
-    if (all->lost_reserve.count)
-        text_add(begin_sentence(text), "%s", text_of(&all->lost_reserve));
+    struct strs sentences =
+        STRS(all->unexercised.count ? describe_settings_no_fault_tests(&all->unexercised) : "",
+             all->lost_reserve);
     /* Without A's size, it is unknown whether A failed too. */
     if (all->lacks_old_size && count_faults_with_verdict(all->b, STANDARD_FAILED))
         all->b->doubt.forbids_pass = true;
     if (all->b->doubt.forbids_pass)
-        text_add(begin_sentence(text), "%s", text_of(&all->b->doubt.reason));
+        strs_add(&sentences, all->b->doubt.reason);
     for (const struct standard_row *row = all->b->rows; row < all->b->end; row++)
         if (*row->scenario.unsupported && find_tested_row(all->a, row->fault.name) &&
             settings_load_code(all->overrides_of_a))
-            text_add(begin_sentence(text), "B can no longer run the fault %s: %s.", row->fault.name,
-                     row->cause);
-    describe_hidden_changes(all, text);
+            strs_add(&sentences,
+                     str("B can no longer run the fault %s: %s.", row->fault.name, row->cause));
+    all->unjudged = SENTENCES(strs_join(sentences, " "), describe_hidden_changes(all));
 }
 
 static bool has_more_serious_result(const struct compared_fault *one,
@@ -297,7 +295,7 @@ static void combine_verdicts(struct fault_comparison *all)
     describe_unjudged(all);
     all->crashed = standard_faults_crashed(all->b);
     all->complete = !interrupt_signal() && !all->crashed;
-    if (all->unjudged.count || !all->complete) {
+    if (*all->unjudged || !all->complete) {
         all->rating = rating_worst(all->rating, RATING_UNSURE);
         all->gate = all->gate == VERDICT_PASS ? VERDICT_UNDECIDED : all->gate;
     }
@@ -350,7 +348,5 @@ void fault_comparison_close(struct fault_comparison *all)
     text_close(&all->edits);
     paths_close(&all->edited);
     differences_close(&all->unexercised);
-    text_close(&all->lost_reserve);
-    text_close(&all->unjudged);
     text_close(&all->others);
 }

@@ -32,8 +32,8 @@ struct fault_comparison {
     struct paths edited; /* the names of these settings */
     struct differences unexercised; /* changes that no fault tested */
     /* A warning if the new cluster tolerates fewer failures than the old one, else empty. */
-    struct text lost_reserve;
-    struct text unjudged; /* sentences on all that prevents a pass outside the rows */
+    const char *lost_reserve;
+    const char *unjudged; /* sentences on all that prevents a pass outside the rows */
     struct text others;   /* changed settings that are neither simulated nor dangerous */
     /* The fault with the most serious result, which the report names first, or NULL. */
     const struct compared_fault *leading;
@@ -65,8 +65,8 @@ bool loses_sight_of_topic(const struct fault_comparison *all);
 /* ---- compare_print.c ---- */
 
 const char *fault_result_label(const struct compared_fault *fault);
-/* Appends the reason for one fault's result. */
-void describe_fault_result(const struct compared_fault *fault, struct text *text);
+/* Returns the reason for one fault's result. */
+const char *describe_fault_result(const struct compared_fault *fault);
 struct judgement fault_comparison_judgement(const struct fault_comparison *all);
 /* Prints what changed, and what was assumed or not tested. */
 void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc);

@@ -11,38 +11,31 @@
 /* Frees `object`. */
 static void print_event(const char *event, cJSON *object)
 {
-    tree_add_text(object, "event", event);
-    char *json = json_text(object);
-    struct text line = {0};
-    text_escape(&line, json);
-    puts(text_of(&line));
+    char *json = json_text(ADD_KEYS(object, KEY("event", event)));
+    puts(str_escaped(json));
     fflush(stdout);
-    text_close(&line);
     free(json);
     cJSON_Delete(object);
 }
 
 void fault_lines_begin(const struct standard *standard)
 {
-    cJSON *object = cJSON_CreateObject();
-    tree_add_text(object, "schema", "raftsim-fault-lines/1");
+    cJSON *object = OBJECT(KEY("schema", "raftsim-fault-lines/1"));
     struct doc doc = doc_json(object);
-    fault_table_begin(standard, standard, &doc);
+    struct grid grid = fault_table(standard, &doc);
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         if (is_tested(row))
-            doc_row(&doc, row->fault.title);
+            GRID_ROW(&grid, row->fault.title);
+    doc_grid(&doc, &grid);
     doc_close(&doc);
     print_event("begin", object);
 }
 
 /* The generated text is laid out for reading, but lacks the overrides. Neither text has a seed. */
-static void add_scenario_with_seed(cJSON *object, const struct standard_row *row)
+static const char *scenario_with_seed(const struct standard_row *row)
 {
     const char *scenario = row->changes.count ? row->scenario.text : text_of(&row->text);
-    struct text text = {0};
-    text_add(&text, "{\n  \"seed\": %" PRIu64 ",%s", row->seed, scenario + strlen("{"));
-    tree_add_text(object, "scenario", text_of(&text));
-    text_close(&text);
+    return str("{\n  \"seed\": %" PRIu64 ",%s", row->seed, scenario + strlen("{"));
 }
 
 void fault_lines_row(const struct standard *standard, const struct standard_row *row)
@@ -50,11 +43,11 @@ void fault_lines_row(const struct standard *standard, const struct standard_row 
     cJSON *object = standard_row_to_json(standard, row);
     if (is_tested(row)) {
         struct doc doc = doc_json(object);
-        const struct fault_table table = fault_table_begin(standard, standard, &doc);
-        doc_row(&doc, row->fault.title);
-        fault_table_add_cells(table, standard, row);
+        struct grid grid = fault_table(standard, &doc);
+        fault_table_add_row(&grid, standard, row);
+        doc_grid(&doc, &grid);
         doc_close(&doc);
-        add_scenario_with_seed(object, row);
+        ADD_KEYS(object, KEY("scenario", scenario_with_seed(row)));
     }
     print_event("row", object);
 }
@@ -66,9 +59,9 @@ void fault_lines_end(const struct standard *standard)
     cJSON_DeleteItemFromObject(object, "rows");
     struct doc doc = doc_json(object);
     standard_faults_print_findings(standard, &doc);
-    doc_heading(&doc, "Legend");
+    DOC_SECTION(&doc, "Legend");
     fault_table_legend(standard, &doc);
-    doc_heading(&doc, "The cluster");
+    DOC_SECTION(&doc, "The cluster");
     standard_faults_print_cluster(standard, &doc);
     doc_close(&doc);
     print_event("end", object);

@@ -36,19 +36,16 @@ struct fault_outcome run_fault_scenario(const struct scenario *scenario, struct 
     if (interrupt_signal())
         return (struct fault_outcome){.sweep.range.first = seeds.first};
     struct runs *runs = allocate(1, sizeof *runs);
-    struct text what = {0};
-    text_add(&what, "seeds of %s", scenario->file);
     runs_open(runs, seeds.first, seeds.first + seeds.count - 1);
     runs_add_side(runs, scenario);
     runs->with_results = true;
     runs->yardstick = NULL;
-    runs_execute(runs, seeds.jobs, text_of(&what));
+    runs_execute(runs, seeds.jobs, str("seeds of %s", scenario->file));
     while (!seeds.fixed && runs_objectives_need_seeds(runs, 0) && runs_add_seeds(runs))
         continue;
     runs_objectives(runs, 0);
     struct fault_outcome outcome = fault_outcome_of(runs, 0);
     runs_close(runs);
     free(runs);
-    text_close(&what);
     return outcome;
 }

@@ -28,15 +28,13 @@ void standard_faults_declare_files(struct out_folder *folder)
 static bool write_scenario(const struct standard_row *row, const char *folder, const char *name,
                            struct error *error)
 {
-    struct text path = {0};
     struct file_out file = {0};
-    text_add(&path, "%s/%s.json", folder, name);
-    bool ok = file_out_open(&file, text_of(&path), error);
+    const char *path = str("%s/%s.json", folder, name);
+    bool ok = file_out_open(&file, path, error);
     if (ok) {
         fputs(text_of(&row->text), file.stream);
         ok = file_out_keep(&file, error);
     }
-    text_close(&path);
     return ok;
 }
 
@@ -49,21 +47,19 @@ static bool write_scenario_and_animation(const struct faults_page *page, uint32_
     const struct standard_row *row = &standard->rows[fault_index];
     struct scenario scenario = {0};
     struct text name = {0};
-    struct text saved = {0};
     struct text file = {0};
     text_add(&name, "fault-");
     text_file_name(&name, row->fault.name);
-    text_add(&saved, "%s/runs/%s.json", page->final_folder, text_of(&name));
+    const char *saved = str("%s/runs/%s.json", page->final_folder, text_of(&name));
     const struct picture_plan plan = {&scenario,     row->seed, standard->request.program,
                                       &row->changes, folder,    text_of(&name)};
     bool ok = write_scenario(row, folder, text_of(&name), error) &&
-              variant_read(&scenario, text_of(&saved), text_of(&row->text), &row->changes, error) &&
+              variant_read(&scenario, saved, text_of(&row->text), &row->changes, error) &&
               picture_write(&plan, &file, error);
     if (ok)
         text_add(&standard->table.rows[fault_index].link, "runs/%s", text_of(&file));
     scenario_close(&scenario);
     text_close(&name);
-    text_close(&saved);
     text_close(&file);
     return ok;
 }
@@ -71,16 +67,14 @@ static bool write_scenario_and_animation(const struct faults_page *page, uint32_
 static bool write_scenarios_and_animations(const struct faults_page *page, const char *folder,
                                            struct error *error)
 {
-    struct text runs = {0};
-    text_add(&runs, "%s/runs", folder);
-    bool ok = directories_make(text_of(&runs), error);
+    const char *runs = str("%s/runs", folder);
+    bool ok = directories_make(runs, error);
     for (uint32_t i = 0; ok && i < page->standard->table.count && !interrupt_signal(); i++) {
         const struct standard_row *row = &page->standard->rows[i];
         /* Skip a fault that crashed raftsim, because rerunning its seed would crash again. */
         if (is_tested(row) && !row->outcome.crashes.runs)
-            ok = write_scenario_and_animation(page, i, text_of(&runs), error);
+            ok = write_scenario_and_animation(page, i, runs, error);
     }
-    text_close(&runs);
     return ok;
 }
 
@@ -89,7 +83,6 @@ static void add_verdict_and_table(const struct faults_page *page, struct doc *do
     struct judgement judgement = page->comparison ? fault_comparison_judgement(page->comparison)
                                                   : standard_faults_judgement(page->standard);
     judgement_print(&judgement, doc);
-    judgement_close(&judgement);
     if (page->comparison) {
         fault_comparison_print_findings(page->comparison, doc);
         doc_print(doc, "<div class=\"results\">\n");
@@ -104,13 +97,12 @@ static void add_verdict_and_table(const struct faults_page *page, struct doc *do
 
 static void add_details_section(const struct standard *standard, struct doc *doc)
 {
-    web_section(doc, "details", "Details");
+    DOC_SECTION(doc, "Details", .anchor = "details");
     for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         if (!is_tested(row))
             continue;
-        doc_print(doc, "<details><summary>");
-        html_add_escaped(doc_text(doc), row->fault.title);
-        doc_print(doc, ": %s</summary>\n", standard_row_label(row));
+        doc_print(doc, "<details><summary>%s: %s</summary>\n", str_html(row->fault.title),
+                  standard_row_label(row));
         standard_faults_print_details(row, doc);
         doc_print(doc, "</details>\n");
     }
@@ -124,34 +116,29 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
     const struct faults_page *page = of;
     const struct standard *standard = page->standard;
     struct doc doc = {.format = DOC_HTML};
-    struct text path = {0};
     if (!write_scenarios_and_animations(page, folder, error))
         return DRAWN_FAILED;
     add_verdict_and_table(page, &doc);
     web_table_links(&doc);
     enum drawn drawn = draw_fault_charts(standard, folder, &doc, error);
-    web_section(&doc, "cluster", "The cluster");
+    DOC_SECTION(&doc, "The cluster", .anchor = "cluster");
     standard_faults_print_cluster(standard, &doc);
     add_details_section(standard, &doc);
-    text_add(&path, "%s/index.html", folder);
-    const struct web_page head = {text_of(&path), page->command, name, "raftsim " RAFTSIM_VERSION};
+    const char *path = str("%s/index.html", folder);
+    const struct web_page head = {path, page->command, name, "raftsim " RAFTSIM_VERSION};
     bool ok = web_write(&head, &doc, error) &&
               web_write_table(folder, &standard->table,
                               page->comparison ? fault_comparison_to_json(page->comparison)
                                                : standard_faults_results_json(standard),
                               error);
-    text_close(&path);
     return ok ? drawn : DRAWN_FAILED;
 }
 
 static bool write_page(struct faults_page page, struct out_folder *folder)
 {
-    struct text title = {0};
-    text_add(&title, "Standard faults: %s", page.standard->cluster->preset->name);
-    bool written = draw_wanted(&(struct drawing_wanted){page.command, folder, text_of(&title),
-                                                        &page, write_report_folder});
-    text_close(&title);
-    return written;
+    const char *title = str("Standard faults: %s", page.standard->cluster->preset->name);
+    return draw_wanted(
+        &(struct drawing_wanted){page.command, folder, title, &page, write_report_folder});
 }
 
 bool standard_faults_write_page(struct standard *standard, struct out_folder *folder)

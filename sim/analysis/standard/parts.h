@@ -4,6 +4,7 @@
 
 #include "sim/analysis/standard/standard.h"
 #include "sim/show/gnuplot/draw.h"
+#include "sim/show/grid.h"
 
 /* ---- run.c ---- */
 
@@ -12,9 +13,9 @@
 bool read_fault_scenario(struct scenario *scenario, const struct cluster_spec *cluster,
                          const struct cluster_fault *fault, const struct settings *changes);
 struct seeds_request seeds_for_row(const struct standard *standard, const struct standard_row *row);
-/* Adds the shell command that explains one run of the row. */
-void add_explain_pipeline(const struct standard *standard, const struct standard_row *row,
-                          uint64_t seed, struct text *text);
+/* Returns the shell command that explains one run of the row. */
+const char *explain_pipeline(const struct standard *standard, const struct standard_row *row,
+                             uint64_t seed);
 /* Judges all rows by their outcomes, and fills in the table. */
 void standard_faults_judge(struct standard *standard);
 
@@ -50,21 +51,17 @@ struct differences find_settings_without_row(const struct standard *standard);
 
 /* ---- print.c ---- */
 
-/* Plain text shows the label in its own column; Markdown and HTML begin with "LABEL: ". */
-struct text *begin_labelled_paragraph(struct doc *doc, const char *label);
+/* Plain text shows the label in its own column; Markdown and HTML begin with "LABEL: ". Prints
+ * nothing if there are no words. */
+void print_labelled(struct doc *doc, const char *label, const char *words);
 
 /* ---- table.c ---- */
 
-struct fault_table {
-    struct doc *doc;
-    bool has_convergence;
-};
-/* Begins the table. It leaves room for the rows of `other` too, which may be the same test. */
-struct fault_table fault_table_begin(const struct standard *standard, const struct standard *other,
-                                     struct doc *doc);
-/* Adds the cells that follow a row's title. */
-void fault_table_add_cells(struct fault_table table, const struct standard *standard,
-                           const struct standard_row *row);
+/* Returns the table without rows. */
+struct grid fault_table(const struct standard *standard, const struct doc *doc);
+/* Adds a row, and returns its first cell, which has the fault's title. */
+struct grid_cell *fault_table_add_row(struct grid *grid, const struct standard *standard,
+                                      const struct standard_row *row);
 void fault_table_legend(const struct standard *standard, struct doc *doc);
 enum data_fate { DATA_UNKNOWN, DATA_KEPT, DATA_LOST };
 enum data_fate fate_of_data(const struct standard_row *row);
@@ -72,18 +69,16 @@ enum data_fate fate_of_data(const struct standard_row *row);
 /* ---- json.c ---- */
 
 struct cJSON *standard_row_to_json(const struct standard *standard, const struct standard_row *row);
-/* Adds the preset's name, evidence and notes, and the cluster's properties. */
-void add_preset_json(struct cJSON *object, const struct standard *standard);
+/* Returns the preset's name, evidence and notes, and the cluster's properties. */
+struct cJSON *tested_cluster_to_json(const struct standard *standard);
 
 /* ---- reason.c ---- */
 
-/* Adds a space if `text` is not empty, and returns `text` so that a sentence can be appended. */
-struct text *begin_sentence(struct text *text);
 /* Fills in why a fault got its verdict, and a seed that shows it. May run that seed again. */
 void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard_row *row);
-/* If the cluster failed under any fault, adds a sentence for each flaw in its configuration,
+/* If the cluster failed under any fault, returns a sentence for each flaw in its configuration,
  * such as having only two voters. */
-void describe_cluster_flaws(const struct standard *standard, struct text *text);
+const char *describe_cluster_flaws(const struct standard *standard);
 
 /* ---- charts.c ---- */
 

@@ -16,12 +16,12 @@ const char *standard_row_label(const struct standard_row *row)
     return judgement_word_name(standard_verdict_word(row->verdict));
 }
 
-struct text *begin_labelled_paragraph(struct doc *doc, const char *label)
+void print_labelled(struct doc *doc, const char *label, const char *words)
 {
-    struct text *text = doc_paragraph(doc, label, LABEL_COLUMNS);
-    if (doc->format == DOC_MARKDOWN || doc->format == DOC_HTML)
-        text_add(text, "%s: ", label);
-    return text;
+    bool lacks_margin = doc->format == DOC_MARKDOWN || doc->format == DOC_HTML;
+    if (words && *words)
+        DOC_SAY(doc, lacks_margin ? str("%s: %s", label, words) : words, .label = label,
+                .indent = LABEL_COLUMNS);
 }
 
 /* ---- the findings ---- */
@@ -46,11 +46,9 @@ static uint32_t count_same_cause(const struct standard_row *row, const struct st
 /* Prints why one fault got its verdict. `others` is how many more faults have the same cause. */
 static void print_reason(const struct standard_row *row, uint32_t others, struct doc *doc)
 {
-    struct text *text = begin_labelled_paragraph(doc, standard_row_label(row));
-    text_add(text, "%s", row->fault.title);
-    if (others)
-        text_add(text, " (and %s)", short_counted(others, "more fault").text);
-    text_add(text, ": %s", text_of(&row->reason));
+    print_labelled(doc, standard_row_label(row),
+                   str("%s%s: %s", row->fault.title,
+                       IF(others, " (and %s)", str_counted(others, "more fault")), row->reason));
 }
 
 /* Prints the reasons for this verdict, except the one that the first line gave. Faults with the
@@ -79,88 +77,78 @@ static void print_objectives(const struct standard *standard, struct doc *doc)
             close += answer->too_close;
             met += answer->state == OBJECTIVE_MET;
         }
-        struct text *text = begin_labelled_paragraph(doc, "Objective");
-        text_add(text, "%s", objective_name_text(&first->items[i]));
-        text_add(text, " is met under %u of %s.", met, short_counted(judged, "fault").text);
-        if (close)
-            text_add(text, " It is too close to call under %s.",
-                     short_counted(close, "fault").text);
-        if (cautioned)
-            text_add(text, " It %s; use %s.", cautioned->caution, cautioned->suggested_metric);
+        print_labelled(
+            doc, "Objective",
+            SENTENCES(
+                str("%s is met under %u of %s.", objective_name_text(&first->items[i]), met,
+                    str_counted(judged, "fault")),
+                IF(close, "It is too close to call under %s.", str_counted(close, "fault")),
+                IF(cautioned, "It %s; use %s.", cautioned->caution, cautioned->suggested_metric)));
     }
 }
 
 void standard_faults_print_doubt(const struct standard *standard, bool is_in_verdict,
                                  struct doc *doc)
 {
-    if (standard->doubt.reason.count && !is_in_verdict)
-        text_add(begin_labelled_paragraph(doc, "Check"), "%s", text_of(&standard->doubt.reason));
+    if (!is_in_verdict)
+        print_labelled(doc, "Check", standard->doubt.reason);
     if (standard->cluster->origins[SPEC_ZONES].unclear)
-        text_add(begin_labelled_paragraph(doc, "Check"),
-                 "The settings file does not give zones that raftsim can simulate (--zones).");
+        print_labelled(
+            doc, "Check",
+            "The settings file does not give zones that raftsim can simulate (--zones).");
 }
 
 void standard_faults_print_preset(const struct standard *standard, struct doc *doc)
 {
-    struct text *text = doc_paragraph(doc, "", 0);
+    const char *preset = standard->cluster->preset->name;
     if (settings_elector(&standard->changes))
-        text_add(
-            text,
-            "Your elector ran with the brokers and clients of %s, and a session timeout of %s.",
-            standard->cluster->preset->name,
-            short_span(standard->rows->scenario.elector_options.timeout_ns).text);
+        DOC_SAY(
+            doc,
+            str("Your elector ran with the brokers and clients of %s, and a session timeout of %s.",
+                preset, str_span(standard->rows->scenario.elector_options.timeout_ns)));
     else if (settings_have_backend(&standard->changes))
-        text_add(text, "Your library ran with the settings and the client of %s.",
-                 standard->cluster->preset->name);
+        DOC_SAY(doc, str("Your library ran with the settings and the client of %s.", preset));
     else
-        text_add(text, "%s", preset_describe_evidence(standard->cluster->preset));
+        DOC_SAY(doc, preset_describe_evidence(standard->cluster->preset));
     notes_print(scenario_for_notes(standard), NULL, doc);
 }
 
 void standard_faults_print_findings(const struct standard *standard, struct doc *doc)
 {
-    describe_cluster_flaws(standard, doc_paragraph(doc, "", 0));
+    DOC_SAY(doc, describe_cluster_flaws(standard));
     standard_faults_print_preset(standard, doc);
-    text_add(doc_paragraph(doc, "", 0), "%s",
-             describe_ignored_settings(scenario_for_notes(standard), "The library"));
+    DOC_SAY(doc, describe_ignored_settings(scenario_for_notes(standard), "The library"));
     standard_faults_print_doubt(standard, !deciding_row(standard), doc);
     for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
         print_reasons(standard, verdict, doc);
     uint32_t stranded = 0;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         stranded += strands_client(row);
-    if (stranded)
-        text_add(begin_labelled_paragraph(doc, "Client"),
-                 "Under %s, the cluster worked, but the client got no service because it stayed "
-                 "with the faulty node.",
-                 short_counted(stranded, "fault").text);
+    print_labelled(
+        doc, "Client",
+        IF(stranded,
+           "Under %s, the cluster worked, but the client got no service because it stayed "
+           "with the faulty node.",
+           str_counted(stranded, "fault")));
     print_objectives(standard, doc);
 }
 
 /* ---- the cluster ---- */
 
-static void print_properties_by_origin(const struct standard *standard, unsigned kind,
-                                       const char *label, struct doc *doc)
+static const char *properties_with_origin(const struct standard *standard, unsigned kind)
 {
     struct spec_value properties[SPEC_PROPERTIES];
-    struct text *text = NULL;
-    for (size_t i = 0, count = list_tested_properties(standard, properties); i < count; i++) {
+    size_t count = list_tested_properties(standard, properties);
+    struct strs list = {0};
+    for (const struct spec_value *one = properties; one < properties + count; one++) {
         /* Skip values from the settings file, because its summary already lists them. */
-        bool is_measurable =
-            properties[i].property == SPEC_RTT || properties[i].property == SPEC_DISK;
-        if (properties[i].origin.kind != kind || (kind == SPEC_FROM_FILE && !is_measurable))
-            continue;
-        if (text)
-            text_add(text, "; ");
-        else
-            text = begin_labelled_paragraph(doc, label);
-        text_add(text, "%s: %s", properties[i].name, properties[i].value);
-        if (kind != SPEC_FROM_FILE)
-            continue;
-        text_add(text, " (");
-        text_add(text, "%s", spec_origin_text(&properties[i].origin));
-        text_add(text, ")");
+        bool is_measurable = one->property == SPEC_RTT || one->property == SPEC_DISK;
+        if (one->origin.kind == kind && (kind != SPEC_FROM_FILE || is_measurable))
+            strs_add(&list,
+                     str("%s: %s%s", one->name, one->value,
+                         IF(kind == SPEC_FROM_FILE, " (%s)", spec_origin_text(&one->origin))));
     }
+    return strs_join(list, "; ");
 }
 
 void standard_faults_print_untested(const struct standard *standard, struct doc *doc)
@@ -168,30 +156,25 @@ void standard_faults_print_untested(const struct standard *standard, struct doc 
     for (const struct standard_row *first = standard->rows; first < standard->end; first++) {
         if (is_tested(first) || count_same_cause(first, standard->rows, first))
             continue;
-        struct text *text =
-            begin_labelled_paragraph(doc, first->skipped ? "Skipped" : "Not tested");
+        struct strs faults = {0};
         for (const struct standard_row *row = first; row < standard->end; row++)
             if (have_same_cause(first, row))
-                text_add(text, "%s%s", row == first ? "" : ", ",
-                         row->skipped ? row->fault.name : row->fault.title);
-        text_add(text, ": %s", first->cause);
+                strs_add(&faults, row->skipped ? row->fault.name : row->fault.title);
+        print_labelled(doc, first->skipped ? "Skipped" : "Not tested",
+                       str("%s: %s", strs_join(faults, ", "), first->cause));
     }
     if (standard->untested.count)
-        text_add(begin_labelled_paragraph(doc, "Not tested"), "%s",
-                 describe_settings_no_fault_tests(&standard->untested));
+        print_labelled(doc, "Not tested", describe_settings_no_fault_tests(&standard->untested));
 }
 
 void standard_faults_print_cluster(const struct standard *standard, struct doc *doc)
 {
-    const struct cluster_spec *cluster = standard->cluster;
-    if (cluster->settings_summary)
-        text_add(begin_labelled_paragraph(doc, "Read"), "%s", cluster->settings_summary);
-    print_properties_by_origin(standard, SPEC_FROM_FILE, "Measured", doc);
-    print_properties_by_origin(standard, SPEC_FROM_FLAG, "Given", doc);
-    print_properties_by_origin(standard, SPEC_ASSUMED, "Assumed", doc);
-    if (standard->change_flags.count)
-        text_add(begin_labelled_paragraph(doc, "Changed by"), "%s",
-                 text_of(&standard->change_flags) + 1);
+
+    print_labelled(doc, "Read", standard->cluster->settings_summary);
+    print_labelled(doc, "Measured", properties_with_origin(standard, SPEC_FROM_FILE));
+    print_labelled(doc, "Given", properties_with_origin(standard, SPEC_FROM_FLAG));
+    print_labelled(doc, "Assumed", properties_with_origin(standard, SPEC_ASSUMED));
+    print_labelled(doc, "Changed by", strs_join(standard->change_flags, " "));
     standard_faults_print_untested(standard, doc);
 }
 
@@ -203,30 +186,28 @@ void standard_faults_print_cluster(const struct standard *standard, struct doc *
 static void print_default_failover_limit(const struct standard *standard, struct doc *doc)
 {
     struct default_limits limits = {0};
-    struct text skip = {0};
+    struct strs skip = {0};
     for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         const struct results *results = &row->outcome.sweep.results;
         if (!is_tested(row) || row->fault.exceeds_redundancy)
             continue;
         if (results->waits.longest.at_least || results_longest_failover(results).at_least)
-            text_add(&skip, "%s%s", skip.count ? "," : " --skip ", row->fault.name);
+            strs_add(&skip, row->fault.name);
         else
             default_limits_add(&limits, &row->scenario, results);
     }
-    limits.more_flags = skip.data;
+    limits.more_flags = skip.count ? str(" --skip %s", strs_join(skip, ",")) : NULL;
     default_limits_print(limits, doc);
-    text_close(&skip);
 }
 
 static void print_explain_command(const struct standard_row *row, struct doc *doc)
 {
-    text_add(doc_command(doc, "Explain", LABEL_COLUMNS), "%s", text_of(&row->command));
+    DOC_COMMAND(doc, row->command, .label = "Explain", .indent = LABEL_COLUMNS);
 }
 
 void standard_faults_print_details(const struct standard_row *row, struct doc *doc)
 {
-    text_add(begin_labelled_paragraph(doc, standard_row_label(row)), "%s%s%s", row->fault.title,
-             row->reason.count ? ": " : "", text_of(&row->reason));
+    print_labelled(doc, standard_row_label(row), JOIN(": ", row->fault.title, row->reason));
     objectives_write(&row->outcome.sweep.objectives, NULL, doc);
     doc_print(doc, "%s", doc->format == DOC_MARKDOWN ? "\n" : "");
     print_explain_command(row, doc);
@@ -236,7 +217,6 @@ void standard_faults_print(const struct standard *standard, bool verbose, struct
 {
     struct judgement judgement = standard_faults_judgement(standard);
     judgement_print(&judgement, doc);
-    judgement_close(&judgement);
     standard_faults_print_findings(standard, doc);
     doc_print(doc, "\n");
     standard_faults_print_cluster(standard, doc);

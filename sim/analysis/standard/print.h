@@ -14,10 +14,8 @@ struct judgement judge_incomplete_test(bool crashed);
 enum judgement_word standard_verdict_word(enum standard_verdict verdict);
 /* Returns the most serious row that did not pass, or NULL if no such row decides the verdict. */
 const struct standard_row *deciding_row(const struct standard *standard);
-/* Appends sentences on the most serious finding, if there is any. */
-void describe_why_not_green(const struct standard *standard, struct text *text);
-/* Begins a sentence with "TITLE: ". */
-void append_fault_title(const struct cluster_fault *fault, struct text *text);
+/* Returns sentences on the most serious finding, or "". */
+const char *describe_why_not_green(const struct standard *standard);
 
 /* ---- the rest of the report ---- */
 

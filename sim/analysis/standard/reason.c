@@ -10,10 +10,9 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/objectives.h"
 
-struct text *begin_sentence(struct text *text)
+static void add_to_reason(struct standard_row *row, const char *sentence)
 {
-    text_add(text, "%s", text->count ? " " : "");
-    return text;
+    row->reason = SENTENCES(row->reason, sentence);
 }
 
 /* Runs row->seed again and adds a sentence on what happened in that run. The rerun is needed
@@ -24,22 +23,19 @@ static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
     if (interrupt_signal())
         return false;
     struct run *run = run_new();
-    struct text words = {0};
     run_execute(run, &row->scenario, row->seed, NULL);
-    if (harms_have(run->account.harms, id))
-        text_add(&words, "%s", account_harm_text(run, id));
-    else
-        text_add(&words, "%s", run->liveness_absent ? run_liveness(run).text : run->why);
+    const char *words = harms_have(run->account.harms, id)
+                            ? account_harm_text(run, id)
+                            : str("%s", run->liveness_absent ? run_liveness(run).text : run->why);
     if (id == HARM_safety && harms_have(run->account.harms, id))
-        text_add(&words, ": %s", run->cluster->stream->judge.sentence);
+        words = str("%s: %s", words, run->cluster->stream->judge.sentence);
     /* Leave out the general description of the harm, which the previous sentence already
      * gave. */
-    const char *repeated = id < HARM_COUNT ? strstr(text_of(&words), harm_at(id)->predicate) : NULL;
+    const char *repeated = id < HARM_COUNT ? strstr(words, harm_at(id)->predicate) : NULL;
     const char *rest = repeated ? strstr(repeated, ": ") : NULL;
-    if (words.count)
-        text_add(begin_sentence(&row->reason), "On seed %" PRIu64 ", %s.", row->seed,
-                 rest ? rest + strlen(": ") : text_of(&words));
-    text_close(&words);
+    if (*words)
+        add_to_reason(
+            row, str("On seed %" PRIu64 ", %s.", row->seed, rest ? rest + strlen(": ") : words));
     bool repaired =
         !(run->account.open & run->account.harms) &&
         outage_next_until_repaired(run->measures, OUTAGES_OF_SERVICE, &(struct outage){0});
@@ -56,12 +52,12 @@ static void explain_worst_harm(struct standard_row *row, uint32_t harms)
     row->cause = harm_at(id)->name;
     row->seed = outcome->sweep.harms[id].seed;
     bool of_code = id == HARM_safety && settings_load_code(&row->changes);
-    text_add(begin_sentence(&row->reason), "In %s of %s, %s %s.",
-             short_count(outcome->sweep.harms[id].unexpected).text,
-             short_counted(outcome->sweep.runs, "run").text,
-             of_code ? "your code failed or" : "the cluster", harm_at(id)->predicate);
+    add_to_reason(row,
+                  str("In %s of %s, %s %s.", str_count(outcome->sweep.harms[id].unexpected),
+                      str_counted(outcome->sweep.runs, "run"),
+                      of_code ? "your code failed or" : "the cluster", harm_at(id)->predicate));
     if (rerun_seed_and_describe(row, id) && !row->fault.exceeds_redundancy)
-        text_add(&row->reason, " It recovered only after the repair.");
+        add_to_reason(row, "It recovered only after the repair.");
 }
 
 /* Appends a sentence on the missed or undecided objective to row->reason. If the row has no cause
@@ -72,8 +68,7 @@ static void explain_unmet_objective(struct standard_row *row, const struct objec
         row->cause = answer->objective->text;
         row->seed = answer->has_seed ? answer->seed : row->seed;
     }
-    text_add(begin_sentence(&row->reason), "%s", objective_reason_text(answer));
-    text_add(&row->reason, ".");
+    add_to_reason(row, str("%s.", objective_reason_text(answer)));
 }
 
 static struct side_failure runs_with_verdict(const struct sweep *sweep, enum verdict verdict)
@@ -88,44 +83,29 @@ static void explain_result(struct standard_row *row, struct side_failure runs, c
         return;
     row->cause = result;
     row->seed = runs.seed;
-    text_add(begin_sentence(&row->reason), "The result of %s is \"%s\".",
-             short_counted(runs.runs, "run").text, result);
+    add_to_reason(row, str("The result of %s is \"%s\".", str_counted(runs.runs, "run"), result));
     /* Do not rerun a seed that crashed raftsim: it would crash this process too. */
     if (!row->outcome.crashes.runs)
         rerun_seed_and_describe(row, HARM_COUNT);
 }
 
-static void add_origin(const struct spec_origin *origin, struct text *text)
-{
-    text_add(text, " (");
-    text_add(text, "%s", spec_origin_text(origin));
-    text_add(text, ")");
-}
-
-/* Appends a sentence on what in the deployment calls for this fault. */
-static void describe_deployment_flaw(const struct cluster_spec *cluster,
-                                     const struct cluster_fault *fault, struct text *text)
+/* Returns a sentence on what in the deployment calls for this fault. */
+static const char *describe_deployment_flaw(const struct cluster_spec *cluster,
+                                            const struct cluster_fault *fault)
 {
     const struct spec_topic *topic = fault->topic;
-    if (topic) {
-        text_add(begin_sentence(text), "Topic ");
-        text_escape(text, topic->name);
-        add_origin(&topic->origin, text);
-        if (topic->count > 1)
-            text_add(text, " and %" PRIu64 " more", topic->count - 1);
-        text_add(text, " %s %s and min ISR %" PRIu64 ".", topic->count > 1 ? "have" : "has",
-                 short_counted(topic->replicas, "replica").text, topic->min_isr);
-        return;
-    }
+    if (topic)
+        return str("Topic %s (%s) %s %s and min ISR %" PRIu64 ".", str_escaped(topic->name),
+                   spec_origin_text(&topic->origin),
+                   topic->count > 1 ? str("and %" PRIu64 " more have", topic->count - 1) : "has",
+                   str_counted(topic->replicas, "replica"), topic->min_isr);
     struct spec_value properties[SPEC_PROPERTIES], *cause = properties;
     const struct spec_value *last = properties + list_spec_properties(cluster, properties) - 1;
     while (cause < last && cause->property != fault->called_for_by)
         cause++;
-    text_add(begin_sentence(text),
-             cause->property == SPEC_STORAGE ? "Disks are %s" : "%s can go down at once",
-             cause->value);
-    add_origin(&cause->origin, text);
-    text_add(text, ".");
+    return str(cause->property == SPEC_STORAGE ? "Disks are %s (%s)."
+                                               : "%s can go down at once (%s).",
+               cause->value, spec_origin_text(&cause->origin));
 }
 
 void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard_row *row)
@@ -157,85 +137,81 @@ void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard
         explain_unmet_objective(row, answer);
     if (!row->cause) {
         row->cause = "stopped";
-        text_add(&row->reason, "The test stopped before this fault was judged.");
+        add_to_reason(row, "The test stopped before this fault was judged.");
     }
     if (row->fault.variant_of)
-        describe_deployment_flaw(cluster, &row->fault, &row->reason);
+        add_to_reason(row, describe_deployment_flaw(cluster, &row->fault));
 }
 
 /* ---- flaws of the cluster ---- */
 
-/* Appends a sentence if there are fewer than 3 voters, or if one zone holds at least half of
+/* Returns a sentence if there are fewer than 3 voters, or if one zone holds at least half of
  * them. */
-static void describe_quorum_flaw(const struct cluster_spec *cluster, struct text *text)
+static const char *describe_quorum_flaw(const struct cluster_spec *cluster)
 {
     const char *voter = cluster->brokers ? "controller" : "voter";
     uint64_t in_zone = count_voters_in_zone(cluster, 0);
     if (cluster->nodes < 3)
-        text_add(begin_sentence(text), "With %s, no quorum is left when one fails: run at least 3.",
-                 short_counted(cluster->nodes, voter).text);
-    else if (2 * in_zone >= cluster->nodes)
-        text_add(begin_sentence(text),
-                 "Zone %s holds %" PRIu64 " of %s, so no quorum is left without it.",
-                 cluster->zones.names[0], in_zone, short_counted(cluster->nodes, voter).text);
+        return str("With %s, no quorum is left when one fails: run at least 3.",
+                   str_counted(cluster->nodes, voter));
+    return IF(2 * in_zone >= cluster->nodes,
+              "Zone %s holds %" PRIu64 " of %s, so no quorum is left without it.",
+              cluster->zones.names[0], in_zone, str_counted(cluster->nodes, voter));
 }
 
-static void describe_replica_flaws(const struct cluster_spec *cluster, struct text *text)
+static const char *describe_replica_flaws(const struct cluster_spec *cluster)
 {
     const struct spec_origin *origin = &cluster->origins[SPEC_REPLICAS];
     bool is_default = origin->kind == SPEC_FROM_FILE && !origin->line;
-    if (cluster->replicas <= cluster->min_isr)
-        text_add(begin_sentence(text),
-                 "With replication factor %" PRIu64 " and min ISR %" PRIu64
-                 ", writes stop when one replica is down.",
-                 cluster->replicas, cluster->min_isr);
-    if (cluster->replicas <= cluster->min_isr && cluster->brokers > 1 && is_default)
-        text_add(text,
-                 " That factor is Kafka's default; if your topics have another, set --replicas.");
-    if (cluster->min_isr == 1 && cluster->replicas > 1)
-        text_add(begin_sentence(text),
-                 "With min ISR 1%s, a leader may acknowledge records that no follower has.",
-                 cluster->origins[SPEC_MIN_ISR].line ? "" : ", Kafka's default");
-    if (cJSON_IsTrue(json_member(cluster->topic, "unclean_leader_election")))
-        text_add(begin_sentence(text),
-                 "An unclean election may choose a leader that lacks records.");
-    if (cluster->offsets_replicas <= cluster->min_isr &&
-        cluster->origins[SPEC_OFFSETS_REPLICAS].kind != SPEC_ASSUMED)
-        text_add(begin_sentence(text),
-                 "The offsets topic has %s, so consumers cannot commit when one is down.",
-                 short_counted(cluster->offsets_replicas, "replica").text);
+    bool lacks_spare = cluster->replicas <= cluster->min_isr;
+    bool offsets_lack_spare = cluster->offsets_replicas <= cluster->min_isr &&
+                              cluster->origins[SPEC_OFFSETS_REPLICAS].kind != SPEC_ASSUMED;
+    return SENTENCES(
+        IF(lacks_spare,
+           "With replication factor %" PRIu64 " and min ISR %" PRIu64
+           ", writes stop when one replica is down.",
+           cluster->replicas, cluster->min_isr),
+        IF(lacks_spare && cluster->brokers > 1 && is_default,
+           "That factor is Kafka's default; if your topics have another, set --replicas."),
+        IF(cluster->min_isr == 1 && cluster->replicas > 1,
+           "With min ISR 1%s, a leader may acknowledge records that no follower has.",
+           cluster->origins[SPEC_MIN_ISR].line ? "" : ", Kafka's default"),
+        IF(cJSON_IsTrue(json_member(cluster->topic, "unclean_leader_election")),
+           "An unclean election may choose a leader that lacks records."),
+        IF(offsets_lack_spare,
+           "The offsets topic has %s, so consumers cannot commit when one is down.",
+           str_counted(cluster->offsets_replicas, "replica")));
 }
 
-/* Appends a sentence if the election timeout is no longer than the longest round trip. */
-static void describe_timeout_flaw(const struct cluster_spec *cluster, struct text *text)
+/* Returns a sentence if the election timeout is no longer than the longest round trip. */
+static const char *describe_timeout_flaw(const struct cluster_spec *cluster)
 {
     const struct raft_options *options = &cluster->setup.options.raft;
     uint64_t timeout_ns = options->election_base * timer_unit_ns(options);
-    if (timeout_ns <= cluster->zones.longest_ns)
-        text_add(begin_sentence(text),
-                 "The election timeout (%s) is not above the round trip (%s), so nodes time out "
-                 "before replies arrive.",
-                 short_duration(timeout_ns).text, short_duration(cluster->zones.longest_ns).text);
+    return IF(timeout_ns <= cluster->zones.longest_ns,
+              "The election timeout (%s) is not above the round trip (%s), so nodes time out "
+              "before replies arrive.",
+              str_duration(timeout_ns), str_duration(cluster->zones.longest_ns));
 }
 
 /* The client of etcd or of HashiCorp's servers relies on followers to forward its writes. */
-static void describe_unsuited_client(const struct standard *standard, struct text *text)
+static const char *describe_unsuited_client(const struct standard *standard)
 {
     uint32_t harms = 0;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         harms |= row->outcome.sweep.unexpected_news;
-    if (harms_have(harms, HARM_requests_failed) && settings_have_backend(&standard->changes) &&
-        client_routing_of(standard->cluster) != ROUTING_LEADER)
-        text_add(begin_sentence(text), "If your followers refuse writes, add --client leader.");
+    bool may_refuse = harms_have(harms, HARM_requests_failed) &&
+                      settings_have_backend(&standard->changes) &&
+                      client_routing_of(standard->cluster) != ROUTING_LEADER;
+    return IF(may_refuse, "If your followers refuse writes, add --client leader.");
 }
 
-void describe_cluster_flaws(const struct standard *standard, struct text *text)
+const char *describe_cluster_flaws(const struct standard *standard)
 {
     if (!count_faults_with_verdict(standard, STANDARD_FAILED))
-        return;
-    describe_quorum_flaw(standard->cluster, text);
-    if (standard->cluster->brokers)
-        describe_replica_flaws(standard->cluster, text);
-    describe_timeout_flaw(standard->cluster, text);
-    describe_unsuited_client(standard, text);
+        return "";
+    const struct cluster_spec *cluster = standard->cluster;
+    return SENTENCES(describe_quorum_flaw(cluster),
+                     cluster->brokers ? describe_replica_flaws(cluster) : "",
+                     describe_timeout_flaw(cluster), describe_unsuited_client(standard));
 }

@@ -71,7 +71,8 @@ static bool collect_setting_overrides(struct standard *standard, struct error *e
         bool accepts_bug = setting_affects(item, "accept") && settings_load_code(all);
         if (!accepts_bug && !check_setting_allowed(item, error))
             return false;
-        text_add(&standard->change_flags, "%s", settings_flags(&(struct settings){1, &item}));
+        const char *flag = settings_flags(&(struct settings){1, &item});
+        strs_add(&standard->change_flags, flag + strspn(flag, " "));
     }
     return true;
 }
@@ -140,8 +141,8 @@ static bool open_row(const struct standard *standard, struct standard_row *row, 
     if (!row->cause)
         row->cause =
             *row->scenario.unsupported ? row->scenario.unsupported : why_outcome_is_unknown(row);
-    if (row->cause)
-        text_add(&row->reason, "%s", row->cause);
+    row->reason = row->cause ? row->cause : "";
+    row->command = "";
     row->verdict = row->cause ? STANDARD_NOT_TESTED : STANDARD_UNDECIDED;
     return true;
 }
@@ -205,20 +206,18 @@ struct seeds_request seeds_for_row(const struct standard *standard, const struct
                                   request->jobs, false};
 }
 
-void add_explain_pipeline(const struct standard *standard, const struct standard_row *row,
-                          uint64_t seed, struct text *text)
+const char *explain_pipeline(const struct standard *standard, const struct standard_row *row,
+                             uint64_t seed)
 {
     const char *program = standard->request.program;
-    append_raftsim_new_command(text, program, standard->cluster, &row->fault);
-    text_add(text, " | ");
-    text_shell(text, program);
-    text_add(text, " explain - --seed %" PRIu64, seed);
     /* Drop the objectives that `raftsim new` suggests, because they could hide the harm. */
-    if (!standard->cluster->objectives)
-        text_add(text, " --set " OBJECTIVES_KEY "=null");
+    struct strs flags = STRS(IF(!standard->cluster->objectives, " --set " OBJECTIVES_KEY "=null"));
     for (uint32_t i = 0; i < row->changes.count; i++)
         if (!starts_with(row->changes.items[i], SETTING_OBJECTIVE))
-            text_add(text, "%s", settings_flags(&(struct settings){1, &row->changes.items[i]}));
+            strs_add(&flags, settings_flags(&(struct settings){1, &row->changes.items[i]}));
+    return str("%s | %s explain - --seed %" PRIu64 "%s",
+               raftsim_new_command(program, standard->cluster, &row->fault), str_shell(program),
+               seed, strs_join(flags, ""));
 }
 
 static void add_results_table_row(struct results_table *table, const struct standard_row *row)
@@ -237,8 +236,8 @@ static void add_results_table_row(struct results_table *table, const struct stan
     memcpy(line->extras, extras, sizeof extras);
     text_add(&line->keys[0], "%s", row->fault.name);
     text_add(&line->verdict, "%s", standard_verdict_name(row->verdict));
-    text_add(&line->details, "%s", text_of(&row->reason));
-    text_add(&line->command, "%s", text_of(&row->command));
+    text_add(&line->details, "%s", row->reason);
+    text_add(&line->command, "%s", row->command);
 }
 
 /* Judges the rows before `end` that are not in the table yet, and adds them to it. */
@@ -250,7 +249,7 @@ static void judge_rows_before(struct standard *standard, const struct standard_r
         if (is_tested(row)) {
             row->verdict = judge_standard_fault(standard, row);
             find_reason_for_verdict(standard->cluster, row);
-            add_explain_pipeline(standard, row, row->seed, &row->command);
+            row->command = explain_pipeline(standard, row, row->seed);
         }
         add_results_table_row(&standard->table, row);
         if (on_row)
@@ -287,13 +286,9 @@ void standard_faults_close(struct standard *standard)
         scenario_close(&row->scenario);
         free(row->change_items);
         text_close(&row->text);
-        text_close(&row->reason);
-        text_close(&row->command);
     }
     free(standard->rows);
     free(standard->change_items);
-    text_close(&standard->change_flags);
-    text_close(&standard->doubt.reason);
     table_close(&standard->table);
     differences_close(&standard->untested);
 }

@@ -40,7 +40,7 @@ const struct standard_row *find_row_with_caveat(const struct standard *standard)
 
 enum light standard_faults_traffic_light(const struct standard *standard)
 {
-    bool cautioned = standard->doubt.reason.count ||
+    bool cautioned = *standard->doubt.reason ||
                      count_faults_with_verdict(standard, STANDARD_WEAKNESS) ||
                      find_row_with_caveat(standard);
     return light_of(standard_faults_gate(standard) == VERDICT_PASS, cautioned);
@@ -101,20 +101,14 @@ const struct scenario *scenario_for_notes(const struct standard *standard)
     return &row->scenario;
 }
 
-bool append_tested_code(const struct standard *standard, struct text *text)
+const char *describe_tested_code(const struct standard *standard)
 {
     const struct scenario *scenario = &standard->rows->scenario;
     bool has_library = scenario->nodes[1].backend.build;
     bool has_elector = scenario->elector && scenario->elector->build;
-    if (has_library) {
-        text_add(text, "the library ");
-        text_escape(text, scenario->nodes[1].backend.name);
-    }
-    if (has_elector) {
-        text_add(text, "%sthe elector ", has_library ? " and " : "");
-        text_escape(text, scenario->elector->name);
-    }
-    return has_library || has_elector;
+    return JOIN(" and ",
+                IF(has_library, "the library %s", str_escaped(scenario->nodes[1].backend.name)),
+                IF(has_elector, "the elector %s", str_escaped(scenario->elector->name)));
 }
 
 size_t list_tested_properties(const struct standard *standard,

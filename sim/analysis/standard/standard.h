@@ -30,9 +30,9 @@ struct standard_row {
     /* The harm, objective or failure behind the verdict, or why the fault is not tested. NULL if
      * the cluster survived. */
     const char *cause;
-    struct text reason;  /* whole sentences; empty if the cluster survived */
+    const char *reason;  /* whole sentences; empty if the cluster survived */
     uint64_t seed;       /* a seed that shows `reason`, or else the first seed */
-    struct text command; /* the `explain` command for that seed; empty if not tested */
+    const char *command; /* the `explain` command for that seed; empty if not tested */
 };
 
 static inline bool is_tested(const struct standard_row *row)
@@ -59,7 +59,7 @@ struct standard_request {
 
 /* Why the simulated cluster may not be the one that the user's files deploy. */
 struct cluster_doubt {
-    struct text reason; /* whole sentences; empty if there is no doubt */
+    const char *reason; /* whole sentences; empty if there is no doubt */
     bool forbids_pass;  /* otherwise it is a warning */
 };
 
@@ -74,7 +74,7 @@ struct standard {
     bool strict;             /* a weakness fails too */
     struct settings changes; /* overrides such as --set */
     const char **change_items;
-    struct text change_flags; /* `changes` as shell flags, without --objective */
+    struct strs change_flags; /* `changes` as shell flags, without --objective */
 };
 
 /* Returns "survived", "weakness", "failed", "undecided" or "not tested". */
@@ -90,8 +90,8 @@ enum verdict standard_faults_gate(const struct standard *standard);
 bool standard_faults_crashed(const struct standard *standard);
 /* Returns the first tested row's scenario, whose notes are about the whole cluster. */
 const struct scenario *scenario_for_notes(const struct standard *standard);
-/* Appends the names of the user's library and elector. Returns false if neither is tested. */
-bool append_tested_code(const struct standard *standard, struct text *text);
+/* Returns the names of the user's library and elector, or "" if neither is tested. */
+const char *describe_tested_code(const struct standard *standard);
 /* Like list_spec_properties, but shows if the user's code brings its own timers. */
 size_t list_tested_properties(const struct standard *standard,
                               struct spec_value properties[SPEC_PROPERTIES]);

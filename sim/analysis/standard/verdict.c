@@ -1,6 +1,4 @@
 /* Gives the verdict on all standard faults, and the reason that decided it. */
-#include <ctype.h>
-#include <inttypes.h>
 
 #include "sim/analysis/standard/parts.h"
 #include "sim/analysis/standard/print.h"
@@ -33,66 +31,50 @@ const struct standard_row *deciding_row(const struct standard *standard)
     for (const struct standard_row *row = worst; row < standard->end; row++)
         if (is_more_serious(row, worst))
             worst = row;
-    bool doubt_decides = standard->doubt.reason.count && worst->verdict == STANDARD_WEAKNESS;
+    bool doubt_decides = *standard->doubt.reason && worst->verdict == STANDARD_WEAKNESS;
     return worst->verdict < STANDARD_SURVIVED && !doubt_decides ? worst : NULL;
 }
 
-void append_fault_title(const struct cluster_fault *fault, struct text *text)
+static const char *describe_row_caveat(const struct standard_row *row)
 {
-    int first = text->count ? toupper((unsigned char)*fault->title) : *fault->title;
-    text_add(begin_sentence(text), "%c%s: ", first, fault->title + 1);
-}
-
-static void describe_row_caveat(const struct standard_row *row, struct text *text)
-{
-    append_fault_title(&row->fault, text);
     if (!is_tested(row))
-        text_add(text, "not tested, because %s", row->cause);
-    else if (strands_client(row))
-        text_add(text, "the client got no service, because it stayed with the faulty node");
-    else
-        text_add(text, "%s",
-                 objective_reason_text(deciding_objective(&row->outcome.sweep.objectives)));
-    text_add(text, ".");
+        return str("not tested, because %s", row->cause);
+    if (strands_client(row))
+        return "the client got no service, because it stayed with the faulty node";
+    return objective_reason_text(deciding_objective(&row->outcome.sweep.objectives));
 }
 
-void describe_why_not_green(const struct standard *standard, struct text *text)
+const char *describe_why_not_green(const struct standard *standard)
 {
     const struct standard_row *row = deciding_row(standard);
-    if (row) {
-        append_fault_title(&row->fault, text);
-        text_add(text, "%s%s", text_of(&row->reason),
-                 row->verdict == STANDARD_WEAKNESS ? " A default cluster does as badly." : "");
-    } else if (standard->doubt.reason.count) {
-        text_add(begin_sentence(text), "That may not be your cluster. %s",
-                 text_of(&standard->doubt.reason));
-    } else if (find_row_with_caveat(standard)) {
-        describe_row_caveat(find_row_with_caveat(standard), text);
-    }
+    if (row)
+        return SENTENCES(str("%s: %s", str_capital(row->fault.title), row->reason),
+                         IF(row->verdict == STANDARD_WEAKNESS, "A default cluster does as badly."));
+    if (*standard->doubt.reason)
+        return SENTENCES("That may not be your cluster.", standard->doubt.reason);
+    row = find_row_with_caveat(standard);
+    return IF(row, "%s: %s.", str_capital(row->fault.title), describe_row_caveat(row));
 }
 
-/* Appends a phrase such as "3 voters", or "3 assumed voters" if `origin` says so. */
-static void add_count_with_noun(struct text *text, uint64_t count, const char *noun,
-                                struct spec_origin origin)
+/* Returns a phrase such as "3 voters", or "3 assumed voters" if `origin` says so. */
+static const char *count_with_noun(uint64_t count, const char *noun, struct spec_origin origin)
 {
-    text_add(text, "%" PRIu64 " %s%s%s", count, origin.kind == SPEC_ASSUMED ? "assumed " : "", noun,
-             count == 1 ? "" : "s");
+    return str_counted(count, origin.kind == SPEC_ASSUMED ? str("assumed %s", noun) : noun);
 }
 
-static void add_cluster_size(const struct cluster_spec *cluster, struct text *text)
+static const char *describe_cluster_size(const struct cluster_spec *cluster)
 {
-    if (cluster->brokers) {
-        add_count_with_noun(text, cluster->brokers, "broker", cluster->origins[SPEC_BROKERS]);
-        text_add(text, ", ");
-        add_count_with_noun(text, cluster->replicas, "replica", cluster->origins[SPEC_REPLICAS]);
-        text_add(text, " and ");
-    }
-    add_count_with_noun(text, cluster->nodes, cluster->brokers ? "controller" : "voter",
-                        cluster->origins[SPEC_VOTERS]);
-    text_add(text, "%s", cluster->combined ? " on the brokers" : "");
+    const struct spec_origin *origins = cluster->origins;
+    if (!cluster->brokers)
+        return count_with_noun(cluster->nodes, "voter", origins[SPEC_VOTERS]);
+    return str("%s, %s and %s%s",
+               count_with_noun(cluster->brokers, "broker", origins[SPEC_BROKERS]),
+               count_with_noun(cluster->replicas, "replica", origins[SPEC_REPLICAS]),
+               count_with_noun(cluster->nodes, "controller", origins[SPEC_VOTERS]),
+               IF(cluster->combined, " on the brokers"));
 }
 
-static void add_counts_of_faults(const struct standard *standard, struct text *text)
+static const char *describe_counts_of_faults(const struct standard *standard)
 {
     uint32_t tested = count_tested_faults(standard), left_out = 0;
     uint32_t failed = count_faults_with_verdict(standard, STANDARD_FAILED);
@@ -100,50 +82,37 @@ static void add_counts_of_faults(const struct standard *standard, struct text *t
     uint32_t weak = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         left_out += !is_tested(row) && !row->fault.why_not;
-    if (failed)
-        text_add(text, " failed under %u of ", failed);
-    else if (undecided)
-        text_add(text, " is undecided under %u of ", undecided);
-    else if (weak)
-        text_add(text, " has a weakness under %u of ", weak);
-    else
-        text_add(text, " survived %s", left_out ? "" : "all ");
-    text_add(text, "%s", short_counted(tested, "fault").text);
-    if (left_out)
-        text_add(text, "; %u more %s not tested", left_out, left_out == 1 ? "was" : "were");
-    text_add(text, ".");
+    const char *code = describe_tested_code(standard);
+    const char *fared = failed      ? str("failed under %u of", failed)
+                        : undecided ? str("is undecided under %u of", undecided)
+                        : weak      ? str("has a weakness under %u of", weak)
+                        : left_out  ? "survived"
+                                    : "survived all";
+    return str("%s with %s %s %s%s.", *code ? code : standard->cluster->preset->name,
+               describe_cluster_size(standard->cluster), fared, str_counted(tested, "fault"),
+               IF(left_out, "; %u more %s not tested", left_out, left_out == 1 ? "was" : "were"));
 }
 
 struct judgement judge_incomplete_test(bool crashed)
 {
-    bool failed = crashed && !interrupt_signal();
-    struct judgement judgement = {.word = failed ? JUDGED_FAIL : JUDGED_UNDECIDED};
-    text_add(&judgement.reason, "raftsim %s before all faults were judged.",
-             failed ? "crashed" : "was interrupted");
-    return judgement;
+    if (crashed && !interrupt_signal())
+        return judgement_of(JUDGED_FAIL, "raftsim crashed before all faults were judged.");
+    return judgement_of(JUDGED_UNDECIDED, "raftsim was interrupted before all faults were judged.");
 }
 
 struct judgement standard_faults_judgement(const struct standard *standard)
 {
-    struct judgement judgement = {
-        .word = judgement_word_for(verdict_status(standard_faults_gate(standard)),
-                                   standard_faults_traffic_light(standard))};
-    struct text *text = &judgement.reason;
+    const char *finding = describe_why_not_green(standard);
     if (interrupt_signal() || standard_faults_crashed(standard)) {
-        judgement = judge_incomplete_test(standard_faults_crashed(standard));
-    } else {
-        if (!append_tested_code(standard, text))
-            text_add(text, "%s", standard->cluster->preset->name);
-        text_add(text, " with ");
-        add_cluster_size(standard->cluster, text);
-        add_counts_of_faults(standard, text);
+        const struct judgement stopped = judge_incomplete_test(standard_faults_crashed(standard));
+        return judgement_of(stopped.word, SENTENCES(judgement_reason(&stopped), finding));
     }
-    describe_why_not_green(standard, text);
+    enum judgement_word word = judgement_word_for(verdict_status(standard_faults_gate(standard)),
+                                                  standard_faults_traffic_light(standard));
     const struct objective_answers *objectives = standard_faults_objectives(standard);
-    for (uint32_t i = 0; judgement.word == JUDGED_PASS && i < objectives->count; i++) {
-        text_add(text, "%s", i ? ", " : " It met ");
-        text_add(text, "%s", objective_name_text(&objectives->items[i]));
-        text_add(text, "%s", i + 1 < objectives->count ? "" : ".");
-    }
-    return judgement;
+    struct strs met = {0};
+    for (uint32_t i = 0; word == JUDGED_PASS && i < objectives->count; i++)
+        strs_add(&met, objective_name_text(&objectives->items[i]));
+    return judgement_of(word, SENTENCES(describe_counts_of_faults(standard), finding,
+                                        IF(met.count, "It met %s.", strs_join(met, ", "))));
 }
