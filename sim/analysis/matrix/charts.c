@@ -20,20 +20,13 @@ struct canvas {
     enum drawn drawn;
     uint32_t along; /* the parameter on the x axis, or NO_AXIS if rows are drawn as lanes */
     struct diagram diagram;
-    struct text labels[2]; /* the diagram's x and y axis labels */
+    struct strs notes; /* of the diagram */
 };
 
 /* Returns true unless the parameter combination is green, that is, passed without a warning. */
 static bool has_harm_or_failure(const struct canvas *canvas, uint32_t row)
 {
     return canvas->matrix->table.rows[row].light != LIGHT_GREEN;
-}
-
-/* Adds "; " to the chart's note unless it is empty, and returns the note for appending. */
-static struct text *begin_chart_note(struct canvas *canvas)
-{
-    text_add(&canvas->diagram.note, "%s", canvas->diagram.note.count ? "; " : "");
-    return &canvas->diagram.note;
 }
 
 /* Draws the current diagram and adds it to the page. An empty diagram produces no files. First adds
@@ -48,10 +41,9 @@ static void draw_chart_into_page(struct canvas *canvas, const char *suffix, cons
         text_file_name(&file, suffix);
     if (!matrix_is_complete(canvas->matrix))
         text_add(&diagram->title, " (incomplete)");
-    struct text *note = begin_chart_note(canvas);
-    if (compare_is_unsafe(runs))
-        text_add(note, "%s; ", compare_unsafe_words(runs));
-    text_add(note, "%s, seeds %" PRIu64 "..%" PRIu64, canvas->report->variants[0].scenario.name,
+    strs_add(&canvas->notes, compare_is_unsafe(runs) ? compare_unsafe_words(runs) : "");
+    strs_add(&canvas->notes, canvas->report->variants[0].scenario.name);
+    text_add(&diagram->note, "%s, seeds %" PRIu64 "..%" PRIu64, strs_join(canvas->notes, "; "),
              runs->first, runs->last);
     if (diagram->count && canvas->drawn != DRAWN_FAILED) {
         enum drawn drawn = diagram_draw(diagram, canvas->folder, text_of(&file), canvas->error);
@@ -60,8 +52,7 @@ static void draw_chart_into_page(struct canvas *canvas, const char *suffix, cons
                                                       text_of(&diagram->title), caption});
     }
     diagram_close(diagram);
-    text_close(&canvas->labels[0]);
-    text_close(&canvas->labels[1]);
+    canvas->notes = (struct strs){0};
     text_close(&file);
 }
 
@@ -124,21 +115,18 @@ static struct axis make_metric_axis_and_notes(struct canvas *canvas,
             extend_to_include(&extent,
                               one->known && one->bounds.known ? one->bounds.high : (double)NAN);
         }
-    if (bounded)
-        text_add(begin_chart_note(canvas), "%s are 95 %% confidence intervals%s",
-                 canvas->along == NO_AXIS ? "bars" : "bands",
-                 unbounded ? ", given enough runs" : "");
-    if (open)
-        text_add(begin_chart_note(canvas), "triangles are lower bounds");
-    if (tails[0] && tails[1])
-        text_add(begin_chart_note(canvas), "p99 is missing where there are fewer than %d samples",
-                 RESULT_P99_SAMPLES);
-    text_add(&canvas->labels[1], "%s",
-             metric->source == JUDGED_BY_HARM       ? "runs"
-             : metric->is_time || !metric->in_table ? metric->title
-             : row->of_partitions                   ? "partition leader changes per run"
-                                                    : "terms per run");
-    return value_axis(text_of(&canvas->labels[1]), metric->is_time, extent);
+    strs_add(&canvas->notes, IF(bounded, "%s are 95 %% confidence intervals%s",
+                                canvas->along == NO_AXIS ? "bars" : "bands",
+                                unbounded ? ", given enough runs" : ""));
+    strs_add(&canvas->notes, IF(open, "triangles are lower bounds"));
+    strs_add(&canvas->notes,
+             IF(tails[0] && tails[1], "p99 is missing where there are fewer than %d samples",
+                RESULT_P99_SAMPLES));
+    const char *label = metric->source == JUDGED_BY_HARM       ? "runs"
+                        : metric->is_time || !metric->in_table ? metric->title
+                        : row->of_partitions                   ? "partition leader changes per run"
+                                                               : "terms per run";
+    return value_axis(label, metric->is_time, extent);
 }
 
 /* Returns the x axis. It is logarithmic if the values span at least a factor of 10 and most of
@@ -161,9 +149,8 @@ static struct axis parameter_axis(struct canvas *canvas)
     bool log =
         extent.least > 0 && extent.most >= LOG_FROM * extent.least && 2 * low > parameter->count;
     double margin = span > 0 ? span / 30 : 1;
-    text_shortened(&canvas->labels[0], text_of(&parameter->title), NAME_COLUMNS - 10);
-    text_add(&canvas->labels[0], "%s", scale->is_percent ? " (%)" : "");
-    return (struct axis){.label = text_of(&canvas->labels[0]),
+    const char *title = str_shortened(text_of(&parameter->title), NAME_COLUMNS - 10);
+    return (struct axis){.label = scale->is_percent ? str("%s (%%)", title) : title,
                          .time = scale->is_time,
                          .log = log,
                          .whole = whole,
@@ -177,7 +164,7 @@ static struct axis parameter_axis(struct canvas *canvas)
  * left to right. */
 struct line {
     uint32_t rows[SIDES_MAX], count;
-    struct text name; /* the values of the parameters that are not on the x axis */
+    const char *name; /* the values of the parameters that are not on the x axis */
 };
 
 static double x_position_of_row(const struct canvas *canvas, uint32_t row)
@@ -191,19 +178,15 @@ static double x_position_of_row(const struct canvas *canvas, uint32_t row)
 static struct line line_starting_at_row(const struct canvas *canvas, uint32_t first)
 {
     const struct compare_report *report = canvas->report;
-    struct line line = {.count = 0};
+    struct line line = {.name = ""};
     uint32_t stride = 1;
     for (uint32_t i = 0; i < report->axis_count; i++) {
         stride *= i > canvas->along ? report->axes[i].count : 1;
         if (i == canvas->along)
             continue;
-        text_add(&line.name, "%s", line.name.count ? ", " : "");
-        struct text label = {0};
-        text_add(&label, "%s",
-                 parameter_label_text(&report->axes[i],
-                                      matrix_row_variant(canvas->matrix, first)->values[i]));
-        text_shortened(&line.name, text_of(&label), NAME_COLUMNS);
-        text_close(&label);
+        const char *label = parameter_label_text(
+            &report->axes[i], matrix_row_variant(canvas->matrix, first)->values[i]);
+        line.name = JOIN(", ", line.name, str_shortened(label, NAME_COLUMNS));
     }
     for (uint32_t row = first; line.count < report->axes[canvas->along].count; row += stride) {
         uint32_t at = line.count++;
@@ -306,8 +289,7 @@ static void fill_line_chart(struct canvas *canvas, const struct metric_series *m
             add_line_with_confidence_band(
                 canvas, &line,
                 (struct stroke){metric, statistic, colour++,
-                                line.name.count ? text_of(&line.name) : metric->names[statistic]});
-        text_close(&line.name);
+                                *line.name ? line.name : metric->names[statistic]});
     }
     for (uint32_t row = 0; row < rows; row++) {
         if (!has_harm_or_failure(canvas, row) || !metric->values[row][first].known)
@@ -354,9 +336,8 @@ static void fill_lane_chart(struct canvas *canvas, const struct metric_series *m
     uint32_t rows = (uint32_t)canvas->matrix->table.count;
     bool two_lines = false;
     for (uint32_t row = 0; row < rows; row++)
-        two_lines |=
-            has_harm_or_failure(canvas, row) &&
-            text_width(matrix_row_name(canvas->matrix, row).text) > NAME_COLUMNS - MARK_COLUMNS;
+        two_lines |= has_harm_or_failure(canvas, row) &&
+                     text_width(matrix_row_name(canvas->matrix, row)) > NAME_COLUMNS - MARK_COLUMNS;
     diagram->height = rows * (two_lines ? TALL_LANE_PIXELS : LANE_PIXELS);
     diagram->x = make_metric_axis_and_notes(canvas, metric, STATISTIC_TYPICAL, STATISTIC_TAIL);
     diagram->y = (struct axis){.label = "", .lanes = true, .from = 0, .to = rows};
@@ -368,22 +349,16 @@ static void fill_lane_chart(struct canvas *canvas, const struct metric_series *m
     struct series *names = diagram_add(diagram, SERIES_WORDS, BLACK, NULL);
     for (uint32_t row = 0; row < rows; row++) {
         const struct table_row *own = &canvas->matrix->table.rows[row];
-        struct text name = {0};
-        text_add(&name, "%s", matrix_row_name(canvas->matrix, row).text);
-        if (two_lines) {
-            series_add_label(names, (double[]){diagram->x.from, rows - row - .14}, text_of(&name));
-            text_clear(&name);
-        }
-        if (own->light == LIGHT_AMBER && row_sweep(canvas->matrix, row)->harmed)
-            text_add(&name, " (harm in %s)",
-                     short_counted(row_sweep(canvas->matrix, row)->harmed, "run").text);
-        else if (has_harm_or_failure(canvas, row))
-            text_add(&name, " (%s)", text_of(&own->verdict));
-        if (name.count)
-            series_add_label(names,
-                             (double[]){diagram->x.from, rows - row - (two_lines ? .36 : .24)},
-                             text_of(&name));
-        text_close(&name);
+        const char *name = matrix_row_name(canvas->matrix, row);
+        uint64_t harmed = row_sweep(canvas->matrix, row)->harmed;
+        const char *mark =
+            own->light == LIGHT_AMBER && harmed
+                ? str(" (harm in %s)", str_counted(harmed, "run"))
+                : IF(has_harm_or_failure(canvas, row), " (%s)", text_of(&own->verdict));
+        series_add_label(names, (double[]){diagram->x.from, rows - row - (two_lines ? .14 : .24)},
+                         two_lines ? name : str("%s%s", name, mark));
+        if (two_lines && *mark)
+            series_add_label(names, (double[]){diagram->x.from, rows - row - .36}, mark);
     }
 }
 
@@ -410,7 +385,6 @@ static void draw_metric_charts(struct canvas *canvas, const struct metric_series
     const char *key = metric->in_table || metric->named ? metric->key : "headline";
     bool has_lanes = canvas->along == NO_AXIS;
     bool apart = !has_lanes && canvas->report->axis_count > 1;
-    struct text suffix = {0};
     for (int statistic = 0; statistic < (apart ? TABLE_STATISTICS : 1) && metric->names[statistic];
          statistic++) {
         set_title(canvas, metric->title, apart ? metric->names[statistic] : "");
@@ -418,15 +392,13 @@ static void draw_metric_charts(struct canvas *canvas, const struct metric_series
             fill_lane_chart(canvas, metric);
         else
             fill_line_chart(canvas, metric, statistic, apart ? statistic : STATISTIC_TAIL);
-        text_clear(&suffix);
-        text_add(&suffix, "%s%s%s", is_main ? "" : key, statistic && !is_main ? "-" : "",
-                 statistic ? metric->names[statistic] : "");
-        draw_chart_into_page(canvas, text_of(&suffix),
+        const char *suffix =
+            JOIN("-", is_main ? "" : key, statistic ? metric->names[statistic] : "");
+        draw_chart_into_page(canvas, suffix,
                              metric->source == JUDGED_BY_HARM || metric->source == JUDGED_BY_OUTAGES
                                  ? "This result has no confidence intervals."
                                  : captions[has_lanes]);
     }
-    text_close(&suffix);
 }
 
 /* ---- whole distributions ---- */
@@ -447,15 +419,14 @@ static void draw_distributions(struct canvas *canvas)
         const double *curve = matrix->curves[row];
         if (!curve || isinf(curve[0]))
             continue;
-        struct series *series = diagram_add(diagram, SERIES_LINE, (enum colour)i,
-                                            matrix_row_name(canvas->matrix, row).text);
+        struct series *series =
+            diagram_add(diagram, SERIES_LINE, (enum colour)i, matrix_row_name(canvas->matrix, row));
         for (size_t percent = 0; percent < CURVE_POINTS && isfinite(curve[percent]); percent++) {
             series_add_row(series, (double[]){curve[percent], (double)percent}, 2);
             extend_to_include(&extent, curve[percent]);
         }
     }
-    if (shown < rows)
-        text_add(&diagram->note, "%u of %u rows", shown, rows);
+    strs_add(&canvas->notes, IF(shown < rows, "%u of %u rows", shown, rows));
     diagram->x = value_axis(what, true, extent);
     diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
     draw_chart_into_page(canvas, "curves",
@@ -474,13 +445,10 @@ static size_t set_up_heat_map_axis(struct axis *axis, const struct parameter *pa
     size_t widest = 0;
     *axis = (struct axis){.lanes = true, .from = -.5, .to = parameter->count - .5};
     for (uint32_t i = 0; i < parameter->count; i++) {
-        struct text name = {0}, value = {0};
-        text_add(&value, "%s", parameter_plain_value_text(parameter_value(parameter, i)));
-        text_shortened(&name, text_of(&value), columns);
-        text_close(&value);
-        widest = max_u64(widest, text_width(text_of(&name)));
-        axis_add_named_tick(axis, i, text_of(&name));
-        text_close(&name);
+        const char *name =
+            str_shortened(parameter_plain_value_text(parameter_value(parameter, i)), columns);
+        widest = max_u64(widest, text_width(name));
+        axis_add_named_tick(axis, i, name);
     }
     return widest;
 }
@@ -509,7 +477,7 @@ static void add_heat_map_cells(struct canvas *canvas, const struct metric_series
     struct series *frames = NULL;
     /* Drop the notes on bands and triangles that make_metric_axis_and_notes added: a heat map has
      * neither, and shows a lower bound as ">=". */
-    text_clear(&diagram->note);
+    canvas->notes = (struct strs){0};
     text_add(&diagram->title, "%s", !metric->is_time ? "" : unit > 1 ? " (s)" : " (ms)");
     diagram_add(diagram, SERIES_CELLS, SKY, NULL);
     diagram_add(diagram, SERIES_LABELS, BLACK, NULL);
@@ -520,13 +488,12 @@ static void add_heat_map_cells(struct canvas *canvas, const struct metric_series
                          parameter_value_index(canvas->report, row, !across), estimate.value,
                          heat_colour(axis_relative_position(&values, estimate.value))};
         int decimals = (shown < 1 ? 3 : shown < 10 ? 2 : shown < 100 ? 1 : 0) - crowded;
-        struct text words = {0};
-        text_add(&words, "%s%s", estimate.at_least ? ">=" : "",
-                 estimate.known ? short_number(shown, decimals > 0 ? decimals : 0).text : "-");
+        const char *words =
+            str("%s%s", estimate.at_least ? ">=" : "",
+                estimate.known ? str_number(shown, decimals > 0 ? decimals : 0) : "-");
         if (estimate.known)
             series_add_row(&diagram->series[0], cell, countof(cell));
-        series_add_label(&diagram->series[1], cell, text_of(&words));
-        text_close(&words);
+        series_add_label(&diagram->series[1], cell, words);
         if (!has_harm_or_failure(canvas, row))
             continue;
         frames = frames ? frames : diagram_add(diagram, SERIES_FRAMES, BLACK, HARM_KEY);

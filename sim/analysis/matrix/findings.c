@@ -1,6 +1,5 @@
 /* Summarises a parameter study in sentences: each parameter's effect, the values at which the
  * outcome changes, and the best combinations. */
-#include <ctype.h>
 #include <string.h>
 
 #include "sim/analysis/matrix/matrix.h"
@@ -9,69 +8,48 @@ enum { NAMED_MAX = 3 };
 
 /* ---- parameter combinations in words ---- */
 
-/* Returns "", ", " or " or " for a list of the bit set `all`, of which `left` is not yet
- * written. */
-static const char *separator_before_next_item(uint64_t all, uint64_t left)
-{
-    return left == all ? "" : left & (left - 1) ? ", " : " or ";
-}
-
-/* Appends the label of one value of parameter `axis`, such as "5 nodes". `rank` is the value's
+/* Returns the label of one value of parameter `axis`, such as "5 nodes". `rank` is the value's
  * position in ascending order, from 0. */
-static void add_nth_lowest_value_label(const struct matrix *matrix, uint32_t axis, uint32_t rank,
-                                       struct text *text)
+static const char *nth_lowest_value_label(const struct matrix *matrix, uint32_t axis, uint32_t rank)
 {
     uint32_t index = 0;
     while (matrix->scales[axis].ranks[index] != rank)
         index++;
     const struct parameter *parameter = &matrix->report->axes[axis];
-    text_add(text, "%s", parameter_label_text(parameter, parameter_value(parameter, index)));
+    return parameter_label_text(parameter, parameter_value(parameter, index));
 }
 
-/* Returns true if the parameter's name must be written before its value. The name is omitted if the
- * value's label includes it, as in "5 nodes". It is also omitted if only one parameter is varied
- * and `text` already names it. */
-static bool needs_parameter_name(const struct matrix *matrix, uint32_t axis,
-                                 const struct text *text)
-{
-    const struct parameter *parameter = &matrix->report->axes[axis];
-    return !is_parameter_named_in_labels(parameter) &&
-           (matrix->report->axis_count > 1 || !strstr(text_of(text), text_of(&parameter->title)));
-}
-
-/* Appends some values of one parameter, such as "3 or 5", "up to 800ms" or "1s to 4s". Bit n of
+/* Returns some values of one parameter, such as "3 or 5", "up to 800ms" or "1s to 4s". Bit n of
  * `ranks` selects the nth lowest value. `preposition`, such as "at " or "with ", comes first. It is
- * dropped if only one parameter is varied and "up to" would follow it directly. */
-static void add_value_set(const struct matrix *matrix, uint32_t axis, uint64_t ranks,
-                          const char *preposition, struct text *text)
+ * dropped if only one parameter is varied and "up to" would follow it directly. The parameter's
+ * name is omitted if the labels include it, as in "5 nodes", or if it is the only parameter and
+ * `is_named` already. */
+static const char *value_set(const struct matrix *matrix, uint32_t axis, uint64_t ranks,
+                             const char *preposition, bool is_named)
 {
     uint32_t first = first_row_in_set(ranks), count = rows_count(ranks), last = first + count - 1;
     bool is_range =
         matrix->scales[axis].numeric && ranks >> last == 1 && count > (*preposition ? 1 : 2);
-    if (needs_parameter_name(matrix, axis, text))
-        text_add(text, "%s%s ", preposition, text_of(&matrix->report->axes[axis].title));
-    else if (!is_range || first > 0 || matrix->report->axis_count > 1)
-        text_add(text, "%s", preposition);
-    if (!is_range) {
-        for (uint64_t left = ranks; left; left &= left - 1) {
-            text_add(text, "%s", separator_before_next_item(ranks, left));
-            add_nth_lowest_value_label(matrix, axis, first_row_in_set(left), text);
-        }
-        return;
-    }
-    if (first == 0 && *preposition)
-        text_add(text, "up");
-    else
-        add_nth_lowest_value_label(matrix, axis, first, text);
-    text_add(text, " to ");
-    add_nth_lowest_value_label(matrix, axis, last, text);
+    const struct parameter *parameter = &matrix->report->axes[axis];
+    bool is_alone = matrix->report->axis_count == 1;
+    struct strs labels = {0};
+    for (uint64_t left = ranks; left; left &= left - 1)
+        strs_add(&labels, nth_lowest_value_label(matrix, axis, first_row_in_set(left)));
+    const char *from =
+        first == 0 && *preposition ? "up" : nth_lowest_value_label(matrix, axis, first);
+    const char *values = is_range
+                             ? str("%s to %s", from, nth_lowest_value_label(matrix, axis, last))
+                             : strs_or(labels);
+    if (!is_parameter_named_in_labels(parameter) && !(is_alone && is_named))
+        return str("%s%s %s", preposition, text_of(&parameter->title), values);
+    return is_range && first == 0 && is_alone ? values : str("%s%s", preposition, values);
 }
 
-/* Appends `opening`, then the parameter values that identify the combinations in the bit set
- * `rows`. A parameter is left out if all its values occur in `rows`. Returns false and appends
- * nothing if `rows` is empty, holds every combination, or is too irregular to describe. */
-static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char *opening,
-                          const char *preposition, struct text *text)
+/* Returns the parameter values that identify the combinations in the bit set `rows`. A parameter is
+ * left out if all its values occur in `rows`. Returns "" if `rows` is empty, holds every
+ * combination, or is too irregular to describe. */
+static const char *identify_rows(const struct matrix *matrix, uint64_t rows,
+                                 const char *preposition, bool is_named)
 {
     const struct compare_report *report = matrix->report;
     uint64_t ranks[AXES_MAX] = {0};
@@ -83,94 +61,107 @@ static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char
     }
     bool is_grid = combinations == rows_count(rows);
     if (!rows || rows == matrix_all_rows_mask(matrix) || (!is_grid && rows_count(rows) > NAMED_MAX))
-        return false;
-    text_add(text, "%s%s", opening, is_grid ? "" : preposition);
-    for (uint64_t left = rows; !is_grid && left; left &= left - 1)
-        text_add(text, "%s%s", separator_before_next_item(rows, left),
-                 matrix_row_name(matrix, first_row_in_set(left)).text);
-    for (uint32_t axis = 0; is_grid && axis < report->axis_count; axis++)
+        return "";
+    struct strs parts = {0};
+    if (!is_grid) {
+        for (uint64_t left = rows; left; left &= left - 1)
+            strs_add(&parts, matrix_row_name(matrix, first_row_in_set(left)));
+        return str("%s%s", preposition, strs_or(parts));
+    }
+    for (uint32_t axis = 0; axis < report->axis_count; axis++)
         if (rows_count(ranks[axis]) < report->axes[axis].count) {
-            add_value_set(matrix, axis, ranks[axis], preposition, text);
+            strs_add(&parts, value_set(matrix, axis, ranks[axis], preposition, is_named));
             preposition = rows_count(ranks[axis]) > 1 ? ", each with " : " and ";
         }
-    return true;
+    return strs_join(parts, "");
 }
 
-void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct text *text)
+const char *matrix_describe_rows(const struct matrix *matrix, uint64_t rows, const char *earlier)
 {
     if (rows == matrix_all_rows_mask(matrix))
-        text_add(text, "in every row");
-    else if (!describe_rows(matrix, rows, "", "with ", text))
-        text_add(text, "in %u of %zu rows", rows_count(rows), matrix->table.count);
+        return "in every row";
+    bool is_named = strstr(earlier, text_of(&matrix->report->axes[0].title));
+    const char *values = identify_rows(matrix, rows, "with ", is_named);
+    return *values ? values : str("in %u of %zu rows", rows_count(rows), matrix->table.count);
+}
+
+/* Effects are not judged if --metric has no values. */
+static bool are_effects_judged(const struct matrix *matrix)
+{
+    return matrix->has_named == matrix->main_metric->named;
+}
+
+/* Identifies rows after the sentences on effects, which name each parameter. */
+static const char *describe_rows(const struct matrix *matrix, uint64_t rows,
+                                 const char *preposition)
+{
+    return identify_rows(matrix, rows, preposition, are_effects_judged(matrix));
 }
 
 /* ---- what each parameter changes ---- */
 
 /* A name that the user gave with --metric keeps its case. */
-static void add_capitalised_metric_title(const struct metric_series *metric, struct text *text)
+static const char *capitalised_metric_title(const struct metric_series *metric)
 {
-    const char *title = metric->title;
-    text_add(text, "%c%s", metric->named ? *title : toupper((unsigned char)*title), title + 1);
+    return metric->named ? metric->title : str_capital(metric->title);
 }
 
 /* Formats the value before the change (`index` 0) or after it (`index` 1). */
-static struct short_text format_delta_value(const struct metric_delta *delta, int index)
+static const char *format_delta_value(const struct metric_delta *delta, int index)
 {
-    return table_format_statistic(delta->values[index], delta->metric->is_time);
+    return str("%s", table_format_statistic(delta->values[index], delta->metric->is_time).text);
 }
 
-/* Appends a clause such as "client wait p50 rises from 17 s to 32 s". */
-static void describe_change(const struct metric_delta *delta, struct text *text)
+/* Returns a clause such as "client wait p50 rises from 17 s to 32 s". */
+static const char *describe_change(const struct metric_delta *delta)
 {
     const struct metric_series *metric = delta->metric;
-    if (metric->source == JUDGED_BY_HARM)
-        text_add(text, "the %s", metric->title);
-    else if (strcmp(delta->statistic, "mean") == 0)
-        text_add(text, "mean %s", metric->title);
-    else
-        text_add(text, "%s %s", metric->title, delta->statistic);
-    text_add(text, " %s from %s to %s", is_increase(delta) ? "rises" : "falls",
-             format_delta_value(delta, 0).text, format_delta_value(delta, 1).text);
+    const char *subject = metric->source == JUDGED_BY_HARM ? str("the %s", metric->title)
+                          : strcmp(delta->statistic, "mean") == 0
+                              ? str("mean %s", metric->title)
+                              : str("%s %s", metric->title, delta->statistic);
+    return str("%s %s from %s to %s", subject, is_increase(delta) ? "rises" : "falls",
+               format_delta_value(delta, 0), format_delta_value(delta, 1));
 }
 
-/* Appends a parameter value without the parameter's name, which the sentence has already
+/* Returns a parameter value without the parameter's name, which the sentence has already
  * given. */
-static void add_bare_value(const struct matrix *matrix, uint32_t axis, const char *value,
-                           struct text *text)
+static const char *bare_value(const struct matrix *matrix, uint32_t row, uint32_t axis)
 {
-    if (parameter_is_boolean(value))
-        text_add(text, "%s", parameter_plain_value_text(value));
-    else
-        text_add(text, "%s", parameter_label_text(&matrix->report->axes[axis], value));
+    const char *value = matrix_row_variant(matrix, row)->values[axis];
+    return parameter_is_boolean(value) ? parameter_plain_value_text(value)
+                                       : parameter_label_text(&matrix->report->axes[axis], value);
 }
 
-/* Appends the values that combination `own` has for all parameters except `axis`, such as
+/* Returns the values that combination `own` has for all parameters except `axis`, such as
  * " (with pre-vote on)". */
-static void add_other_parameters(const struct matrix *matrix, uint32_t own, uint32_t axis,
-                                 struct text *text)
+static const char *other_parameters(const struct matrix *matrix, uint32_t own, uint32_t axis)
 {
     uint64_t alike = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
         alike |= rows_differ_only_in_parameter(matrix, row, own, axis) ? row_bit(row) : 0;
-    if (describe_rows(matrix, alike, " (with ", "", text))
-        text_add(text, ")");
+    const char *values = describe_rows(matrix, alike, "");
+    return IF(*values, " (with %s)", values);
 }
 
-/* Appends a phrase such as " from 1.23 s at 0% to 3.32 s at 30% (with pre-vote on)". If `omit_from`
- * is 1, appends only " to 3.32 s at 30%", to continue an earlier phrase. */
-static void add_from_to_phrase(const struct matrix *matrix, const struct metric_delta *delta,
-                               uint32_t axis, int omit_from, struct text *text)
+/* Returns one end of a change, such as "3.32 s at 30%". */
+static const char *end_of_change(const struct matrix *matrix, const struct metric_delta *delta,
+                                 uint32_t axis, int end)
 {
-    for (int end = omit_from; end < 2; end++) {
-        const char *value = matrix_row_variant(matrix, delta->rows[end])->values[axis];
-        text_add(text, " %s %s ", end ? "to" : "from", format_delta_value(delta, end).text);
-        text_add(text, parameter_is_boolean(value)    ? "when "
-                       : matrix->scales[axis].numeric ? "at "
-                                                      : "with ");
-        add_bare_value(matrix, axis, value, text);
-    }
-    if (!omit_from)
-        add_other_parameters(matrix, delta->rows[0], axis, text);
+    bool is_switch =
+        parameter_is_boolean(matrix_row_variant(matrix, delta->rows[end])->values[axis]);
+    const char *preposition = is_switch ? "when" : matrix->scales[axis].numeric ? "at" : "with";
+    return str("%s %s %s", format_delta_value(delta, end), preposition,
+               bare_value(matrix, delta->rows[end], axis));
+}
+
+/* Returns a phrase such as "from 1.23 s at 0% to 3.32 s at 30% (with pre-vote on)". */
+static const char *from_to_phrase(const struct matrix *matrix, const struct metric_delta *delta,
+                                  uint32_t axis)
+{
+    return str("from %s to %s%s", end_of_change(matrix, delta, axis, 0),
+               end_of_change(matrix, delta, axis, 1),
+               other_parameters(matrix, delta->rows[0], axis));
 }
 
 /* If `delta` is an improvement, returns a change for the worse between the same two parameter
@@ -184,50 +175,39 @@ static const struct metric_delta *opposing_change(const struct matrix *matrix,
                               delta->rating == RATING_BETTER ? RATING_WORSE : RATING_BETTER);
 }
 
-/* Appends clauses about side effects of the change `delta`. The first names another duration that
+/* Returns clauses about side effects of the change `delta`. The first names another duration that
  * changes much more. The second names a metric that gets worse while this one gets better, or vice
  * versa. Without such a metric, the second clause reports any harm in the better combination. */
-static void add_side_effects(const struct matrix *matrix, const struct metric_delta *delta,
-                             uint32_t axis, struct text *text)
+static const char *side_effects(const struct matrix *matrix, const struct metric_delta *delta,
+                                uint32_t axis)
 {
     uint32_t better = delta->rows[delta->rating == RATING_BETTER];
     const struct metric_delta *larger = matrix_much_larger_change(matrix, delta);
-    if (larger) {
-        text_add(text, ", and ");
-        describe_change(larger, text);
-    }
-    if (opposing_change(matrix, delta)) {
-        text_add(text, ", but ");
-        describe_change(opposing_change(matrix, delta), text);
-    } else if (row_harms(matrix, delta->rows[0]) && row_harms(matrix, delta->rows[1])) {
-        text_add(text, ", with harm in both rows");
-    } else if (row_harms(matrix, better)) {
-        text_add(text, ", but there is harm at ");
-        add_nth_lowest_value_label(matrix, axis, matrix_value_rank(matrix, better, axis), text);
-    }
+    const char *also = IF(larger, ", and %s", describe_change(larger));
+    if (opposing_change(matrix, delta))
+        return str("%s, but %s", also, describe_change(opposing_change(matrix, delta)));
+    if (row_harms(matrix, delta->rows[0]) && row_harms(matrix, delta->rows[1]))
+        return str("%s, with harm in both rows", also);
+    if (row_harms(matrix, better))
+        return str("%s, but there is harm at %s", also,
+                   nth_lowest_value_label(matrix, axis, matrix_value_rank(matrix, better, axis)));
+    return also;
 }
 
-/* Appends a sentence on how a parameter changes the number of runs with a harm. The parameter's
+/* Returns a sentence on how a parameter changes the number of runs with a harm. The parameter's
  * values come first, in their own clause, so that they are not mistaken for counts of runs. */
-static void describe_effect_on_harm(const struct matrix *matrix, uint32_t axis, struct text *text)
+static const char *describe_effect_on_harm(const struct matrix *matrix, uint32_t axis)
 {
     const struct metric_delta *delta = matrix->trends[axis].delta;
-    text_add(text, "When %s changes", text_of(&matrix->report->axes[axis].title));
-    for (int end = 0; end < 2; end++) {
-        const char *value = matrix_row_variant(matrix, delta->rows[end])->values[axis];
-        text_add(text, end ? " to " : " from ");
-        add_bare_value(matrix, axis, value, text);
-    }
-    add_other_parameters(matrix, delta->rows[0], axis, text);
-    text_add(text, ", ");
-    describe_change(delta, text);
-    add_side_effects(matrix, delta, axis, text);
-    text_add(text, ".");
+    return str("When %s changes from %s to %s%s, %s%s.", text_of(&matrix->report->axes[axis].title),
+               bare_value(matrix, delta->rows[0], axis), bare_value(matrix, delta->rows[1], axis),
+               other_parameters(matrix, delta->rows[0], axis), describe_change(delta),
+               side_effects(matrix, delta, axis));
 }
 
-/* Appends a sentence on the largest change that parameter `axis` causes, such as "Failover rises
+/* Returns a sentence on the largest change that parameter `axis` causes, such as "Failover rises
  * with loss: ...". It ends with the change in the opposite direction, or else with side effects. */
-static void describe_parameter_effect(const struct matrix *matrix, uint32_t axis, struct text *text)
+static const char *describe_parameter_effect(const struct matrix *matrix, uint32_t axis)
 {
     const struct trend *trend = &matrix->trends[axis];
     const struct metric_delta *first = trend->delta, *second = trend->reverse;
@@ -241,21 +221,19 @@ static void describe_parameter_effect(const struct matrix *matrix, uint32_t axis
         first = trend->reverse;
         second = trend->delta;
     }
-    add_capitalised_metric_title(first->metric, text);
-    text_add(text, " %s %s: %s%s goes",
-             !numeric || (second && !in_line) ? "depends on"
-             : is_increase(first)             ? (second ? "rises and falls with" : "rises with")
-                                              : (second ? "falls and rises with" : "falls with"),
-             text_of(&matrix->report->axes[axis].title), *first->statistic == 'p' ? "" : "the ",
-             first->statistic);
-    add_from_to_phrase(matrix, first, axis, 0, text);
-    if (second) {
-        text_add(text, in_line ? ", then" : ", but");
-        add_from_to_phrase(matrix, second, axis, second->rows[0] == first->rows[1], text);
-    } else {
-        add_side_effects(matrix, first, axis, text);
-    }
-    text_add(text, ".");
+    const char *moves = !numeric || (second && !in_line) ? "depends on"
+                        : is_increase(first) ? (second ? "rises and falls with" : "rises with")
+                                             : (second ? "falls and rises with" : "falls with");
+    const char *effect =
+        str("%s %s %s: %s%s goes %s", capitalised_metric_title(first->metric), moves,
+            text_of(&matrix->report->axes[axis].title), IF(*first->statistic != 'p', "the "),
+            first->statistic, from_to_phrase(matrix, first, axis));
+    if (!second)
+        return str("%s%s.", effect, side_effects(matrix, first, axis));
+    if (second->rows[0] == first->rows[1])
+        return str("%s, then to %s.", effect, end_of_change(matrix, second, axis, 1));
+    return str("%s, %s %s.", effect, in_line ? "then" : "but",
+               from_to_phrase(matrix, second, axis));
 }
 
 static bool parameter_leaves_runs_identical(const struct matrix *matrix, uint32_t axis)
@@ -270,28 +248,27 @@ static bool parameter_leaves_runs_identical(const struct matrix *matrix, uint32_
     return true;
 }
 
-static void describe_lack_of_effect(const struct matrix *matrix, uint32_t axis, struct text *text)
+static const char *describe_lack_of_effect(const struct matrix *matrix, uint32_t axis)
 {
     const char *title = text_of(&matrix->report->axes[axis].title);
     enum rating rating = matrix->trends[axis].rating;
     if ((rating == RATING_SAME || rating == RATING_UNSURE) &&
         parameter_leaves_runs_identical(matrix, axis))
-        text_add(text, "Every value of %s gives the same runs, so they may not test it.", title);
-    else if (rating == RATING_UNSAFE)
-        text_add(text, "The effect of %s is not judged, because runs failed.", title);
-    else if (rating == RATING_UNSURE)
-        text_add(text, "There are too few samples to show a trend with %s.", title);
-    else if (matrix->has_named)
-        text_add(text, "%s shows no clear change with %s.", matrix->main_metric->title, title);
-    else if (rating == RATING_SAME)
-        text_add(text, "No result changes clearly with %s.", title);
-    else
-        text_add(text, "No time changes clearly with %s, but the verdict does.", title);
+        return str("Every value of %s gives the same runs, so they may not test it.", title);
+    if (rating == RATING_UNSAFE)
+        return str("The effect of %s is not judged, because runs failed.", title);
+    if (rating == RATING_UNSURE)
+        return str("There are too few samples to show a trend with %s.", title);
+    if (matrix->has_named)
+        return str("%s shows no clear change with %s.", matrix->main_metric->title, title);
+    if (rating == RATING_SAME)
+        return str("No result changes clearly with %s.", title);
+    return str("No time changes clearly with %s, but the verdict does.", title);
 }
 
-/* Appends the range of the main metric over all combinations, such as
+/* Returns the range of the main metric over all combinations, such as
  * "Failover: p50 is between 1.2 s and 1.3 s." */
-static void describe_metric_range(const struct matrix *matrix, struct text *text)
+static const char *describe_metric_range(const struct matrix *matrix)
 {
     const struct metric_series *metric = matrix->main_metric;
     struct metric_delta range = {.metric = metric};
@@ -303,54 +280,45 @@ static void describe_metric_range(const struct matrix *matrix, struct text *text
             if (!range.values[most].known || (estimate.value > range.values[most].value) == most)
                 range.values[most] = estimate;
     }
-    add_capitalised_metric_title(metric, text);
-    text_add(text, ": %s is ", metric->names[STATISTIC_TYPICAL]);
-    if (strcmp(format_delta_value(&range, 0).text, format_delta_value(&range, 1).text) != 0)
-        text_add(text, "between %s and ", format_delta_value(&range, 0).text);
-    text_add(text, "%s%s.", format_delta_value(&range, 1).text,
-             has_gaps ? " where it was measured" : "");
+    const char *least = format_delta_value(&range, 0), *most = format_delta_value(&range, 1);
+    return str("%s: %s is %s%s.", capitalised_metric_title(metric),
+               metric->names[STATISTIC_TYPICAL],
+               strcmp(least, most) == 0 ? most : str("between %s and %s", least, most),
+               IF(has_gaps, " where it was measured"));
 }
 
-/* Appends a sentence that names the parameter combinations whose write acknowledgements risk more
+/* Returns a sentence that names the parameter combinations whose write acknowledgements risk more
  * data than the best combination's, as with acks=1 instead of acks=all. They rank lower even if no
  * data was lost, and the printed results table does not show why. */
-static void describe_weaker_acks(const struct matrix *matrix, struct text *text)
+static const char *describe_weaker_acks(const struct matrix *matrix, const char *earlier)
 {
     uint64_t weaker = 0;
     for (uint32_t row = 0; matrix->extremes.best && row < matrix->table.count; row++)
         if (matrix->table.rows[row].of_partitions &&
             matrix_compare_rows(matrix, matrix_best_row(matrix), row)->weaker_acks)
             weaker |= row_bit(row);
-    if (!(weaker & ~matrix->harmed))
-        return;
-    text_add(text, " Acknowledgements are weaker ");
-    matrix_describe_rows(matrix, weaker, text);
-    text_add(text, ".");
+    return IF(weaker & ~matrix->harmed, "Acknowledgements are weaker %s.",
+              matrix_describe_rows(matrix, weaker, earlier));
 }
 
-/* Appends a sentence on each parameter's effect, or on its lack of one. If no parameter has an
+/* Returns a sentence on each parameter's effect, or on its lack of one. If no parameter has an
  * effect, begins with the range of the main metric. */
-static void describe_all_effects(const struct matrix *matrix, struct text *text)
+static const char *describe_all_effects(const struct matrix *matrix)
 {
-    size_t start = text->count;
+    struct strs sentences = {0};
     for (uint32_t i = 0; i < matrix->metric_count; i++)
         for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
             if (matrix->trends[axis].delta &&
-                matrix->trends[axis].delta->metric == &matrix->metrics[i]) {
-                text_add(text, "%s", text->count > start ? " " : "");
-                if (matrix->metrics[i].source == JUDGED_BY_HARM)
-                    describe_effect_on_harm(matrix, axis, text);
-                else
-                    describe_parameter_effect(matrix, axis, text);
-            }
-    if (text->count == start)
-        describe_metric_range(matrix, text);
-    for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
-        if (!matrix->trends[axis].delta && matrix->report->axes[axis].count > 1 &&
-            matrix->has_named == matrix->main_metric->named) {
-            text_add(text, " ");
-            describe_lack_of_effect(matrix, axis, text);
-        }
+                matrix->trends[axis].delta->metric == &matrix->metrics[i])
+                strs_add(&sentences, matrix->metrics[i].source == JUDGED_BY_HARM
+                                         ? describe_effect_on_harm(matrix, axis)
+                                         : describe_parameter_effect(matrix, axis));
+    if (!sentences.count)
+        strs_add(&sentences, describe_metric_range(matrix));
+    for (uint32_t axis = 0; are_effects_judged(matrix) && axis < matrix->report->axis_count; axis++)
+        if (!matrix->trends[axis].delta && matrix->report->axes[axis].count > 1)
+            strs_add(&sentences, describe_lack_of_effect(matrix, axis));
+    return strs_join(sentences, " ");
 }
 
 /* ---- parameter values at which the outcome changes ---- */
@@ -368,10 +336,10 @@ static bool loses_leader(const struct matrix *matrix, uint32_t row)
            (side->sweep.results.raft.cause_count && side->sweep.results.raft.elections.most > 1);
 }
 
-/* Appends sentences such as "The leader survives up to 10%." and "The objectives are met with 5
+/* Returns sentences such as "The leader survives up to 10%." and "The objectives are met with 5
  * nodes." Values are not presented as safe if a run had a harm at any of them: the first sentence
  * then says where a leader is lost, and the second is left out. */
-static void describe_safe_values(const struct matrix *matrix, struct text *text)
+static const char *describe_safe_values(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;
     const char *preposition =
@@ -393,24 +361,24 @@ static void describe_safe_values(const struct matrix *matrix, struct text *text)
             !objectives_find(answers, OBJECTIVE_UNDECIDED))
             meets |= row_bit(row);
     }
-    const char *opening =
-        matrix->table.rows[0].of_partitions ? " All leaders survive " : " The leader survives ";
-    if (survives && lost &&
-        ((!(survives & matrix->harmed) &&
-          describe_rows(matrix, survives, opening, preposition, text)) ||
-         describe_rows(matrix, lost, " A leader is lost ", preposition, text)))
-        text_add(text, ".");
-    if (missed && !(meets & matrix->harmed) && meets != matrix->extremes.best &&
-        describe_rows(matrix, meets, " The objectives are met ", preposition, text))
-        text_add(text, ".");
+    const char *safe =
+        lost && !(survives & matrix->harmed) ? describe_rows(matrix, survives, preposition) : "";
+    const char *unsafe = survives && !*safe ? describe_rows(matrix, lost, preposition) : "";
+    const char *met = meets & matrix->harmed ? "" : describe_rows(matrix, meets, preposition);
+    return SENTENCES(
+        IF(*safe,
+           matrix->table.rows[0].of_partitions ? "All leaders survive %s."
+                                               : "The leader survives %s.",
+           safe),
+        IF(*unsafe, "A leader is lost %s.", unsafe),
+        IF(*met && missed && meets != matrix->extremes.best, "The objectives are met %s.", met));
 }
 
 /* ---- the best and the worst ---- */
 
-/* Appends a sentence on what gets better and what gets worse from parameter combination `from` to
- * `to`. Appends nothing if describe_all_effects has already reported that trade-off. */
-static void describe_gain_and_loss(const struct matrix *matrix, uint32_t from, uint32_t to,
-                                   struct text *text)
+/* Returns a sentence on what gets better and what gets worse from parameter combination `from` to
+ * `to`. Returns "" if describe_all_effects has already reported that trade-off. */
+static const char *describe_gain_and_loss(const struct matrix *matrix, uint32_t from, uint32_t to)
 {
     static const char *const obstacles[OBSTACLES] = {[OBSTACLE_LIMIT] = "a limit is missed",
                                                      [OBSTACLE_UNFINISHED] =
@@ -425,22 +393,16 @@ static void describe_gain_and_loss(const struct matrix *matrix, uint32_t from, u
         if (opposing_change(matrix, reported) && !matrix->trends[axis].reverse &&
             (row_bit(reported->rows[0]) | row_bit(reported->rows[1])) ==
                 (row_bit(from) | row_bit(to)))
-            return;
+            return "";
     }
     if (!reason && !loss)
         reason = change->weaker_acks     ? "acknowledgements are weaker"
                  : change->fails_checks  ? "checks fail"
                  : row_harms(matrix, to) ? "there is more harm"
                                          : NULL;
-    if (!gain || (!reason && !loss))
-        return;
-    text_add(text, " From %s to %s, ", matrix_row_name(matrix, from).text,
-             matrix_row_name(matrix, to).text);
-    describe_change(gain, text);
-    text_add(text, ", but %s", reason ? reason : "");
-    if (!reason)
-        describe_change(loss, text);
-    text_add(text, ".");
+    return IF(gain && (reason || loss), "From %s to %s, %s, but %s.", matrix_row_name(matrix, from),
+              matrix_row_name(matrix, to), describe_change(gain),
+              reason ? reason : describe_change(loss));
 }
 
 /* Returns the index of the parameter combination in the bit set `rows` whose main metric has the
@@ -464,64 +426,60 @@ uint32_t matrix_best_row(const struct matrix *matrix)
     return matrix->extremes.best ? most_extreme_row(matrix, matrix->extremes.best, false) : 0;
 }
 
-/* Appends a sentence such as " Best: 5 nodes.", and mentions if those combinations have a harm. */
-static void add_best_rows_sentence(const struct matrix *matrix, uint64_t rows, const char *opening,
-                                   struct text *text)
+/* Returns a sentence such as "Best: 5 nodes.", and mentions if those combinations have a harm. */
+static const char *best_rows_sentence(const struct matrix *matrix, uint64_t rows,
+                                      const char *opening)
 {
-    if (describe_rows(matrix, rows, opening, "", text))
-        text_add(text, "%s.", rows & matrix->harmed ? ", although harm occurs there too" : "");
+    const char *values = describe_rows(matrix, rows, "");
+    return IF(*values, "%s: %s%s.", opening, values,
+              IF(rows & matrix->harmed, ", although harm occurs there too"));
 }
 
-static void warn_of_short_timeouts(const struct matrix *matrix, uint64_t rows, struct text *text)
+static const char *warn_of_short_timeouts(const struct matrix *matrix, uint64_t rows)
 {
-    text_add(text, matrix->has_placeholders ? " As a precaution, avoid " : " Avoid ");
-    if (!describe_rows(matrix, rows, "", "", text))
-        text_add(text, "%s", short_counted(rows_count(rows), "row").text);
-    text_add(text, ": %s healthy leaders.",
-             matrix->has_placeholders
-                 ? "placeholder delays cannot test whether a shorter timeout deposes"
-                 : "such a short timeout may depose");
+    const char *values = describe_rows(matrix, rows, "");
+    return IF(rows,
+              matrix->has_placeholders
+                  ? "As a precaution, avoid %s: placeholder delays cannot test whether a shorter "
+                    "timeout deposes healthy leaders."
+                  : "Avoid %s: such a short timeout may depose healthy leaders.",
+              *values ? values : str_counted(rows_count(rows), "row"));
 }
 
-/* Appends sentences on the best parameter combinations, and on timeouts that are too short. */
-static void describe_best_rows(const struct matrix *matrix, struct text *text)
+/* Returns sentences on the best parameter combinations, and on timeouts that are too short. */
+static const char *describe_best_rows(const struct matrix *matrix)
 {
     uint64_t rows = matrix->extremes.best, better_but_risky = matrix->extremes.better_but_risky,
              too_short = matrix->too_short;
-    add_best_rows_sentence(matrix, better_but_risky, " Measured best: ", text);
-    if (too_short)
-        warn_of_short_timeouts(matrix, too_short, text);
+    const char *risky = SENTENCES(best_rows_sentence(matrix, better_but_risky, "Measured best"),
+                                  warn_of_short_timeouts(matrix, too_short));
     if (!rows || (better_but_risky && (rows | too_short) == matrix_all_rows_mask(matrix)))
-        return;
-    add_best_rows_sentence(matrix, rows,
-                           better_but_risky ? " Best of the rest: " : " Best: ", text);
+        return risky;
     uint32_t rival = most_extreme_row(matrix, matrix_all_rows_mask(matrix), false);
-    if (!(row_bit(rival) & (rows | too_short)))
-        describe_gain_and_loss(matrix, matrix_best_row(matrix), rival, text);
+    bool is_mentioned = row_bit(rival) & (rows | too_short);
+    return SENTENCES(
+        risky, best_rows_sentence(matrix, rows, better_but_risky ? "Best of the rest" : "Best"),
+        is_mentioned ? "" : describe_gain_and_loss(matrix, matrix_best_row(matrix), rival));
 }
 
-static void describe_trade_off(const struct matrix *matrix, struct text *text)
+static const char *describe_trade_off(const struct matrix *matrix)
 {
     uint64_t rows = matrix->extremes.traded;
     uint32_t to = most_extreme_row(matrix, rows, false), from = to;
     for (uint64_t left = rows; left && from == to; left &= left - 1)
         if (matrix_is_trade_off(matrix, first_row_in_set(left), to))
             from = first_row_in_set(left);
-    text_add(text, " The choice");
-    describe_rows(matrix, rows, " of ", "", text);
-    text_add(text, " is a trade-off.");
-    describe_gain_and_loss(matrix, from, to, text);
+    const char *values = describe_rows(matrix, rows, "");
+    return SENTENCES(str("The choice%s is a trade-off.", IF(*values, " of %s", values)),
+                     describe_gain_and_loss(matrix, from, to));
 }
 
-/* Appends sentences on each parameter's effect, and on the best and worst combinations. */
-void matrix_findings_text(const struct matrix *matrix, struct text *text)
+/* Returns sentences on each parameter's effect, and on the best and worst combinations. */
+const char *matrix_findings_text(const struct matrix *matrix)
 {
-    describe_all_effects(matrix, text);
-    describe_weaker_acks(matrix, text);
-    describe_safe_values(matrix, text);
-    if (matrix->extremes.traded)
-        describe_trade_off(matrix, text);
-    describe_best_rows(matrix, text);
-    if (describe_rows(matrix, matrix->extremes.worst, " Worst: ", "", text))
-        text_add(text, ".");
+    const char *effects = describe_all_effects(matrix);
+    const char *worst = describe_rows(matrix, matrix->extremes.worst, "");
+    return SENTENCES(effects, describe_weaker_acks(matrix, effects), describe_safe_values(matrix),
+                     matrix->extremes.traded ? describe_trade_off(matrix) : "",
+                     describe_best_rows(matrix), IF(*worst, "Worst: %s.", worst));
 }

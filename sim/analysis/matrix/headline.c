@@ -48,33 +48,27 @@ static uint32_t count_rows_with_verdict(const struct matrix *matrix, enum verdic
     return count;
 }
 
-/* Appends a warning about parameter combinations with undecided runs. Their statistics may be
+/* Returns a warning about parameter combinations with undecided runs. Their statistics may be
  * incomplete, because such runs can stop early. */
-static void describe_undecided_rows(const struct matrix *matrix, struct text *text)
+static const char *describe_undecided_rows(const struct matrix *matrix)
 {
     uint32_t first = 0, rows = count_rows_with_verdict(matrix, VERDICT_UNDECIDED, &first);
-    if (!rows)
-        return;
-    text_add(text, "At %s, %s ended undecided", matrix_row_name(matrix, first).text,
-             format_runs_out_of_total(row_sweep(matrix, first)->verdicts[VERDICT_UNDECIDED],
-                                      matrix->report->runs->done)
-                 .text);
-    if (rows > 1)
-        text_add(text, ", as did some runs in %s", short_counted(rows - 1, "other row").text);
-    text_add(text, ". ");
+    const struct sweep *sweep = row_sweep(matrix, first);
+    return IF(rows, "At %s, %s ended undecided%s.", matrix_row_name(matrix, first),
+              format_runs_out_of_total(sweep->verdicts[VERDICT_UNDECIDED], sweep->runs).text,
+              IF(rows > 1, ", as did some runs in %s", str_counted(rows - 1, "other row")));
 }
 
-static void describe_failed_sweep_check(const struct matrix *matrix, struct text *text)
+static const char *describe_failed_sweep_check(const struct matrix *matrix)
 {
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         const struct variant *variant = matrix_row_variant(matrix, row);
         if (row_misses_limit(matrix, row) &&
-            !objectives_find(&variant->objectives, OBJECTIVE_MISSED)) {
-            text_add(text, " At %s, %s fails (%s).", matrix_row_name(matrix, row).text,
-                     variant->missed.name, variant->missed.value);
-            return;
-        }
+            !objectives_find(&variant->objectives, OBJECTIVE_MISSED))
+            return str("At %s, %s fails (%s).", matrix_row_name(matrix, row), variant->missed.name,
+                       variant->missed.value);
     }
+    return "";
 }
 
 /* Returns the largest number of runs with this harm in any parameter combination. */
@@ -86,9 +80,10 @@ static uint64_t max_runs_with_harm(const struct matrix *matrix, enum harm_id har
     return most;
 }
 
-/* Appends how many runs had this harm. Also names its parameter combinations, unless they are the
+/* Returns how many runs had this harm. Also names its parameter combinations, unless they are the
  * same as those with any harm. */
-static void describe_harm(const struct matrix *matrix, enum harm_id harm, struct text *text)
+static const char *describe_harm(const struct matrix *matrix, enum harm_id harm,
+                                 const char *earlier)
 {
     const struct runs *runs = matrix->report->runs;
     uint64_t most = max_runs_with_harm(matrix, harm), rows = 0;
@@ -98,22 +93,16 @@ static void describe_harm(const struct matrix *matrix, enum harm_id harm, struct
         rows |= own ? row_bit(row) : 0;
         varies |= own && own < most;
     }
-    if (varies)
-        text_add(text, "up to %s of %s", short_count(most).text,
-                 short_counted(runs->done, "run").text);
-    else
-        text_add(text, "%s", format_runs_out_of_total(most, runs->done).text);
-    text_add(text, " %s", harm_summary_phrase(harm, runs_failed_library(runs)));
-    if (rows != matrix->harmed) {
-        text_add(text, " (");
-        matrix_describe_rows(matrix, rows, text);
-        text_add(text, ")");
-    }
+    const char *subject =
+        varies ? str("up to %s of %s", str_count(most), str_counted(runs->done, "run"))
+               : str("%s", format_runs_out_of_total(most, runs->done).text);
+    return str("%s %s%s", subject, harm_summary_phrase(harm, runs_failed_library(runs)),
+               IF(rows != matrix->harmed, " (%s)", matrix_describe_rows(matrix, rows, earlier)));
 }
 
-/* Appends a sentence that names the parameter combinations with a harm, the most serious harm and
+/* Returns a sentence that names the parameter combinations with a harm, the most serious harm and
  * the most frequent one. */
-static void describe_harms(const struct matrix *matrix, struct text *text)
+static const char *describe_harms(const struct matrix *matrix)
 {
     uint32_t harms = 0, outweighed = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
@@ -121,7 +110,7 @@ static void describe_harms(const struct matrix *matrix, struct text *text)
         outweighed |= row_sweep(matrix, row)->outweighed;
     }
     if (!harms)
-        return;
+        return "";
     enum harm_id serious = harms_pop_most_serious(&harms, outweighed), frequent = serious;
     while (harms) {
         enum harm_id next = harms_pop_most_serious(&harms, outweighed);
@@ -129,24 +118,19 @@ static void describe_harms(const struct matrix *matrix, struct text *text)
                        ? next
                        : frequent;
     }
-    text_add(text, "Harm ");
-    matrix_describe_rows(matrix, matrix->harmed, text);
-    text_add(text, ": ");
-    describe_harm(matrix, serious, text);
-    if (frequent != serious) {
-        text_add(text, ", and ");
-        describe_harm(matrix, frequent, text);
-    }
-    text_add(text, ". ");
+    const char *where = matrix_describe_rows(matrix, matrix->harmed, "");
+    const char *first = str("Harm %s: %s", where, describe_harm(matrix, serious, where));
+    return str("%s%s.", first,
+               IF(frequent != serious, ", and %s", describe_harm(matrix, frequent, first)));
 }
 
-/* Appends a sentence with one example of a failed check. If no listed check failed, says instead
+/* Returns a sentence with one example of a failed check. If no listed check failed, says instead
  * that harm counts as a failed check. */
-static void summarise_failed_checks(const struct matrix *matrix, struct text *text)
+static const char *summarise_failed_checks(const struct matrix *matrix)
 {
     uint32_t first = 0;
     if (!count_rows_with_verdict(matrix, VERDICT_EXPECTATION, &first))
-        return;
+        return "";
     struct failed_check failed = matrix_failed_check(matrix, first);
     for (uint32_t row = first; row < matrix->table.count && !(failed.is_real && failed.check);
          row++)
@@ -156,24 +140,21 @@ static void summarise_failed_checks(const struct matrix *matrix, struct text *te
             failed = matrix_failed_check(matrix, row);
         }
     if (!failed.check)
-        text_add(text, " Harm counts as a failed check here.");
-    else
-        text_add(text, " At %s, the check %s fails%s.", matrix_row_name(matrix, first).text,
-                 str_escaped(failed.check->text),
-                 IF(!failed.is_real, ", but only in runs where the symptom is gone"));
+        return "Harm counts as a failed check here.";
+    return str("At %s, the check %s fails%s.", matrix_row_name(matrix, first),
+               str_escaped(failed.check->text),
+               IF(!failed.is_real, ", but only in runs where the symptom is gone"));
 }
 
-void matrix_summary(const struct matrix *matrix, struct text *text)
+const char *matrix_summary(const struct matrix *matrix)
 {
     if (!matrix->metric_count)
-        return;
-    describe_undecided_rows(matrix, text);
-    if (matrix->has_named && !matrix->metrics[0].named)
-        text_add(text, "These runs have no value for --metric, so nothing was judged. ");
-    describe_harms(matrix, text);
-    matrix_findings_text(matrix, text);
-    if (!matrix->harmed && matrix_verdict(matrix) == VERDICT_PASS)
-        text_add(text, " No harm was found.");
-    summarise_failed_checks(matrix, text);
-    describe_failed_sweep_check(matrix, text);
+        return "";
+    return SENTENCES(
+        describe_undecided_rows(matrix),
+        IF(matrix->has_named && !matrix->metrics[0].named,
+           "These runs have no value for --metric, so nothing was judged."),
+        describe_harms(matrix), matrix_findings_text(matrix),
+        IF(!matrix->harmed && matrix_verdict(matrix) == VERDICT_PASS, "No harm was found."),
+        summarise_failed_checks(matrix), describe_failed_sweep_check(matrix));
 }

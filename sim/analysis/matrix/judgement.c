@@ -52,7 +52,7 @@ enum verdict matrix_verdict(const struct matrix *matrix)
     return row_verdict(matrix, worst_row(matrix));
 }
 
-static void add_row_count(uint32_t rows, size_t all, enum judgement_word word, struct text *text)
+static const char *describe_row_count(uint32_t rows, size_t all, enum judgement_word word)
 {
     static const char *const predicates[][2] = {
         [JUDGED_PASS] = {"passes", "pass"},
@@ -62,8 +62,7 @@ static void add_row_count(uint32_t rows, size_t all, enum judgement_word word, s
         [JUDGED_BETTER] = {"is better than A", "are better than A"},
         [JUDGED_SAME] = {"is similar to A", "are similar to A"},
         [JUDGED_WORSE] = {"is worse than A", "are worse than A"}};
-    text_add(text, "%u of %s %s", rows, short_counted(all, "row").text,
-             predicates[word][rows != 1]);
+    return str("%u of %s %s", rows, str_counted(all, "row"), predicates[word][rows != 1]);
 }
 
 /* Returns the reason that `sweep` gives, except that sweep.expect ranks last. */
@@ -78,21 +77,18 @@ static const char *row_reason(const struct matrix *matrix, uint32_t row)
     return ends_with(reason, ".") ? reason : str("%s.", reason);
 }
 
-static void describe_worst_rows(const struct matrix *matrix, struct text *text)
+static const char *describe_worst_rows(const struct matrix *matrix)
 {
     uint32_t worst = worst_row(matrix);
     enum judgement_word word = matrix_row_word(matrix, worst);
-    add_row_count(count_rows(matrix, word), matrix->table.count, word, text);
-    if (word == JUDGED_PASS) {
-        bool accepts = false;
-        for (uint32_t row = 0; row < matrix->table.count; row++)
-            accepts |= matrix_row_variant(matrix, row)->scenario.accept.count > 0;
-        text_add(text, accepts ? ": no run failed a check; accepted rules may have been violated."
-                               : ": no run had a harm or failed a check.");
-        return;
-    }
-    text_add(text, ". At %s, ", matrix_row_name(matrix, worst).text);
-    text_add(text, "%s", row_reason(matrix, worst));
+    const char *rows = describe_row_count(count_rows(matrix, word), matrix->table.count, word);
+    if (word != JUDGED_PASS)
+        return str("%s. At %s, %s", rows, matrix_row_name(matrix, worst),
+                   row_reason(matrix, worst));
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        if (matrix_row_variant(matrix, row)->scenario.accept.count)
+            return str("%s: no run failed a check; accepted rules may have been violated.", rows);
+    return str("%s: no run had a harm or failed a check.", rows);
 }
 
 /* ---- each row against A ---- */
@@ -113,24 +109,21 @@ static struct judgement judge_against_original(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;
     uint32_t worst = worst_side(report), rows = 0;
-    struct judgement judgement = {.word = side_word(report, worst)};
-    struct text *text = &judgement.reason;
-    if (judgement.word == JUDGED_PASS || judgement.word == JUDGED_SAME) {
+    enum judgement_word word = side_word(report, worst);
+    if (word == JUDGED_PASS || word == JUDGED_SAME) {
         bool has_problem = matrix_row_word(matrix, worst_row(matrix)) != JUDGED_PASS;
-        text_add(text, "no row is significantly %s than A%s",
-                 report->is_gate ? "worse" : "better or worse", has_problem ? ", but " : ".");
-        if (has_problem)
-            describe_worst_rows(matrix, text);
-        if (has_problem && report->is_gate)
-            judgement.word = JUDGED_WARN;
-        return judgement;
+        return judgement_of(has_problem && report->is_gate ? JUDGED_WARN : word,
+                            str("no row is significantly %s than A%s",
+                                report->is_gate ? "worse" : "better or worse",
+                                has_problem ? str(", but %s", describe_worst_rows(matrix)) : "."));
     }
     for (uint32_t side = 1; side < report->side_count; side++)
-        rows += side_word(report, side) == judgement.word;
-    add_row_count(report->is_gate ? count_rows(matrix, judgement.word) : rows, matrix->table.count,
-                  judgement.word, text);
-    text_add(text, ". At %s (B), ", side_name(report, worst).text);
-    text_add(text, "%s", compare_side_reason(report, worst));
+        rows += side_word(report, side) == word;
+    const char *count = describe_row_count(report->is_gate ? count_rows(matrix, word) : rows,
+                                           matrix->table.count, word);
+    struct judgement judgement =
+        judgement_of(word, str("%s. At %s (B), %s", count, side_name(report, worst).text,
+                               compare_side_reason(report, worst)));
     compare_explain_no_gate(report, &judgement);
     return judgement;
 }
@@ -145,10 +138,11 @@ struct judgement matrix_judgement(const struct matrix *matrix)
         report->judged ? compare_worst_run(report->runs) : matrix_verdict(matrix);
     if (report->judged && verdict == VERDICT_PASS)
         return judge_against_original(matrix);
-    judgement.word = judgement_word_for(verdict_status(verdict), matrix_light(matrix));
+    enum judgement_word word = judgement_word_for(verdict_status(verdict), matrix_light(matrix));
     if (verdict == matrix_verdict(matrix))
-        describe_worst_rows(matrix, &judgement.reason);
-    else /* only A failed in this way, and it has no row */
-        describe_failed_runs(report, verdict, &judgement.reason);
-    return judgement;
+        return judgement_of(word, describe_worst_rows(matrix));
+    /* Only A failed in this way, and it has no row. */
+    struct text reason = {0};
+    describe_failed_runs(report, verdict, &reason);
+    return judgement_of(word, str_take(&reason));
 }

@@ -21,7 +21,7 @@ enum judged_by {
 /* The values of one metric, such as failover time, for all parameter combinations. */
 struct metric_series {
     const char *key, *names[TABLE_STATISTICS];
-    char title[128];
+    const char *title;
     enum judged_by source;
     uint32_t index;                /* which criterion or harm, depending on `source` */
     bool is_time, named, in_table; /* named: the user chose the metric with --metric */
@@ -157,9 +157,9 @@ static inline uint64_t matrix_all_rows_mask(const struct matrix *matrix)
 {
     return row_bit((uint32_t)matrix->table.count) - 1;
 }
-static inline struct short_text matrix_row_name(const struct matrix *matrix, uint32_t row)
+static inline const char *matrix_row_name(const struct matrix *matrix, uint32_t row)
 {
-    return side_name(matrix->report, matrix->report->first_row + row);
+    return str("%s", side_name(matrix->report, matrix->report->first_row + row).text);
 }
 /* Returns the rank of the row's value among the values of parameter `axis`; 0 is the lowest. */
 static inline uint32_t matrix_value_rank(const struct matrix *matrix, uint32_t row, uint32_t axis)
@@ -214,10 +214,11 @@ struct extremes matrix_find_best_and_worst(const struct matrix *matrix);
 /* Returns the index of one of the best parameter combinations. If none is best, returns 0, which is
  * also a valid index: check extremes.best to tell the cases apart. */
 uint32_t matrix_best_row(const struct matrix *matrix);
-/* Appends a phrase that names the parameter combinations in the bit set `rows`, such as "with 3
- * nodes or 5 nodes", "in every row" or "in 4 of 9 rows". */
-void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct text *text);
-void matrix_findings_text(const struct matrix *matrix, struct text *text);
+/* Returns a phrase that names the parameter combinations in the bit set `rows`, such as "with 3
+ * nodes or 5 nodes", "in every row" or "in 4 of 9 rows". It omits the name of the only parameter if
+ * the `earlier` text has it. */
+const char *matrix_describe_rows(const struct matrix *matrix, uint64_t rows, const char *earlier);
+const char *matrix_findings_text(const struct matrix *matrix);
 
 /* ---- headline.c ---- */
 
@@ -226,9 +227,9 @@ void matrix_findings_text(const struct matrix *matrix, struct text *text);
  * combination are ignored, unless there are no others. Returns the number of combinations if none
  * has a harm. */
 uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm);
-/* Appends the summary paragraph below the verdict: harms, the effect of each
+/* Returns the summary paragraph below the verdict: harms, the effect of each
  * parameter, and the best and worst values. */
-void matrix_summary(const struct matrix *matrix, struct text *text);
+const char *matrix_summary(const struct matrix *matrix);
 
 /* ---- judgement.c ---- */
 

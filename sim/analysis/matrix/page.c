@@ -13,6 +13,16 @@
 
 /* ---- sections that the formats share ---- */
 
+/* Joins the phrases of the first rows, and counts the others. */
+static const char *join_first_rows(struct strs rows)
+{
+    enum { ROWS_NAMED = 8 };
+    if (rows.count <= ROWS_NAMED)
+        return strs_join(rows, ", ");
+    return str("%s, and in %s", strs_join(strs_of(rows.items, ROWS_NAMED), ", "),
+               str_counted(rows.count - ROWS_NAMED, "more row"));
+}
+
 /* Returns a parameter combination's result for the same objective as `wanted`, if both have the
  * same state (met, missed or undecided). Returns NULL otherwise. */
 static const struct objective_answer *
@@ -30,33 +40,23 @@ matching_objective_result(const struct matrix *matrix, uint32_t row,
 static void print_rows_with_objective_state(const struct matrix *matrix, uint32_t first,
                                             const struct objective_answer *answer, struct doc *doc)
 {
-    enum { ROWS_NAMED = 8 };
     for (uint32_t row = 0; row < first; row++)
         if (matching_objective_result(matrix, row, answer))
             return;
-    struct text *text = doc_paragraph(doc, "", 2);
-    uint32_t rows = 0;
-    text_add(text, "%s", objective_name_text(answer));
-    bool always_met = answer->state == OBJECTIVE_MET, has_value = false;
-    for (uint32_t row = 0; row < matrix->table.count; row++) {
+    struct strs rows = {0};
+    bool has_value = false;
+    for (uint32_t row = first; row < matrix->table.count; row++) {
         const struct objective_answer *own = matching_objective_result(matrix, row, answer);
-        always_met &= own != NULL;
+        strs_add(&rows, IF(own, "%s (%s)", matrix_row_name(matrix, row), own->value_text));
         has_value |= own && own->value.known;
     }
-    text_add(text, " is %s %s", objective_state_name(answer->state),
-             always_met ? "in every row" : "at");
-    if (always_met && !has_value)
-        text_add(text, " (%s)", answer->value_text);
-    for (uint32_t row = first; !always_met && row < matrix->table.count; row++) {
-        const struct objective_answer *own = matching_objective_result(matrix, row, answer);
-        if (own && rows++ < ROWS_NAMED)
-            text_add(text, "%s %s (%s)", rows > 1 ? "," : "", matrix_row_name(matrix, row).text,
-                     own->value_text);
-    }
-    if (rows > ROWS_NAMED)
-        text_add(text, ", and in %s", short_counted(rows - ROWS_NAMED, "more row").text);
-    text_add(text, "%s%s.", *answer->reason ? ": " : "", answer->reason);
-    doc_paint(doc, objective_result_colour(answer));
+    const char *where = answer->state == OBJECTIVE_MET && rows.count == matrix->table.count
+                            ? str("in every row%s", IF(!has_value, " (%s)", answer->value_text))
+                            : str("at %s", join_first_rows(rows));
+    DOC_SAY(doc,
+            str("%s is %s %s.", objective_name_text(answer), objective_state_name(answer->state),
+                JOIN(": ", where, answer->reason)),
+            .indent = 2, .paint = objective_result_colour(answer));
 }
 
 static void print_objectives(const struct matrix *matrix, struct doc *doc)
@@ -76,11 +76,10 @@ static void print_original(const struct compare_report *report, struct doc *doc)
         return;
     const struct results *results = &report->runs->sides[0].sweep.results;
     enum result_kind kind = results_main_failover(results) ? RESULT_FAILOVER : RESULT_CONVERGENCE;
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "Rows are compared with A, %s, which has a median %s of %s.",
-             report->first_row ? "the original scenario" : "the first row",
-             kind == RESULT_FAILOVER ? "failover" : "convergence",
-             results_main_value(results, kind).text);
+    DOC_SAY(doc, str("Rows are compared with A, %s, which has a median %s of %s.",
+                     report->first_row ? "the original scenario" : "the first row",
+                     kind == RESULT_FAILOVER ? "failover" : "convergence",
+                     results_main_value(results, kind).text));
     if (report->first_row && (runs_verdict(report->runs, 0) != VERDICT_PASS ||
                               side_failure(report->runs, 0, VERDICT_SAFETY).runs))
         compare_print_failures(report, VERDICT_PASS, doc);
@@ -90,56 +89,41 @@ static void print_verdict_and_summary(const struct matrix *matrix, struct doc *d
 {
     struct judgement judgement = matrix_judgement(matrix);
     judgement_print(&judgement, doc);
-    judgement_close(&judgement);
-    matrix_summary(matrix, doc_paragraph(doc, "", 0));
+    DOC_SAY(doc, matrix_summary(matrix));
 }
 
 static void print_metric_table(const struct matrix *matrix, const struct metric_series *metric,
                                struct doc *doc)
 {
-    int statistics = 1;
-    for (uint32_t row = 0; row < matrix->table.count; row++)
-        statistics = metric->values[row][STATISTIC_TAIL].known ? TABLE_STATISTICS : statistics;
-    const struct doc_column columns[] = {
-        {metric->title, .heading = true},
-        {metric->names[0], .at = 44, .right = true},
-        {statistics > 1 ? metric->names[1] : NULL, .at = 60, .right = true},
-        {0}};
-    doc_print(doc, "\n");
-    doc_table(doc, columns);
+    struct grid grid = {.indent = 2,
+                        .headed = true,
+                        .columns = {{.title = metric->title},
+                                    {metric->names[STATISTIC_TYPICAL], .right = true},
+                                    {"p99", .right = true, .hidden = true}}};
     for (uint32_t row = 0; row < matrix->table.count; row++) {
-        doc_row(doc, matrix_row_name(matrix, row).text);
-        for (int statistic = 0; statistic < statistics; statistic++) {
-            struct grid_cell cell =
-                table_statistic_cell(metric->values[row][statistic], metric->is_time, doc);
-            doc_cell(doc, cell.words);
-            doc_add_text_below_cell(doc, cell.below);
-        }
+        GRID_ROW(&grid, matrix_row_name(matrix, row));
+        for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++)
+            grid_add_cell(
+                &grid, table_statistic_cell(metric->values[row][statistic], metric->is_time, doc));
+        grid.columns[2].hidden &= !metric->values[row][STATISTIC_TAIL].known;
     }
+    doc_grid(doc, &grid);
 }
 
 /* For each harm, prints how many runs had it in each parameter combination. The results table has
  * no column for this in the terminal. */
 static void print_harms(const struct matrix *matrix, struct doc *doc)
 {
-    enum { ROWS_NAMED = 8 };
-    const char *title = "\nRuns with harm\n";
+    if (matrix->harmed)
+        DOC_SAY(doc, "Runs with harm", .gap = true);
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        struct text *text = doc_paragraph(doc, title, 2);
-        uint32_t rows = 0;
-        for (uint32_t row = 0; row < matrix->table.count; row++) {
-            if (!harms_have(row_harms(matrix, row), id) || rows++ >= ROWS_NAMED)
-                continue;
-            if (!text->count)
-                text_add(text, "%s:", harm_at(id)->title);
-            else
-                text_add(text, ",");
-            text_add(text, " %s at %s", short_count(row_sweep(matrix, row)->harms[id].runs).text,
-                     matrix_row_name(matrix, row).text);
-            title = "";
-        }
-        if (rows > ROWS_NAMED)
-            text_add(text, ", and in %u more rows", rows - ROWS_NAMED);
+        struct strs rows = {0};
+        for (uint32_t row = 0; row < matrix->table.count; row++)
+            if (harms_have(row_harms(matrix, row), id))
+                strs_add(&rows, str("%s at %s", str_count(row_sweep(matrix, row)->harms[id].runs),
+                                    matrix_row_name(matrix, row)));
+        DOC_SAY(doc, IF(rows.count, "%s: %s", harm_at(id)->title, join_first_rows(rows)),
+                .indent = 2);
     }
 }
 
@@ -159,9 +143,8 @@ static void print_replay_command(const struct matrix *matrix, struct doc *doc)
     const struct text *command = &matrix->table.rows[worst].command;
     if (!command->count || doc->format == DOC_MARKDOWN)
         return;
-    text_add(doc_paragraph(doc, "", 0),
-             "To see what went wrong at %s:", matrix_row_name(matrix, worst).text);
-    text_add(doc_command(doc, "", 2), "%s", text_of(command));
+    DOC_SAY(doc, str("To see what went wrong at %s:", matrix_row_name(matrix, worst)));
+    DOC_COMMAND(doc, text_of(command), .indent = 2);
 }
 
 /* Prints the results table with readable parameter values. A combination whose timeouts are too
@@ -217,14 +200,13 @@ static void print_seeds_and_caveats(const struct matrix *matrix, struct doc *doc
 {
     const struct compare_report *report = matrix->report;
     const struct runs *runs = report->runs;
-    struct text *text = doc_paragraph(doc, "", 0);
-    text_add(text, "Each row ran the same %s (%" PRIu64 "..%" PRIu64 ").",
-             short_counted(runs->done, "seed").text, runs->first, runs->last);
-    if (matrix->timeout_warning.count)
-        text_add(text,
-                 " \"Not advised\" marks a short timeout, which may depose healthy leaders. %s",
-                 text_of(&matrix->timeout_warning));
-    text_add(doc_paragraph(doc, "", 0), "%s", compare_caveat(report));
+    DOC_SAY(doc, SENTENCES(
+                     str("Each row ran the same %s (%" PRIu64 "..%" PRIu64 ").",
+                         str_counted(runs->done, "seed"), runs->first, runs->last),
+                     IF(matrix->timeout_warning.count,
+                        "\"Not advised\" marks a short timeout, which may depose healthy leaders."),
+                     text_of(&matrix->timeout_warning)));
+    DOC_SAY(doc, compare_caveat(report));
     if (report->judged)
         compare_limits(report, doc);
 }
@@ -239,7 +221,7 @@ void matrix_print(const struct matrix *matrix, struct doc *doc)
     print_results_section(matrix, doc);
     bool folds = doc->format == DOC_MARKDOWN;
     if (folds) {
-        text_add(doc_paragraph(doc, "", 0), "%s", compare_warnings(matrix->report));
+        DOC_SAY(doc, compare_warnings(matrix->report));
         pr_comment_begin_collapsed(doc, "Details");
     }
     table_legend(&matrix->table, doc);
@@ -251,9 +233,7 @@ void matrix_print(const struct matrix *matrix, struct doc *doc)
 void matrix_print_markdown(const struct matrix *matrix, FILE *out)
 {
     struct doc doc = {.format = DOC_MARKDOWN};
-    doc_print(&doc, "## raftsim: ");
-    markdown_escape_inline(doc_text(&doc), matrix->report->variants[0].scenario.name);
-    doc_print(&doc, "\n\n");
+    doc_print(&doc, "## raftsim: %s\n\n", str_markdown(matrix->report->variants[0].scenario.name));
     matrix_print(matrix, &doc);
     doc_write(&doc, out);
 }
@@ -267,7 +247,7 @@ static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
     cJSON *harms = cJSON_AddObjectToObject(object, "harm_runs");
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (row_sweep(matrix, row)->harms[id].runs)
-            tree_add_count(harms, harm_at(id)->name, row_sweep(matrix, row)->harms[id].runs);
+            ADD_KEYS(harms, KEY(harm_at(id)->name, row_sweep(matrix, row)->harms[id].runs));
     cJSON *metrics = cJSON_AddObjectToObject(object, "metrics");
     for (const struct metric_series *metric = matrix->metrics;
          metric < matrix->metrics + matrix->metric_count && metric->named; metric++) {
@@ -277,39 +257,27 @@ static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
     }
     cJSON *curve = cJSON_AddArrayToObject(object, "percentiles_ms");
     for (size_t i = 0; matrix->curves[row] && i < CURVE_POINTS; i++)
-        cJSON_AddItemToArray(curve, tree_of_value(value_of(matrix->curves[row][i])));
+        ADD_ITEM(curve, tree_of_value(value_of(matrix->curves[row][i])));
     return object;
 }
 
 cJSON *matrix_to_json(const struct matrix *matrix)
 {
-    cJSON *object = cJSON_CreateObject();
-    struct text headline = {0}, summary = {0};
     struct judgement judgement = matrix_judgement(matrix);
     uint64_t worst = matrix->extremes.worst;
     enum harm_id harm = HARM_COUNT;
     uint32_t first_harm = matrix_first_harmed_row(matrix, &harm);
-    text_add(&headline, "%s", judgement_line(&judgement));
-    matrix_summary(matrix, &summary);
-    tree_add_text(object, "schema", "raftsim-study/1");
-    tree_add_text(object, "headline", text_of(&headline));
-    judgement_add_json(&judgement, object);
-    tree_add_text(object, "summary", text_of(&summary));
-    tree_add_text(object, "light", light_name(matrix_light(matrix)));
-    tree_add_text(object, "main_result", matrix->main_metric ? matrix->main_metric->key : "");
-    tree_add_value(object, "best",
-                   (struct value){matrix->extremes.best != 0, matrix_best_row(matrix)});
-    tree_add_value(object, "worst",
-                   (struct value){worst != 0, worst ? first_row_in_set(worst) : 0});
-    tree_add_value(object, "first_harm",
-                   (struct value){first_harm < matrix->table.count, first_harm});
-    cJSON *rows = cJSON_AddArrayToObject(object, "rows");
+    cJSON *rows = cJSON_CreateArray();
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        cJSON_AddItemToArray(rows, study_row_to_json(matrix, row));
-    text_close(&headline);
-    text_close(&summary);
-    judgement_close(&judgement);
-    return object;
+        ADD_ITEM(rows, study_row_to_json(matrix, row));
+    return OBJECT(
+        KEY("schema", "raftsim-study/1"), KEY("headline", judgement_line(&judgement)),
+        KEY("judgement", tree_of_judgement(judgement)), KEY("summary", matrix_summary(matrix)),
+        KEY("light", light_name(matrix_light(matrix))),
+        KEY("main_result", matrix->main_metric ? matrix->main_metric->key : ""),
+        KEY_OR_NULL(matrix->extremes.best, "best", matrix_best_row(matrix)),
+        KEY_OR_NULL(worst, "worst", first_row_in_set(worst)),
+        KEY_OR_NULL(first_harm < matrix->table.count, "first_harm", first_harm), KEY("rows", rows));
 }
 
 /* ---- the HTML page ---- */
@@ -317,23 +285,17 @@ cJSON *matrix_to_json(const struct matrix *matrix)
 static void add_largest_change_tile(const struct matrix *matrix, const struct metric_delta *delta,
                                     uint32_t axis, struct doc *doc)
 {
-    struct short_text values[2];
-    struct text note = {0}, rows[2] = {{0}};
-    text_add(&note, "%s; the largest change with %s", delta->statistic,
-             text_of(&matrix->report->axes[axis].title));
-    struct web_tile tile = {.title = delta->metric->title, .note = text_of(&note)};
+    struct web_tile tile = {.title = delta->metric->title,
+                            .note = str("%s; the largest change with %s", delta->statistic,
+                                        text_of(&matrix->report->axes[axis].title))};
     for (int end = 0; end < 2; end++) {
-        values[end] = table_format_statistic(delta->values[end], delta->metric->is_time);
         uint64_t harmed = row_sweep(matrix, delta->rows[end])->harmed;
-        text_add(&rows[end], "%s", matrix_row_name(matrix, delta->rows[end]).text);
-        if (harmed)
-            text_add(&rows[end], " (harm in %s)", short_counted(harmed, "run").text);
-        tile.numbers[end] = (struct web_number){values[end].text, text_of(&rows[end])};
+        tile.numbers[end] = (struct web_number){
+            str("%s", table_format_statistic(delta->values[end], delta->metric->is_time).text),
+            JOIN(" ", matrix_row_name(matrix, delta->rows[end]),
+                 IF(harmed, "(harm in %s)", str_counted(harmed, "run")))};
     }
     web_tile(doc, &tile);
-    text_close(&rows[0]);
-    text_close(&rows[1]);
-    text_close(&note);
 }
 
 static void add_largest_change_tiles(const struct matrix *matrix, struct doc *doc)
@@ -354,26 +316,23 @@ enum drawn matrix_write_html_report(const void *of, const char *folder, const ch
     const struct compare_report *report = matrix->report;
     const struct scenario *scenario = &report->variants[0].scenario;
     struct doc doc = {.format = DOC_HTML};
-    struct text words = {0};
     print_verdict_and_summary(matrix, &doc);
     add_largest_change_tiles(matrix, &doc);
     print_objectives(matrix, &doc);
     print_original(report, &doc);
     compare_notes(report, &doc);
     enum drawn drawn = matrix_draw(matrix, folder, name, &doc, error);
-    web_section(&doc, "results", "Results");
+    DOC_SECTION(&doc, "Results", .anchor = "results");
     print_results_section(matrix, &doc);
     table_legend(&matrix->table, &doc);
     web_table_links(&doc);
-    web_section(&doc, "sides", "What was simulated");
-    struct text *cluster = doc_paragraph(&doc, "", 0);
-    text_add(cluster, "%s%s: ", report->first_row ? "" : "At ", side_name(report, 0).text);
-    text_add(cluster, "%s", settings_words(scenario));
+    DOC_SECTION(&doc, "What was simulated", .anchor = "sides");
+    DOC_SAY(&doc, str("%s%s: %s", IF(!report->first_row, "At "), side_name(report, 0).text,
+                      settings_words(scenario)));
     print_seeds_and_caveats(matrix, &doc);
-    text_add(&words, "%s/index.html", folder);
-    struct web_page page = {text_of(&words), "study", scenario->name, scenario->description};
+    const char *path = str("%s/index.html", folder);
+    struct web_page page = {path, "study", scenario->name, scenario->description};
     bool written = web_write(&page, &doc, error) &&
                    web_write_table(folder, &matrix->table, matrix_to_json(matrix), error);
-    text_close(&words);
     return written ? drawn : DRAWN_FAILED;
 }

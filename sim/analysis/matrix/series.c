@@ -12,8 +12,8 @@ static struct metric_series *begin_series(struct matrix *matrix, const char *tit
 {
     must(matrix->metric_count < METRIC_SERIES_MAX);
     struct metric_series *metric = &matrix->metrics[matrix->metric_count];
-    *metric = (struct metric_series){.source = source, .index = index, .worse = WORSE_HIGHER};
-    snprintf(metric->title, sizeof metric->title, "%s", title);
+    *metric = (struct metric_series){
+        .title = title, .source = source, .index = index, .worse = WORSE_HIGHER};
     return metric;
 }
 
@@ -202,8 +202,8 @@ static void add_harm_series(struct matrix *matrix, bool irreversible)
             continue;
         struct metric_series *metric = begin_series(matrix, "", JUDGED_BY_HARM, id);
         bool occurs = false;
-        snprintf(metric->title, sizeof metric->title, "number of runs that %s",
-                 harm_summary_phrase(id, runs_failed_library(matrix->report->runs)));
+        metric->title = str("number of runs that %s",
+                            harm_summary_phrase(id, runs_failed_library(matrix->report->runs)));
         metric->key = harm_at(id)->name;
         metric->names[STATISTIC_TYPICAL] = "count";
         for (uint32_t row = 0; row < matrix->table.count; row++) {
