@@ -71,3 +71,11 @@ holds "the verdict counts the rows that the table shows as failed" counts_failed
 holds "  and a row that misses only sweep.expect is a warning" said '^2000  *WARN '
 "$program" compare "${rows[@]}" --strict >"$folder/out"
 holds "a gate counts its failed rows too" counts_failed_rows 2
+
+plan two-cuts '{"duration": "70s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
+    "timeline": [{"at": "10s", "do": "isolate", "node": "leader", "for": "30s"},
+                 {"at": "20s", "do": "isolate", "node": "leader", "for": "30s"}]}'
+run_study "$folder/two-cuts.json" --runs 20 --matrix 'timeline[0].for=15s,30s'
+failover_at() { awk -v row="$1" '$1 == row && $2 == "WARN" { print $(NF - 1), $NF }' "$folder/out"; }
+tells "the headline has the table's failover, the longest of each run" \
+    "p50 goes from $(failover_at 15s) at 15s to $(failover_at 30s) at 30s" "Best: 15s"

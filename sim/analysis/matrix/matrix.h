@@ -25,6 +25,9 @@ struct metric_series {
     enum judged_by source;
     uint32_t index;                /* which criterion or harm, depending on `source` */
     bool is_time, named, in_table; /* named: the user chose the metric with --metric */
+    /* If set, the values are of this metric of whole runs, which is compared with the criterion's
+     * tolerance. */
+    const struct asked_metric *per_run;
     enum worse worse;
     struct table_statistic values[SIDES_MAX][TABLE_STATISTICS];
 };

@@ -27,6 +27,13 @@ static void keep_series_if_any_value(struct matrix *matrix)
         }
 }
 
+/* Returns true if the column shows each run's failover_ms or convergence_ms. */
+static bool is_longest_of_run(const struct matrix *matrix, enum quantity quantity)
+{
+    return !matrix->of_cold_starts &&
+           (quantity == QUANTITY_FAILOVER || quantity == QUANTITY_CONVERGENCE);
+}
+
 /* Adds the series for a column of the results table, such as failover, unless it exists already. */
 static void add_column_series(struct matrix *matrix, enum quantity quantity, enum judged_by source,
                               uint32_t index)
@@ -40,10 +47,15 @@ static void add_column_series(struct matrix *matrix, enum quantity quantity, enu
     metric->key = quantity_key(quantity);
     metric->is_time = quantity != QUANTITY_CHURN;
     metric->in_table = true;
+    if (is_longest_of_run(matrix, quantity)) {
+        struct runs *runs = matrix->report->runs;
+        metric->per_run = &runs->metrics[compare_ask(runs, str("%s_ms", metric->key))];
+    }
     for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++) {
         metric->names[statistic] = table_statistic_name(quantity, statistic);
         for (size_t row = 0; row < matrix->table.count; row++)
-            metric->values[row][statistic] = matrix->table.rows[row].figures[quantity][statistic];
+            metric->values[row][statistic] =
+                table_shown_figures(&matrix->table.rows[row], quantity)[statistic];
     }
     keep_series_if_any_value(matrix);
 }
@@ -179,6 +191,20 @@ static void add_all_criterion_series(struct matrix *matrix)
         }
 }
 
+/* Rows are also ranked by outages that are not their run's longest, which the table does not show.
+ * Adds those under their own names, such as "failover[crash].total_ms". */
+static void add_series_of_causes(struct matrix *matrix)
+{
+    const struct criteria *criteria = &matrix->report->criteria;
+    for (uint32_t i = 0; i < criteria->count && !criteria->items[i].secondary; i++) {
+        uint32_t position = criteria->items[i].metric;
+        const char *name = matrix->report->runs->metrics[position].name;
+        if (is_longest_of_run(matrix, table_column_of_criterion(matrix, criteria->items[i].row)))
+            fill_and_keep_series(matrix, begin_series(matrix, name, JUDGED_BY_CRITERION, i),
+                                 position);
+    }
+}
+
 /* Adds the share of failed requests, if it is compared and any request failed. */
 static void add_failure_series(struct matrix *matrix)
 {
@@ -227,6 +253,7 @@ void matrix_add_series(struct matrix *matrix)
     if (!matrix->has_named)
         add_harm_series(matrix, true);
     add_all_criterion_series(matrix);
+    add_series_of_causes(matrix);
     add_failure_series(matrix);
     if (matrix->has_named)
         add_harm_series(matrix, true);

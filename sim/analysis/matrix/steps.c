@@ -67,6 +67,21 @@ static void store_percentile_and_mean_changes(struct metric_delta *deltas,
     store_p90_or_mean_change(&deltas[STATISTIC_MEAN], delta, &changes[CHANGE_MEAN]);
 }
 
+/* Compares the values that the table shows. They are null if an outage never ended, so the
+ * criterion still decides for such runs. */
+static void store_changes_per_run(struct metric_delta *deltas, struct metric_delta delta,
+                                  const struct comparison *criterion)
+{
+    const struct runs *runs = criterion->runs;
+    struct comparison own;
+    compare_sides(&own, runs, (uint32_t)(delta.metric->per_run - runs->metrics), criterion->sides,
+                  criterion->tolerance);
+    own.verdict = criterion->verdict;
+    own.by_outages = criterion->by_outages;
+    store_percentile_and_mean_changes(deltas, delta, &own);
+    compare_close(&own);
+}
+
 /* Stores in `deltas` how each statistic of one metric changes between two parameter combinations.
  * `delta` names the metric and the combinations; `verdict` is their comparison. */
 static void store_changes_of_metric(struct metric_delta *deltas, struct metric_delta delta,
@@ -75,7 +90,10 @@ static void store_changes_of_metric(struct metric_delta *deltas, struct metric_d
     uint32_t at = delta.metric->index;
     switch (delta.metric->source) {
     case JUDGED_BY_CRITERION:
-        store_percentile_and_mean_changes(deltas, delta, &verdict->comparisons[at]);
+        if (delta.metric->per_run)
+            store_changes_per_run(deltas, delta, &verdict->comparisons[at]);
+        else
+            store_percentile_and_mean_changes(deltas, delta, &verdict->comparisons[at]);
         break;
     case JUDGED_BY_FAILURES:
         store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL,

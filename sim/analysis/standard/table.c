@@ -70,8 +70,8 @@ struct grid_cell *fault_table_add_row(struct grid *grid, const struct standard *
     struct value terms = row->outcome.new_terms;
     struct grid_cell *cells = GRID_ROW(
         grid, row->fault.title, standard_row_label(row),
-        time_words(times->figures[QUANTITY_FAILOVER][STATISTIC_TYPICAL]),
-        time_words(times->figures[QUANTITY_CONVERGENCE][STATISTIC_TYPICAL]),
+        time_words(table_shown_figures(times, QUANTITY_FAILOVER)[STATISTIC_TYPICAL]),
+        time_words(table_shown_figures(times, QUANTITY_CONVERGENCE)[STATISTIC_TYPICAL]),
         terms.known ? str_number(terms.number, terms.number < 1 ? 2 : terms.number < 10) : "-",
         wait_words(row),
         row->fault.exceeds_redundancy ? "-" : share_words(row->outcome.failed_shares.longest),
