@@ -21,7 +21,7 @@ expect "a sweep fails a check on a word" 1 "$program" sweep "$crash" --runs 2 --
 holds "  and gives the word" judged FAIL "liveness == absent"
 expect "a study fails a check" 1 "$program" report "$crash" --runs 2 --matrix network.latency=1ms,2ms \
     --set 'expect={"failover_ms": "<= 1ms"}' --out "$folder/study"
-holds "  and gives its limit" complained "<= 1ms)"
+holds "  and gives its limit" complained "<= 1ms"
 expect "a comparison has too few runs" 0 "$program" compare "$crash" --runs 2 --set cluster.nodes=5
 holds "  and says why it exits with 0" judged UNDECIDED "does not fail without --strict"
 expect "a search passes" 0 "$program" explore "$crash" --runs 1
