@@ -56,15 +56,20 @@ def disagreements(program: str, folder: Path, counts: Counter[str]) -> Iterator[
     lines = RESULT_LINES.findall(report.stderr)
     if len(lines) < 3 or lines != RESULT_LINES.findall(run("sweep").stdout):
         yield "sweep and report print different results"
-    results = json.loads(sweep.stdout)["results"]
+    swept = json.loads(sweep.stdout)
+    results = swept["results"]
     tested = json.loads(test.stdout)["rows"][0]
     studied = json.loads((folder / "study/results.json").read_text())["rows"][0]
+    for name in ("convergence", "term_churn", "failover", "convergence_ms", "failover_ms"):
+        if tested.get(name) != studied.get(name):
+            yield f"{name} is {tested.get(name)} in test, but {studied.get(name)} in the study"
+    cause = tested["failover"]["cause"]
     for name, statistic in (("convergence", "p50_ms"), ("term_churn", "mean"), ("failover", "p50_ms")):
-        if tested[name] != studied[name]:
-            yield f"{name} is {tested[name]} in test, but {studied[name]} in the study"
-        # A row shows one of the sweep's causes, of the partitions or of the Raft leader.
+        # A row has the figures of one cause, of the partitions or of the Raft leader.
+        places = [results[name], (results.get("partitions") or {}).get(name),
+                  *(swept["metrics"].get(f"{kind}[{cause}].{name}_ms") for kind in ("failover", "partition"))]
         figure = tested[name][statistic]
-        if figure is not None and not is_among(figure, [results[name], (results.get("partitions") or {}).get(name)]):
+        if figure is not None and not is_among(figure, places):
             yield f"the sweep has no {name} of {figure}"
 
 
