@@ -403,22 +403,6 @@ static void draw_metric_charts(struct canvas *canvas, const struct metric_series
 
 /* ---- whole distributions ---- */
 
-/* Fills and returns the percentiles of the row's failover_ms. One that never ended is infinite. */
-static const double *failover_curve(const struct matrix *matrix, uint32_t row,
-                                    double curve[CURVE_POINTS])
-{
-    const struct side *side = &matrix->report->runs->sides[matrix->report->first_row + row];
-    const struct metric_ref ref = metric_named("failover_ms");
-    const struct pooled samples = pool_samples(side->pool, &ref);
-    for (size_t percent = 0; percent < CURVE_POINTS; percent++) {
-        uint64_t rank =
-            max_u64(quantile_rank(side->sweep.results.run_failover.count, percent, 100), 1);
-        curve[percent] = rank <= samples.ended ? samples.items[rank - 1] : (double)INFINITY;
-    }
-    free(samples.items);
-    return curve;
-}
-
 /* Draws a percentile curve for each parameter combination. If there are more combinations than
  * colours, it draws an evenly spaced selection. */
 static void draw_distributions(struct canvas *canvas)
@@ -433,8 +417,8 @@ static void draw_distributions(struct canvas *canvas)
     for (uint32_t i = 0; i < shown; i++) {
         uint32_t row = shown > 1 ? i * (rows - 1) / (shown - 1) : 0;
         double longest[CURVE_POINTS];
-        const double *curve =
-            matrix->of_cold_starts ? matrix->curves[row] : failover_curve(matrix, row, longest);
+        const double *curve = matrix->of_cold_starts ? matrix->curves[row]
+                                                     : matrix_failover_curve(matrix, row, longest);
         if (!curve || isinf(curve[0]))
             continue;
         struct series *series =

@@ -176,6 +176,9 @@ enum light matrix_light(const struct matrix *matrix);
 /* ---- series.c ---- */
 
 void matrix_add_series(struct matrix *matrix);
+/* Fills and returns the percentiles of the row's failover_ms. One that never ended is infinite. */
+const double *matrix_failover_curve(const struct matrix *matrix, uint32_t row,
+                                    double curve[CURVE_POINTS]);
 
 /* ---- steps.c ---- */
 

@@ -240,6 +240,14 @@ void matrix_print_markdown(const struct matrix *matrix, FILE *out)
 
 /* ---- JSON ---- */
 
+static cJSON *curve_to_json(const double *curve)
+{
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; curve && i < CURVE_POINTS; i++)
+        ADD_ITEM(list, curve[i]);
+    return list;
+}
+
 static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
 {
     cJSON *object = table_row_to_json(&matrix->table, &matrix->table.rows[row]);
@@ -255,10 +263,10 @@ static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
         for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++)
             tree_add_statistic(one, metric->names[statistic], "", metric->values[row][statistic]);
     }
-    cJSON *curve = cJSON_AddArrayToObject(object, "percentiles_ms");
-    for (size_t i = 0; matrix->curves[row] && i < CURVE_POINTS; i++)
-        ADD_ITEM(curve, tree_of_value(value_of(matrix->curves[row][i])));
-    return object;
+    double longest[CURVE_POINTS];
+    return ADD_KEYS(object, KEY("percentiles_ms", curve_to_json(matrix->curves[row])),
+                    KEY_IF(!matrix->of_cold_starts, "failover_ms_percentiles",
+                           curve_to_json(matrix_failover_curve(matrix, row, longest))));
 }
 
 cJSON *matrix_to_json(const struct matrix *matrix)

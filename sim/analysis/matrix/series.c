@@ -1,5 +1,6 @@
 /* Builds one series for each metric that a parameter study reports. A series holds the metric's
  * value for every parameter combination. */
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -240,6 +241,21 @@ static void add_harm_series(struct matrix *matrix, bool irreversible)
         }
         matrix->metric_count += occurs;
     }
+}
+
+const double *matrix_failover_curve(const struct matrix *matrix, uint32_t row,
+                                    double curve[CURVE_POINTS])
+{
+    const struct side *side = &matrix->report->runs->sides[matrix->report->first_row + row];
+    const struct metric_ref ref = metric_named("failover_ms");
+    const struct pooled samples = pool_samples(side->pool, &ref);
+    for (size_t percent = 0; percent < CURVE_POINTS; percent++) {
+        uint64_t rank =
+            max_u64(quantile_rank(side->sweep.results.run_failover.count, percent, 100), 1);
+        curve[percent] = rank <= samples.ended ? samples.items[rank - 1] : (double)INFINITY;
+    }
+    free(samples.items);
+    return curve;
 }
 
 /* Fills matrix->metrics, most important first. Lost data and broken safety rules come before

@@ -45,6 +45,11 @@ def read_data_blocks(path):
         yield name, columns, [line.split() for line in block.splitlines() if line and line[0] != "#"]
 
 
+def shown(row: dict, result: str) -> dict:
+    """Returns the statistics that tables and charts show: for failover and convergence, those of each run's longest."""
+    return row.get(f"{result}_ms", row[result])
+
+
 def check_chart(path, result, names):
     """Checks that the chart's points and bands equal the study's statistics and confidence intervals."""
     points, corners = [], set()
@@ -53,7 +58,7 @@ def check_chart(path, result, names):
             points += [round_to_3_places([line["bar" not in columns], *line[2:4]]) for line in data]
         elif not name and columns == "x, y":
             corners |= {round_to_3_places(line[1:])[0] for line in data}
-    wanted = [statistic_with_bounds(row[result], name) for name in names for row in rows]
+    wanted = [statistic_with_bounds(shown(row, result), name) for name in names for row in rows]
     wanted = [one for one in wanted if one[0] is not None]
     assert wanted and sorted(points, key=str) == sorted(wanted, key=str), (path, points, wanted)
     assert "bar" in path.read_text() or corners == {end for one in wanted for end in one[1:] if end is not None}, path
@@ -72,13 +77,14 @@ for row, line in zip(rows, csv.DictReader((folder / "results.csv").open()), stri
 stem = curves.name.removesuffix("-curves.dat")
 for name, _, data in read_data_blocks(curves):
     (row,) = [row for row in rows if " / ".join(row["keys"].values()) == re.sub(r" (ms|nodes)\b", "", name)]
-    assert round_to_3_places(line[0] for line in data) == round_to_3_places(row["percentiles_ms"]), name
+    assert round_to_3_places(line[0] for line in data) == round_to_3_places(row["failover_ms_percentiles"]), name
+    assert round_to_3_places([data[50][0]]) == round_to_3_places([row["failover_ms"]["p50"]]), name
 is_grid = (folder / f"{stem}-map.dat").exists()
 for result in dict(STATISTICS):
-    names = [name for one, name in STATISTICS if one == result and any(statistic_with_bounds(row[result], name)[0] for row in rows)]
+    names = [name for one, name in STATISTICS if one == result and any(statistic_with_bounds(shown(row, result), name)[0] for row in rows)]
     base = stem if result == "failover" else f"{stem}-{result}"
     for some in [[name] for name in names] if is_grid else [names] * bool(names):
         check_chart(folder / f"{base}{'-p99' * (some == ['p99'])}.dat", result, some)
 if is_grid:
     cells = next(read_data_blocks(folder / f"{stem}-map.dat"))[2]
-    assert round_to_3_places(line[2] for line in cells) == round_to_3_places(row[main_result]["p50_ms"] for row in rows)
+    assert round_to_3_places(line[2] for line in cells) == tuple(statistic_with_bounds(shown(row, main_result), "p50")[0] for row in rows)
