@@ -27,7 +27,7 @@ enum { STACK_SIZE = 65536, WATCHDOG_TICKS_MAX = 30 };
 /* A worker process does a trial run in a forked child before each of its first FIRST_RUNS runs, so
  * that user code cannot kill the worker during its first job. If a worker dies in its first job,
  * that job is lost, whereas a later job is given to a new worker. A job has at most four runs: two
- * compared runs, a rerun without the yardstick, and a run that collects evidence for the
+ * compared runs, a rerun with a baseline's limits, and a run that collects evidence for the
  * report. */
 enum { FIRST_RUNS = 4 };
 

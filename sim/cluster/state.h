@@ -133,9 +133,6 @@ struct deed {
 
 struct cluster_state {
     const struct scenario *scenario;
-    /* A scenario to compare with, or NULL. If its election timeouts are shorter than this
-     * scenario's, outages are measured against the shorter ones. */
-    const struct scenario *yardstick;
     uint64_t now_ns, end_ns;
     uint64_t last_heal_ns;        /* when the last heal that is scheduled so far is due, or 0 */
     uint64_t shortest_timeout_ns; /* the shortest election timeout of any node */

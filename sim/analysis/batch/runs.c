@@ -10,8 +10,6 @@
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/batch/needless.h"
 #include "sim/observe/harms/churn.h"
-#include "sim/observe/judge/health.h"
-#include "sim/observe/judge/stall.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/service.h"
 #include "sim/observe/pool/objectives.h"
@@ -128,7 +126,7 @@ uint64_t run_fingerprint(const struct run *run, const struct columns *columns)
 /* What a worker sends after the columns of a run. */
 struct judged {
     uint64_t fingerprint;
-    uint64_t again_size; /* of the columns of a second run, without the yardstick; 0: none */
+    struct hidden_outages hidden;
     uint32_t verdict;
     bool absent, library_failed;
     struct run_account account;
@@ -137,6 +135,8 @@ struct judged {
 static float amount_of(const struct run *run, const struct metric_ref *ref)
 {
     struct value value = measure_value(run->measures, ref, 0);
+    value.number = with_hidden_outages(&run->yardstick.hidden, ref->metric->name, value.number,
+                                       run->duration_ns);
     return !value.known ? 0
                         : (float)(ref->metric->worse == WORSE_LOWER ? -value.number : value.number);
 }
@@ -156,6 +156,8 @@ static void measure_harms(const struct runs *runs, const struct run *run,
         amount->size = (float)value_ms(run->account.signs[id].size_ns).number;
         amount->limit = (float)value_ms(run->account.signs[id].limit_ns).number;
     }
+    account->amounts[HARM_long_outage].size +=
+        (float)value_ms(run->yardstick.hidden.total_ns).number;
     if (is_partition_churn(HARM_term_churn, &run->account.signs[HARM_term_churn])) {
         /* Extra time differs from side to side, so its elections count only up to the limit. */
         const struct harm_view view = harm_view_of(run->cluster, run->measures);
@@ -200,56 +202,6 @@ static void take_verdict(const struct run *run, struct judged *judged)
     take_checks(run, &judged->account);
 }
 
-uint64_t shortest_election_ns(const struct scenario *scenario)
-{
-    uint64_t least_ns = NS_MAX;
-    for (uint32_t id = 1; id <= scenario->node_count; id++) {
-        const struct raft_options *options = &scenario->nodes[id].options;
-        least_ns = min_u64(least_ns, options->election_min * timer_unit_ns(options));
-    }
-    return least_ns;
-}
-
-static bool has_shorter_timeouts(const struct scenario *yardstick, const struct scenario *scenario)
-{
-    return yardstick && (shortest_election_ns(yardstick) < shortest_election_ns(scenario) ||
-                         longest_timeout_ns(yardstick) < longest_timeout_ns(scenario));
-}
-
-/* A yardstick with the same timeouts but shorter delays finds a stall sooner. */
-static bool has_less_patience(const struct run *run)
-{
-    const struct stall_watch *stall = &health_of(run->cluster)->stall;
-    uint64_t own_ns = min_u64(run->cluster->shortest_timeout_ns + stall->usual_ns,
-                              longest_timeout_ns(run->scenario));
-    return stall->tolerated_pause_ns < own_ns;
-}
-
-/* A run that passes without harm under such a yardstick would do so without it. */
-static bool has_trouble(const struct run *run)
-{
-    return run->account.harms || run->verdict != VERDICT_PASS;
-}
-
-/* Could the yardstick change the measurements of `run`, which ran without it? */
-static bool yardstick_matters(const struct scenario *yardstick, const struct run *run)
-{
-    const struct scenario *scenario = run->scenario;
-    if (!yardstick)
-        return false;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        struct option_changes *const *set = item_param(&scenario->items[i], "set", FIELD_OPTIONS);
-        if (set && *set) /* a restart may change the timeouts */
-            return true;
-    }
-    struct cluster_state cluster = *run->cluster;
-    struct stall_watch stall;
-    cluster.yardstick = yardstick;
-    stall_open(&stall, &cluster);
-    return has_shorter_timeouts(yardstick, scenario) ||
-           stall.tolerated_pause_ns < health_of(run->cluster)->stall.tolerated_pause_ns;
-}
-
 /* Takes the verdict from `run`, unless other limits or --strict may have changed it. */
 static void judge_side(const struct runs *runs, const struct side *side, const struct run *run,
                        struct run *spare, struct judged *judged)
@@ -280,36 +232,21 @@ struct seed_job {
     struct run *done; /* the caller's run of that seed, or NULL */
 };
 
-/* Metrics are measured with the yardstick. Verdict, harms and results must be those of
- * `raftsim run`, so where the yardstick may change them, the seed runs a second time without it. */
 static void run_side(const struct runs *runs, const struct side *side, struct run *world,
                      struct seed_job job, struct bytes *result)
 {
     struct judged judged;
     memset(&judged, 0, sizeof judged); /* its padding is sent too */
     uint64_t seed = runs->first + side->shift + job.number;
-    bool shorter = has_shorter_timeouts(runs->yardstick, side->plan);
-    struct run *run = job.done && !yardstick_matters(runs->yardstick, job.done) ? job.done : world;
-    if (run == world)
+    struct run *run = job.done ? job.done : world;
+    if (!job.done)
         run_execute(run, side->plan, seed, &(struct run_options){.yardstick = runs->yardstick});
-    bool again = false;
-    bool as_in_sweep = job.done || runs->with_results || side->plan->objectives.count;
+    judged.hidden = run->yardstick.hidden;
     if (!runs->metrics_only) {
         judged.fingerprint = run_fingerprint(run, &side->columns);
         measure_harms(runs, run, &judged.account);
-        again = shorter || (has_less_patience(run) && (as_in_sweep || has_trouble(run)));
     }
     columns_pack(&side->columns, run, result);
-    if (job.done ? run == world : again) {
-        size_t before = result->size;
-        if (job.done)
-            run = job.done;
-        else
-            run_execute(run, side->plan, seed, NULL);
-        if (as_in_sweep)
-            columns_pack(&side->columns, run, result);
-        judged.again_size = result->size - before;
-    }
     judge_side(runs, side, run, world, &judged);
     bytes_add(result, &judged, sizeof judged);
 }
@@ -403,14 +340,9 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
     must(packed->size >= sizeof judged);
     size_t size = packed->size - sizeof judged;
     memcpy(&judged, packed->data + size, sizeof judged);
-    must(judged.again_size < size);
-    const struct bytes columns = {.data = packed->data, .size = size - (size_t)judged.again_size};
-    const struct bytes again = {.data = packed->data + columns.size, .size = size - columns.size};
-    const struct result *run =
-        unpack_run(&runs->unpacking, &side->columns, again.size ? &again : &columns);
+    const struct bytes columns = {.data = packed->data, .size = size};
+    const struct result *run = unpack_run(&runs->unpacking, &side->columns, &columns);
     add_to_totals(runs, side, *run, &judged);
-    if (again.size)
-        run = unpack_run(&runs->unpacking, &side->columns, &columns);
     side->facts[job] = (struct run_facts){.done = true,
                                           .broken = run->broken,
                                           .absent = judged.absent,
@@ -428,18 +360,18 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
         snprintf(side->failure, sizeof side->failure, "%.*s",
                  judged.library_failed ? (int)length : 0, run->detail);
     }
+    for (uint32_t i = 0; judged.hidden.count && i < side->columns.run_count; i++)
+        runs->unpacking.values[i] = with_hidden_outages(&judged.hidden, side->columns.run[i].name,
+                                                        run->values[i], run->simulated_ns);
     take_values(runs, side, job, run);
 }
 
 struct bytes runs_reused_columns(const struct bytes *result)
 {
-    struct judged judged;
     uint64_t size;
     memcpy(&size, result->data, sizeof size);
-    size_t end = sizeof size + (size_t)size - sizeof judged;
-    memcpy(&judged, result->data + end, sizeof judged);
-    size_t begin = judged.again_size ? end - (size_t)judged.again_size : sizeof size;
-    return (struct bytes){.data = result->data + begin, .size = end - begin};
+    return (struct bytes){.data = result->data + sizeof size,
+                          .size = (size_t)size - sizeof(struct judged)};
 }
 
 void runs_take(struct runs *runs, uint64_t job, const struct bytes *result)

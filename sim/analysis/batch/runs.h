@@ -36,7 +36,7 @@ static inline uint32_t missed_bit(uint32_t expectation)
 
 enum { RISK_SLOTS = 32 };
 
-/* A run as `raftsim run` judges it, without a yardstick. Only the amounts are measured with one. */
+/* A run as `raftsim run` judges it. Only the amounts include hidden outages. */
 struct run_account {
     uint32_t harms, expected, outweighed; /* as in struct account */
     uint32_t open, excused;               /* the same */
@@ -77,7 +77,7 @@ struct side {
     bool repeats_first;      /* it has the first side's scenario, whose runs it takes as its own */
     uint64_t shift;          /* it runs seed + shift where the others run seed */
     struct run_facts *facts; /* [seed - first] */
-    struct pool *measured;   /* the runs as the yardstick measures them */
+    struct pool *measured;   /* the runs, with their hidden outages */
     struct values_by_seed *values; /* [METRICS_MAX]: the asked metrics, from `measured` or given */
     uint64_t hash;                 /* of all its runs */
     double *largest;               /* [columns.run_count]: of all its runs; at least 0 */
@@ -104,8 +104,8 @@ struct runs {
     uint64_t lost_seed;
     char lost_why[48];
     uint32_t jobs; /* the workers that ran them, and that may work on their results */
-    /* Outages are measured by its election timeouts where these are shorter, so that a longer
-     * timeout hides none. The first side's scenario, unless the caller sets another. */
+    /* Stalls that would be outages in this scenario count as such, so that a longer timeout hides
+     * none (yardstick.h). The first side's scenario, unless the caller sets another. */
     const struct scenario *yardstick;
     /* If set, side 0 was saved from this scenario, which runs like side 1 but has other limits. A
      * run whose harms differ from the saved ones is judged again by those limits. */
@@ -113,7 +113,7 @@ struct runs {
     struct paths *exercised; /* optional; the runs of a suite share it (change/exercise.h) */
     bool metrics_only;       /* nobody reads verdicts or harms */
     /* runs_execute adds up the three results of each side. They are those of `raftsim sweep`, so
-     * they are measured without the yardstick. */
+     * they leave out hidden outages. */
     bool with_results;
     uint32_t side_count, metric_count;
     struct side sides[SIDES_MAX];
@@ -146,8 +146,9 @@ void runs_close(struct runs *runs);
 /* The two halves of runs_execute, for callers with workers of their own. In a worker: runs seed
  * first + job of each side. `worlds` has SIDES_MAX places, NULL at first; the worker keeps them. */
 void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struct bytes *result);
-/* Replaces runs_work if the caller has already executed the first side that runs, with or without
- * --strict. This packs `done`, and runs_reused_columns finds those bytes in the result. */
+/* Replaces runs_work if the caller has already executed the first side that runs, with the
+ * yardstick, and with or without --strict. This packs `done`, and runs_reused_columns finds those
+ * bytes in the result. */
 void runs_reuse(const struct runs *runs, struct run **worlds, struct run *done,
                 struct bytes *result);
 struct bytes runs_reused_columns(const struct bytes *result);
@@ -170,8 +171,6 @@ enum verdict runs_verdict(const struct runs *runs, uint32_t side);
 /* A hash of a run's trace, and of those columns that can be worse or better. The trace alone is not
  * enough: records can be lost under the same one. */
 uint64_t run_fingerprint(const struct run *run, const struct columns *columns);
-/* The least election timeout of any node. */
-uint64_t shortest_election_ns(const struct scenario *scenario);
 /* Did both sides run the same seeds, with the same fingerprints? */
 bool runs_are_identical(const struct runs *runs, uint32_t one, uint32_t other);
 /* The largest value of a metric of whole runs on any side; at least 0. */

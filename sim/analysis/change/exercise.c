@@ -24,8 +24,7 @@ static void run_with_setting_undone(void *context, struct run **worlds, uint64_t
                                     struct bytes *result)
 {
     const struct trial *trial = context;
-    const struct run_options options = {.yardstick = trial->runs->yardstick};
-    run_execute(worlds[0], trial->undone, trial->runs->first + trial->side->shift + job, &options);
+    run_execute(worlds[0], trial->undone, trial->runs->first + trial->side->shift + job, NULL);
     uint64_t print = run_fingerprint(worlds[0], &trial->side->columns);
     bytes_add(result, &print, sizeof print);
 }

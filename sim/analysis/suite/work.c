@@ -183,6 +183,8 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
     char *detail = NULL;
     const char *reason = "";
     now.seed = suite_seed_of(one, job);
+    if (suite_job_counts_for_baseline(one, job))
+        options.yardstick = one->baseline->runs->yardstick;
     if (head.own) {
         head.kind = try_own(state, one, scenario, &report);
         head.harms = one->swarm ? 0 : run->account.harms & ~harms_implied(run->account.harms);
@@ -191,7 +193,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
         head.outweighed = run->account.outweighed;
         head.unexpected = head.harms & account_unexpected(&run->account);
     } else {
-        run_execute(run, scenario, now.seed, NULL);
+        run_execute(run, scenario, now.seed, &(struct run_options){.yardstick = options.yardstick});
         baseline_excuse_run(one->baseline, run, now.seed);
         head.kind = run->only_unjudged ? SUITE_PASSED : kind_of(run);
     }

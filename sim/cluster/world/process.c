@@ -439,12 +439,9 @@ static void shorten_to(struct world *world, const struct raft_options *options)
 
 void world_find_shortest_timeout(struct world *world)
 {
-    const struct scenario *yardstick = world->state.yardstick;
     world->state.shortest_timeout_ns = NS_MAX;
     for (uint32_t id = 1; id <= world->state.node_count; id++)
         shorten_to(world, &world->nodes[id].state.options);
-    for (uint32_t id = 1; yardstick && id <= yardstick->node_count; id++)
-        shorten_to(world, &yardstick->nodes[id].options);
 }
 
 void node_hold(struct world *world, uint32_t id)

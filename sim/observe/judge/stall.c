@@ -20,6 +20,16 @@ uint64_t longest_timeout_ns(const struct scenario *scenario)
     return longest_ns;
 }
 
+uint64_t shortest_election_ns(const struct scenario *scenario)
+{
+    uint64_t least_ns = NS_MAX;
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        const struct raft_options *options = &scenario->nodes[id].options;
+        least_ns = min_u64(least_ns, options->election_min * timer_unit_ns(options));
+    }
+    return least_ns;
+}
+
 /* Returns the median of the voters' maximum election timeouts. Starts at `longest_ns` and moves to
  * the next shorter timeout while at least half of the voters have a shorter one. */
 static uint64_t median_timeout_ns(const struct scenario *scenario, uint64_t longest_ns)
@@ -63,13 +73,10 @@ static uint64_t usual_commit_wait_ns(const struct scenario *scenario)
     return commit_wait_ns(scenario, distribution_median);
 }
 
-/* Returns how long a leader may pause before the pause counts as an outage: the usual wait for a
- * commit plus the shortest election timeout, but at most `longest_ns`. The same timeout decides
- * when a slow disk write counts as blocking a node (see node_runs). */
-static uint64_t tolerated_pause_ns(const struct cluster_state *cluster,
-                                   const struct scenario *scenario, uint64_t longest_ns)
+uint64_t stall_tolerated_ns(const struct scenario *scenario, uint64_t shortest_timeout_ns)
 {
-    return min_u64(cluster->shortest_timeout_ns + usual_commit_wait_ns(scenario), longest_ns);
+    return min_u64(shortest_timeout_ns + usual_commit_wait_ns(scenario),
+                   longest_timeout_ns(scenario));
 }
 
 /* Initializes the detector of stalled leaders for a new run, with time limits derived from the
@@ -81,11 +88,7 @@ void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
         .timeout_ns = longest_ns,
         .typical_timeout_ns = median_timeout_ns(cluster->scenario, longest_ns),
         .usual_ns = usual_commit_wait_ns(cluster->scenario),
-        .tolerated_pause_ns = tolerated_pause_ns(cluster, cluster->scenario, longest_ns)};
-    if (cluster->yardstick)
-        stall->tolerated_pause_ns = min_u64(
-            stall->tolerated_pause_ns, tolerated_pause_ns(cluster, cluster->yardstick,
-                                                          longest_timeout_ns(cluster->yardstick)));
+        .tolerated_pause_ns = stall_tolerated_ns(cluster->scenario, cluster->shortest_timeout_ns)};
     /* Do not mistake a slow cluster for a stalled one: let a commit take as long as the scenario's
      * configured delays can make it. Unbounded delays count at their 0.9999 quantile. */
     uint64_t slowest_ns = commit_wait_ns(cluster->scenario, distribution_high);

@@ -62,6 +62,12 @@ static inline uint64_t healthy_reply_wait_ns(const struct stall_watch *stall, ui
     return heartbeats * stall->heartbeat_ns + stall->usual_ns;
 }
 
+/* Returns how long a leader may pause before the pause counts as an outage: the usual wait for a
+ * commit plus the shortest election timeout, but at most the longest one. The shortest timeout also
+ * decides when a slow disk write counts as blocking a node (see node_runs). */
+uint64_t stall_tolerated_ns(const struct scenario *scenario, uint64_t shortest_timeout_ns);
+/* Returns the shortest election timeout of any node. */
+uint64_t shortest_election_ns(const struct scenario *scenario);
 /* Returns the longest election timeout of any node. */
 uint64_t longest_timeout_ns(const struct scenario *scenario);
 /* Returns the median, over the voters, of the upper end of the election timeout range. */

@@ -11,6 +11,7 @@
 #include "sim/observe/measure/measure.h"
 #include "sim/observe/run/pace.h"
 #include "sim/observe/run/partition_liveness.h"
+#include "sim/observe/run/yardstick.h"
 
 /* The verdicts with their names and exit statuses. They are tested in this order, most serious
  * first. */
@@ -90,8 +91,7 @@ struct run_options {
     /* Simulated time limit if the scenario has no duration; 0 for one hour. */
     uint64_t time_limit_ns;
     const struct raft_backend *backend; /* NULL for the scenario's own backend */
-    /* A scenario to compare with, or NULL. If its election timeouts are shorter, they decide what
-     * counts as an outage in this run too. It must outlive the run. */
+    /* A scenario to compare with, or NULL; see yardstick.h. */
     const struct scenario *yardstick;
     /* Runs the cluster on real processes; NULL to simulate it. Used only by run_execute. */
     const struct driver *driver;
@@ -132,6 +132,7 @@ struct run {
     struct liveness liveness;
     struct partition_liveness partition_liveness;
     struct silence_watch *silence;
+    struct yardstick yardstick;
     const struct scenario *scenario;
     uint64_t seed;
     enum run_end end;

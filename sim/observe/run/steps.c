@@ -88,6 +88,7 @@ static void subscribe_observers(struct run *run, struct cluster_state *cluster, 
     silence_watch_open(&run->silence, cluster);
     if (options && options->subscribe)
         options->subscribe(options->context, cluster);
+    yardstick_open(&run->yardstick, cluster, options ? options->yardstick : NULL);
     health_open(cluster);
     liveness_open(&run->liveness, cluster);
     partition_liveness_open(&run->partition_liveness, cluster);
@@ -98,7 +99,6 @@ static void set_up_world_and_observers(struct run *run, const struct scenario *s
 {
     struct world *world = run->world;
     world->forced_backend = options ? options->backend : NULL;
-    world->state.yardstick = options ? options->yardstick : NULL;
     world_open(world, scenario, seed);
     if (options && options->event_limit)
         world->state.event_limit = min_u64(world->state.event_limit, options->event_limit);
@@ -156,8 +156,11 @@ static void call_due_observers(struct run *run, const struct cluster_state *clus
         liveness_due(&run->liveness, cluster);
     if (cluster->now_ns >= run->partition_liveness.due_ns)
         partition_liveness_check(&run->partition_liveness, &run->liveness, cluster, run->measures);
+    if (cluster->now_ns > run->yardstick.due_ns)
+        yardstick_check(&run->yardstick, cluster);
     cluster->stream->deadline_ns = min_u64(min_u64(run->edge_ns, run->partition_liveness.due_ns),
                                            min_u64(health->stuck_ns, health->due_ns));
+    cluster_check_deadlines_by(cluster, run->yardstick.due_ns);
 }
 
 /* Shows progress only after a second, so that a short run prints nothing. */
@@ -189,7 +192,7 @@ static void stop_run_if_stuck(struct run *run)
 static void reach_duration(struct run *run)
 {
     run->planned_end = run->end;
-    run->duration_ns = run->cluster->now_ns;
+    run->duration_ns = run->yardstick.duration_ns = run->cluster->now_ns;
     run->absent_by_duration = run->liveness.absent;
     run->events = run->cluster->events;
     run->trace_hash = trace_hash_value(&run->cluster->stream->hash);
@@ -293,6 +296,7 @@ void run_finish(struct run *run)
         reach_duration(run);
     progress_end(&run->progress);
     measures_finish(run->measures, cluster);
+    yardstick_end_outage(&run->yardstick, cluster->now_ns);
     run->simulated_ns = cluster->now_ns;
     if (cluster->stream->judge.broken && stream_find_violation(cluster->stream, LIBRARY_FAILED))
         library_take_last_output(&run->last_output);

@@ -252,7 +252,8 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
         const struct harm_sign sign = harm_detect(goal->harm, &original_limits);
         /* The size of client-outage includes the cold start, and omits waits below a second. */
         uint64_t ordinary_ns = goal->harm == HARM_client_outage ? score->wait_ns : sign.size_ns;
-        return sign.count ? sign.length_ns : ordinary_ns;
+        uint64_t hidden_ns = goal->harm == HARM_not_survived ? run->yardstick.hidden.longest_ns : 0;
+        return max_u64(sign.count ? sign.length_ns : ordinary_ns, hidden_ns);
     }
     case GAUGE_PARTITION:
         return longest_partition_downtime_ns(run, goal);
@@ -295,6 +296,8 @@ struct score score_of(const struct run *run, const struct goal *goal)
     };
     score.ordinary = !score.harms && score.wait_ns <= score.failover_ns;
     score_raft_leader_losses(run, goal, &score);
+    score.leaderless_ns += run->yardstick.hidden.total_ns;
+    score.ordinary &= !run->yardstick.hidden.count;
     score_partition_leader_losses(run, &score);
     score.ordinary &= score.losses || !longest_unexplained_wait(run);
     if (goal->gauge == GAUGE_LATENCY)

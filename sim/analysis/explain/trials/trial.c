@@ -300,24 +300,6 @@ static void attach_trial_observer(void *context, const struct cluster_state *clu
         (struct subscription){.observe = track_actions_and_voter_count, .state = context});
 }
 
-/* Repeats the run of a variant that has longer timeouts than the unchanged scenario. This time, the
- * unchanged scenario's timeouts decide which delays count as outages, so that longer timeouts
- * cannot hide an outage. Updates the score's leaderless time and amount, and clears score->ordinary
- * if more leader losses show up. Leaves score->harms unchanged, because the harms must match those
- * of `raftsim run`. */
-static void measure_with_original_timeouts(const struct trials *trials, struct run *run,
-                                           struct score *score)
-{
-    run_execute(
-        run, run->scenario, run->seed,
-        &(struct run_options){.event_limit = trials->event_limit, .yardstick = trials->scenario});
-    const struct score strict = score_of(run, &trials->goal);
-    score->ordinary &= strict.losses <= score->losses;
-    score->leaderless_ns = strict.leaderless_ns;
-    score->events += strict.events;
-    score->amount = max_u64(score->amount, strict.amount);
-}
-
 /* Runs the changed scenario once, as rerun `number`, and returns its score. */
 static struct score run_and_score_variant(const struct trials *trials, struct run *run,
                                           const struct trial_variant *variant, uint32_t number)
@@ -328,8 +310,10 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
         uint64_t seed = prepare_trial(trials, number, &scenario);
         struct observed seen = {.fewest_voters = raft_set_count(&scenario.members.voters)};
         disable_timeline_entries(&scenario, trials, variant->without);
+        bool waits_longer = longest_timeout_ns(&scenario) > longest_timeout_ns(trials->scenario);
         run_execute(run, &scenario, seed,
                     &(struct run_options){.event_limit = trials->event_limit,
+                                          .yardstick = waits_longer ? trials->scenario : NULL,
                                           .subscribe = attach_trial_observer,
                                           .context = &seen});
         score = score_of(run, &trials->goal);
@@ -337,8 +321,6 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
         score.on_leader = seen.on_leader;
         score.skipped = seen.skipped;
         score.fewest_voters = seen.fewest_voters;
-        if (longest_timeout_ns(&scenario) > longest_timeout_ns(trials->scenario))
-            measure_with_original_timeouts(trials, run, &score);
     }
     scenario_close(&scenario);
     return score;
