@@ -122,12 +122,21 @@ static bool fits(const struct layout *layout, size_t page_width)
     return column_start(layout, GRID_COLUMNS_MAX) <= page_width + layout->gap;
 }
 
+/* In a table with two columns of labels, the first label may run on into an empty second cell. */
+static bool spans_labels(const struct grid *grid, const struct grid_row *row)
+{
+    return row->count > 2 && !*grid->columns[0].title && !grid->columns[0].right &&
+           !grid->columns[1].right && *grid->columns[1].title && !*row->cells[1].words;
+}
+
 static size_t measure_column(const struct grid *grid, size_t column)
 {
     uint64_t width = 0;
     for (size_t row = grid->headed && column == 0; row < grid->count; row++) {
         const struct grid_cell *cell = &grid->rows[row].cells[column];
-        if (column < grid->rows[row].count && !grid->rows[row].is_note)
+        if (column == 0 && spans_labels(grid, &grid->rows[row]))
+            width = max_u64(width, 1);
+        else if (column < grid->rows[row].count && !grid->rows[row].is_note)
             width = max_u64(width, max_u64(text_width(cell->words), text_width(cell->below)));
     }
     return (size_t)width;
