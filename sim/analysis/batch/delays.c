@@ -410,34 +410,31 @@ uint64_t fault_blocks_messages_ns(const struct delays *delays, const struct scen
     return 0;
 }
 
-/* Appends "slow messages". Unless `latency` is that of the default link class, also names the first
+/* Returns "slow messages". Unless `latency` is that of the default link class, also names the first
  * link that has it. */
-static void describe_slow_link(const struct scenario *crash_free,
-                               const struct distribution *latency, struct text *text)
+static const char *describe_slow_link(const struct scenario *crash_free,
+                                      const struct distribution *latency)
 {
     uint32_t stride = crash_free->node_count + 1;
-    text_add(text, "slow messages");
     for (uint32_t from = 1; latency != &crash_free->classes[0].latency && from < stride; from++)
         for (uint32_t to = 1; to < stride; to++)
             if (from != to &&
                 latency ==
-                    &crash_free->classes[crash_free->link_classes[from * stride + to]].latency) {
-                text_add(text, " from %s to %s", crash_free->nodes[from].name,
-                         crash_free->nodes[to].name);
-                return;
-            }
+                    &crash_free->classes[crash_free->link_classes[from * stride + to]].latency)
+                return str("slow messages from %s to %s", crash_free->nodes[from].name,
+                           crash_free->nodes[to].name);
+    return "slow messages";
 }
 
-void describe_delay_source(const struct scenario *crash_free, const struct delay_source *source,
-                           struct text *text)
+const char *describe_delay_source(const struct scenario *crash_free,
+                                  const struct delay_source *source)
 {
     if (source->fault)
-        text_add(text, "the scenario's %s\"%s\" fault", source->fault->chaos ? "recurring " : "",
-                 source->fault->action->name);
-    else if (source->distribution == &crash_free->fsync)
-        text_add(text, "slow syncs");
-    else if (source->distribution == &crash_free->step_time)
-        text_add(text, "slow processing");
-    else
-        describe_slow_link(crash_free, source->distribution, text);
+        return str("the scenario's %s\"%s\" fault", IF(source->fault->chaos, "recurring "),
+                   source->fault->action->name);
+    if (source->distribution == &crash_free->fsync)
+        return "slow syncs";
+    if (source->distribution == &crash_free->step_time)
+        return "slow processing";
+    return describe_slow_link(crash_free, source->distribution);
 }

@@ -73,9 +73,9 @@ void delays_close(struct delays *delays);
 /* Returns how long a fault that lasts `length_ns` can stop messages from reaching a node. */
 uint64_t fault_blocks_messages_ns(const struct delays *delays, const struct scenario *crash_free,
                                   const struct item *fault, uint64_t length_ns);
-/* Appends a description of the source, such as "slow syncs" or "slow messages from n1 to n2". */
-void describe_delay_source(const struct scenario *crash_free, const struct delay_source *source,
-                           struct text *text);
+/* Returns a description of the source, such as "slow syncs" or "slow messages from n1 to n2". */
+const char *describe_delay_source(const struct scenario *crash_free,
+                                  const struct delay_source *source);
 
 /* Returns how long the slowest voter waits for replies from a quorum: a median round trip plus a
  * median disk write. */

@@ -184,21 +184,18 @@ static struct sampled_rate sample_until_settled(const struct needless_request *r
 static void replay_example_election(const struct needless_replay *wanted,
                                     const struct sampler *sampler)
 {
-    struct text text = {0};
+    const struct delay_source *sources = biased_simulator_delays(sampler->sim)->sources;
+    struct strs delays = {0};
     const struct biased_result *burst =
         biased_simulator_replay(sampler->sim, wanted->run, sampler->example.chances,
                                 sampler->example.seed, &wanted->options);
     for (uint32_t i = 0; i < burst->delay_count; i++) {
         const struct long_delay *delay = &burst->delays[i];
-        text_add(&text, "%s%s at %s (", i ? ", " : "", short_span(delay->length_ns).text,
-                 short_at(delay->at_ns).text);
-        describe_delay_source(wanted->run->scenario,
-                              &biased_simulator_delays(sampler->sim)->sources[delay->source],
-                              &text);
-        text_add(&text, ")");
+        strs_add(&delays,
+                 str("%s at %s (%s)", str_span(delay->length_ns), str_at(delay->at_ns),
+                     describe_delay_source(wanted->run->scenario, &sources[delay->source])));
     }
-    wanted->show(wanted->options.context, text_of(&text));
-    text_close(&text);
+    wanted->show(wanted->options.context, strs_join(delays, ", "));
 }
 
 /* Estimates the rate of needless elections by importance sampling. Also stores the cost of the runs
@@ -220,12 +217,9 @@ static struct sampled_rate sample_election_rate(const struct needless_request *r
     needless->tilted_runs = (uint64_t)sampler.all.runs;
     needless->events += (uint64_t)sampler.all.events;
     needless->lost += sampler.lost;
-    if (sampler_main_election_cause(&sampler)) {
-        struct text cause = {0};
-        describe_delay_source(crash_free, sampler_main_election_cause(&sampler), &cause);
-        snprintf(needless->cause, sizeof needless->cause, "%s", text_of(&cause));
-        text_close(&cause);
-    }
+    if (sampler_main_election_cause(&sampler))
+        snprintf(needless->cause, sizeof needless->cause, "%s",
+                 describe_delay_source(crash_free, sampler_main_election_cause(&sampler)));
     if (request->replay && sampler.example.weight > 0)
         replay_example_election(request->replay, &sampler);
     sampler_close(&sampler);

@@ -42,13 +42,10 @@ void needless_evaluate_objective(struct objective_answers *answers, const struct
         &(struct needless_request){scenario, scenario->elector != NULL, needless_limit(scenario),
                                    .events = NEEDLESS_EVENTS, .seed = 1, .jobs = jobs});
     const char *reason = mark_rate_unknown_if_unprovable(&found, scenario) ? found.obstacle : NULL;
-    struct text rate_text = {0};
-    text_add(&rate_text, "%s", needless_rate_text(&found));
     objectives_judge_election_rate(
         answers, (struct value){needless_is_measured(&found), found.rate * DAYS_A_MONTH},
         (struct confidence){found.bounds.low * DAYS_A_MONTH, found.bounds.high * DAYS_A_MONTH},
-        text_of(&rate_text));
-    text_close(&rate_text);
+        needless_rate_text(&found));
     for (uint32_t i = 0; reason && i < answers->count; i++) {
         struct objective_answer *answer = &answers->items[i];
         if (objective_is_needless(answer->objective) && answer->state == OBJECTIVE_UNDECIDED)

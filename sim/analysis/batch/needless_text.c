@@ -1,5 +1,4 @@
 #include <math.h>
-#include <stdio.h>
 
 #include "sim/analysis/batch/needless.h"
 #include "sim/base/quantity.h"
@@ -41,45 +40,33 @@ static bool should_report_lower_bound(const struct needless *needless)
 
 const char *needless_rate_text(const struct needless *needless)
 {
-    struct text *text = &(struct text){0};
     if (should_report_lower_bound(needless))
-        text_add(text, "at least %s", per_month(needless->bounds.low).text);
-    else if (needless->method == NEEDLESS_UNKNOWN)
-        text_add(text, "unknown");
-    else if (!needless_is_measured(needless) || is_rate_negligible(needless))
-        text_add(text, "at most %s", upper_bound_text(needless).text);
-    else
-        text_add(text, "%s [%s, %s]", per_month(needless->rate).text,
-                 per_month(needless->bounds.low).text, upper_bound_text(needless).text);
-    return str_take(text);
+        return str("at least %s", per_month(needless->bounds.low).text);
+    if (needless->method == NEEDLESS_UNKNOWN)
+        return "unknown";
+    if (!needless_is_measured(needless) || is_rate_negligible(needless))
+        return str("at most %s", upper_bound_text(needless).text);
+    return str("%s [%s, %s]", per_month(needless->rate).text, per_month(needless->bounds.low).text,
+               upper_bound_text(needless).text);
 }
 
 const char *needless_text(const struct needless *needless, bool with_cause)
 {
-    struct text *text = &(struct text){0};
-    if (should_report_lower_bound(needless)) {
-        text_add(text, "causes at least %s needless elections per month.",
-                 per_month(needless->bounds.low).text);
-        return str_take(text);
-    }
-    if (needless->method == NEEDLESS_UNKNOWN) {
-        text_add(text, "may cause needless elections. Their rate cannot be measured because %s.",
-                 needless->obstacle);
-        return str_take(text);
-    }
-    if (!needless_is_measured(needless) || is_rate_negligible(needless)) {
-        bool of_loss = needless->method == NEEDLESS_LOSS_BOUND && !is_rate_negligible(needless);
-        text_add(text, "causes at most %s needless elections per month%s",
-                 upper_bound_text(needless).text,
-                 of_loss ? " (an upper bound calculated from packet loss)" : "");
-    } else {
-        const char *cause = with_cause ? needless->cause : "";
-        text_add(text, "causes %s needless elections per month (95 %% interval: %s to %s)%s%s",
-                 per_month(needless->rate).text, per_month(needless->bounds.low).text,
-                 upper_bound_text(needless).text, *cause ? ", mostly due to " : "", cause);
-    }
-    if (needless->left_out)
-        text_add(text, ", not counting the scenario's \"%s\" fault", needless->left_out);
-    text_add(text, ".");
-    return str_take(text);
+    if (should_report_lower_bound(needless))
+        return str("causes at least %s needless elections per month.",
+                   per_month(needless->bounds.low).text);
+    if (needless->method == NEEDLESS_UNKNOWN)
+        return str("may cause needless elections. Their rate cannot be measured because %s.",
+                   needless->obstacle);
+    const char *left_out =
+        IF(needless->left_out, ", not counting the scenario's \"%s\" fault", needless->left_out);
+    bool of_loss = needless->method == NEEDLESS_LOSS_BOUND && !is_rate_negligible(needless);
+    if (!needless_is_measured(needless) || is_rate_negligible(needless))
+        return str("causes at most %s needless elections per month%s%s.",
+                   upper_bound_text(needless).text,
+                   IF(of_loss, " (an upper bound calculated from packet loss)"), left_out);
+    return str("causes %s needless elections per month (95 %% interval: %s to %s)%s%s.",
+               per_month(needless->rate).text, per_month(needless->bounds.low).text,
+               upper_bound_text(needless).text,
+               IF(with_cause && *needless->cause, ", mostly due to %s", needless->cause), left_out);
 }

@@ -601,7 +601,6 @@ const struct scenario *runs_failed_library(const struct runs *runs)
 void side_print_user_failure(const struct side *side, struct doc *doc)
 {
     if (side->failure[0])
-        text_add(doc_paragraph(doc, "", 4), "Seed %" PRIu64 ": %s", side->broken_seed,
-                 side->failure);
+        DOC_SAY(doc, str("Seed %" PRIu64 ": %s", side->broken_seed, side->failure), .indent = 4);
     last_output_print(side->last_output.text, doc);
 }

@@ -48,14 +48,11 @@ bool delays_are_placeholders(const struct scenario *scenario)
 
 const char *placeholders_text(const struct scenario *scenario)
 {
-    struct text *text = &(struct text){0};
     bool invented = scenario->invented_delays;
-    text_add(text,
-             "The delays in this scenario are %s. Replace them with measured round trips and disk "
-             "times%s.",
-             invented ? "invented" : "placeholders",
-             invented ? ", and remove \"invented_delays\"" : "");
-    return str_take(text);
+    return str("The delays in this scenario are %s. Replace them with measured round trips and "
+               "disk times%s.",
+               invented ? "invented" : "placeholders",
+               IF(invented, ", and remove \"invented_delays\""));
 }
 
 /* ---- the timeouts that get shorter ---- */
@@ -158,9 +155,9 @@ bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t time
         text_add(why,
                  "A timeout of %s is too short: %s recommends at least %u round trips, and a round "
                  "trip between %s and %s takes %s.",
-                 short_duration(timeout_ns).text, preset_floor_source(scenario->preset), trips,
+                 str_duration(timeout_ns), preset_floor_source(scenario->preset), trips,
                  scenario->nodes[ends[0]].name, scenario->nodes[ends[1]].name,
-                 short_span(slowest_ns).text);
+                 str_span(slowest_ns));
     return true;
 }
 
@@ -179,8 +176,8 @@ static bool fault_outlasts_timeout(const struct scenario *before,
         text_add(why,
                  "A timeout of %s would be too short, because the scenario's %s\"%s\" fault "
                  "delayed heartbeats by %s.",
-                 short_duration(reduced->timeout_ns).text, found.fault->chaos ? "recurring " : "",
-                 found.fault->action->name, short_span(found.delay_ns).text);
+                 str_duration(reduced->timeout_ns), found.fault->chaos ? "recurring " : "",
+                 found.fault->action->name, str_span(found.delay_ns));
     return found.fault != NULL;
 }
 
@@ -199,10 +196,9 @@ static struct needless estimate_needless_elections(const struct scenario *scenar
 static bool explain_rejected_timeout(uint64_t timeout_ns, const struct needless *needless,
                                      struct text *why)
 {
-    if (why) {
-        text_add(why, "A timeout of %s ", short_duration(timeout_ns).text);
-        text_add(why, "%s", needless_text(needless, true));
-    }
+    if (why)
+        text_add(why, "A timeout of %s %s", str_duration(timeout_ns),
+                 needless_text(needless, true));
     return true;
 }
 
@@ -247,7 +243,7 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
     if (tolerated_pause_ns(scenario, first_voter_timers(scenario)) >= USUAL_PAUSE_NS ||
         relaxed_ns < USUAL_PAUSE_NS || relaxed_ns >= 2 * USUAL_PAUSE_NS)
         return false;
-    text_add(why, "A pause of %s can depose the leader.", short_duration(USUAL_PAUSE_NS).text);
+    text_add(why, "A pause of %s can depose the leader.", str_duration(USUAL_PAUSE_NS));
     return true;
 }
 
@@ -340,19 +336,13 @@ static bool copy_scenario_with_timers(struct scenario *variant, const struct sce
                                       const struct raft_options *timers)
 {
     struct option_text options[TIMER_OPTIONS_MAX];
-    struct text texts[TIMER_OPTIONS_MAX] = {{0}};
     const char *items[TIMER_OPTIONS_MAX];
     struct error error;
     uint32_t count = timer_options(timers, options);
-    for (uint32_t i = 0; i < count; i++) {
-        text_add(&texts[i], "cluster.raft.%s=%s", options[i].key, options[i].value.text);
-        items[i] = text_of(&texts[i]);
-    }
-    bool ok = variant_read(variant, scenario->file, scenario->text,
-                           &(struct settings){count, items}, &error);
     for (uint32_t i = 0; i < count; i++)
-        text_close(&texts[i]);
-    return ok;
+        items[i] = str("cluster.raft.%s=%s", options[i].key, options[i].value.text);
+    return variant_read(variant, scenario->file, scenario->text, &(struct settings){count, items},
+                        &error);
 }
 
 bool copy_scenario_with_timers_of(struct scenario *variant, const struct scenario *scenario,
@@ -456,8 +446,8 @@ static bool long_run_shows_new_harm(const struct scenario *before, const struct 
     enum harm_id harm = added_harm(&old_run, &new_run);
     if (harm != HARM_COUNT && why)
         text_add(why, "With a timeout of %s, a crash-free run of %s showed a new harm: %s.",
-                 short_duration(tightest_reduced_timeout(before, after).timeout_ns).text,
-                 short_span(plan.duration_ns).text, harm_at(harm)->title);
+                 str_duration(tightest_reduced_timeout(before, after).timeout_ns),
+                 str_span(plan.duration_ns), harm_at(harm)->title);
     return harm != HARM_COUNT;
 }
 
