@@ -281,22 +281,18 @@ static const struct {
 TEST_EACH(a_verdict_is_what_an_operator_would_say, 0, countof(verdicts))
 {
     struct runs *runs = allocate(1, sizeof *runs);
-    struct text sentence = {0};
     struct comparison c;
     struct seed_values seeds[10];
     for (int i = 0; i < 10; i++)
         seeds[i] = i < verdicts[_i].others ? verdicts[_i].other : verdicts[_i].one;
     make(runs, seeds, countof(seeds), 400);
     compare_sides(&c, runs, 0, (const uint32_t[2]){0, 1}, (struct tolerance){.title = "failover"});
-    change_sentence(
-        &(struct change_verdict){.rating = c.verdict, .of_criteria = c.verdict, .deciding = &c}, &c,
-        &sentence);
-    ck_assert_msg(c.verdict == verdicts[_i].verdict, "%s: %s", verdicts[_i].name,
-                  text_of(&sentence));
-    ck_assert_msg(
-        strncmp(text_of(&sentence), verdicts[_i].sentence, strlen(verdicts[_i].sentence)) == 0,
-        "%s: %s", verdicts[_i].name, text_of(&sentence));
-    text_close(&sentence);
+    const char *sentence = change_sentence(
+        &(struct change_verdict){.rating = c.verdict, .of_criteria = c.verdict, .deciding = &c},
+        &c);
+    ck_assert_msg(c.verdict == verdicts[_i].verdict, "%s: %s", verdicts[_i].name, sentence);
+    ck_assert_msg(strncmp(sentence, verdicts[_i].sentence, strlen(verdicts[_i].sentence)) == 0,
+                  "%s: %s", verdicts[_i].name, sentence);
     compare_close(&c);
     runs_close(runs);
     free(runs);

@@ -6,22 +6,17 @@
 
 char *baseline_path(const char *scenario)
 {
-    struct text path = {0};
     size_t size = strlen(scenario);
     if (size > 5 && strcmp(scenario + size - 5, ".json") == 0)
         size -= 5;
-    text_bytes(&path, scenario, size);
-    text_add(&path, ".baseline");
-    return path.data;
+    return copy_text(str("%.*s.baseline", (int)size, scenario));
 }
 
 _Static_assert(3 + 1 + PHASE_COUNT <= GATED_MAX, "the default gates fit");
 
 static void add_gate(struct baseline *baseline, const char *metric, uint32_t cause)
 {
-    struct text name = {0};
-    add_metric_name_for_cause(metric, cause, &name);
-    baseline->gated[baseline->gated_count++] = name.data;
+    baseline->gated[baseline->gated_count++] = copy_text(metric_name_for_cause(metric, cause));
 }
 
 void baseline_gates(const struct side *side, struct baseline *baseline)

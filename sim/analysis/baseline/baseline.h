@@ -163,9 +163,9 @@ const char *baseline_save_flags(const struct baseline_check *check);
 
 /* ---- judgement.c ---- */
 
-/* Appends why a side's runs violate safety or liveness. */
+/* Returns why a side's runs violate safety or liveness. */
 const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side);
-/* Appends the reason for check->verdict, without a verdict's word or the scenario's name. */
+/* Returns the reason for check->verdict, without a verdict's word or the scenario's name. */
 const char *baseline_reason(const struct baseline_check *check);
 /* These two also consider the objectives. */
 enum light baseline_light(const struct baseline_check *check);

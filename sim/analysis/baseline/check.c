@@ -336,12 +336,10 @@ static struct objective_answers evaluate_objectives(struct runs *runs, uint32_t 
  * scenario misses. Both scenarios are judged by the current objectives. */
 static void judge_with_objectives(struct baseline_check *check, struct change_request request)
 {
-    struct text setting = {0};
     struct scenario saved = {0};
     struct error ignored;
     baseline_check_objectives(check);
-    add_objectives_as_setting(check->given, &setting);
-    const char *argument = text_of(&setting);
+    const char *argument = objectives_as_setting(check->given);
     if (variant_read(&saved, check->now->file, check->saved.text, &(struct settings){1, &argument},
                      &ignored)) {
         const struct objective_answers before =
@@ -355,7 +353,6 @@ static void judge_with_objectives(struct baseline_check *check, struct change_re
         }
     }
     scenario_close(&saved);
-    text_close(&setting);
 }
 
 /* Finds out whether the saved results still hold, and so what to compare the current runs with. */
@@ -449,8 +446,6 @@ void baseline_check_objectives(struct baseline_check *check)
 
 const char *baseline_veto_text(const struct baseline_check *check)
 {
-    struct text *text = &(struct text){0};
-    if (check->change.veto.count)
-        text_add(text, "A shorter timeout is not advised. %s", text_of(&check->change.veto));
-    return str_take(text);
+    const struct text *veto = &check->change.veto;
+    return IF(veto->count, "A shorter timeout is not advised. %s", text_of(veto));
 }

@@ -76,33 +76,27 @@ static void pack(struct bytes *bytes, const struct runs *runs)
 
 static void print_head(const struct baseline *baseline, const struct runs *runs, FILE *out)
 {
-    struct text seeds = {0};
-    cJSON *head = cJSON_CreateObject();
-    tree_add_hash(head, "plan", baseline->plan);
-    cJSON_AddStringToObject(head, "raftsim", RAFTSIM_VERSION);
-    text_add(&seeds, "%" PRIu64 "..%" PRIu64, runs->first, runs->last);
-    cJSON_AddStringToObject(head, "seeds", text_of(&seeds));
-    tree_add_hash(head, "trace_hash", runs->sides[0].hash);
-    cJSON *gated = cJSON_AddArrayToObject(head, "gated");
+    const struct side *side = &runs->sides[0];
+    struct strs gated = {0}, kept = {0}, harms = {0};
     for (uint32_t i = 0; i < baseline->gated_count; i++)
-        cJSON_AddItemToArray(gated, cJSON_CreateString(baseline->gated[i]));
-    cJSON *kept = cJSON_AddArrayToObject(head, "kept");
+        strs_add(&gated, baseline->gated[i]);
     for (uint32_t i = 0; i < runs->metric_count; i++)
-        cJSON_AddItemToArray(kept, cJSON_CreateString(runs->metrics[i].name));
-    cJSON *harms = cJSON_AddArrayToObject(head, "harms");
+        strs_add(&kept, runs->metrics[i].name);
     for (uint32_t row = 0; row < HARM_ROWS; row++)
-        cJSON_AddItemToArray(harms, cJSON_CreateString(harm_row_name(row)));
-    if (runs->sides[0].plan->layout.partition_count)
-        cJSON_AddTrueToObject(head, "measures_partition_churn");
-    tree_add_count(head, "size", baseline->size);
-    tree_add_count(head, "packed", baseline->packed);
-    cJSON_AddRawToObject(head, "scenario", runs->sides[0].plan->text);
+        strs_add(&harms, harm_row_name(row));
+    cJSON *head =
+        OBJECT(KEY("plan", tree_of_hash(baseline->plan)), KEY("raftsim", RAFTSIM_VERSION),
+               KEY("seeds", str("%" PRIu64 "..%" PRIu64, runs->first, runs->last)),
+               KEY("trace_hash", tree_of_hash(side->hash)), KEY("gated", gated), KEY("kept", kept),
+               KEY("harms", harms),
+               KEY_IF(side->plan->layout.partition_count, "measures_partition_churn", (bool)true),
+               KEY("size", baseline->size), KEY("packed", baseline->packed),
+               KEY("scenario", cJSON_CreateRaw(side->plan->text)));
     char *line = cJSON_PrintUnformatted(head);
     must(line != NULL);
     fprintf(out, "%s%s\n", magic, line);
     cJSON_free(line);
     cJSON_Delete(head);
-    text_close(&seeds);
 }
 
 bool baseline_write(const struct baseline *baseline, const char *path, const struct runs *runs,

@@ -7,18 +7,21 @@
 #include "sim/show/light.h"
 #include "sim/show/notes.h"
 
+static cJSON *tree_of_harm_changes(const struct harm_comparison *harms, enum light light)
+{
+    cJSON *list = cJSON_CreateArray();
+    for (uint32_t left = harms->harms[0] | harms->harms[1]; left;)
+        ADD_ITEM(list,
+                 harm_change_to_json(harms, harms_pop_most_serious(&left, harms->outweighed)));
+    bool missed = harms->rows[ROW_MISSED].runs[0] || harms->rows[ROW_MISSED].runs[1];
+    return OBJECT(KEY("light", light_name(light)), KEY("harms", list),
+                  KEY("missed", LIST(missed ? harm_change_to_json(harms, ROW_MISSED) : NULL)));
+}
+
 void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool passed)
 {
-    cJSON_AddStringToObject(
-        object, "light",
-        light_name(light_of(passed, has_harm_after_change(harms) || harms->excused)));
-    cJSON *list = cJSON_AddArrayToObject(object, "harms");
-    for (uint32_t left = harms->harms[0] | harms->harms[1]; left;)
-        cJSON_AddItemToArray(
-            list, harm_change_to_json(harms, harms_pop_most_serious(&left, harms->outweighed)));
-    list = cJSON_AddArrayToObject(object, "missed");
-    if (harms->rows[ROW_MISSED].runs[0] || harms->rows[ROW_MISSED].runs[1])
-        cJSON_AddItemToArray(list, harm_change_to_json(harms, ROW_MISSED));
+    enum light light = light_of(passed, has_harm_after_change(harms) || harms->excused);
+    ADD_KEYS(object, KEYS_OF(tree_of_harm_changes(harms, light)));
 }
 
 /* Adds a significant change to the list, with its size as a fraction of the saved value.
@@ -28,19 +31,13 @@ static void add_change(cJSON *list, const char *metric, const struct change *cha
     if (change->judged == RATING_SAME || change->judged == RATING_UNSURE)
         return;
     double saved = fabs(change->a.number);
-    cJSON *one = cJSON_CreateObject();
-    cJSON_AddStringToObject(one, "metric", metric);
-    if (change->name)
-        cJSON_AddStringToObject(one, "statistic", change->name);
-    cJSON_AddBoolToObject(one, "worse", change->judged == RATING_WORSE);
-    tree_add_value(one, "saved", change->a);
-    tree_add_value(one, "now", change->b);
-    tree_add_value(one, "share",
-                   (struct value){true, (change->b.number - change->a.number) / saved});
-    tree_add_value(one, "low",
-                   (struct value){change->bounded, fmax(change->paired.low / saved, -1)});
-    tree_add_value(one, "high", (struct value){change->bounded, change->paired.high / saved});
-    cJSON_AddItemToArray(list, one);
+    ADD_ITEM(list,
+             OBJECT(KEY("metric", metric), KEY_IF(change->name, "statistic", change->name),
+                    KEY("worse", (bool)(change->judged == RATING_WORSE)),
+                    KEY("saved", tree_of_value(change->a)), KEY("now", tree_of_value(change->b)),
+                    KEY("share", (change->b.number - change->a.number) / saved),
+                    KEY_OR_NULL(change->bounded, "low", fmax(change->paired.low / saved, -1)),
+                    KEY_OR_NULL(change->bounded, "high", change->paired.high / saved)));
 }
 
 /* Returns how the frequency of an event, such as a harm, changed. sides[0] counts the event in the
@@ -105,29 +102,22 @@ cJSON *baseline_check_to_json(const struct baseline_check *check)
     const struct change_verdict *change = &check->change;
     enum verdict verdict = objectives_verdict(&check->objectives, check->verdict);
     bool passed = verdict == VERDICT_PASS;
-    cJSON *object = cJSON_CreateObject();
-    cJSON_AddStringToObject(object, "scenario", check->given->given_name);
-    cJSON_AddStringToObject(object, "verdict", verdict_name(verdict));
+    cJSON *object =
+        OBJECT(KEY("scenario", check->given->given_name), KEY("verdict", verdict_name(verdict)));
     objectives_add_json(object, &check->objectives);
-    cJSON_AddStringToObject(object, "change", rating_name(change->rating));
-    cJSON_AddStringToObject(object, "baseline", check->path);
-    cJSON_AddStringToObject(object, "saved_by", check->baseline.program);
-    tree_add_count(object, "pairs", check->pairs);
-    tree_add_count(object, "added_seeds", check->runs->added);
-    cJSON_AddBoolToObject(object, "same_runs", check->same_runs);
-    cJSON_AddBoolToObject(object, "held", passed);
-    tree_add_text(object, "undecided", check->why);
-    baseline_add_harms(object, &change->harms, passed);
+    ADD_KEYS(object, KEY("change", rating_name(change->rating)), KEY("baseline", check->path),
+             KEY("saved_by", check->baseline.program), KEY("pairs", check->pairs),
+             KEY("added_seeds", check->runs->added), KEY("same_runs", check->same_runs),
+             KEY("held", passed), KEY("undecided", check->why),
+             KEYS_OF(tree_of_harm_changes(&change->harms, baseline_light(check))));
     notes_add_json(object, check->given);
-    tree_add_text(object, "upgrade", check->upgrade.count ? text_of(&check->upgrade) : NULL);
-    tree_add_text(object, "veto", change->veto.count ? text_of(&change->veto) : NULL);
-    cJSON_ReplaceItemInObjectCaseSensitive(object, "light",
-                                           cJSON_CreateString(light_name(baseline_light(check))));
+    ADD_KEYS(object, KEY_OR_NULL(check->upgrade.count, "upgrade", text_of(&check->upgrade)),
+             KEY_OR_NULL(change->veto.count, "veto", text_of(&change->veto)));
     add_untested_settings_json(object, &change->unexercised, NULL);
     cJSON *lacks = cJSON_AddArrayToObject(object, "lacks");
     for (uint32_t row = 0; row < HARM_ROWS; row++)
         if (check->runs->sides[SAVED_VALUES].lacks >> row & 1)
-            cJSON_AddItemToArray(lacks, cJSON_CreateString(harm_row_name(row)));
+            ADD_ITEM(lacks, harm_row_name(row));
     add_changes(cJSON_AddArrayToObject(object, "changes"), change);
     return object;
 }

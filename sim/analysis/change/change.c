@@ -208,14 +208,13 @@ static enum rating weigh_acks(struct change_verdict *verdict, enum rating rest)
         harms->rows[HARM_safety].runs[1] || (verdict->reason && rest != RATING_BETTER) ||
         (weaker ? harms->verdict == RATING_WORSE : rest != RATING_WORSE && rest != RATING_SAME))
         return rest;
-    verdict->reason = REASON_COPIES;
-    text_clear(&verdict->reason_words);
-    text_add(&verdict->reason_words, "acknowledgements are %s in %s",
-             weaker ? "weaker" : "stronger",
-             format_runs_out_of_total(harms->acks.against[weaker], harms->seeds).text);
-    if (harms->ack_risk[weaker] > harms->ack_risk[!weaker])
-        text_add(&verdict->reason_words, ": records are %s %s", weaker ? "now" : "no longer",
-                 words[harms->ack_risk[weaker]]);
+    const char *effect =
+        IF(harms->ack_risk[weaker] > harms->ack_risk[!weaker], ": records are %s %s",
+           weaker ? "now" : "no longer", words[harms->ack_risk[weaker]]);
+    change_set_reason(verdict, REASON_COPIES,
+                      str("acknowledgements are %s in %s%s", weaker ? "weaker" : "stronger",
+                          format_runs_out_of_total(harms->acks.against[weaker], harms->seeds).text,
+                          effect));
     if (!weaker)
         return rest == RATING_WORSE ? RATING_MIXED : RATING_BETTER;
     bool gains = (rest == RATING_BETTER || rest == RATING_MIXED) && harms->ack_risk[1] != ACK_NEVER;
@@ -259,12 +258,10 @@ static void stop_more_failures(struct change_verdict *verdict)
         !(change_fails_far_more_requests(verdict) || (c->verdict == RATING_WORSE && !is_slower)))
         return;
     verdict->rating = c->verdict == RATING_WORSE ? RATING_MIXED : RATING_UNSURE;
-    verdict->reason = REASON_FAILED_REQUESTS;
     verdict->deciding = c;
     verdict->against = NULL;
-    text_clear(&verdict->reason_words);
-    text_add(&verdict->reason_words, "despite other gains, ");
-    text_add(&verdict->reason_words, "%s", compare_text(c));
+    change_set_reason(verdict, REASON_FAILED_REQUESTS,
+                      str("despite other gains, %s", compare_text(c)));
 }
 
 struct change_verdict judge_change(const struct change_request *request)
@@ -356,6 +353,13 @@ bool change_has_caveat(const struct change_verdict *verdict)
     return verdict->veto.count || has_harm_after_change(&verdict->harms) || verdict->against ||
            (verdict->rating == RATING_BETTER &&
             gate_verdict_for(verdict->of_criteria) != VERDICT_PASS);
+}
+
+void change_set_reason(struct change_verdict *verdict, enum change_reason reason, const char *words)
+{
+    verdict->reason = reason;
+    text_clear(&verdict->reason_words);
+    text_add(&verdict->reason_words, "%s", words);
 }
 
 void change_close(struct change_verdict *verdict)

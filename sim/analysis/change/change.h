@@ -73,10 +73,10 @@ struct change_request {
 struct change_verdict judge_change(const struct change_request *request);
 /* Returns true if more seeds may decide a comparison or an objective that these runs leave open. */
 bool change_needs_seeds(const struct change_request *request);
-/* Appends "objectives=JSON", where JSON is this scenario's objectives. Applying that text to
+/* Returns "objectives=JSON", where JSON is this scenario's objectives. Applying that text to
  * another scenario, as --set does, gives it the same objectives. `scenario` must have
  * objectives. */
-void add_objectives_as_setting(const struct scenario *scenario, struct text *setting);
+const char *objectives_as_setting(const struct scenario *scenario);
 /* Returns the result of a CI gate for this change. The result is VERDICT_EXPECTATION if the change
  * is worse, VERDICT_UNDECIDED if it is mixed or inconclusive, and normally VERDICT_PASS otherwise.
  * change_is_unsafe_and_slower and pass_if_only_issue_is_timeout make exceptions. A warning about a
@@ -93,6 +93,9 @@ bool change_fails_far_more_requests(const struct change_verdict *verdict);
  * has a harm, fails a check, has a risky shorter timeout, or has a regression that a gain
  * outweighs. */
 bool change_has_caveat(const struct change_verdict *verdict);
+/* Replaces the verdict's reason, and copies the words. */
+void change_set_reason(struct change_verdict *verdict, enum change_reason reason,
+                       const char *words);
 void change_close(struct change_verdict *verdict);
 
 /* A trial of a suggested change: compares the changed scenario, plans[1], with the original,
@@ -135,24 +138,21 @@ enum verdict pass_if_only_issue_is_timeout(const struct change_verdict *verdict,
 
 /* ---- words.c ---- */
 
-/* Appends why a change is WORSE, without a full stop. `before` is the phrase for the old
+/* Returns why a change is WORSE, without a full stop. `before` is the phrase for the old
  * scenario, such as "under A". */
 const char *change_loss_text(const struct change_verdict *verdict, const char *before);
-/* Appends the verdict's `reason` and any result that points the other way, without a full stop. */
+/* Returns the verdict's `reason` and any result that points the other way, without a full stop. */
 const char *change_reason_text(const struct change_verdict *verdict, const char *before);
-/* Appends what offsets the slower scenario's longer times, and so makes the verdict MIXED: a harm
- * that the slower scenario avoids, or the faster scenario's risky timeout. Appends nothing if
+/* Returns what offsets the slower scenario's longer times, and so makes the verdict MIXED: a harm
+ * that the slower scenario avoids, or the faster scenario's risky timeout. Returns "" if
  * neither applies. There is no full stop. */
-void change_offset_text(const struct change_verdict *verdict, const char *before,
-                        struct text *text);
-/* Appends " The tolerance is 5 %." if the change is worse because a value exceeds that. */
-void change_tolerance_text(const struct change_verdict *verdict, struct text *text);
-/* Appends what one of the verdict's comparisons found, such as "failover p99 falls from 2.48 s to
+const char *change_offset_text(const struct change_verdict *verdict, const char *before);
+/* Returns "The tolerance is 5 %." if the change is worse because a value exceeds that. */
+const char *change_tolerance_text(const struct change_verdict *verdict);
+/* Returns what one of the verdict's comparisons found, such as "failover p99 falls from 2.48 s to
  * 1.67 s." */
-void change_finding_text(const struct change_verdict *verdict, const struct comparison *c,
-                         struct text *text);
+const char *change_finding_text(const struct change_verdict *verdict, const struct comparison *c);
 /* The same after its rating, such as "Better: ". */
-void change_sentence(const struct change_verdict *verdict, const struct comparison *c,
-                     struct text *text);
+const char *change_sentence(const struct change_verdict *verdict, const struct comparison *c);
 
 #endif

@@ -149,23 +149,23 @@ bool compare_outages(struct comparison *outages, const struct comparison *compar
 /* ---- words.c ---- */
 
 /* A number in the metric's unit, as tables show it. */
-struct short_text metric_number(const struct metric *metric, double number);
+const char *metric_number(const struct metric *metric, double number);
 /* The same in a sentence: "806 ms", "1.2 s", "0.25". */
-struct short_text metric_amount(const struct metric *metric, double amount);
+const char *metric_amount(const struct metric *metric, double amount);
 /* The same for the compared metric, with failed requests as a percentage. */
-struct short_text compared_amount(const struct comparison *comparison, double amount);
+const char *compared_amount(const struct comparison *comparison, double amount);
 /* "[-21.1, -14.7]", rounded outwards. */
-struct short_text metric_bounds(const struct metric *metric, struct confidence bounds);
-/* The same after the cell of a change: in the next cell, or in HTML below it, to fit a phone. */
-void metric_interval(const struct metric *metric, struct confidence bounds, struct doc *doc);
+const char *metric_interval(const struct metric *metric, struct confidence bounds,
+                            const struct doc *doc);
 /* What its metric is called where a reader may not know raftsim: a comment, an axis. */
 const char *plain_name(const struct comparison *comparison);
 /* "failover p99 falls from 2.48 s to 1.67 s": what changed, without a full stop. */
 const char *compare_text(const struct comparison *comparison);
-/* Adds a sentence that names the first quantile with too few values to judge, if there is one. */
-void compare_unjudged_tail(const struct comparison *comparison, struct text *text);
-/* Adds a sentence for each rate that is significantly worse under B. */
-void compare_worse_rates(const struct comparison *comparison, struct text *text);
+/* Returns a sentence that names the first quantile with too few values to judge, if there is one.
+ */
+const char *compare_unjudged_tail(const struct comparison *comparison);
+/* Returns a sentence for each rate that is significantly worse under B. */
+const char *compare_worse_rates(const struct comparison *comparison);
 
 /* What pages call the rate that has this name in JSON. */
 const char *rate_title(const char *name);

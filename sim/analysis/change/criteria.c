@@ -74,15 +74,13 @@ static bool can_compare_cause(const struct criterion *row, const struct runs *ru
     return is_needed && enough >= min_u64(ran, 2);
 }
 
-void add_metric_name_for_cause(const char *metric, uint32_t cause, struct text *name)
+const char *metric_name_for_cause(const char *metric, uint32_t cause)
 {
     const char *dot = strchr(metric, '.');
     if (starts_with(metric, "partition"))
-        text_add(name, "partition[%s]%s", partition_cause_name((enum partition_cause)cause), dot);
-    else if (cause == CAUSE_START)
-        text_add(name, "startup%s", dot);
-    else
-        text_add(name, "failover[%s]%s", cause_name((enum cause)cause), dot);
+        return str("partition[%s]%s", partition_cause_name((enum partition_cause)cause), dot);
+    return cause == CAUSE_START ? str("startup%s", dot)
+                                : str("failover[%s]%s", cause_name((enum cause)cause), dot);
 }
 
 /* ---- which rows apply ---- */
@@ -165,12 +163,8 @@ static bool is_primary(const struct criterion *row, const struct runs *runs,
 /* Returns the position of the row's metric in runs->metrics. */
 static uint32_t ask_for(const struct criterion *row, struct runs *runs, uint32_t cause)
 {
-    struct text name = {0};
-    if (row->episodes != OUTAGES_NONE)
-        add_metric_name_for_cause(row->metric, cause, &name);
-    uint32_t metric = compare_ask(runs, name.count ? text_of(&name) : row->metric);
-    text_close(&name);
-    return metric;
+    bool has_causes = row->episodes != OUTAGES_NONE;
+    return compare_ask(runs, has_causes ? metric_name_for_cause(row->metric, cause) : row->metric);
 }
 
 static void add_criterion(struct criteria *criteria, struct runs *runs,

@@ -56,8 +56,8 @@ struct leading_causes {
 /* Returns the slowest causes that are not rare on this side, preferring those that end in
  * elections. */
 struct leading_causes leading_causes_of(const struct side *side);
-/* Appends a name such as "failover[crash].total_ms" for "failover.total_ms". */
-void add_metric_name_for_cause(const char *metric, uint32_t cause, struct text *name);
+/* Returns a name such as "failover[crash].total_ms" for "failover.total_ms". */
+const char *metric_name_for_cause(const char *metric, uint32_t cause);
 
 /* Adds a metric that the user named. Call it before the runs. */
 void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric);

@@ -6,6 +6,7 @@
 #include "sim/analysis/change/clients.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/json.h"
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/scenario/deployed.h"
@@ -220,9 +221,8 @@ static void add_untested_give_ups(const struct runs *runs, uint32_t before, uint
             continue;
         uint64_t limit_ns = second->clients[i].give_up_ns;
         uint64_t needed_ns = min_u64(limit_ns, second->elector_options.timeout_ns / 2);
-        struct text path = {0};
-        text_add(&path, "clients[%u].produce.give_up", i);
-        struct key_difference difference = {.path = path.data,
+        struct key_difference difference = {.path =
+                                                copy_text(str("clients[%u].produce.give_up", i)),
                                             .field = &give_up,
                                             .value = copy_text(duration_write(limit_ns).text)};
         char *identity = change_identity(second, &difference);
@@ -288,11 +288,15 @@ static const char *fault_needed_to_test(const struct key_difference *difference)
     return field && field->exercise ? field->exercise->fault : "different faults";
 }
 
-static void describe_unsimulated_settings(const struct key_difference *difference, bool is_first,
-                                          struct text *text)
+static const char *describe_unsimulated_settings(const struct key_difference *difference)
 {
-    text_add(text, "%s files differ in settings that were not simulated: %s.",
-             is_first ? "the" : " The", difference->path);
+    return str("the files differ in settings that were not simulated: %s.", difference->path);
+}
+
+/* Joins two sentences that begin in lower case. The first may be empty. */
+static const char *followed_by(const char *first, const char *second)
+{
+    return *first ? SENTENCES(first, str_capital(second)) : second;
 }
 
 static const char *name_in_settings_file(const struct key_difference *difference)
@@ -305,39 +309,35 @@ static const char *name_in_settings_file(const struct key_difference *difference
 
 const char *describe_settings_no_fault_tests(const struct differences *unexercised)
 {
-    struct text *text = &(struct text){0};
     const struct key_difference *items = unexercised->items;
-    size_t simulated = 0;
-    for (const char *last = "";
-         simulated < unexercised->count && items[simulated].field != &unsimulated; simulated++) {
-        const char *key = name_in_settings_file(&items[simulated]);
-        if (strcmp(key, last) != 0) /* the key repeats for each topic */
-            text_add(text, "%s%s", simulated ? ", " : "no standard fault exercises ", key);
-        last = key;
+    struct strs keys = {0};
+    size_t at = 0;
+    for (; at < unexercised->count && items[at].field != &unsimulated; at++) {
+        const char *key = name_in_settings_file(&items[at]);
+        if (!keys.count || strcmp(key, keys.items[keys.count - 1]) != 0) /* it repeats per topic */
+            strs_add(&keys, key);
     }
-    text_add(text, "%s", simulated ? "." : "");
-    if (simulated < unexercised->count)
-        describe_unsimulated_settings(&items[simulated], !simulated, text);
-    return str_take(text);
+    return followed_by(IF(keys.count, "no standard fault exercises %s.", strs_join(keys, ", ")),
+                       at < unexercised->count ? describe_unsimulated_settings(&items[at]) : "");
 }
 
-void describe_untested_settings(const struct differences *unexercised, struct text *text)
+const char *describe_untested_settings(const struct differences *unexercised)
 {
     const struct key_difference *items = unexercised->items;
-    for (size_t i = 0; i < unexercised->count; i++) {
-        if (items[i].field == &unsimulated) {
-            describe_unsimulated_settings(&items[i], i == 0, text);
+    const char *text = "";
+    for (size_t at = 0; at < unexercised->count;) {
+        if (items[at].field == &unsimulated) {
+            text = followed_by(text, describe_unsimulated_settings(&items[at++]));
             continue;
         }
-        bool continues =
-            i > 0 && fault_needed_to_test(&items[i - 1]) == fault_needed_to_test(&items[i]);
-        text_add(text, "%s", continues ? ", " : i ? " No run exercised " : "no run exercised ");
-        text_escape(text, items[i].path);
-        if (i + 1 == unexercised->count ||
-            fault_needed_to_test(&items[i + 1]) != fault_needed_to_test(&items[i]))
-            text_add(text, ". To test that, the scenario needs %s.",
-                     fault_needed_to_test(&items[i]));
+        const char *fault = fault_needed_to_test(&items[at]);
+        struct strs paths = {0};
+        for (; at < unexercised->count && fault_needed_to_test(&items[at]) == fault; at++)
+            strs_add(&paths, str_escaped(items[at].path));
+        text = followed_by(text, str("no run exercised %s. To test that, the scenario needs %s.",
+                                     strs_join(paths, ", "), fault));
     }
+    return text;
 }
 
 void add_untested_settings_json(cJSON *object, const struct differences *unexercised,
@@ -347,12 +347,9 @@ void add_untested_settings_json(cJSON *object, const struct differences *unexerc
     if (!list)
         list = cJSON_AddArrayToObject(object, "not_judged");
     for (size_t i = 0; i < unexercised->count; i++) {
-        cJSON *one = cJSON_CreateObject();
-        if (side)
-            cJSON_AddStringToObject(one, "side", side);
-        cJSON_AddStringToObject(one, "setting", unexercised->items[i].path);
-        cJSON_AddStringToObject(one, "name", name_in_settings_file(&unexercised->items[i]));
-        cJSON_AddStringToObject(one, "needs", fault_needed_to_test(&unexercised->items[i]));
-        cJSON_AddItemToArray(list, one);
+        const struct key_difference *one = &unexercised->items[i];
+        ADD_ITEM(list, OBJECT(KEY_IF(side, "side", side), KEY("setting", one->path),
+                              KEY("name", name_in_settings_file(one)),
+                              KEY("needs", fault_needed_to_test(one))));
     }
 }

@@ -25,9 +25,9 @@ struct text list_other_changes(const struct cluster_shape *first,
  * scenario in `runs`. */
 bool is_any_setting_tested_elsewhere(const struct runs *runs, uint32_t after,
                                      const struct differences *unexercised);
-/* Appends sentences that name the untested settings and the fault needed to test each. */
-void describe_untested_settings(const struct differences *unexercised, struct text *text);
-/* Appends a sentence that names the settings that none of the standard faults tested. It suggests
+/* Returns sentences that name the untested settings and the fault needed to test each. */
+const char *describe_untested_settings(const struct differences *unexercised);
+/* Returns a sentence that names the settings that none of the standard faults tested. It suggests
  * no fault to add, because the user has no scenario file. */
 const char *describe_settings_no_fault_tests(const struct differences *unexercised);
 /* Adds each untested setting, with the fault needed to test it, to the JSON object's list

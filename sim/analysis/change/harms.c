@@ -439,41 +439,31 @@ uint32_t harms_headline_row(const struct harm_comparison *comparison)
     return HARM_ROWS;
 }
 
-/* Appends the names of some of the changed scenario's checks in parentheses, such as
- * " (produce.lost)". `checks` has one bit per check. */
-static void add_check_names(const struct harm_comparison *comparison, uint64_t checks,
-                            struct text *text)
+/* Returns the names of some of the changed scenario's checks. `checks` has one bit per check. */
+static const char *check_names(const struct harm_comparison *comparison, uint64_t checks)
 {
     const struct scenario *scenario = comparison->runs->sides[comparison->sides[1]].plan;
-    for (const char *gap = " ("; checks; checks &= checks - 1, gap = ", ") {
-        text_add(text, "%s", gap);
-        text_add(text, "%s",
-                 check_with_limits_text(&scenario->expect.items[__builtin_ctzll(checks)]));
-    }
-    text_add(text, ")");
+    struct strs names = {0};
+    for (; checks; checks &= checks - 1)
+        strs_add(&names, check_with_limits_text(&scenario->expect.items[__builtin_ctzll(checks)]));
+    return strs_join(names, ", ");
 }
 
-/* Appends the names of the checks that the changed scenario fails in the run that the report gives
+/* Returns the names of the checks that the changed scenario fails in the run that the report gives
  * as an example. */
-static void add_failed_checks(const struct harm_comparison *comparison, struct text *text)
+static const char *failed_check_names(const struct harm_comparison *comparison)
 {
     const struct side *side = &comparison->runs->sides[comparison->sides[1]];
-    const struct harm_change *change = &comparison->rows[ROW_MISSED];
-    if (!change->runs[1])
-        return;
-    uint64_t job = change->seed - side->shift - comparison->runs->first;
+    uint64_t job = comparison->rows[ROW_MISSED].seed - side->shift - comparison->runs->first;
     const struct run_account *account = &side->facts[job].account;
-    add_check_names(comparison, account->missed & ~account->gone, text);
+    return check_names(comparison, account->missed & ~account->gone);
 }
 
-void describe_vanished_symptom(const struct harm_comparison *comparison, struct text *text)
+const char *describe_vanished_symptom(const struct harm_comparison *comparison)
 {
-    if (!comparison->gone)
-        return;
-    text_add(text, "%sThe symptom that the scenario checks for", text->count ? " " : "");
-    add_check_names(comparison, comparison->gone & -comparison->gone, text);
-    text_add(text, " is gone in %s.",
-             format_runs_out_of_total(comparison->gone_runs, comparison->seeds).text);
+    return IF(comparison->gone, "The symptom that the scenario checks for (%s) is gone in %s.",
+              check_names(comparison, comparison->gone & -comparison->gone),
+              format_runs_out_of_total(comparison->gone_runs, comparison->seeds).text);
 }
 
 /* Returns the metric that shows the harm in the run that the report gives as an example. */
@@ -487,40 +477,38 @@ static const char *metric_showing_harm(const struct harm_comparison *comparison,
                : harm_at(id)->metric;
 }
 
+/* Returns a clause such as "but 12 runs got worse" if the counts alone do not explain the rating.
+ */
+static const char *amounts_text(const struct harm_comparison *comparison, uint32_t row)
+{
+    const struct harm_change *change = &comparison->rows[row];
+    int worse = change->rating != RATING_BETTER;
+    if (change->rating == RATING_SAME ||
+        change->runs[worse] >= change->runs[!worse] + change->against[worse] / 2 + 1)
+        return "";
+    return str("but %s got %s%s", str_counted(change->against[worse], "run"),
+               worse ? "worse" : "better",
+               IF(row != ROW_MISSED, " (see --metric %s)", metric_showing_harm(comparison, row)));
+}
+
 const char *harm_change_text(const struct harm_comparison *comparison, uint32_t row,
                              const char *before)
 {
-    struct text *text = &(struct text){0};
     const struct harm_change *change = &comparison->rows[row];
-    int worse = change->rating != RATING_BETTER;
+    uint64_t a = change->runs[0], b = change->runs[1], seeds = comparison->seeds;
     const char *predicate = row == ROW_MISSED
                                 ? "failed a check"
                                 : harm_summary_phrase(row, runs_failed_library(comparison->runs));
-    if (change->rating == RATING_BETTER && change->runs[0] &&
-        !change->runs[1]) { /* avoids the double negative "no run ended without a leader" */
-        text_add(text, "%s %s %s, and none did after the change",
-                 format_runs_out_of_total(change->runs[0], comparison->seeds).text, before,
-                 predicate);
-        return str_take(text);
-    }
-    text_add(text, "%s %s", format_runs_out_of_total(change->runs[1], comparison->seeds).text,
-             predicate);
-    if (row == ROW_MISSED)
-        add_failed_checks(comparison, text);
-    else if (change->runs[1] && !change->unexpected)
-        text_add(text, " (expected)");
-    text_add(text, ", %s %s%s %s",
-             change->runs[0] && change->runs[0] == change->runs[1] ? "as did" : "compared with",
-             change->runs[0] == comparison->seeds && change->runs[0] > 1 ? "all " : "",
-             change->runs[0] ? short_count(change->runs[0]).text : "none", before);
-    if (change->rating == RATING_SAME ||
-        change->runs[worse] >= change->runs[!worse] + change->against[worse] / 2 + 1)
-        return str_take(text);
-    text_add(text, ", but %s got %s", short_counted(change->against[worse], "run").text,
-             worse ? "worse" : "better");
-    if (row != ROW_MISSED)
-        text_add(text, " (see --metric %s)", metric_showing_harm(comparison, row));
-    return str_take(text);
+    /* Avoid the double negative "no run ended without a leader". */
+    if (change->rating == RATING_BETTER && a && !b)
+        return str("%s %s %s, and none did after the change",
+                   format_runs_out_of_total(a, seeds).text, before, predicate);
+    const char *remark = row == ROW_MISSED ? IF(b, " (%s)", failed_check_names(comparison))
+                                           : IF(b && !change->unexpected, " (expected)");
+    return JOIN(", ", str("%s %s%s", format_runs_out_of_total(b, seeds).text, predicate, remark),
+                str("%s %s%s %s", a && a == b ? "as did" : "compared with",
+                    IF(a == seeds && a > 1, "all "), a ? str_count(a) : "none", before),
+                amounts_text(comparison, row));
 }
 
 cJSON *harm_change_to_json(const struct harm_comparison *comparison, uint32_t row)
@@ -528,12 +516,8 @@ cJSON *harm_change_to_json(const struct harm_comparison *comparison, uint32_t ro
     const struct harm_change *change = &comparison->rows[row];
     cJSON *object = row == ROW_MISSED ? cJSON_CreateObject()
                                       : tree_of_harm(row, change->runs[1] && !change->unexpected);
-    cJSON_AddStringToObject(object, "verdict", rating_name(change->rating));
-    tree_add_count(object, "a_runs", change->runs[0]);
-    tree_add_count(object, "b_runs", change->runs[1]);
-    tree_add_count(object, "a_worse", change->against[0]);
-    tree_add_count(object, "b_worse", change->against[1]);
-    if (change->runs[1] || change->against[1])
-        tree_add_count(object, "seed", change->seed);
-    return object;
+    return ADD_KEYS(object, KEY("verdict", rating_name(change->rating)),
+                    KEY("a_runs", change->runs[0]), KEY("b_runs", change->runs[1]),
+                    KEY("a_worse", change->against[0]), KEY("b_worse", change->against[1]),
+                    KEY_IF(change->runs[1] || change->against[1], "seed", change->seed));
 }

@@ -76,13 +76,13 @@ uint32_t harms_row_by_seriousness(const struct harm_comparison *comparison, uint
  * comparison->verdict is WORSE, this is the most serious harm that got worse; likewise for BETTER
  * and UNSURE. If the verdict is SAME, it is the changed scenario's most serious harm. */
 uint32_t harms_headline_row(const struct harm_comparison *comparison);
-/* Appends a clause such as "16 of 200 runs lost acknowledged data, compared with none under A". In
+/* Returns a clause such as "16 of 200 runs lost acknowledged data, compared with none under A". In
  * this example, `before` is "under A". */
 const char *harm_change_text(const struct harm_comparison *comparison, uint32_t row,
                              const char *before);
-/* Appends a sentence if the changed scenario fails a check only because the problem that the check
+/* Returns a sentence if the changed scenario fails a check only because the problem that the check
  * expects is gone. */
-void describe_vanished_symptom(const struct harm_comparison *comparison, struct text *text);
+const char *describe_vanished_symptom(const struct harm_comparison *comparison);
 /* Returns the comparison of one harm as JSON. The caller owns the result. */
 struct cJSON *harm_change_to_json(const struct harm_comparison *comparison, uint32_t row);
 

@@ -14,10 +14,10 @@ static bool same_limit(const struct objective_answer *one, const struct objectiv
 }
 
 /* Describes the first objective that clearly flipped between met and missed and is now in `state`.
- * Returns false if there is none. */
-static bool describe_flipped_objective(const struct objective_answers *before,
-                                       const struct objective_answers *after,
-                                       enum objective_state state, struct text *text)
+ * Returns "" if there is none. */
+static const char *describe_flipped_objective(const struct objective_answers *before,
+                                              const struct objective_answers *after,
+                                              enum objective_state state)
 {
     for (uint32_t i = 0; i < after->count; i++)
         for (uint32_t j = 0; j < before->count; j++) {
@@ -26,13 +26,10 @@ static bool describe_flipped_objective(const struct objective_answers *before,
             if (now->state != state || old->state == state || old->state == OBJECTIVE_UNDECIDED ||
                 now->too_close || old->too_close || !same_limit(now, old))
                 continue;
-            text_add(text, "%sthe objective ", text->count ? "; but " : "");
-            text_add(text, "%s", objective_name_text(now));
-            text_add(text, " is now %s (%s instead of %s)", objective_state_name(state),
-                     now->value_text, old->value_text);
-            return true;
+            return str("the objective %s is now %s (%s instead of %s)", objective_name_text(now),
+                       objective_state_name(state), now->value_text, old->value_text);
         }
-    return false;
+    return "";
 }
 
 static bool meets_all_objectives(const struct objective_answers *answers)
@@ -74,33 +71,30 @@ enum rating weigh_objectives(struct change_verdict *verdict, enum rating so_far,
     if (data == RATING_WORSE || verdict->harms.acks.rating != RATING_SAME ||
         verdict->deciding->rates[RATE_BROKEN].sides[1].hits)
         return so_far;
-    struct text words = {0};
-    bool gained = describe_flipped_objective(before, after, OBJECTIVE_MET, &words);
-    bool lost = describe_flipped_objective(before, after, OBJECTIVE_MISSED, &words);
+    const char *gained = describe_flipped_objective(before, after, OBJECTIVE_MET);
+    const char *lost = describe_flipped_objective(before, after, OBJECTIVE_MISSED);
     enum rating rating = RATING_UNSURE;
-    if (lost && (gained || data == RATING_BETTER))
+    if (*lost && (*gained || data == RATING_BETTER))
         rating = RATING_MIXED;
-    else if (lost && so_far != RATING_WORSE)
+    else if (*lost && so_far != RATING_WORSE)
         rating = RATING_WORSE;
-    else if (gained && meets_all_objectives(after) && verdict->reason != REASON_NEEDLESS)
+    else if (*gained && meets_all_objectives(after) && verdict->reason != REASON_NEEDLESS)
         rating = verdict_if_objective_gained(verdict);
-    if (rating != RATING_UNSURE) {
-        verdict->reason = REASON_OBJECTIVE;
-        text_clear(&verdict->reason_words);
-        text_add(&verdict->reason_words, "%s", text_of(&words));
-    }
-    text_close(&words);
-    return rating == RATING_UNSURE ? so_far : rating;
+    if (rating == RATING_UNSURE)
+        return so_far;
+    change_set_reason(verdict, REASON_OBJECTIVE, JOIN("; but ", gained, lost));
+    return rating;
 }
 
-void add_objectives_as_setting(const struct scenario *scenario, struct text *setting)
+const char *objectives_as_setting(const struct scenario *scenario)
 {
     struct json json;
     struct error ignored;
     bool read = json_open(&json, "", scenario->text, strlen(scenario->text), &ignored);
     must(read);
     char *objectives = json_text(json_member(json.root, OBJECTIVES_KEY));
-    text_add(setting, OBJECTIVES_KEY "=%s", objectives);
+    const char *setting = str(OBJECTIVES_KEY "=%s", objectives);
     free(objectives);
     json_close(&json);
+    return setting;
 }

@@ -8,12 +8,9 @@
 /* ---- what is asked ---- */
 
 /* "failover[crash].detect_ms" of "failover[crash].total_ms" */
-static void name_beside(struct text *name, const char *metric, const char *other)
+static const char *name_beside(const char *metric, const char *other)
 {
-    const char *point = strrchr(metric, '.');
-    text_clear(name);
-    text_bytes(name, metric, (size_t)(point - metric) + 1);
-    text_add(name, "%s", other);
+    return str("%.*s.%s", (int)(strrchr(metric, '.') - metric), metric, other);
 }
 
 static bool has_phases(const struct metric_ref *ref)
@@ -23,21 +20,14 @@ static bool has_phases(const struct metric_ref *ref)
 
 uint32_t compare_ask(struct runs *runs, const char *metric)
 {
-    struct text name = {0};
     uint32_t position = runs_ask(runs, metric);
     const struct metric_ref *ref = &runs->metrics[position].ref;
     runs_ask(runs, "leaders.disrupted");
     runs_ask(runs, "outage.total_ms");
-    if (ref->metric->kind == METRIC_EPISODE) {
-        name_beside(&name, metric, "terms");
-        runs_ask(runs, text_of(&name));
-    }
-    for (uint32_t i = 0; has_phases(ref) && i < PHASE_COUNT; i++) {
-        name_beside(&name, metric, phase_name(i));
-        text_add(&name, "_ms");
-        runs_ask(runs, text_of(&name));
-    }
-    text_close(&name);
+    if (ref->metric->kind == METRIC_EPISODE)
+        runs_ask(runs, name_beside(metric, "terms"));
+    for (uint32_t i = 0; has_phases(ref) && i < PHASE_COUNT; i++)
+        runs_ask(runs, name_beside(metric, str("%s_ms", phase_name(i))));
     return position;
 }
 
@@ -198,12 +188,8 @@ static void find_metrics(struct comparison *c)
     c->has_phases = has_phases(ref);
     c->has_terms = ref->metric->kind == METRIC_EPISODE;
     c->terms = find_beside(c->runs, c->metric, "terms");
-    for (uint32_t i = 0; i < PHASE_COUNT; i++) {
-        struct text name = {0};
-        text_add(&name, "%s_ms", phase_name(i));
-        c->phases[i] = find_beside(c->runs, c->metric, text_of(&name));
-        text_close(&name);
-    }
+    for (uint32_t i = 0; i < PHASE_COUNT; i++)
+        c->phases[i] = find_beside(c->runs, c->metric, str("%s_ms", phase_name(i)));
     c->outages = UINT32_MAX;
     for (uint32_t i = 0; i < c->runs->metric_count; i++) {
         if (strcmp(c->runs->metrics[i].name, "leaders.disrupted") == 0)

@@ -27,26 +27,21 @@ static enum rating rated_by_needless_elections(struct change_verdict *verdict, e
                                                const struct needless *before,
                                                const struct needless *after, double limit)
 {
-    struct text *words = &verdict->reason_words;
-    verdict->reason = REASON_NEEDLESS;
     verdict->needless[0] = *before;
     verdict->needless[1] = *after;
     text_clear(&verdict->too_short);
-    text_clear(words);
-    text_add(words, "needless elections per month %s from ",
-             rating == RATING_WORSE    ? "rise"
-             : rating == RATING_UNSURE ? "may rise"
-                                       : "fall");
-    text_add(words, "%s", needless_rate_text(before));
-    text_add(words, " to ");
-    if (rating == RATING_BETTER && after->method == NEEDLESS_UNKNOWN &&
-        isfinite(after->bounds.high))
-        text_add(words, "at most %s", per_month(after->bounds.high).text);
-    else
-        text_add(words, "%s", needless_rate_text(after));
-    text_add(words, " (limit: %s)", per_month(limit).text);
-    if (rating == RATING_WORSE && *after->cause)
-        text_add(words, ", mostly due to %s", after->cause);
+    const char *verb = rating == RATING_WORSE    ? "rise"
+                       : rating == RATING_UNSURE ? "may rise"
+                                                 : "fall";
+    bool is_bound = rating == RATING_BETTER && after->method == NEEDLESS_UNKNOWN &&
+                    isfinite(after->bounds.high);
+    const char *to = is_bound ? str("at most %s", per_month(after->bounds.high).text)
+                              : needless_rate_text(after);
+    const char *cause =
+        IF(rating == RATING_WORSE && *after->cause, ", mostly due to %s", after->cause);
+    change_set_reason(verdict, REASON_NEEDLESS,
+                      str("needless elections per month %s from %s to %s (limit: %s)%s", verb,
+                          needless_rate_text(before), to, per_month(limit).text, cause));
     return rating;
 }
 
@@ -112,9 +107,9 @@ static enum rating weigh_needless_elections(struct change_verdict *verdict, enum
     if (trend == NEEDLESS_FALL)
         return rated_by_needless_elections(verdict, RATING_BETTER, &rates[0], &rates[1],
                                            needless_limit(after));
-    verdict->reason = REASON_NEEDLESS;
-    text_add(&verdict->reason_words, "the old timers leave too little margin. %.*s",
-             (int)verdict->too_short.count - 1, text_of(&verdict->too_short));
+    change_set_reason(verdict, REASON_NEEDLESS,
+                      str("the old timers leave too little margin. %.*s",
+                          (int)verdict->too_short.count - 1, text_of(&verdict->too_short)));
     return rating;
 }
 

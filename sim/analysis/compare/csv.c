@@ -67,24 +67,19 @@ static void write_header(const struct compare_report *report, const uint32_t *or
 {
     const struct runs *runs = report->runs;
     static const char *const names[] = {"side", "scenario", "settings", "seed", "verdict", "harms"};
-    struct text name = {0};
     for (size_t i = 0; i < countof(names); i++)
         csv_write_text(csv, names[i]);
     for (uint32_t i = 0; i < runs->metric_count; i++) {
         const struct asked_metric *metric = &runs->metrics[order[i]];
-        text_clear(&name);
-        text_add(&name, "%s.count", metric->name);
         if (needs_count_column(runs, order[i]))
-            csv_write_text(csv, text_of(&name));
-        text_clear(&name);
-        text_add(&name, "%s%s", metric->name, is_per_outage_metric(metric) ? ".max" : "");
-        csv_write_text(csv, text_of(&name));
+            csv_write_text(csv, str("%s.count", metric->name));
+        csv_write_text(csv,
+                       is_per_outage_metric(metric) ? str("%s.max", metric->name) : metric->name);
     }
     for (uint32_t i = 0; i < report->axis_count; i++)
         if (!report->axes[i].of_files)
             csv_write_text(csv, report->axes[i].path);
     csv_end_row(csv);
-    text_close(&name);
 }
 
 /* Writes a cell with each metric's largest value in one run, preceded where needed by the number of
@@ -109,23 +104,19 @@ static void write_run(const struct compare_report *report, const uint32_t *order
 {
     const struct variant *variant = &report->variants[side];
     const struct run_facts *facts = &report->runs->sides[side].facts[seed - report->runs->first];
-    struct text words = {0};
-    csv_write_text(csv, side_id(report, side).text);
+    struct str_scope scope = str_scope_begin();
+    csv_write_text(csv, side_id(report, side));
     csv_write_text(csv, variant->scenario.given_name);
-    for (uint32_t i = 0; i < variant->settings.count; i++)
-        text_add(&words, "%s%s", i ? " " : "", variant->items[i]);
-    csv_write_text(csv, text_of(&words));
+    csv_write_text(csv, strs_join(strs_of(variant->items, variant->settings.count), " "));
     csv_write_count(csv, seed);
     csv_write_text(csv, verdict_name((enum verdict)facts->verdict));
-    text_clear(&words);
-    text_add(&words, "%s", harms_text(facts->account.harms, facts->account.outweighed));
-    csv_write_text(csv, text_of(&words));
+    csv_write_text(csv, harms_text(facts->account.harms, facts->account.outweighed));
     write_metrics(report->runs, order, side, seed, csv);
     for (uint32_t i = 0; i < report->axis_count; i++)
         if (!report->axes[i].of_files)
             csv_write_text(csv, variant->values[i] ? variant->values[i] : "");
     csv_end_row(csv);
-    text_close(&words);
+    str_scope_end(scope);
 }
 
 void print_comparison_csv(const struct compare_report *report, FILE *out)

@@ -35,22 +35,20 @@ const struct comparison *comparison_to_chart(const struct compare_report *report
     return c->samples[0].count + c->samples[1].count ? c : report_comparison(report, 1, 0);
 }
 
-void add_scenario_legend_label(const struct compare_report *report, uint32_t side,
-                               struct text *text)
+const char *scenario_legend_label(const struct compare_report *report, uint32_t side)
 {
     const struct variant *variant = &report->variants[side];
-    struct text words = {0};
-    for (uint32_t i = report->both; i < variant->settings.count; i++)
-        text_add(&words, "%s%s", words.count ? ", " : "",
-                 is_config_file_setting(variant->items[i]) ? strchr(variant->items[i], '=') + 1
-                                                           : variant->items[i]);
-    if (!words.count)
-        text_add(&words, "%s",
-                 side && strcmp(variant->file, report->variants[0].file) != 0 ? variant->file
-                                                                              : "unchanged");
-    text_add(text, "%s: ", side_name(report, side).text);
-    draw_clipped(text_of(&words), NAME_COLUMNS, text);
-    text_close(&words);
+    bool other_file = strcmp(variant->file, report->variants[0].file) != 0;
+    struct strs changes = {0};
+    for (uint32_t i = report->both; i < variant->settings.count; i++) {
+        const char *setting = variant->items[i];
+        strs_add(&changes, is_config_file_setting(setting) ? strchr(setting, '=') + 1 : setting);
+    }
+    if (!changes.count)
+        strs_add(&changes, other_file ? variant->file : "unchanged");
+    struct text clipped = {0};
+    draw_clipped(strs_join(changes, ", "), NAME_COLUMNS, &clipped);
+    return str("%s: %s", side_name(report, side).text, str_take(&clipped));
 }
 
 /* Sets up the axes, and adds each scenario's curve of the high percentiles of the charted
@@ -63,13 +61,11 @@ static void add_tail_curves(const struct compare_report *report, struct diagram 
     diagram->x = (struct axis){.label = chart_metric_name(c), .time = time};
     for (uint32_t side = 0; side < 2; side++) {
         struct drawn_samples samples = samples_to_draw(&c->samples[side]);
-        struct text name = {0};
-        add_scenario_legend_label(report, side, &name);
+        const char *name = scenario_legend_label(report, side);
         if (samples.count) {
             axis_fit(&diagram->x, &samples, 1);
-            diagram_add_tail(diagram, &samples, side ? VERMILION : BLUE, text_of(&name));
+            diagram_add_tail(diagram, &samples, side ? VERMILION : BLUE, name);
         }
-        text_close(&name);
         free(samples.items);
     }
 }
@@ -84,15 +80,12 @@ static void add_percentile_marks(const struct comparison *c, struct diagram *dia
     for (int i = 0; i < 2; i++) {
         bool is_b = (change->b.number < change->a.number) == (i == 0);
         struct value value = is_b ? change->b : change->a;
-        struct text words = {0};
         if (!value.known || !isfinite(value.number))
             continue;
-        text_add(
-            &words, "%s %s %s", is_b ? "B" : "A", change->name,
-            (diagram->x.time ? short_span_ms(value.number) : short_number(value.number, 3)).text);
+        const char *amount =
+            diagram->x.time ? str_span_ms(value.number) : str_number(value.number, 3);
         diagram_mark(diagram, (double[]){value.number, tail ? 99 : 50}, is_b ? VERMILION : BLUE,
-                     text_of(&words));
-        text_close(&words);
+                     str("%s %s %s", is_b ? "B" : "A", change->name, amount));
     }
 }
 
@@ -106,13 +99,11 @@ static void add_percentile_curves(const struct compare_report *report, struct di
     diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
     for (uint32_t side = 0; side < 2; side++) {
         struct drawn_samples samples = samples_to_draw(&c->samples[side]);
-        struct text name = {0};
-        add_scenario_legend_label(report, side, &name);
+        const char *name = scenario_legend_label(report, side);
         axis_fit(&diagram->x, &samples, 1);
         if (samples.count)
-            series_percentiles(diagram_add(diagram, SERIES_LINE, (enum colour)side, text_of(&name)),
+            series_percentiles(diagram_add(diagram, SERIES_LINE, (enum colour)side, name),
                                &samples);
-        text_close(&name);
         free(samples.items);
     }
     if (diagram->count)
@@ -150,21 +141,15 @@ static enum drawn draw_headline_bars(const struct compare_report *report, const 
     if (summary.kind != SUMMARY_OF_AMOUNT)
         return DRAWN;
     struct diagram diagram = new_titled_diagram(report, summary.title);
-    struct text words = {0};
     diagram.x = (struct axis){.label = summary.unit, .time = summary.is_time};
     diagram.y = (struct axis){.label = "", .lanes = true, .to = 2};
     diagram.height = 2 * LANE_PIXELS;
     text_add(&diagram.y.ticks, "'' 0");
-    for (uint32_t side = 0; side < 2; side++) {
-        text_add(&words, "%s: %s", side_name(report, side).text, summary.texts[side].text);
-        bar_add(&diagram, 2 - side, summary.values[side], (enum colour)side, text_of(&words));
-        text_clear(&words);
-    }
+    for (uint32_t side = 0; side < 2; side++)
+        bar_add(&diagram, 2 - side, summary.values[side], (enum colour)side,
+                str("%s: %s", side_name(report, side).text, summary.texts[side]));
     diagram.x.to = diagram.x.to > 0 ? diagram.x.to * 1.06 : 1;
-    text_add(&words, "%s" BARS_SUFFIX, name);
-    enum drawn drawn = draw_and_close_diagram(&diagram, folder, text_of(&words), error);
-    text_close(&words);
-    return drawn;
+    return draw_and_close_diagram(&diagram, folder, str("%s" BARS_SUFFIX, name), error);
 }
 
 enum drawn draw_comparison_charts(const struct compare_report *report, const char *folder,
@@ -172,16 +157,14 @@ enum drawn draw_comparison_charts(const struct compare_report *report, const cha
 {
     struct diagram curves = new_titled_diagram(report, "distribution");
     struct diagram quantiles = new_titled_diagram(report, "tail");
-    struct text curves_name = {0};
-    text_add(&curves_name, "%s" CURVES_SUFFIX, name);
     add_percentile_curves(report, &curves);
     add_tail_curves(report, &quantiles);
     if (!quantiles.count)
         fprintf(stderr, "note: no run has a value for %s, so there is nothing to draw\n",
                 report->runs->metrics[comparison_to_chart(report)->metric].name);
-    enum drawn first = draw_and_close_diagram(&curves, folder, text_of(&curves_name), error);
+    enum drawn first =
+        draw_and_close_diagram(&curves, folder, str("%s" CURVES_SUFFIX, name), error);
     enum drawn second = draw_and_close_diagram(&quantiles, folder, name, error);
-    text_close(&curves_name);
     return (enum drawn)max_u64(max_u64(first, second),
                                draw_headline_bars(report, folder, name, error));
 }

@@ -33,45 +33,50 @@ const char *compare_unsafe_words(const struct runs *runs)
     return only_elector_is_user_code(failed) ? "the elector failed" : "the library failed";
 }
 
-uint32_t describe_failed_runs(const struct compare_report *report, enum verdict verdict,
-                              struct text *text)
+/* Returns the first side other than A with runs of this verdict, or else A. */
+static uint32_t example_side(const struct runs *runs, enum verdict verdict)
+{
+    for (uint32_t side = 1; side < runs->side_count; side++)
+        if (side_failure(runs, side, verdict).runs)
+            return side;
+    return 0;
+}
+
+const char *failed_runs_text(const struct compare_report *report, enum verdict verdict)
 {
     const struct runs *runs = report->runs;
     const char *words = verdict == VERDICT_SAFETY     ? compare_unsafe_words(runs)
                         : verdict == VERDICT_LIVENESS ? "a healthy, connected quorum had no leader"
                                                       : "the result is undecided";
-    uint32_t shown = UINT32_MAX;
+    struct strs sides = {0};
     for (uint32_t side = 0; side < runs->side_count; side++) {
-        struct side_failure failure = side_failure(runs, side, verdict);
-        if (failure.runs == 0)
-            continue;
-        text_add(text, "%s under %s in %s", shown == UINT32_MAX ? words : ", and",
-                 side_name(report, side).text, short_count(failure.runs).text);
-        if (shown == UINT32_MAX)
-            text_add(text, " of %s", short_counted(runs->done, "run").text);
-        if (verdict == VERDICT_SAFETY)
-            text_add(text, " (%s)",
-                     runs->sides[side].rule[0] ? runs->sides[side].rule : "as expected");
-        if (shown == UINT32_MAX || shown == 0)
-            shown = side;
+        uint64_t count = side_failure(runs, side, verdict).runs;
+        const char *rule = *runs->sides[side].rule ? runs->sides[side].rule : "as expected";
+        strs_add(&sides,
+                 IF(count, "under %s in %s%s%s", side_name(report, side).text, str_count(count),
+                    IF(!sides.count, " of %s", str_counted(runs->done, "run")),
+                    IF(verdict == VERDICT_SAFETY, " (%s)", rule)));
     }
-    text_add(text, ".");
-    if (verdict == VERDICT_UNDECIDED)
-        text_add(text,
-                 " These runs had no leader, reached a limit, or had a fault that hit nothing.");
-    return shown;
+    return SENTENCES(
+        str("%s %s.", words, strs_join(sides, ", and ")),
+        IF(verdict == VERDICT_UNDECIDED,
+           "These runs had no leader, reached a limit, or had a fault that hit nothing."));
 }
 
-void describe_unfinished_runs(const struct runs *runs, struct text *text)
+void describe_failed_runs(const struct compare_report *report, enum verdict verdict,
+                          struct text *text)
 {
-    text_add(text, "%s of %s finished", short_count(runs->done).text,
-             short_counted(runs->last - runs->first + 1, "seed").text);
-    if (interrupt_signal())
-        text_add(text, " before raftsim was interrupted");
-    if (runs->lost)
-        text_add(text, "; raftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)",
-                 short_count(runs->lost).text, runs->lost_seed, runs->lost_why);
-    text_add(text, ".");
+    text_add(text, "%s", failed_runs_text(report, verdict));
+}
+
+const char *describe_unfinished_runs(const struct runs *runs)
+{
+    return str("%s of %s finished%s%s.", str_count(runs->done),
+               str_counted(runs->last - runs->first + 1, "seed"),
+               IF(interrupt_signal(), " before raftsim was interrupted"),
+               IF(runs->lost,
+                  "; raftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)",
+                  str_count(runs->lost), runs->lost_seed, runs->lost_why));
 }
 
 void compare_print_failures(const struct compare_report *report, enum verdict stated,
@@ -80,18 +85,15 @@ void compare_print_failures(const struct compare_report *report, enum verdict st
     static const enum verdict kinds[] = {VERDICT_SAFETY, VERDICT_LIVENESS, VERDICT_UNDECIDED};
     const struct runs *runs = report->runs;
     for (size_t i = 0; i < countof(kinds); i++) {
-        struct text words = {0};
-        uint32_t side = describe_failed_runs(report, kinds[i], &words);
-        if (side != UINT32_MAX) {
-            if (kinds[i] != stated)
-                text_add(doc_paragraph(doc, "", 0), "Note: %s", text_of(&words));
-            if (kinds[i] == VERDICT_SAFETY)
-                side_print_user_failure(&runs->sides[side], doc);
-            text_add(doc_command(doc, "", 2), "%s",
-                     compare_seed_command(report, side, side_failure(runs, side, kinds[i]).seed));
-            doc_print(doc, "\n");
-        }
-        text_close(&words);
+        uint32_t side = example_side(runs, kinds[i]);
+        struct side_failure failure = side_failure(runs, side, kinds[i]);
+        if (!failure.runs)
+            continue;
+        DOC_SAY(doc, IF(kinds[i] != stated, "Note: %s", failed_runs_text(report, kinds[i])));
+        if (kinds[i] == VERDICT_SAFETY)
+            side_print_user_failure(&runs->sides[side], doc);
+        DOC_COMMAND(doc, compare_seed_command(report, side, failure.seed), .indent = 2);
+        doc_print(doc, "\n");
     }
 }
 

@@ -1,7 +1,5 @@
 #include "sim/analysis/compare/figures.h"
 
-#include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/compare/limit_charts.h"
@@ -10,8 +8,7 @@ static void set_count_of_total(struct result_summary *summary, int side, uint64_
                                uint64_t all)
 {
     summary->values[side] = (struct value){.known = true, .number = (double)count};
-    snprintf(summary->texts[side].text, sizeof summary->texts[side].text, "%.13s of %.13s",
-             short_count(count).text, short_count(all).text);
+    summary->texts[side] = str("%s of %s", str_count(count), str_count(all));
 }
 
 /* Returns, for each scenario, the number of runs with this harm. */
@@ -23,7 +20,7 @@ struct result_summary summarise_harm(const struct harm_comparison *harms, uint32
     if (change->rating == RATING_SAME && change->runs[0] != change->runs[1])
         summary.result =
             change->against[0] + change->against[1] ? "not significant" : "not counted";
-    snprintf(summary.title, sizeof summary.title, "%s (runs)", harm_row_title(row));
+    summary.title = str("%s (runs)", harm_row_title(row));
     for (int side = 0; side < 2; side++)
         set_count_of_total(&summary, side, change->runs[side], harms->seeds);
     return summary;
@@ -49,14 +46,10 @@ static struct result_summary summarise_needless_elections(const struct change_ve
                                      .result = rating_name(change->rating)};
     for (int side = 0; side < 2; side++) {
         const struct needless *needless = &change->needless[side];
-        struct text words = {0};
-        text_add(&words, "%s", needless_rate_text(needless));
-        const char *interval = strstr(text_of(&words), " [");
+        const char *words = needless_rate_text(needless), *interval = strstr(words, " [");
         summary.values[side] =
             (struct value){.known = interval != NULL, .number = needless->rate * DAYS_A_MONTH};
-        snprintf(summary.texts[side].text, sizeof summary.texts[side].text, "%.*s",
-                 interval ? (int)(interval - words.data) : (int)words.count, text_of(&words));
-        text_close(&words);
+        summary.texts[side] = interval ? str("%.*s", (int)(interval - words), words) : words;
     }
     return summary;
 }
@@ -66,7 +59,7 @@ static struct result_summary summarise_rate(const struct rate *rate)
 {
     struct result_summary summary = {SUMMARY_OF_AMOUNT, .unit = rate->of,
                                      .result = rating_name(rate->sure)};
-    snprintf(summary.title, sizeof summary.title, "%s (%s)", rate_title(rate->name), rate->of);
+    summary.title = str("%s (%s)", rate_title(rate->name), rate->of);
     for (int side = 0; side < 2; side++)
         set_count_of_total(&summary, side, rate->sides[side].hits, rate->sides[side].count);
     return summary;
@@ -83,16 +76,16 @@ static struct result_summary summarise_statistic(const struct comparison *c,
         is_time && !c->by_outages ? SUMMARY_OF_TIMES : SUMMARY_OF_AMOUNT, .unit = "value",
         .is_time = is_time, .values = {change->a, change->b}, .result = rating_name(c->verdict)};
     if (c->by_outages)
-        snprintf(summary.title, sizeof summary.title, "time without a leader per run");
+        summary.title = "time without a leader per run";
     else
-        snprintf(summary.title, sizeof summary.title, "%s %s",
-                 c->tolerance.title ? c->tolerance.title : c->runs->metrics[c->metric].name,
-                 change->name);
+        summary.title =
+            str("%s %s", c->tolerance.title ? c->tolerance.title : c->runs->metrics[c->metric].name,
+                change->name);
     for (int side = 0; side < 2; side++)
         summary.texts[side] = summary.values[side].known
                                   ? compared_amount(c, summary.values[side].number)
-                              : c->unended[side] ? (struct short_text){"unfinished"}
-                                                 : (struct short_text){"none"};
+                              : c->unended[side] ? "unfinished"
+                                                 : "none";
     return summary;
 }
 
@@ -122,21 +115,16 @@ static struct result_summary summarise_objective(const struct compare_report *re
 {
     const struct objective_answer *before =
         find_matching_objective(&report->variants[0].objectives, answer);
-    struct result_summary summary = {
-        SUMMARY_OF_OBJECTIVE, .result = objective_state_name(answer->state),
+    return (struct result_summary){
+        SUMMARY_OF_OBJECTIVE, str("%s %s", answer->objective->text, answer->limit->text),
+        .texts = {before ? before->value_text : "-", answer->value_text},
+        .result = objective_state_name(answer->state),
         .objective = (uint32_t)(answer - report->variants[1].objectives.items)};
-    snprintf(summary.title, sizeof summary.title, "%s %s", answer->objective->text,
-             answer->limit->text);
-    snprintf(summary.texts[0].text, sizeof summary.texts[0].text, "%.39s",
-             before ? before->value_text : "-");
-    snprintf(summary.texts[1].text, sizeof summary.texts[1].text, "%.39s", answer->value_text);
-    return summary;
 }
 
-void result_summary_capitalise_title(struct result_summary *summary)
+const char *result_summary_heading(const struct result_summary *summary)
 {
-    if (!strpbrk(summary->title, "._"))
-        summary->title[0] = (char)toupper((unsigned char)summary->title[0]);
+    return strpbrk(summary->title, "._") ? summary->title : str_capital(summary->title);
 }
 
 const char *chart_metric_name(const struct comparison *c)
@@ -171,10 +159,8 @@ struct result_summary summarise_main_result(const struct compare_report *report)
         return summarise_riskier_ack_runs(&change->harms);
     if (change->reason == REASON_NEEDLESS && !change->too_short.count)
         return summarise_needless_elections(change);
-    struct compare_findings findings = findings_in_order(report);
-    struct compare_finding first = findings.items[0];
+    struct compare_finding first = findings_in_order(report).items[0];
     uint32_t row = harms_headline_row(&change->harms);
-    free(findings.items);
     if (first.kind == FOUND_HARMS && row != HARM_ROWS)
         return summarise_harm(&change->harms, row);
     return summarise_metric_change(first.comparison ? first.comparison : change->deciding);

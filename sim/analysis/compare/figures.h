@@ -8,11 +8,11 @@
 
 struct result_summary {
     enum { SUMMARY_OF_TIMES, SUMMARY_OF_AMOUNT, SUMMARY_OF_OBJECTIVE } kind;
-    char title[160];
+    const char *title;
     const char *unit; /* label for a chart axis */
     bool is_time;
     struct value values[2];
-    struct short_text texts[2];
+    const char *texts[2];
     const char *result; /* the verdict, such as "better" or "missed" */
     uint32_t objective; /* index into the changed scenario's objectives, for SUMMARY_OF_OBJECTIVE */
 };
@@ -26,8 +26,8 @@ struct result_summary summarise_metric_change(const struct comparison *c);
  * names first. */
 struct result_summary summarise_main_result(const struct compare_report *report);
 
-/* Capitalises the title, unless the title is a metric's key. */
-void result_summary_capitalise_title(struct result_summary *summary);
+/* Returns the title with a capital letter, unless it is a metric's key. */
+const char *result_summary_heading(const struct result_summary *summary);
 /* Returns the name of the metric for use in charts. */
 const char *chart_metric_name(const struct comparison *c);
 /* Returns true if the report should begin with any objective or check that the changed scenario

@@ -1,7 +1,5 @@
 /* This file orders and describes the findings of a comparison, worst first. A finding is about
  * harms, about one metric, or about changed settings that no run tested. */
-#include <stdlib.h>
-
 #include "sim/analysis/compare/report.h"
 
 /* ---- their order ---- */
@@ -72,6 +70,7 @@ static int finding_sort_key(const struct compare_report *report,
 static void insert_sorted(const struct compare_report *report, struct compare_findings *findings,
                           struct compare_finding finding)
 {
+    findings->items = str_scope_grow(findings->items, findings->count, sizeof finding);
     uint32_t at = findings->count++;
     for (; at > 0 &&
            finding_sort_key(report, &findings->items[at - 1]) > finding_sort_key(report, &finding);
@@ -82,8 +81,7 @@ static void insert_sorted(const struct compare_report *report, struct compare_fi
 
 struct compare_findings findings_in_order(const struct compare_report *report)
 {
-    size_t most = (size_t)report->runs->side_count * (report->metric_count + 2);
-    struct compare_findings findings = {allocate(most, sizeof *findings.items), 0};
+    struct compare_findings findings = {0};
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         const struct variant *variant = &report->variants[side];
         if (has_harm_after_change(&variant->change.harms) || variant->change.harms.harms[0] ||
@@ -143,11 +141,11 @@ void judge_compared_scenarios(struct compare_report *report, double tolerance)
 
 /* ---- in words ---- */
 
-void describe_risky_timeout(const struct compare_report *report, uint32_t side, struct text *text)
+const char *describe_risky_timeout(const struct compare_report *report, uint32_t side)
 {
-    text_add(text, "%s%s shortens a timeout, which may depose healthy leaders. %s",
-             report->axis_count ? "Setting " : "", side_name(report, side).text,
-             text_of(&report->variants[side].change.veto));
+    return str("%s%s shortens a timeout, which may depose healthy leaders. %s",
+               report->axis_count ? "Setting " : "", side_name(report, side).text,
+               text_of(&report->variants[side].change.veto));
 }
 
 static bool has_failed_checks(const struct harm_comparison *harms)
@@ -156,138 +154,112 @@ static bool has_failed_checks(const struct harm_comparison *harms)
 }
 
 /* Mentions failed checks, because better times do not mean that the checks pass. */
-static void add_failed_checks(const struct compare_report *report, uint32_t side, struct text *text)
+static const char *failed_checks_text(const struct harm_comparison *harms)
 {
-    const struct harm_comparison *harms = &report->variants[side].change.harms;
-    if (!has_failed_checks(harms))
-        return;
-    text_add(text, "%s", harms->rows[ROW_MISSED].runs[1] ? " But " : " Also, ");
-    text_add(text, "%s", harm_change_text(harms, ROW_MISSED, "under A"));
-    text_add(text, ".");
+    return IF(has_failed_checks(harms), "%s %s.", harms->rows[ROW_MISSED].runs[1] ? "But" : "Also,",
+              harm_change_text(harms, ROW_MISSED, "under A"));
 }
 
-/* Appends why the evidence is too weak to call the changed scenario worse, although it seems to
+/* Returns why the evidence is too weak to call the changed scenario worse, although it seems to
  * have more of this harm. */
-static void add_why_unsure(const struct harm_change *change, struct text *text)
+static const char *why_unsure(const struct harm_change *change)
 {
     if (change->unseen)
-        text_add(text, ". A's runs stopped too early for a comparison");
-    else if (change->runs[1] > change->runs[0] + change->against[1])
-        text_add(
-            text,
-            ". Taking A's own problems into account, B did worse on only %s, which could be chance",
-            short_counted(change->against[1], "seed").text);
-    else
-        text_add(text, ". This could be chance, so run more seeds");
+        return "A's runs stopped too early for a comparison.";
+    if (change->runs[1] > change->runs[0] + change->against[1])
+        return str(
+            "Taking A's own problems into account, B did worse on only %s, which could be chance.",
+            str_counted(change->against[1], "seed"));
+    return "This could be chance, so run more seeds.";
 }
 
-/* Appends the sentences on harms: the main harm, then
+/* Returns the sentences on harms: the main harm, then
  * possibly a second harm and the failed checks. */
-static void describe_harms(const struct variant *variant, struct text *text)
+static const char *describe_harms(const struct harm_comparison *harms)
 {
-    const struct harm_comparison *harms = &variant->change.harms;
     uint32_t row = harms_headline_row(harms);
-    if (row == HARM_ROWS) {
-        text_add(text, "harm occurred only under A, but that does not show that B is better.");
-        return;
-    }
-    text_add(text, "%s", harm_change_text(harms, row, "under A"));
-    if (harms->verdict == RATING_UNSURE)
-        add_why_unsure(&harms->rows[row], text);
+    if (row == HARM_ROWS)
+        return "harm occurred only under A, but that does not show that B is better.";
     uint32_t other = harms_most_serious(harms->harms[1] & ~(1U << row), harms->outweighed);
     bool comes_first = harms_most_serious(1U << other | 1U << row, harms->outweighed) == other;
-    bool contrasts = harms->verdict == RATING_BETTER;
-    if (other != HARM_COUNT && (comes_first || contrasts)) {
-        text_add(text, contrasts ? ". However, " : ". Also, ");
-        text_add(text, "%s", harm_change_text(harms, other, "under A"));
-        contrasts = false;
-    }
-    if (row != ROW_MISSED && has_failed_checks(harms)) {
-        text_add(text, contrasts && harms->rows[ROW_MISSED].runs[1] ? ". However, " : ". Also, ");
-        text_add(text, "%s", harm_change_text(harms, ROW_MISSED, "under A"));
-    }
-    text_add(text, ".");
+    bool is_better = harms->verdict == RATING_BETTER;
+    bool names_other = other != HARM_COUNT && (comes_first || is_better);
+    bool checks_contrast = is_better && !names_other && harms->rows[ROW_MISSED].runs[1];
+    return SENTENCES(str("%s.", harm_change_text(harms, row, "under A")),
+                     harms->verdict == RATING_UNSURE ? why_unsure(&harms->rows[row]) : "",
+                     IF(names_other, "%s, %s.", is_better ? "However" : "Also",
+                        harm_change_text(harms, other, "under A")),
+                     IF(row != ROW_MISSED && has_failed_checks(harms), "%s, %s.",
+                        checks_contrast ? "However" : "Also",
+                        harm_change_text(harms, ROW_MISSED, "under A")));
 }
 
-/* Appends a "However, ..." sentence about a time that got longer although the change is better
+/* Returns a "However, ..." sentence about a time that got longer although the change is better
  * overall. */
-static void add_outweighed_regression(const struct change_verdict *change, struct text *text)
+static const char *outweighed_regression(const struct change_verdict *change)
 {
     const struct comparison *loss =
         change->deciding->verdict == RATING_BETTER ? change->against : change->deciding;
-    if (change->rating != RATING_BETTER || change->reason || !loss ||
-        (loss->verdict != RATING_WORSE && loss->verdict != RATING_MIXED))
-        return;
-    text_add(text, " However, ");
-    text_add(text, "%s", compare_text(loss));
-    text_add(text, ".");
+    bool is_longer = loss && (loss->verdict == RATING_WORSE || loss->verdict == RATING_MIXED);
+    return IF(change->rating == RATING_BETTER && !change->reason && is_longer, "However, %s.",
+              compare_text(loss));
 }
 
-/* Appends what a metric's finding says about the scenario's checks. */
-static void add_effect_on_checks(const struct compare_report *report,
-                                 const struct compare_finding *finding, struct text *text)
+/* Returns what a metric's finding says about the scenario's checks. */
+static const char *effect_on_checks(const struct change_verdict *change, const struct comparison *c)
+{
+    bool may_fix = c == change->deciding && change->rating != RATING_WORSE;
+    return SENTENCES(c->verdict == RATING_BETTER ? failed_checks_text(&change->harms) : "",
+                     may_fix ? describe_vanished_symptom(&change->harms) : "");
+}
+
+const char *compare_finding_reason(const struct compare_report *report,
+                                   const struct compare_finding *finding)
 {
     const struct change_verdict *change = &report->variants[finding->side].change;
-    if (finding->comparison->verdict == RATING_BETTER)
-        add_failed_checks(report, finding->side, text);
-    if (finding->comparison == change->deciding && change->rating != RATING_WORSE)
-        describe_vanished_symptom(&change->harms, text);
+    if (finding->kind == FOUND_METRIC)
+        return SENTENCES(change_finding_text(change, finding->comparison),
+                         effect_on_checks(change, finding->comparison));
+    if (finding->kind == FOUND_HARMS)
+        return SENTENCES(describe_harms(&change->harms), outweighed_regression(change));
+    return describe_untested_settings(&change->unexercised);
 }
 
-void compare_finding_reason(const struct compare_report *report,
-                            const struct compare_finding *finding, struct text *text)
+const char *describe_comparison_finding(const struct compare_report *report,
+                                        const struct compare_finding *finding)
 {
-    const struct variant *variant = &report->variants[finding->side];
-    if (finding->kind == FOUND_METRIC) {
-        change_finding_text(&variant->change, finding->comparison, text);
-        add_effect_on_checks(report, finding, text);
-    } else if (finding->kind == FOUND_HARMS) {
-        describe_harms(variant, text);
-        add_outweighed_regression(&variant->change, text);
-    } else {
-        describe_untested_settings(&variant->change.unexercised, text);
-    }
-}
-
-void describe_comparison_finding(const struct compare_report *report,
-                                 const struct compare_finding *finding, struct text *text)
-{
-    if (finding->kind == FOUND_METRIC) {
-        change_sentence(&report->variants[finding->side].change, finding->comparison, text);
-        add_effect_on_checks(report, finding, text);
-    } else {
-        text_add(text, "Also, ");
-        compare_finding_reason(report, finding, text);
-    }
+    const struct change_verdict *change = &report->variants[finding->side].change;
+    if (finding->kind != FOUND_METRIC)
+        return str("Also, %s", compare_finding_reason(report, finding));
+    return SENTENCES(change_sentence(change, finding->comparison),
+                     effect_on_checks(change, finding->comparison));
 }
 
 void add_harm_comparison_table(const struct compare_report *report, uint32_t side, struct doc *doc)
 {
-    static const struct doc_column columns[] = {{"runs with harm", .at = 2, .heading = true},
-                                                {"A", .at = 51, .narrow = 44, .right = true},
-                                                {"B", .at = 60, .narrow = 51, .right = true},
-                                                {"", .at = 62, .narrow = 53},
-                                                {0}};
+    struct grid grid = {.indent = 2,
+                        .headed = true,
+                        .columns = {{.title = "runs with harm"},
+                                    {"A", .right = true},
+                                    {"B", .right = true},
+                                    {.title = ""}}};
     const struct harm_comparison *harms = &report->variants[side].change.harms;
-    doc_table(doc, columns);
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
         uint32_t row = harms_row_by_seriousness(harms, place);
         const struct harm_change *change = &harms->rows[row];
-        if (!change->runs[0] && !change->runs[1])
-            continue;
-        doc_row(doc, harm_row_title(row));
-        doc_cell(doc, short_count(change->runs[0]).text);
-        doc_cell(doc, short_count(change->runs[1]).text);
-        doc_cell(doc, change->rating == RATING_SAME ? "" : rating_name(change->rating));
+        if (change->runs[0] || change->runs[1])
+            GRID_ROW(&grid, harm_row_title(row), str_count(change->runs[0]),
+                     str_count(change->runs[1]),
+                     change->rating == RATING_SAME ? "" : rating_name(change->rating));
     }
+    doc_grid(doc, &grid);
 }
 
-bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text)
+const char *compare_harm_command(const struct compare_report *report, uint32_t side)
 {
     const struct harm_comparison *harms = &report->variants[side].change.harms;
     uint32_t row = harms_headline_row(harms);
     if (row == HARM_ROWS || (!harms->rows[row].runs[1] && harms->verdict == RATING_BETTER))
-        return false;
-    text_add(text, "%s", compare_seed_command(report, side, harms->rows[row].seed));
-    return true;
+        return "";
+    return compare_seed_command(report, side, harms->rows[row].seed);
 }

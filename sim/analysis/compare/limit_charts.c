@@ -38,15 +38,13 @@ static void add_configuration_bar(struct diagram *diagram, const struct objectiv
 {
     static const enum colour colours[] = {
         [OBJECTIVE_MET] = GREEN, [OBJECTIVE_UNDECIDED] = ORANGE, [OBJECTIVE_MISSED] = VERMILION};
-    struct text words = {0};
+    const char *words = str("%s, %s", answer->value_text, objective_state_name(answer->state));
     if (text_width(name) > NAME_COLUMNS)
         series_add_label(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top + .12},
                          name);
     else
-        text_add(&words, "%s: ", name);
-    text_add(&words, "%s, %s", answer->value_text, objective_state_name(answer->state));
-    bar_add(diagram, top, answer->value, colours[answer->state], text_of(&words));
-    text_close(&words);
+        words = str("%s: %s", name, words);
+    bar_add(diagram, top, answer->value, colours[answer->state], words);
 }
 
 static struct diagram build_objective_chart(const struct charted_configurations *configurations,
@@ -61,8 +59,7 @@ static struct diagram build_objective_chart(const struct charted_configurations 
                               .y = {.label = "", .lanes = true, .to = configurations->count * lane},
                               .height = (uint32_t)(configurations->count * lane * LANE_PIXELS)};
     text_add(&diagram.title, "%s", objective_name_text(wanted));
-    text_add(&diagram.note, "%s per setting",
-             short_counted(configurations->answers[0]->runs, "run").text);
+    text_add(&diagram.note, "%s per setting", str_counted(configurations->answers[0]->runs, "run"));
     text_add(&diagram.y.ticks, "'' 0");
     for (uint32_t i = 0; i < configurations->count; i++) {
         const struct objective_answer *answer =
@@ -87,12 +84,10 @@ bool draw_objective_charts(const struct charted_configurations *configurations, 
     for (uint32_t place = 0; drawn && place < last->count; place++) {
         uint32_t i = (configurations->first + place) % last->count;
         struct diagram diagram = build_objective_chart(configurations, &last->items[i]);
-        struct text file = {0};
-        text_add(&file, FILE_NAME, name, i + 1);
-        drawn = diagram_draw(&diagram, folder, text_of(&file), error) != DRAWN_FAILED;
-        web_figure(page, &(struct web_figure){folder, text_of(&file), text_of(&diagram.title),
+        const char *file = str(FILE_NAME, name, i + 1);
+        drawn = diagram_draw(&diagram, folder, file, error) != DRAWN_FAILED;
+        web_figure(page, &(struct web_figure){folder, file, text_of(&diagram.title),
                                               "The vertical line is the objective's limit."});
-        text_close(&file);
         diagram_close(&diagram);
     }
     doc_print(page, "</div>\n");

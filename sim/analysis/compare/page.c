@@ -20,124 +20,95 @@ static bool is_brief(const struct compare_report *report, const struct doc *doc)
 
 /* ---- who is compared ---- */
 
-static void add_side(struct text *text, const struct compare_report *report, uint32_t side,
-                     bool brief)
+static const char *side_text(const struct compare_report *report, uint32_t side, bool brief)
 {
     const struct variant *variant = &report->variants[side];
-    bool other_file = strcmp(variant->file, report->variants[0].file) != 0;
-    if (brief && (side == 0 || other_file)) {
-        text_escape(text, variant->file);
-    } else if (side == 0 || other_file) {
-        text_add(text, "%s: ", variant->scenario.name);
-        text_add(text, "%s", settings_words(&variant->scenario));
-    }
-    for (uint32_t i = side ? report->both : 0; i < variant->settings.count; i++) {
-        if (is_config_file_setting(variant->items[i]))
-            continue;
-        text_add(text, "%s", i || other_file || side == 0 ? " " : "");
-        text_shell(text, variant->items[i]);
-    }
-    if ((brief || (side > 0 && !other_file)) && variant->scenario.deployed)
-        text_add(text, "%ssettings from %s", text->count ? ", " : "", variant->scenario.deployed);
+    const struct scenario *scenario = &variant->scenario;
+    bool has_own_file = side == 0 || strcmp(variant->file, report->variants[0].file) != 0;
+    struct strs words = {0};
+    if (has_own_file)
+        strs_add(&words, brief ? str_escaped(variant->file)
+                               : str("%s: %s", scenario->name, settings_words(scenario)));
+    for (uint32_t i = side ? report->both : 0; i < variant->settings.count; i++)
+        if (!is_config_file_setting(variant->items[i]))
+            strs_add(&words, str_shell(variant->items[i]));
+    return JOIN(
+        ", ", strs_join(words, " "),
+        IF((brief || !has_own_file) && scenario->deployed, "settings from %s", scenario->deployed));
 }
 
 /* A matrix may have many such sides: print the rule for the first, and name the others. */
-static void add_unstarted(const struct compare_report *report, struct text *text)
+static const char *unstarted_text(const struct compare_report *report)
 {
-    uint32_t count = 0;
+    const char *first = "", *others = "";
     for (uint32_t i = 0; i < report->runs->side_count; i++) {
-        struct text why = {0};
-        text_add(&why, "%s", system_start_warning(&report->variants[i].scenario));
-        if (why.count && !count++)
-            text_add(text, "Under %s, %s", side_name(report, i).text, text_of(&why));
-        else if (why.count)
-            text_add(text, "%s %s", count == 2 ? " It would also fail to start under" : ",",
-                     side_name(report, i).text);
-        text_close(&why);
+        const char *why = system_start_warning(&report->variants[i].scenario);
+        if (*why && !*first)
+            first = str("Under %s, %s", side_name(report, i).text, why);
+        else if (*why)
+            others = JOIN(", ", others, side_name(report, i).text);
     }
-    text_add(text, "%s", count > 1 ? "." : "");
+    return SENTENCES(first, IF(*others, "It would also fail to start under %s.", others));
 }
 
 const char *describe_ignored_settings(const struct scenario *scenario, const char *subject)
 {
-    struct text *text = &(struct text){0};
-    struct text options = {0};
     const char *lacks = "";
     for (uint32_t id = 1; id <= scenario->node_count && !*lacks; id++)
         lacks = ignored_settings(scenario, id);
-    text_add(&options, "%s",
-             ignored_options_text(&scenario->ignored, *lacks ? " and ignores " : " ignores "));
-    if (*lacks || options.count)
-        text_add(text, "%s%s%s%s.", subject, *lacks ? " runs without " : "", lacks,
-                 text_of(&options));
-    text_close(&options);
-    text_add(text, "%s", settings_declared_timeouts(scenario));
-    return str_take(text);
+    const char *gaps = JOIN(" and ", IF(*lacks, "runs without %s", lacks),
+                            ignored_options_text(&scenario->ignored, "ignores "));
+    return SENTENCES(IF(*gaps, "%s %s.", subject, gaps), settings_declared_timeouts(scenario));
 }
 
-/* Adds the sentence unless the text already has it, and empties it. */
-static void add_once(struct text *sentence, struct text *text)
+/* Returns the text with the sentence, unless it already has it. */
+static const char *with_once(const char *text, const char *sentence)
 {
-    if (!strstr(text_of(text), text_of(sentence)))
-        text_add(text, "%s%s", text->count ? " " : "", text_of(sentence));
-    text_clear(sentence);
+    return strstr(text, sentence) ? text : SENTENCES(text, sentence);
 }
 
 /* What the libraries of all sides leave out. */
-static void add_left_out(const struct compare_report *report, struct text *text)
+static const char *left_out_text(const struct compare_report *report)
 {
-    struct text sentence = {0};
+    const char *text = "", *scale = time_scale_note(report->variants[0].scenario.description);
     bool is_pair = report->runs->side_count == 2 && !report->axis_count;
     for (uint32_t i = 0; i < report->runs->side_count; i++) {
-        const char *subject = !is_pair ? "In at least one row, the library"
-                              : i      ? "B's library"
-                                       : "A's library";
-        text_add(&sentence, "%s",
-                 describe_ignored_settings(&report->variants[i].scenario, subject));
-        add_once(&sentence, text);
-        if (strcmp(time_scale_note(report->variants[i].scenario.description),
-                   time_scale_note(report->variants[0].scenario.description)) != 0)
-            text_add(&sentence, "Faults and latencies differ too, because \"" TIME_SCALE_KEY
-                                "\" scales them to each election timeout.");
-        add_once(&sentence, text);
-        if (!is_pair && report->variants[i].scenario.deployed) /* a pair lists its settings */
-            text_add(&sentence, "Using settings from %s.", report->variants[i].scenario.deployed);
-        add_once(&sentence, text);
+        const struct scenario *scenario = &report->variants[i].scenario;
+        const char *subject =
+            is_pair ? str("%s's library", side_id(report, i)) : "In at least one row, the library";
+        text = with_once(text, describe_ignored_settings(scenario, subject));
+        if (strcmp(time_scale_note(scenario->description), scale) != 0)
+            text = with_once(text, "Faults and latencies differ too, because \"" TIME_SCALE_KEY
+                                   "\" scales them to each election timeout.");
+        if (!is_pair && scenario->deployed) /* a pair lists its settings */
+            text = with_once(text, str("Using settings from %s.", scenario->deployed));
     }
-    text_close(&sentence);
+    return text;
 }
 
 const char *compare_warnings(const struct compare_report *report)
 {
-    struct text *text = &(struct text){0};
-    add_unstarted(report, text);
-    add_left_out(report, text);
-    return str_take(text);
+    return SENTENCES(unstarted_text(report), left_out_text(report));
 }
 
 const char *compare_caveat(const struct compare_report *report)
 {
-    struct text *text = &(struct text){0};
-    struct text transport = {0};
-    text_add(text, "%s", compare_warnings(report));
-    text_add(text, "%s", early_stop_warning(&report->variants[0].scenario));
-    for (uint32_t i = 0; i < report->runs->side_count; i++)
-        if (report->variants[i].scenario.tcp)
-            return str_take(text);
-    for (uint32_t i = 0; i < report->runs->side_count && !transport.count; i++)
-        text_add(
-            &transport, "%s",
-            transport_warning(&report->variants[i].scenario, report->judged ? "--both" : "--set"));
-    text_add(text, "%s%s", text->count && transport.count ? " " : "", text_of(&transport));
-    text_close(&transport);
-    return str_take(text);
+    const char *transport = "", *flag = report->judged ? "--both" : "--set";
+    bool has_tcp = false;
+    for (uint32_t i = 0; i < report->runs->side_count; i++) {
+        has_tcp = has_tcp || report->variants[i].scenario.tcp;
+        if (!*transport)
+            transport = transport_warning(&report->variants[i].scenario, flag);
+    }
+    return SENTENCES(compare_warnings(report), early_stop_warning(&report->variants[0].scenario),
+                     has_tcp ? "" : transport);
 }
 
 void print_other_changes(const struct text *others, struct doc *doc)
 {
-    if (others->count)
-        text_add(doc_paragraph(doc, "Also", 12), "%schanged, but not simulated: %s",
-                 doc->format == DOC_TEXT ? "" : "Also ", text_of(others));
+    const char *also = IF(doc->format != DOC_TEXT, "Also ");
+    DOC_SAY(doc, IF(others->count, "%schanged, but not simulated: %s", also, text_of(others)),
+            .label = "Also", .indent = 12);
 }
 
 void compare_notes(const struct compare_report *report, struct doc *doc)
@@ -160,52 +131,48 @@ void compare_notes(const struct compare_report *report, struct doc *doc)
 
 void compare_settings(const struct compare_report *report, struct doc *doc)
 {
-    const struct comparison *first = report_comparison(report, 1, 0);
     for (uint32_t i = 0; i < 2; i++) {
-        struct text words = {0};
-        add_side(&words, report, i, is_brief(report, doc));
-        text_add(doc_paragraph(doc, side_name(report, i).text, 3), "%s%s%s",
-                 doc->format == DOC_TEXT ? "" : side_name(report, i).text,
-                 doc->format == DOC_TEXT ? "" : ": ", text_of(&words));
-        text_close(&words);
+        const char *name = side_id(report, i), *words = side_text(report, i, is_brief(report, doc));
+        DOC_SAY(doc, doc->format == DOC_TEXT ? words : str("%s: %s", name, words), .label = name,
+                .indent = 3);
     }
-    text_add(doc_paragraph(doc, "", 0),
-             report->runs->added ? "Seeds were added to judge this change: A and B ran the same %s."
-                                 : "A and B ran the same %s, so their runs are compared in pairs.",
-             short_counted(first->seeds, "seed").text);
-    text_add(doc_paragraph(doc, "", 0), "%s", compare_caveat(report));
+    DOC_SAY(doc, str(report->runs->added
+                         ? "Seeds were added to judge this change: A and B ran the same %s."
+                         : "A and B ran the same %s, so their runs are compared in pairs.",
+                     str_counted(report_comparison(report, 1, 0)->seeds, "seed")));
+    DOC_SAY(doc, compare_caveat(report));
 }
 
 /* ---- what was found ---- */
 
-static struct short_text compare_number(const struct comparison *c, struct value value)
+static const char *compare_number(const struct comparison *c, struct value value)
 {
     const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
-    return value.known ? metric_number(metric, value.number) : (struct short_text){"-"};
+    return value.known ? metric_number(metric, value.number) : "-";
 }
 
-static void print_change(const struct comparison *c, const struct change *change, struct doc *doc)
+static void add_change_row(struct grid *grid, const struct comparison *c,
+                           const struct change *change, const struct doc *doc)
 {
     const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
     bool of_seeds = change == &c->changes[CHANGE_SEED];
     if ((change == &c->changes[CHANGE_P999] && !change->bounded) ||
         !(change->gap.known || change->a.known || change->b.known))
         return;
-    doc_row(doc, of_seeds ? "median paired difference" : change->name);
-    doc_cell(doc, of_seeds ? "" : compare_number(c, change->a).text);
-    doc_cell(doc, of_seeds ? "" : compare_number(c, change->b).text);
-    text_add(doc_cell(doc, change->gap.known && change->gap.number > 0 ? "+" : ""), "%s",
-             compare_number(c, change->gap).text);
-    if (change->bounded) {
-        metric_interval(metric, change->paired, doc);
-        bool unsafe =
-            c->rates[RATE_BROKEN].sides[1].hits > 0; /* such a run ends early: it is not faster */
-        doc_cell(doc, unsafe || change->sure == RATING_SAME ? "" : rating_name(change->sure));
-    } else {
-        doc_cell(doc, c->unended[0] + c->unended[1] ? "too few finished" : "too few");
-        if (doc->format != DOC_HTML)
-            doc_cell(doc, doc_is_narrow(doc) ? "too few" : "");
-    }
+    const char *sign = IF(change->gap.known && change->gap.number > 0, "+");
+    const char *lack = c->unended[0] + c->unended[1] ? "too few finished" : "too few";
+    const char *interval = change->bounded ? metric_interval(metric, change->paired, doc) : lack;
+    bool unsafe = c->rates[RATE_BROKEN].sides[1].hits; /* such a run ends early: it is not faster */
+    GRID_ROW(grid, of_seeds ? "median paired difference" : change->name,
+             of_seeds ? "" : compare_number(c, change->a),
+             of_seeds ? "" : compare_number(c, change->b));
+    GRID_CELL(grid, str("%s%s", sign, compare_number(c, change->gap)),
+              .below = doc->format == DOC_HTML && change->bounded ? interval : NULL);
+    GRID_CELL(grid, interval);
+    if (change->bounded)
+        GRID_CELL(grid, unsafe || change->sure == RATING_SAME ? "" : rating_name(change->sure));
+    else
+        GRID_CELL(grid, doc->format == DOC_HTML ? lack : IF(doc_is_narrow(doc), "too few"));
 }
 
 /* What the pairs are worth. */
@@ -217,88 +184,83 @@ static void print_apart(const struct comparison *c, struct doc *doc)
         return;
     double paired = change->paired.high - change->paired.low;
     double apart = change->apart.high - change->apart.low;
-    doc_print(doc, "  %-49s  %s", "p50 if the seeds were not paired",
-              metric_bounds(metric, change->apart).text);
     /* Where every seed moves alike, the paired interval is only rounding. */
-    if (apart > paired && apart < 1000 * paired)
-        doc_print(doc, ", %s x as wide", short_number(apart / paired, 1).text);
-    doc_print(doc, "\n");
+    const char *ratio = IF(apart > paired && apart < 1000 * paired, ", %s x as wide",
+                           str_number(apart / paired, 1));
+    doc_print(doc, "  p50 if the seeds were not paired  %s%s\n",
+              metric_interval(metric, change->apart, doc), ratio);
 }
 
 static void print_counts(const struct comparison *c, struct doc *doc)
 {
-    if (c->samples[0].count != c->samples[1].count || c->unpaired)
-        text_add(doc_paragraph(doc, "", 2),
-                 "A has %s samples and B has %s; %s could not be paired.",
-                 short_count(c->samples[0].count).text, short_count(c->samples[1].count).text,
-                 short_count(c->unpaired).text);
-    if (c->unended[0] + c->unended[1])
-        text_add(doc_paragraph(doc, "", 2),
-                 "Unfinished samples (%s under A, %s under B) count as slower than all others.",
-                 short_count(c->unended[0]).text, short_count(c->unended[1]).text);
+    size_t a = c->samples[0].count, b = c->samples[1].count;
+    DOC_SAY(doc,
+            IF(a != b || c->unpaired, "A has %s samples and B has %s; %s could not be paired.",
+               str_count(a), str_count(b), str_count(c->unpaired)),
+            .indent = 2);
+    DOC_SAY(doc,
+            IF(c->unended[0] + c->unended[1],
+               "Unfinished samples (%s under A, %s under B) count as slower than all others.",
+               str_count(c->unended[0]), str_count(c->unended[1])),
+            .indent = 2);
 }
 
 /* Narrow tables leave out the intervals, which --format json has. */
 void compare_table(const struct comparison *c, const char *title, struct doc *doc)
 {
-    const struct doc_column columns[] = {{title, .at = 2, .heading = true},
-                                         {"A", .at = 33, .right = true, .breaks = true},
-                                         {"B", .at = 42, .right = true},
-                                         {"B - A", .at = 51, .right = true},
-                                         {"95 % interval", .at = 53, .narrow = DOC_HIDDEN},
-                                         {"at 99 %", .at = 73, .narrow = 53},
-                                         {0}};
-    const struct doc_column html[] = {{"", .at = 0}, columns[1], columns[2],
-                                      columns[3],    columns[5], {0}};
-    if (doc->format == DOC_HTML)
-        text_add(doc_table(doc, html), "Change in %s, with its 95 %% interval", title);
-    else
-        doc_table(doc, columns);
+    bool is_html = doc->format == DOC_HTML; /* an interval goes below its value, to fit a phone */
+    struct grid grid = {IF(is_html, "Change in %s, with its 95 %% interval", title), .indent = 2,
+                        .headed = true,
+                        .columns = {{.title = is_html ? "" : title},
+                                    {"A", .right = true},
+                                    {"B", .right = true},
+                                    {"B - A", .right = true},
+                                    {"95 % interval", .hidden = is_html || doc_is_narrow(doc)},
+                                    {.title = "at 99 %"}}};
     for (int row = 0; row < CHANGES; row++)
-        print_change(c, &c->changes[row], doc);
+        add_change_row(&grid, c, &c->changes[row], doc);
     /* Where each run has one failover, and only that, it would say the mean again. */
     if (c->outage.name && c->outage.gap.number != c->changes[CHANGE_MEAN].gap.number)
-        print_change(c, &c->outage, doc);
+        add_change_row(&grid, c, &c->outage, doc);
+    doc_grid(doc, &grid);
 }
 
 void compare_legend(struct doc *doc)
 {
-    text_add(doc_paragraph(doc, "", 2),
-             "The last column marks changes that are significant at 99 %% confidence.");
+    DOC_SAY(doc, "The last column marks changes that are significant at 99 % confidence.",
+            .indent = 2);
 }
 
-static void print_moved(const struct comparison *c, struct doc *doc)
+static const char *mean_change_text(const char *name, double sum_ms, uint64_t pairs)
 {
-    struct text *text = doc_paragraph(doc, "\n", 0);
-    double pairs = (double)c->all.pairs;
-    for (enum phase phase = 0; c->has_phases && phase < PHASE_COUNT; phase++) {
-        if (c->all.phases[phase] == 0)
-            continue;
-        if (!text->count)
-            text_add(text, "Mean change by phase (%s that finished):",
-                     short_counted(c->all.pairs, "pair").text);
-        text_add(text, " %s %s%s,", phase_words(phase), c->all.phases[phase] > 0 ? "+" : "",
-                 short_span_ms(c->all.phases[phase] / pairs).text);
-    }
-    if (text->count)
-        text_add(text, " total %s%s.", c->all.sum > 0 ? "+" : "",
-                 short_span_ms(c->all.sum / pairs).text);
+    return str("%s %s%s", name, IF(sum_ms > 0, "+"), str_span_ms(sum_ms / (double)pairs));
+}
+
+static const char *phases_text(const struct comparison *c)
+{
+    const struct movers *all = &c->all;
+    struct strs phases = {0};
+    for (enum phase phase = 0; c->has_phases && phase < PHASE_COUNT; phase++)
+        if (all->phases[phase] != 0)
+            strs_add(&phases, mean_change_text(phase_words(phase), all->phases[phase], all->pairs));
+    return IF(phases.count, "Mean change by phase (%s that finished): %s, %s.",
+              str_counted(all->pairs, "pair"), strs_join(phases, ", "),
+              mean_change_text("total", all->sum, all->pairs));
 }
 
 /* ", most of it in prevote", ", 0.9 terms fewer" */
-static void add_reason(struct text *text, const struct comparison *c, const struct movers *movers)
+static const char *reason_text(const struct comparison *c, const struct movers *movers)
 {
     enum phase most = 0;
     for (enum phase phase = 1; phase < PHASE_COUNT; phase++)
         if (movers->phases[phase] * movers->sum > movers->phases[most] * movers->sum)
             most = phase;
-    if (c->has_phases && movers->phases[most] / movers->sum >= 0.5)
-        text_add(text, ", mostly in the %s phase", phase_words(most));
+    bool dominates = c->has_phases && movers->phases[most] / movers->sum >= 0.5;
     double terms = c->has_terms ? movers->terms / (double)movers->pairs : 0;
-    if (fabs(terms) >= 0.1)
-        text_add(text, ", with %s %s term%s", short_number(fabs(terms), 1).text,
-                 terms < 0 ? "fewer" : "more",
-                 strcmp(short_number(fabs(terms), 1).text, "1") == 0 ? "" : "s");
+    const char *count = str_number(fabs(terms), 1);
+    return str("%s%s", IF(dominates, ", mostly in the %s phase", phase_words(most)),
+               IF(fabs(terms) >= 0.1, ", with %s %s %s", count, terms < 0 ? "fewer" : "more",
+                  strcmp(count, "1") == 0 ? "term" : "terms"));
 }
 
 /* In %, rounded so that this share and that of the `others`, printed before it, add up to theirs
@@ -309,92 +271,73 @@ static double share_of(const struct comparison *c, const struct movers *movers, 
     return (round((double)(movers->pairs + others) * tenths) - round((double)others * tenths)) / 10;
 }
 
-static void print_movers(const struct comparison *c, const struct movers *movers, uint64_t others,
-                         struct doc *doc)
+static const char *movers_text(const struct comparison *c, const struct movers *movers,
+                               uint64_t others)
 {
     const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
-    struct text *text = doc_paragraph(doc, "", 2);
-    if (movers->pairs == 0)
-        return;
-    text_add(text, "B is %s in ",
-             c->has_phases ? (movers->sum < 0 ? "faster" : "slower")
-                           : (movers->sum < 0 ? "lower" : "higher"));
-    if (movers->pairs == c->pairs)
-        text_add(text, "every pair");
-    else
-        text_add(text, "%s %% of the pairs", short_number(share_of(c, movers, others), 1).text);
-    text_add(text, ", by %s on average",
-             metric_amount(metric, fabs(movers->sum) / (double)movers->pairs).text);
-    add_reason(text, c, movers);
-    text_add(text, ".");
+    const char *direction = c->has_phases ? (movers->sum < 0 ? "faster" : "slower")
+                                          : (movers->sum < 0 ? "lower" : "higher");
+    return IF(movers->pairs, "B is %s in %s, by %s on average%s.", direction,
+              movers->pairs == c->pairs
+                  ? "every pair"
+                  : str("%s %% of the pairs", str_number(share_of(c, movers, others), 1)),
+              metric_amount(metric, fabs(movers->sum) / (double)movers->pairs),
+              reason_text(c, movers));
 }
 
 /* ---- rates ---- */
 
-static struct short_text percent(double hundredths)
+static const char *percent(double hundredths)
 {
-    struct short_text text;
-    snprintf(text.text, sizeof text.text, "%.*f", hundredths < 10000 ? 2 : 0, hundredths / 100);
-    return text;
+    return str("%.*f", hundredths < 10000 ? 2 : 0, hundredths / 100);
 }
 
-static void rate_cell(const struct rate *rate, int which, struct doc *doc)
+static const char *share_text(const struct run_hits *side, const struct doc *doc)
 {
-    double share = (double)rate->sides[which].hits / (double)rate->sides[which].count;
-    if (rate->sides[which].hits == 0)
-        doc_cell(doc, "0");
-    else
-        text_add(doc_cell(doc, percent(share * 10000).text),
-                 doc_is_narrow(doc) ? " %%" : " %% [%s, %s]",
-                 percent(floor(hit_rate_interval(&rate->sides[which]).low * 10000)).text,
-                 percent(ceil(hit_rate_interval(&rate->sides[which]).high * 10000)).text);
+    if (side->hits == 0)
+        return "0";
+    struct confidence bounds = hit_rate_interval(side);
+    return str("%s %%%s", percent((double)side->hits / (double)side->count * 10000),
+               IF(!doc_is_narrow(doc), " [%s, %s]", percent(floor(bounds.low * 10000)),
+                  percent(ceil(bounds.high * 10000))));
+}
+
+/* Three digits of a number that may be of any size. */
+static const char *short_rate(double number)
+{
+    if (number >= 100)
+        return str_count((uint64_t)(number + 0.5));
+    return str_number(number, number < 0.1 ? 4 : number < 10 ? 2 : 1);
+}
+
+/* Unplanned elections a day of simulated time; none seen: what they are below, in 95 of 100. */
+static const char *daily_text(const struct comparison *c, int which)
+{
+    uint64_t count = c->unplanned[which].hits;
+    double days = c->simulated_days[which];
+    struct confidence bounds = hit_total_interval(&c->unplanned[which]);
+    if (count == 0)
+        return str("0 (below %s)", short_rate(count_below(0) / days));
+    return str("%s [%s, %s]", short_rate((double)count / days), short_rate(bounds.low / days),
+               short_rate(bounds.high / days));
 }
 
 /* Only the first rate depends on the metric: the others are printed once, `with_runs`. */
 static void print_rates(const struct comparison *c, bool with_runs, struct doc *doc)
 {
-    static const struct doc_column columns[] = {{"", .at = 2},
-                                                {"A", .at = 27},
-                                                {"B", .at = 50, .narrow = 42},
-                                                {"", .at = 74, .narrow = 52},
-                                                {0}};
-    if (with_runs || c->has_terms)
-        doc_print(doc, "\n");
-    doc_table(doc, columns);
+    struct grid grid = {.indent = 2,
+                        .headed = true,
+                        .columns = {{.title = ""}, {.title = "A"}, {.title = "B"}, {.title = ""}}};
     for (int i = c->has_terms ? 0 : 1; i < (with_runs ? RATES : 1); i++) {
         const struct rate *rate = &c->rates[i];
-        if (rate->sides[0].count == 0 || rate->sides[1].count == 0)
-            continue;
-        doc_row(doc, rate_title(rate->name));
-        rate_cell(rate, 0, doc);
-        rate_cell(rate, 1, doc);
-        doc_cell(doc, rate->sure == RATING_SAME ? "" : rating_name(rate->sure));
+        if (rate->sides[0].count && rate->sides[1].count)
+            GRID_ROW(&grid, rate_title(rate->name), share_text(&rate->sides[0], doc),
+                     share_text(&rate->sides[1], doc),
+                     rate->sure == RATING_SAME ? "" : rating_name(rate->sure));
     }
-}
-
-/* Three digits of a number that may be of any size. */
-static struct short_text short_rate(double number)
-{
-    if (number >= 100)
-        return short_count((uint64_t)(number + 0.5));
-    return short_number(number, number < 0.1 ? 4 : number < 10 ? 2 : 1);
-}
-
-/* Unplanned elections a day of simulated time; none seen: what they are below, in 95 of 100. */
-static struct short_text daily_text(const struct comparison *c, int which)
-{
-    struct short_text text;
-    uint64_t count = c->unplanned[which].hits;
-    double days = c->simulated_days[which];
-    struct confidence bounds = hit_total_interval(&c->unplanned[which]);
-    if (count == 0)
-        snprintf(text.text, sizeof text.text, "0 (below %.12s)",
-                 short_rate(count_below(0) / days).text);
-    else
-        snprintf(text.text, sizeof text.text, "%.10s [%.10s, %.10s]",
-                 short_rate((double)count / days).text, short_rate(bounds.low / days).text,
-                 short_rate(bounds.high / days).text);
-    return text;
+    if (with_runs && !c->until_failover)
+        GRID_ROW(&grid, "unplanned elections/day", daily_text(c, 0), daily_text(c, 1), "");
+    doc_grid(doc, &grid);
 }
 
 /* ---- where to look ---- */
@@ -422,13 +365,12 @@ static void print_extremes(const struct compare_report *report, const struct com
     doc_print(doc, "\n");
     for (int i = 0; i < 2; i++)
         if (brief ? both[i] == most : both[i]->seed != UINT64_MAX)
-            text_add(doc_paragraph(doc, "", 0),
-                     "Seed %" PRIu64 " has the largest %s, from %s to %s.", both[i]->seed,
-                     i ? "increase" : "decrease", metric_amount(metric, both[i]->a).text,
-                     metric_amount(metric, both[i]->b).text);
+            DOC_SAY(doc, str("Seed %" PRIu64 " has the largest %s, from %s to %s.", both[i]->seed,
+                             i ? "increase" : "decrease", metric_amount(metric, both[i]->a),
+                             metric_amount(metric, both[i]->b)));
     for (int which = brief ? 1 : 0; which < 2; which++)
-        text_add(doc_command(doc, which ? "  under B" : "  under A", 11), "%s",
-                 compare_seed_command(report, c->sides[which], most->seed));
+        DOC_COMMAND(doc, compare_seed_command(report, c->sides[which], most->seed),
+                    .label = which ? "  under B" : "  under A", .indent = 11);
 }
 
 /* What a plan may leave out that a setting can break; the scenario that has it. */
@@ -474,56 +416,45 @@ static bool takes_changes(const struct compare_report *report, const char *name)
     return takes;
 }
 
-/* Adds the kinds of faults that the scenario lacks, and on request files that have them. */
-static void add_untested(const struct compare_report *report, const struct scenario *scenario,
-                         bool with_files, struct text *text)
+/* Returns the kinds of faults that the scenario lacks, and on request files that have them. */
+static const char *untested_text(const struct compare_report *report,
+                                 const struct scenario *scenario, bool with_files)
 {
-    struct text files = {0};
-    uint32_t count = 0, named = 0;
+    struct strs faults = {0}, files = {0};
     for (size_t i = 0; i < countof(untested); i++) {
         if (is_tested(scenario, &untested[i]))
             continue;
-        text_add(text, "%s%s", count++ ? ", " : "Not tested here: ", untested[i].what);
-        if (with_files && named < 2 && takes_changes(report, untested[i].file))
-            text_add(&files, "%sscenarios/%s", named++ ? " and " : "", untested[i].file);
+        strs_add(&faults, untested[i].what);
+        if (with_files && files.count < 2 && takes_changes(report, untested[i].file))
+            strs_add(&files, str("scenarios/%s", untested[i].file));
     }
-    if (named)
-        text_add(text, ". Try the same change on %s", text_of(&files));
-    text_add(text, "%s", count ? "." : "");
-    text_close(&files);
+    return SENTENCES(IF(faults.count, "Not tested here: %s.", strs_join(faults, ", ")),
+                     IF(files.count, "Try the same change on %s.", strs_and(files)));
 }
 
 void compare_limits(const struct compare_report *report, struct doc *doc)
 {
-    struct text *text = doc_paragraph(doc, "\n", 0);
     const struct scenario *lossiest = &report->variants[0].scenario;
     for (uint32_t side = 1; side < report->side_count; side++)
         if (report->variants[side].scenario.classes[0].loss > lossiest->classes[0].loss)
             lossiest = &report->variants[side].scenario;
-    add_untested(report, lossiest, !is_brief(report, doc), text);
+    DOC_SAY(doc, untested_text(report, lossiest, !is_brief(report, doc)), .gap = true);
 }
 
 static void print_comparison(const struct compare_report *report, const struct comparison *c,
                              bool is_first, struct doc *doc)
 {
-    doc_print(doc, "\n");
     compare_table(c, c->runs->metrics[c->metric].name, doc);
     print_apart(c, doc);
     if (is_first)
         compare_legend(doc);
     print_counts(c, doc);
-    print_moved(c, doc);
+    DOC_SAY(doc, phases_text(c), .gap = true);
     if (!c->has_phases && c->gained.pairs + c->lost.pairs)
         doc_print(doc, "\n");
-    print_movers(c, &c->gained, 0, doc);
-    print_movers(c, &c->lost, c->gained.pairs, doc);
+    DOC_SAY(doc, movers_text(c, &c->gained, 0), .indent = 2);
+    DOC_SAY(doc, movers_text(c, &c->lost, c->gained.pairs), .indent = 2);
     print_rates(c, is_first, doc);
-    if (is_first && !c->until_failover) {
-        doc_row(doc, "unplanned elections/day");
-        doc_cell(doc, daily_text(c, 0).text);
-        doc_cell(doc, daily_text(c, 1).text);
-        doc_cell(doc, "");
-    }
     print_extremes(report, c, doc);
 }
 
@@ -542,9 +473,9 @@ static enum paint paint_of(const struct compare_report *report,
 static void print_harms(const struct compare_report *report, const struct compare_finding *finding,
                         struct doc *doc)
 {
-    doc_print(doc, "\n");
     add_harm_comparison_table(report, finding->side, doc);
-    add_harm_command(report, finding->side, doc_command(doc, "  under B", 11));
+    DOC_COMMAND(doc, compare_harm_command(report, finding->side), .label = "  under B",
+                .indent = 11);
 }
 
 void compare_objectives(const struct compare_report *report, struct doc *doc)
@@ -562,16 +493,14 @@ void compare_details(const struct compare_report *report, struct doc *doc)
     struct compare_findings findings = findings_in_order(report);
     for (uint32_t i = 0, metrics = 0; i < findings.count; i++) {
         const struct compare_finding *finding = &findings.items[i];
-        if (i > 0) {
-            describe_comparison_finding(report, finding, doc_paragraph(doc, "\n", 0));
-            doc_paint(doc, paint_of(report, finding));
-        }
+        if (i > 0)
+            DOC_SAY(doc, describe_comparison_finding(report, finding), .gap = true,
+                    .paint = paint_of(report, finding));
         if (finding->kind == FOUND_METRIC)
             print_comparison(report, finding->comparison, metrics++ == 0, doc);
         if (finding->kind == FOUND_HARMS)
             print_harms(report, finding, doc);
     }
-    free(findings.items);
 }
 
 /* ---- the terminal without -v ---- */
@@ -585,29 +514,24 @@ static bool is_only_named(const struct change_verdict *change, const struct comp
     return c != change->deciding && c->tolerance.title && (!by_rate || c->tolerance.without_churn);
 }
 
-static void add_other_metrics(const struct compare_report *report, struct text *text)
+static const char *other_metrics_text(const struct compare_report *report)
 {
     static const char *const words[] = {[RATING_BETTER] = "B improves",
                                         [RATING_WORSE] = "B worsens",
                                         [RATING_MIXED] = "Results are mixed for",
                                         [RATING_UNSURE] = "Results are inconclusive for"};
     const struct change_verdict *change = &report->variants[1].change;
+    struct strs sentences = {0};
     for (enum rating rating = 0; rating < countof(words); rating++) {
-        const char *titles[CRITERIA_MAX];
-        uint32_t count = 0;
+        struct strs titles = {0};
         for (uint32_t i = 0; words[rating] && i < report->metric_count; i++) {
             const struct comparison *c = report_comparison(report, 1, i);
             if (c->verdict == rating && is_only_named(change, c))
-                titles[count++] = c->tolerance.title;
+                strs_add(&titles, c->tolerance.title);
         }
-        if (count)
-            text_add(text, "%s%s", text->count ? " " : "", words[rating]);
-        for (uint32_t i = 0; i < count; i++)
-            text_add(text, " %s%s", titles[i],
-                     i + 1 == count   ? "."
-                     : i + 2 == count ? " and"
-                                      : ",");
+        strs_add(&sentences, IF(titles.count, "%s %s.", words[rating], strs_and(titles)));
     }
+    return strs_join(sentences, " ");
 }
 
 /* The sentences of all findings that the headline lacks. Returns whether harms come first. */
@@ -615,17 +539,16 @@ static bool print_other_findings(const struct compare_report *report, struct doc
 {
     struct compare_findings findings = findings_in_order(report);
     bool harms_lead = findings.items[0].kind == FOUND_HARMS;
-    const char *gap = "\n";
+    bool gap = true;
     for (uint32_t i = 1; i < findings.count; i++) {
         const struct compare_finding *finding = &findings.items[i];
         if (finding->comparison && is_only_named(&report->variants[1].change, finding->comparison))
             continue;
-        describe_comparison_finding(report, finding, doc_paragraph(doc, gap, 0));
-        gap = "";
-        doc_paint(doc, paint_of(report, finding));
+        DOC_SAY(doc, describe_comparison_finding(report, finding), .gap = gap,
+                .paint = paint_of(report, finding));
+        gap = false;
     }
-    add_other_metrics(report, doc_paragraph(doc, gap, 0));
-    free(findings.items);
+    DOC_SAY(doc, other_metrics_text(report), .gap = gap);
     return harms_lead;
 }
 
@@ -638,23 +561,22 @@ static void print_brief_details(const struct compare_report *report, struct doc 
     uint32_t harm_rows = 0;
     for (uint32_t row = 0; row < HARM_ROWS; row++)
         harm_rows += change->harms.rows[row].runs[0] || change->harms.rows[row].runs[1];
-    if (harm_rows > 1) {
-        doc_print(doc, "\n");
+    if (harm_rows > 1)
         add_harm_comparison_table(report, 1, doc);
-    }
     for (uint32_t i = 0; i < report->metric_count; i++) {
         const struct comparison *c = report_comparison(report, 1, i);
         if (c->tolerance.title &&
             (c != change->deciding || harms_lead || harm_rows > 1 || !compare_has_changed(c)))
             continue;
-        doc_print(doc, "\n");
         compare_table(c, c->runs->metrics[c->metric].name, doc);
         if (c->unended[0] + c->unended[1])
             print_counts(c, doc);
     }
     if (compare_worst_run(report->runs) != VERDICT_PASS)
         return; /* the next command is below the verdict */
-    if (!harms_lead || !add_harm_command(report, 1, doc_command(doc, "\nTo see why:", 12)))
+    const char *command = harms_lead ? compare_harm_command(report, 1) : "";
+    DOC_COMMAND(doc, command, .label = "To see why:", .indent = 12, .gap = true);
+    if (!*command)
         print_extremes(report, change->deciding, doc);
 }
 

@@ -142,14 +142,11 @@ static const char *range_error(const struct range *range)
 static bool add_amount_as_value(struct parameter *parameter, struct amount amount,
                                 const char *suffix)
 {
-    struct text value = {0};
-    if (amount.unit == AMOUNT_TIME)
-        text_add(&value, "%s", duration_write((uint64_t)(amount.number * NS_PER_MS + .5)).text);
-    else
-        text_add(&value, "%.10g%s", amount.number, suffix);
-    bool added = parameter_add_value(parameter, text_of(&value), value.count);
-    text_close(&value);
-    return added;
+    const char *value =
+        amount.unit == AMOUNT_TIME
+            ? str("%s", duration_write((uint64_t)(amount.number * NS_PER_MS + .5)).text)
+            : str("%.10g%s", amount.number, suffix);
+    return parameter_add_value(parameter, value, strlen(value));
 }
 
 /* Adds all values of a range to the parameter. If the range has no step, the values between its

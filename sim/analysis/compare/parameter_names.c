@@ -109,38 +109,29 @@ static bool is_interval(const char *list)
 
 const char *parameter_plain_value_text(const char *value)
 {
-    struct text *text = &(struct text){0};
-    size_t start = text->count;
+    if (parameter_is_boolean(value))
+        return *value == 't' ? "on" : "off";
+    struct text plain = {0};
     bool quoted = false, interval = false;
     for (const char *at = value; strchr("[{\"", *value) && *at; at++) {
         if (*at == '"')
             quoted = !quoted;
         else if (quoted || !strchr("[]{}:, ", *at))
-            text_bytes(text, at, 1);
+            text_bytes(&plain, at, 1);
         else if (*at == ',')
-            text_add(text, interval ? "-" : at[-1] == ']' || at[-1] == '}' ? "; " : ", ");
+            text_add(&plain, interval ? "-" : at[-1] == ']' || at[-1] == '}' ? "; " : ", ");
         else if (*at == ':')
-            text_add(text, " ");
+            text_add(&plain, " ");
         else if (*at != ' ')
             interval = *at == '[' && is_interval(at);
     }
-    if (text->count == start)
-        text_add(text, "%s", !parameter_is_boolean(value) ? value : *value == 't' ? "on" : "off");
-    return str_take(text);
+    return plain.count ? str_take(&plain) : value;
 }
 
 const char *parameter_label_text(const struct parameter *parameter, const char *value)
 {
-    struct text *text = &(struct text){0};
-    struct text plain = {0};
-    text_add(&plain, "%s", parameter_plain_value_text(value));
-    if (parameter_is_boolean(value))
-        text_add(text, "%s ", text_of(&parameter->title));
-    text_escape(text, text_of(&plain));
-    if (is_node_count(parameter))
-        text_add(text, strcmp(value, "1") == 0 ? " node" : " nodes");
-    else if (parameter->in_ms)
-        text_add(text, " ms");
-    text_close(&plain);
-    return str_take(text);
+    const char *nodes = strcmp(value, "1") == 0 ? "node" : "nodes";
+    return JOIN(" ", parameter_is_boolean(value) ? text_of(&parameter->title) : "",
+                str_escaped(parameter_plain_value_text(value)),
+                is_node_count(parameter) ? nodes : IF(parameter->in_ms, "ms"));
 }

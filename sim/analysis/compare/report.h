@@ -7,8 +7,8 @@
 #include "sim/analysis/change/change.h"
 #include "sim/analysis/compare/parameter.h"
 #include "sim/analysis/compare/sweep_checks.h"
-#include "sim/show/document.h"
 #include "sim/show/gnuplot/diagram.h"
+#include "sim/show/grid.h"
 #include "sim/show/judgement.h"
 #include "sim/show/objectives.h"
 
@@ -90,7 +90,7 @@ void close_compared_scenarios(struct compare_report *report);
 uint32_t parameter_value_index(const struct compare_report *report, uint32_t row, uint32_t axis);
 /* Returns a scenario's id for JSON and CSV: "A" or "B", or in a parameter study "A", "1", "2" and
  * so on. */
-struct short_text side_id(const struct compare_report *report, uint32_t side);
+const char *side_id(const struct compare_report *report, uint32_t side);
 /* Returns a scenario's label for people: its parameter values in a study, otherwise "A" or "B". */
 struct short_text side_name(const struct compare_report *report, uint32_t side);
 /* The sides under which the system would not start; then the first transport_warning
@@ -105,7 +105,7 @@ void compare_notes(const struct compare_report *report, struct doc *doc);
 /* Returns true if this KEY=VALUE setting only names a real cluster's configuration file, as
  * --settings does. That file's settings are shown in full (scenario.deployed). */
 bool is_config_file_setting(const char *setting);
-/* Adds the command that explains a seed on one side. */
+/* Returns the command that explains a seed on one side. */
 const char *compare_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed);
 
 /* ---- failures.c ---- */
@@ -123,12 +123,13 @@ bool compare_is_unsafe(const struct runs *runs);
 enum verdict compare_worst_run(const struct runs *runs);
 /* Returns what happened in unsafe runs, such as "a safety rule was violated". */
 const char *compare_unsafe_words(const struct runs *runs);
-/* Appends a sentence on the runs of each side that have this verdict. Returns the first such side
- * other than A, or 0 if only A has any, or UINT32_MAX if none has. */
-uint32_t describe_failed_runs(const struct compare_report *report, enum verdict verdict,
-                              struct text *text);
-/* Appends how many seeds finished, and whether raftsim crashed or was interrupted. */
-void describe_unfinished_runs(const struct runs *runs, struct text *text);
+/* Returns a sentence on the runs of each side that have this verdict. There must be some. */
+const char *failed_runs_text(const struct compare_report *report, enum verdict verdict);
+/* Appends that sentence. */
+void describe_failed_runs(const struct compare_report *report, enum verdict verdict,
+                          struct text *text);
+/* Returns how many seeds finished, and whether raftsim crashed or was interrupted. */
+const char *describe_unfinished_runs(const struct runs *runs);
 /* A paragraph for each way in which runs failed, most serious first, with a command that shows it.
  * The verdict that the first line has `stated` gets only the command. */
 void compare_print_failures(const struct compare_report *report, enum verdict stated,
@@ -140,11 +141,11 @@ void compare_print_failures(const struct compare_report *report, enum verdict st
 enum verdict compare_exit_verdict(const struct compare_report *report);
 /* Returns a side's word outside a gate. A gain from a risky shorter timeout is undecided. */
 enum judgement_word compare_side_word(const struct variant *variant);
-/* Appends what decided the comparison of this side with A, and any warning. */
+/* Returns what decided the comparison of this side with A, and any warning. */
 const char *compare_side_reason(const struct compare_report *report, uint32_t side);
 /* If raftsim crashed or was interrupted, fills in the judgement and returns true. */
 bool compare_judge_unfinished(const struct runs *runs, struct judgement *judgement);
-/* Appends the reason for the verdict on two sides, without the verdict's word. */
+/* Returns the reason for the verdict on two sides, without the verdict's word. */
 const char *compare_reason(const struct compare_report *report);
 struct judgement compare_judgement(const struct compare_report *report);
 /* Says so in the reason if an UNDECIDED comparison exits with 0. */
@@ -163,8 +164,8 @@ enum verdict scenario_gate_verdict(const struct variant *variant);
 enum rating compare_verdict(const struct compare_report *report);
 enum light compare_side_light(const struct variant *variant);
 enum light comparison_traffic_light(const struct compare_report *report);
-/* Appends the sentences that say why this scenario's shorter timeout may depose healthy leaders. */
-void describe_risky_timeout(const struct compare_report *report, uint32_t side, struct text *text);
+/* Returns the sentences that say why this scenario's shorter timeout may depose healthy leaders. */
+const char *describe_risky_timeout(const struct compare_report *report, uint32_t side);
 
 struct compare_finding {
     enum { FOUND_HARMS, FOUND_UNEXERCISED, FOUND_METRIC } kind;
@@ -178,18 +179,18 @@ struct compare_findings {
 };
 
 /* Returns the findings about each changed scenario's harms, untested settings and metrics, worst
- * first. The caller frees `items`. */
+ * first. They belong to the scope of str.h. */
 struct compare_findings findings_in_order(const struct compare_report *report);
-/* Appends one finding as the reason for a verdict, beginning in lower case. */
-void compare_finding_reason(const struct compare_report *report,
-                            const struct compare_finding *finding, struct text *text);
-/* Appends one finding as a paragraph of its own, such as "Worse: failover rises ...". */
-void describe_comparison_finding(const struct compare_report *report,
-                                 const struct compare_finding *finding, struct text *text);
+/* Returns one finding as the reason for a verdict, beginning in lower case. */
+const char *compare_finding_reason(const struct compare_report *report,
+                                   const struct compare_finding *finding);
+/* Returns one finding as a paragraph of its own, such as "Worse: failover rises ...". */
+const char *describe_comparison_finding(const struct compare_report *report,
+                                        const struct compare_finding *finding);
 /* How many runs of A and of this side have each harm. */
 void add_harm_comparison_table(const struct compare_report *report, uint32_t side, struct doc *doc);
-/* Adds the command that explains a run of this side with its leading harm. False: there is none. */
-bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text);
+/* Returns the command that explains a run of this side with its leading harm, or "". */
+const char *compare_harm_command(const struct compare_report *report, uint32_t side);
 
 /* ---- page.c: the parts that the terminal and the HTML page share ---- */
 
@@ -230,9 +231,8 @@ bool draw_comparison_objectives(const struct compare_report *report, const char 
                                 const char *name, struct doc *page, struct error *error);
 /* Copies the finite values of a sorted sample. The caller frees `items`. */
 struct drawn_samples samples_to_draw(const struct sample *sample);
-/* Adds "B: cluster.raft.pre_vote=false", as in the key of a chart. */
-void add_scenario_legend_label(const struct compare_report *report, uint32_t side,
-                               struct text *text);
+/* Returns "B: cluster.raft.pre_vote=false", as in the key of a chart. */
+const char *scenario_legend_label(const struct compare_report *report, uint32_t side);
 /* The charts, and index.html, which is written even if there is nothing to draw.
  * `report`: a struct compare_report. */
 enum drawn write_comparison_html(const void *report, const char *folder, const char *name,
@@ -243,7 +243,7 @@ void compare_table(const struct comparison *c, const char *title, struct doc *do
 /* Says what its column "at 99 %" means. */
 void compare_legend(struct doc *doc);
 
-/* Appends a sentence such as "SUBJECT runs without pre-vote." if the user's library does. */
+/* Returns a sentence such as "SUBJECT runs without pre-vote." if the user's library does. */
 const char *describe_ignored_settings(const struct scenario *scenario, const char *subject);
 
 #endif

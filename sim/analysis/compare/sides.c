@@ -80,15 +80,11 @@ static bool inherit_objectives(struct variant *variant, const struct variant *fi
         inherits = inherits && !own->items[i].place.line;
     if (!inherits)
         return true;
-    struct text setting = {0};
-    add_objectives_as_setting(&first->scenario, &setting);
-    const char *items[CHANGES_MAX + 1] = {text_of(&setting)};
+    const char *items[CHANGES_MAX + 1] = {objectives_as_setting(&first->scenario)};
     memcpy(items + 1, variant->items, sizeof variant->items);
     scenario_close(&variant->scenario);
-    bool read = variant_read(&variant->scenario, variant->file, NULL,
-                             &(struct settings){variant->settings.count + 1, items}, error);
-    text_close(&setting);
-    return read;
+    return variant_read(&variant->scenario, variant->file, NULL,
+                        &(struct settings){variant->settings.count + 1, items}, error);
 }
 
 /* Reads scenario number `side` with its settings and parameter values applied. It may inherit the
@@ -264,47 +260,29 @@ void close_compared_scenarios(struct compare_report *report)
 
 /* ---- in words ---- */
 
-struct short_text side_id(const struct compare_report *report, uint32_t side)
+const char *side_id(const struct compare_report *report, uint32_t side)
 {
-    struct short_text id = {"A"};
-    if (side > 0 && report->axis_count == 0)
-        id.text[0] = 'B';
-    else if (side > 0)
-        snprintf(id.text, sizeof id.text, "%" PRIu32, side);
-    return id;
+    return side == 0 ? "A" : report->axis_count ? str("%" PRIu32, side) : "B";
 }
 
 struct short_text side_name(const struct compare_report *report, uint32_t side)
 {
     enum { NAME_COLUMNS = 36 };
-    struct short_text name = side_id(report, side);
-    struct text values = {0};
+    struct strs labels = {0}, values = {0};
     for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
-        text_add(&values, "%s", i ? " / " : "");
-        text_add(&values, "%s",
-                 parameter_label_text(&report->axes[i], report->variants[side].values[i]));
+        strs_add(&labels, parameter_label_text(&report->axes[i], report->variants[side].values[i]));
+        strs_add(&values, parameter_plain_value_text(report->variants[side].values[i]));
     }
+    const char *words = labels.count ? strs_join(labels, " / ") : side_id(report, side);
     /* If the name is too long, omit the parameter names, because truncating it could drop a
      * value. */
-    if (text_width(text_of(&values)) > NAME_COLUMNS) {
-        struct text plain = {0};
-        for (uint32_t i = 0; i < report->axis_count; i++) {
-            text_add(&plain, "%s", i ? " / " : "");
-            text_add(&plain, "%s", parameter_plain_value_text(report->variants[side].values[i]));
-        }
-        text_clear(&values);
-        text_escape(&values, text_of(&plain));
-        text_close(&plain);
-    }
-    struct text cut = {0};
-    for (size_t width = NAME_COLUMNS; values.count && width >= 3; width--) {
-        text_clear(&cut);
-        text_shortened(&cut, text_of(&values), width);
-        if (snprintf(name.text, sizeof name.text, "%s", text_of(&cut)) < (int)sizeof name.text)
-            break;
-    }
-    text_close(&cut);
-    text_close(&values);
+    if (text_width(words) > NAME_COLUMNS)
+        words = str_escaped(strs_join(values, " / "));
+    struct short_text name;
+    size_t width = NAME_COLUMNS;
+    while (width > 3 && strlen(str_shortened(words, width)) >= sizeof name.text)
+        width--;
+    snprintf(name.text, sizeof name.text, "%s", str_shortened(words, width));
     return name;
 }
 
@@ -315,10 +293,8 @@ bool is_config_file_setting(const char *setting)
 
 const char *compare_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed)
 {
-    struct text *text = &(struct text){0};
     const struct variant *variant = &report->variants[side];
-    text_add(text, "%s",
-             settings_command(&variant->settings, report->program, "explain", variant->file));
-    text_add(text, " --seed %" PRIu64, seed);
-    return str_take(text);
+    return str("%s --seed %" PRIu64,
+               settings_command(&variant->settings, report->program, "explain", variant->file),
+               seed);
 }

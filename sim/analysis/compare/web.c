@@ -1,7 +1,6 @@
 /* This file writes the comparison as a web page, with the same tables as in the terminal. */
 #include "sim/show/gnuplot/web.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/compare/figures.h"
@@ -18,13 +17,9 @@ static void add_verdict(const struct compare_report *report, struct doc *doc)
 /* Adds a summary box with both scenarios' values of the result that the verdict names first. */
 static void add_headline_tile(struct result_summary lead, struct doc *doc)
 {
-    struct text note = {0};
-    text_add(&note, "Result for B: %s.", lead.result);
-    result_summary_capitalise_title(&lead);
-    web_tile(doc, &(struct web_tile){lead.title,
-                                     {{lead.texts[0].text, "A"}, {lead.texts[1].text, "B"}},
-                                     text_of(&note)});
-    text_close(&note);
+    web_tile(doc, &(struct web_tile){result_summary_heading(&lead),
+                                     {{lead.texts[0], "A"}, {lead.texts[1], "B"}},
+                                     str("Result for B: %s.", lead.result)});
 }
 
 /* Adds the row of summary boxes: the verdict's main result, convergence, term churn and
@@ -34,25 +29,15 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
     doc_print(doc, "<div class=\"tiles\">\n");
     add_headline_tile(summarise_main_result(report), doc);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        struct short_text values[2], names[2];
-        struct text note = {0}, captions[2] = {{0}, {0}};
-        struct web_tile tile = {.title = result_name(kind)};
-        for (uint32_t i = 0; i < 2; i++) {
-            const struct results *results = &report->runs->sides[i].results;
-            values[i] = results_main_value(results, kind);
-            names[i] = side_name(report, i);
-            tile.numbers[i] = (struct web_number){values[i].text, names[i].text};
-            text_add(&captions[i], "%s", results_caption(results, kind));
-        }
-        if (strcmp(text_of(&captions[0]), text_of(&captions[1])) == 0)
-            text_add(&note, "A and B: %s.", text_of(&captions[0]));
-        else
-            text_add(&note, "A: %s. B: %s.", text_of(&captions[0]), text_of(&captions[1]));
-        text_close(&captions[0]);
-        text_close(&captions[1]);
-        tile.note = text_of(&note);
-        web_tile(doc, &tile);
-        text_close(&note);
+        const struct results *a = &report->runs->sides[0].results,
+                             *b = &report->runs->sides[1].results;
+        const struct short_text values[] = {results_main_value(a, kind),
+                                            results_main_value(b, kind)};
+        const char *of_a = results_caption(a, kind), *of_b = results_caption(b, kind);
+        const char *note =
+            strcmp(of_a, of_b) == 0 ? str("A and B: %s.", of_a) : str("A: %s. B: %s.", of_a, of_b);
+        web_tile(doc, &(struct web_tile){
+                          result_name(kind), {{values[0].text, "A"}, {values[1].text, "B"}}, note});
     }
     doc_print(doc, "</div>\n");
 }
@@ -60,30 +45,24 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
 static void add_headline_bar_chart(const struct result_summary *lead, const char *folder,
                                    const char *name, struct doc *doc)
 {
-    struct text bars = {0};
-    text_add(&bars, "%s" BARS_SUFFIX, name);
     doc_print(doc, "<div class=\"figures\">\n");
-    web_figure(doc, &(struct web_figure){folder, text_of(&bars), lead->title,
+    web_figure(doc, &(struct web_figure){folder, str("%s" BARS_SUFFIX, name), lead->title,
                                          "The result that the verdict names first."});
     doc_print(doc, "</div>\n");
-    text_close(&bars);
 }
 
 static void add_distribution_charts(const struct compare_report *report, const char *folder,
                                     const char *name, struct doc *doc)
 {
     const char *metric = chart_metric_name(comparison_to_chart(report));
-    struct text curves = {0};
-    text_add(&curves, "%s" CURVES_SUFFIX, name);
     doc_print(doc, "<div class=\"figures\">\n");
-    web_figure(doc, &(struct web_figure){folder, text_of(&curves), metric,
+    web_figure(doc, &(struct web_figure){folder, str("%s" CURVES_SUFFIX, name), metric,
                                          "The full distribution under A and B."});
     web_figure(doc, &(struct web_figure){
                         folder, name, metric,
                         "The tail of the distribution, on a logarithmic axis. Bands are 95 % "
                         "intervals. A curve stops where there are too few runs for an interval."});
     doc_print(doc, "</div>\n");
-    text_close(&curves);
 }
 
 bool draw_comparison_objectives(const struct compare_report *report, const char *folder,
@@ -110,7 +89,6 @@ static bool write_index_html(const struct compare_report *report, const char *fo
 {
     const struct scenario *scenario = &report->variants[0].scenario;
     struct doc doc = {.format = DOC_HTML};
-    struct text path = {0}, sides = {0};
     add_verdict(report, &doc);
     add_tiles(report, &doc);
     struct result_summary lead = summarise_main_result(report);
@@ -121,26 +99,19 @@ static bool write_index_html(const struct compare_report *report, const char *fo
     bool drawn = draw_comparison_objectives(report, folder, name, &doc, error);
     if (lead.kind == SUMMARY_OF_OBJECTIVE)
         add_distribution_charts(report, folder, name, &doc);
-    web_section(&doc, "results", "Convergence, term churn and failover");
+    DOC_SECTION(&doc, "Convergence, term churn and failover", .anchor = "results");
     compare_print_results(report, &doc);
-    web_section(&doc, "changes", "What changed");
+    DOC_SECTION(&doc, "What changed", .anchor = "changes");
     compare_details(report, &doc);
-    web_section(&doc, "sides", "What was compared");
+    DOC_SECTION(&doc, "What was compared", .anchor = "sides");
     compare_settings(report, &doc);
     compare_limits(report, &doc);
-    for (uint32_t side = 0; side < 2; side++) {
-        add_scenario_legend_label(report, side, &sides);
-        text_add(&sides, "%s", side ? "" : "; ");
-    }
-    text_add(&path, "%s/index.html", folder);
-    bool ok = web_write(&(struct web_page){.path = text_of(&path),
-                                           .kind = "compare",
-                                           .name = scenario->name,
-                                           .description = text_of(&sides)},
-                        &doc, error);
-    text_close(&path);
-    text_close(&sides);
-    return ok && drawn;
+    const struct web_page page = {.path = str("%s/index.html", folder),
+                                  .kind = "compare",
+                                  .name = scenario->name,
+                                  .description = JOIN("; ", scenario_legend_label(report, 0),
+                                                      scenario_legend_label(report, 1))};
+    return web_write(&page, &doc, error) && drawn;
 }
 
 /* Registers the names of all files that a comparison may write into the output folder. */
