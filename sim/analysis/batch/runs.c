@@ -441,7 +441,6 @@ void runs_finish(struct runs *runs)
         side->sweep = totals_snapshot(side->totals, side->curves);
         side->sweep.range.first = runs->first + side->shift;
         side->sweep.range.last = runs->last + side->shift;
-        side->results = side->sweep.results;
     }
 }
 

@@ -89,9 +89,8 @@ struct side {
     uint64_t library_failures;      /* runs that are `broken` only because the user's code failed */
     struct totals *totals;          /* NULL for a given side */
     struct sweep sweep;             /* their snapshot at the last runs_finish */
-    struct pool *pool;      /* of the totals; has only the objectives, unless `with_results` */
-    struct results results; /* after runs_execute, `with_results` */
-    struct result_curves *curves; /* the same */
+    struct pool *pool; /* of the totals; has only the objectives, unless `with_results` */
+    struct result_curves *curves; /* after runs_execute, `with_results` */
 };
 
 struct runs {

@@ -63,12 +63,6 @@ const char *failed_runs_text(const struct compare_report *report, enum verdict v
            "These runs had no leader, reached a limit, or had a fault that hit nothing."));
 }
 
-void describe_failed_runs(const struct compare_report *report, enum verdict verdict,
-                          struct text *text)
-{
-    text_add(text, "%s", failed_runs_text(report, verdict));
-}
-
 const char *describe_unfinished_runs(const struct runs *runs)
 {
     return str("%s of %s finished%s%s.", str_count(runs->done),

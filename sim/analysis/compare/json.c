@@ -211,7 +211,7 @@ static cJSON *tree_of_side_results(const struct compare_report *report)
     cJSON *all = cJSON_CreateObject();
     for (uint32_t side = 0; side < report->runs->side_count; side++) {
         cJSON *holder = cJSON_CreateObject();
-        tree_add_results(holder, &report->runs->sides[side].results);
+        tree_add_results(holder, &report->runs->sides[side].sweep.results);
         cJSON_AddItemToObject(all, side_id(report, side),
                               cJSON_DetachItemFromObjectCaseSensitive(holder, "results"));
         cJSON_Delete(holder);

@@ -125,9 +125,6 @@ enum verdict compare_worst_run(const struct runs *runs);
 const char *compare_unsafe_words(const struct runs *runs);
 /* Returns a sentence on the runs of each side that have this verdict. There must be some. */
 const char *failed_runs_text(const struct compare_report *report, enum verdict verdict);
-/* Appends that sentence. */
-void describe_failed_runs(const struct compare_report *report, enum verdict verdict,
-                          struct text *text);
 /* Returns how many seeds finished, and whether raftsim crashed or was interrupted. */
 const char *describe_unfinished_runs(const struct runs *runs);
 /* A paragraph for each way in which runs failed, most serious first, with a command that shows it.

@@ -154,7 +154,8 @@ static void add_headline_row(const struct compare_report *report, struct grid *g
  * A and B. */
 static void print_side_by_side(const struct compare_report *report, struct doc *doc)
 {
-    const struct results *a = &report->runs->sides[0].results, *b = &report->runs->sides[1].results;
+    const struct results *a = &report->runs->sides[0].sweep.results,
+                         *b = &report->runs->sides[1].sweep.results;
     struct side_by_side table = {.grid.columns = {{.title = ""},
                                                   {.title = "times: p50, p99, max"},
                                                   {.title = "A"},
@@ -198,7 +199,7 @@ static void print_row_per_scenario(const struct compare_report *report, struct d
                                     {.title = "Term churn per run"},
                                     {.title = "Failover p50"}}};
     for (uint32_t side = 0; side < report->runs->side_count; side++) {
-        const struct results *results = &report->runs->sides[side].results;
+        const struct results *results = &report->runs->sides[side].sweep.results;
         GRID_ROW(&grid, side_id(report, side));
         for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
             GRID_CELL(&grid, str("%s", results_main_value(results, kind).text));

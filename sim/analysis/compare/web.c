@@ -29,8 +29,8 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
     doc_print(doc, "<div class=\"tiles\">\n");
     add_headline_tile(summarise_main_result(report), doc);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        const struct results *a = &report->runs->sides[0].results,
-                             *b = &report->runs->sides[1].results;
+        const struct results *a = &report->runs->sides[0].sweep.results,
+                             *b = &report->runs->sides[1].sweep.results;
         const struct short_text values[] = {results_main_value(a, kind),
                                             results_main_value(b, kind)};
         const char *of_a = results_caption(a, kind), *of_b = results_caption(b, kind);

@@ -142,7 +142,5 @@ struct judgement matrix_judgement(const struct matrix *matrix)
     if (verdict == matrix_verdict(matrix))
         return judgement_of(word, describe_worst_rows(matrix));
     /* Only A failed in this way, and it has no row. */
-    struct text reason = {0};
-    describe_failed_runs(report, verdict, &reason);
-    return judgement_of(word, str_take(&reason));
+    return judgement_of(word, failed_runs_text(report, verdict));
 }
