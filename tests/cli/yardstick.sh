@@ -19,6 +19,10 @@ holds "  with its whole length" assert_json "690 < page['comparisons'][0]['chang
 "$program" compare "$stall" "${longer[@]}" --set 'timeline[0].for=1100ms' --runs 30 --metric outage.total_ms --format json >"$folder/out"
 holds "a stall that is an outage on both sides counts once" assert_json "1090 < page['comparisons'][0]['changes']['mean']['b'] < 1110"
 
+plan slow "{$cluster, \"timeline\": [{\"at\": \"6s\", \"do\": \"slow\", \"node\": \"leader\", \"add\": \"400ms\", \"for\": \"800ms\"}]}"
+"$program" compare "$folder/slow.json" "${longer[@]}" --runs 20 --metric outage.total_ms --format json >"$folder/out"
+holds "every long step of an idle leader counts" assert_json "770 < page['comparisons'][0]['changes']['mean']['b'] < 810"
+
 "$program" baseline save "$stall" --metric outage.total_ms >"$folder/out"
 expect "the stall fails a baseline check" 1 "$program" baseline check "$stall" "${longer[@]}"
 holds "  which names it" says_like "to (69|70)[0-9] ms"

@@ -13,6 +13,9 @@ static uint64_t waiting_since_ns(const struct cluster_state *cluster, const stru
     const struct node_state *leader = cluster->nodes[health->serving];
     uint64_t since_ns =
         stall_wait(&health->stall, cluster, health_members(cluster, leader->id)).since_ns;
+    /* No event may fall within an idle leader's long step, so count the step as it ends. */
+    if (leader->busy_until_ns == cluster->now_ns)
+        since_ns = min_u64(since_ns, max_u64(leader->busy_since_ns, health->stall.committed_ns));
     if (leader->disk.batch && (leader->disk.holds_node || leader->blocked))
         since_ns = min_u64(since_ns, max_u64(leader->disk.began_ns, health->stall.committed_ns));
     return max_u64(min_u64(since_ns, cluster->now_ns), health->serving_since_ns);
