@@ -323,7 +323,6 @@ void doc_grid(struct doc *doc, const struct grid *grid)
         return;
     struct str_scope scope = str_scope_begin();
     struct grid shown = shown_grid(doc, grid);
-    doc_text(doc);
     writers[doc->format](doc, &shown);
     str_scope_end(scope);
 }

@@ -20,12 +20,11 @@ enum judgement_word {
 struct judgement {
     enum judgement_word word;
     /* Plain text, with the value and the limit: "failover took 8.4 s; the objective is 5 s". */
-    struct text reason;
+    const char *reason;
 };
 
-/* The reason is not copied. */
+/* Copies the reason into the scope of str.h. */
 struct judgement judgement_of(enum judgement_word word, const char *reason);
-const char *judgement_reason(const struct judgement *judgement);
 /* {word, reason} */
 struct cJSON *tree_of_judgement(struct judgement judgement);
 
@@ -36,10 +35,7 @@ enum light judgement_word_light(enum judgement_word word);
 
 /* Adds the judgement as a terminal's first line, a bold line of Markdown or a page's banner. */
 void judgement_print(const struct judgement *judgement, struct doc *doc);
-/* Appends it as one unwrapped line, as for a JUnit message. */
+/* Returns it as one unwrapped line, as for a JUnit message. */
 const char *judgement_line(const struct judgement *judgement);
-/* Adds the member "judgement", with "word" and "reason". */
-void judgement_add_json(const struct judgement *judgement, struct cJSON *object);
-void judgement_close(struct judgement *judgement);
 
 #endif

@@ -113,12 +113,6 @@ const struct table_statistic *table_shown_figures(const struct table_row *row,
                                                           : row->figures[quantity];
 }
 
-struct text *table_begin_detail(struct table_row *row)
-{
-    text_add(&row->details, "%s", row->details.count ? "; " : "");
-    return &row->details;
-}
-
 void table_close(struct results_table *table)
 {
     for (struct table_row *row = table->rows; row && row < table->rows + table->count; row++) {

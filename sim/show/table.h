@@ -82,8 +82,6 @@ struct results_table {
  * added. */
 struct table_row *table_add(struct results_table *table, const struct results *results,
                             const struct result_cause *failover);
-/* Adds a separator to the row's details if needed, and returns them for appending. */
-struct text *table_begin_detail(struct table_row *row);
 /* Returns the title of a column that identifies the rows, such as "scenario" or, for a swept
  * parameter, "election-timeout (ms)". `key` is the index of that column. */
 const char *table_key_title(const struct results_table *table, uint32_t key);

@@ -1,5 +1,5 @@
 /* Tests the layout of tables, paragraphs and lists as plain text, Markdown and HTML. */
-#include "sim/show/document.h"
+#include "sim/show/grid.h"
 
 #include <stdlib.h>
 
@@ -17,47 +17,12 @@ static void expect_output(struct doc *doc, const char *wanted)
     free(got);
 }
 
-static const struct doc_column columns[] = {{"node", .at = 2},
-                                            {"ms", .at = 14, .right = true},
-                                            {"why", .at = 16, .narrow = DOC_HIDDEN},
-                                            {0}};
-
 static void add_example_table(struct doc *doc, const char *node)
 {
-    text_add(doc_table(doc, columns), "times");
-    doc_row(doc, node);
-    doc_cell(doc, "12");
-    doc_interval(doc, "9", "15");
-    doc_cell(doc, "crash");
-}
-
-TEST(a_text_table_aligns_multibyte_characters_and_puts_intervals_below_values)
-{
-    struct doc doc = {.columns = 80};
-    add_example_table(&doc, "\xc3\xa9");
-    expect_output(&doc, "\ntimes\n"
-                        "  node      ms  why\n"
-                        "  \xc3\xa9         12  crash\n"
-                        "       [9, 15]\n");
-}
-
-TEST(a_narrow_page_omits_hidden_columns_and_intervals)
-{
-    struct doc doc = {.columns = 60};
-    add_example_table(&doc, "n1");
-    expect_output(&doc, "\ntimes\n"
-                        "  node      ms\n"
-                        "  n1        12\n");
-}
-
-TEST(a_wide_cell_moves_only_the_cells_that_it_would_touch)
-{
-    struct doc doc = {.columns = 80};
-    add_example_table(&doc, "ten-letter");
-    expect_output(&doc, "\ntimes\n"
-                        "  node      ms  why\n"
-                        "  ten-letter 12 crash\n"
-                        "        [9, 15]\n");
+    struct grid grid = {"times",
+                        .columns = {{.title = "node"}, {"ms", .right = true}, {.title = "why"}}};
+    GRID_ROW(&grid, node, "12", "crash")[1].below = grid_interval(doc, "9", "15");
+    doc_grid(doc, &grid);
 }
 
 TEST(markdown_escapes_cells)
@@ -74,7 +39,7 @@ TEST(html_escapes_cells_and_closes_the_table_before_a_paragraph)
 {
     struct doc doc = {.format = DOC_HTML};
     add_example_table(&doc, "<b>");
-    text_add(doc_paragraph(&doc, "label", 8), "a & b");
+    DOC_SAY(&doc, "a & b", .label = "label", .indent = 8);
     expect_output(&doc,
                   "<div class=\"scroll\"><table class=\"numbers\">\n<caption>times</caption>\n"
                   "<thead><tr><th scope=\"col\">node</th><th scope=\"col\">ms</th>"
@@ -84,13 +49,12 @@ TEST(html_escapes_cells_and_closes_the_table_before_a_paragraph)
                   "<p>a &amp; b</p>\n");
 }
 
-TEST(empty_tables_paragraphs_and_commands_print_nothing)
+TEST(empty_paragraphs_and_commands_print_nothing)
 {
     for (enum doc_format format = DOC_TEXT; format <= DOC_HTML; format++) {
         struct doc doc = {.format = format, .columns = 80};
-        text_add(doc_table(&doc, columns), "times");
-        doc_paragraph(&doc, "why", 8);
-        doc_command(&doc, "again", 8);
+        DOC_SAY(&doc, "", .label = "why", .gap = true);
+        DOC_COMMAND(&doc, NULL, .label = "again");
         expect_output(&doc, "");
     }
 }
@@ -98,8 +62,8 @@ TEST(empty_tables_paragraphs_and_commands_print_nothing)
 TEST(colour_codes_do_not_count_towards_the_line_width)
 {
     struct doc doc = {.columns = 12, .colour = true};
-    doc_heading(&doc, "WHY");
-    text_add(doc_paragraph(&doc, "", 5), "one two three");
+    DOC_SAY(&doc, "one two three", .label = doc_painted(&doc, PAINT_TITLE, "WHY"), .indent = 5,
+            .gap = true);
     expect_output(&doc, "\n\033[1mWHY\033[0m  one two\n"
                         "     three\n");
 }

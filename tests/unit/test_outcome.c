@@ -150,13 +150,12 @@ TEST_EACH(a_single_run_warns_of_lost_records_and_of_an_unshared_outcome, 0, coun
     live_trial_judge(&trial);
     live_trial_judge_comparison(&trial);
     struct judgement judgement = run_judgement(trial.run);
-    const char *reason = text_of(&judgement.reason);
+    const char *reason = judgement.reason;
     ck_assert_msg(judgement.word == single_runs[_i].word && strstr(reason, single_runs[_i].reason),
                   "%s %s", judgement_word_name(judgement.word), reason);
     uint32_t unchecked = outcome_unchecked_harms(&trial.outcome, trial.run->cluster);
     ck_assert_int_eq(harms_have(unchecked, HARM_data_lost),
                      single_runs[_i].kind == PERIOD_UNCHECKED);
-    judgement_close(&judgement);
     outcome_comparison_close(&trial.outcome);
     run_free(trial.run);
     scenario_close(&scenario);
@@ -229,7 +228,7 @@ static bool check_recording(const char *path, bool in_full)
     if (in_full || !ok) {
         struct doc doc = doc_terminal();
         doc_print(&doc, "%s%s\n", path, differs ? " (marked as a known difference)" : "");
-        text_add(doc_paragraph(&doc, "", 2), "%s", outcome_describe(&comparison));
+        DOC_SAY(&doc, outcome_describe(&comparison), .indent = 2);
         if (!comparison.sharing)
             outcome_print(&comparison, &scenario, &doc);
         doc_write(&doc, stdout);

@@ -91,9 +91,8 @@ void compare_explain_no_gate(const struct compare_report *report, struct judgeme
 {
     if (judgement->word == JUDGED_UNDECIDED && compare_exit_verdict(report) == VERDICT_PASS &&
         !report->is_part)
-        *judgement =
-            judgement_of(JUDGED_UNDECIDED, SENTENCES(judgement_reason(judgement),
-                                                     "This does not fail without --strict."));
+        *judgement = judgement_of(
+            JUDGED_UNDECIDED, SENTENCES(judgement->reason, "This does not fail without --strict."));
 }
 
 struct judgement compare_judgement(const struct compare_report *report)

@@ -71,7 +71,7 @@ static const char *row_reason(const struct matrix *matrix, uint32_t row)
     const struct missed_limit *missed = &matrix_row_variant(matrix, row)->missed;
     const struct judgement own =
         sweep_judgement(&(struct sweep_report){.sweep = row_sweep(matrix, row)});
-    const char *reason = judgement_reason(&own);
+    const char *reason = own.reason;
     if (own.word == JUDGED_PASS && *missed->name)
         return str("%s fails (%s).", missed->name, missed->value);
     return ends_with(reason, ".") ? reason : str("%s.", reason);

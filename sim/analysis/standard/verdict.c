@@ -105,7 +105,7 @@ struct judgement standard_faults_judgement(const struct standard *standard)
     const char *finding = describe_why_not_green(standard);
     if (interrupt_signal() || standard_faults_crashed(standard)) {
         const struct judgement stopped = judge_incomplete_test(standard_faults_crashed(standard));
-        return judgement_of(stopped.word, SENTENCES(judgement_reason(&stopped), finding));
+        return judgement_of(stopped.word, SENTENCES(stopped.reason, finding));
     }
     enum judgement_word word = judgement_word_for(verdict_status(standard_faults_gate(standard)),
                                                   standard_faults_traffic_light(standard));

@@ -6,11 +6,6 @@
 
 #include "sim/analysis/store/parts.h"
 
-sqlite3 *store_handle(const struct store *store)
-{
-    return store->handle;
-}
-
 const char *store_error(const struct store *store)
 {
     return store->error.text;

@@ -9,8 +9,6 @@
 struct store;
 
 const char *store_error(const struct store *store);
-/* Returns the SQLite connection, for callers that run their own queries. */
-sqlite3 *store_handle(const struct store *store);
 /* Formats SQL as printf does, and runs it. Any rows that it returns are ignored. */
 bool store_exec(struct store *store, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Formats a query as printf does, and prepares it. The caller finalizes the statement. */

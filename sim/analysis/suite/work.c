@@ -92,8 +92,7 @@ static const char *reason_for(const struct run *run, enum suite_kind kind)
     if (kind == SUITE_CHANGED)
         return "the run differs from its saved trace hash";
     const struct judgement judgement = run_judgement(run);
-    return str("%s%s", judgement_reason(&judgement),
-               IF(run_failure(run).loses, ", and data was lost"));
+    return str("%s%s", judgement.reason, IF(run_failure(run).loses, ", and data was lost"));
 }
 
 static void watch(void *context, const struct cluster_state *cluster)

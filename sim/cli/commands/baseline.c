@@ -134,7 +134,7 @@ static void keep_if_most_serious(struct baseline_output *output, struct judgemen
         output->word = judgement.word;
         output->status = status;
         text_clear(&output->reason);
-        text_add(&output->reason, "%s", judgement_reason(&judgement));
+        text_add(&output->reason, "%s", judgement.reason);
     }
 }
 

@@ -39,8 +39,6 @@ enum partition_cause {
 };
 
 const char *partition_cause_name(enum partition_cause cause);
-/* By its name; START if there is none of that name. */
-enum partition_cause partition_cause_find(const char *name);
 const char *partition_cause_words(enum partition_cause cause);
 const char *partition_cause_help(enum partition_cause cause);
 

@@ -13,14 +13,6 @@ const char *partition_cause_name(enum partition_cause cause)
     return names[cause];
 }
 
-enum partition_cause partition_cause_find(const char *name)
-{
-    for (enum partition_cause cause = 0; cause < PARTITION_CAUSE_COUNT; cause++)
-        if (strcmp(partition_cause_name(cause), name) == 0)
-            return cause;
-    return PARTITION_LOST_START;
-}
-
 const char *partition_cause_words(enum partition_cause cause)
 {
 #define X(id, name, words, help) words,

@@ -94,13 +94,6 @@ void web_table_links(struct doc *doc)
                    "href=\"results.json\">JSON</a>.</p>\n");
 }
 
-void web_section(struct doc *doc, const char *id, const char *title)
-{
-    doc_print(doc, "<h2 id=\"%s\">", id);
-    html_add_escaped(doc_text(doc), title);
-    doc_print(doc, "</h2>\n");
-}
-
 /* Adds a box with a few key numbers to the HTML page. */
 void web_tile(struct doc *doc, const struct web_tile *tile)
 {

@@ -31,9 +31,6 @@ void web_declare_table(struct out_folder *folder);
 /* Adds a paragraph with links to results.csv and results.json. */
 void web_table_links(struct doc *doc);
 
-/* Adds a heading that begins a section; `id` is its anchor. */
-void web_section(struct doc *doc, const char *id, const char *title);
-
 /* A box with a few key numbers. The caller wraps a row of tiles in <div class="tiles">. */
 struct web_tile {
     const char *title;

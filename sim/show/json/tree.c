@@ -16,41 +16,6 @@ cJSON *tree_of_between(uint64_t from_ns, uint64_t to_ns)
     return tree_of_value(value_between(from_ns, to_ns));
 }
 
-void tree_add_value(cJSON *object, const char *name, struct value value)
-{
-    cJSON_AddItemToObject(object, name, tree_of_value(value));
-}
-
-void tree_add_number(cJSON *object, const char *name, double number)
-{
-    tree_add_value(object, name, value_of(number));
-}
-
-void tree_add_between(cJSON *object, const char *name, uint64_t from_ns, uint64_t to_ns)
-{
-    tree_add_value(object, name, value_between(from_ns, to_ns));
-}
-
-void tree_add_ms(cJSON *object, const char *name, uint64_t ns)
-{
-    ADD_KEYS(object, KEY(name, tree_of_ms(ns)));
-}
-
-void tree_add_count(cJSON *object, const char *name, uint64_t count)
-{
-    ADD_KEYS(object, KEY(name, count));
-}
-
-void tree_add_text(cJSON *object, const char *name, const char *text)
-{
-    cJSON_AddItemToObject(object, name, text ? cJSON_CreateString(text) : cJSON_CreateNull());
-}
-
-void tree_add_hash(cJSON *object, const char *name, uint64_t hash)
-{
-    ADD_KEYS(object, KEY(name, tree_of_hash(hash)));
-}
-
 cJSON *tree_of_samples(const struct samples *samples)
 {
     static const char *const statistics[] = {"min", "max", "mean", "p50", "p90", "p99", "p999"};

@@ -13,16 +13,6 @@
 cJSON *tree_of_value(struct value value);
 /* The time in between, in ms; null if one of the two was not reached. */
 cJSON *tree_of_between(uint64_t from_ns, uint64_t to_ns);
-void tree_add_value(cJSON *object, const char *name, struct value value);
-void tree_add_number(cJSON *object, const char *name, double number);
-void tree_add_ms(cJSON *object, const char *name, uint64_t ns);
-/* How long it was from one time to the other, in ms; null: one was not reached. */
-void tree_add_between(cJSON *object, const char *name, uint64_t from_ns, uint64_t to_ns);
-void tree_add_count(cJSON *object, const char *name, uint64_t count);
-/* NULL is null. */
-void tree_add_text(cJSON *object, const char *name, const char *text);
-/* 16 hexadecimal digits, as text: JSON's numbers would lose some. */
-void tree_add_hash(cJSON *object, const char *name, uint64_t hash);
 
 /* {count, min, max, mean, p50, p90, p99, p999}. The caller owns it. */
 cJSON *tree_of_samples(const struct samples *samples);

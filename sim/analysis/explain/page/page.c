@@ -112,7 +112,7 @@ static void print_verdict_and_title(const struct explain *explain)
     const struct page *page = &explain->page;
     struct judgement judgement = run_judgement(explain->run);
     const char *headline = headline_text(explain);
-    bool repeats = strstr(judgement_reason(&judgement), headline);
+    bool repeats = strstr(judgement.reason, headline);
     judgement_print(&judgement, page->doc);
     DOC_SAY(page->doc, str("%s, seed %" PRIu64 "%s", page->scenario->name, explain->run->seed,
                            IF(!repeats, ": %s", headline)));

@@ -241,7 +241,7 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
              KEY("settings", str("%s, seed %" PRIu64, settings_words(run->scenario), run->seed)),
              KEY("verdict", judgement_word_name(judgement.word)),
-             KEY("judged", JOIN(". ", judgement_reason(&judgement), verdict_caveats_text(run))));
+             KEY("judged", JOIN(". ", judgement.reason, verdict_caveats_text(run))));
     tree_add_harms(tree, run);
     notes_add_json(tree, run->scenario);
     action_notes_add_json(tree, run);
