@@ -21,16 +21,13 @@ LAYERS = """
     sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
     sim/observe/harms sim/observe/harms/rows sim/observe/run sim/observe/pool sim/observe/timeline
     sim/show sim/show/folder sim/show/json sim/show/gnuplot sim/show/terminal sim/show/outputs sim/show/plot sim/show/browser
-    sim/analysis/store sim/analysis/batch/[!r]* sim/analysis/sweep sim/analysis/batch/runs.*
-    sim/analysis/change sim/analysis/remedy
-    sim/analysis/explain sim/analysis/explain/trials
-    sim/analysis/explain/advice sim/analysis/explain/page/picture
-    sim/analysis/explain/page sim/analysis/diagnose/infer sim/analysis/diagnose
-    sim/analysis/starter
-    sim/analysis/compare sim/analysis/matrix sim/analysis/tune sim/analysis/baseline
-    sim/analysis/schedule sim/analysis/shrink sim/analysis/explore sim/analysis/suite
-    sim/analysis/standard sim/analysis/report sim/analysis/report/charts
-    sim/analysis/live sim/cli sim/cli/commands sim/wasi
+    sim/search/schedule sim/search/shrink sim/search/explore
+    sim/study/store sim/study/batch sim/study/needless sim/study/sweep sim/study/sides sim/study/change
+    sim/explain/remedy sim/explain sim/explain/trials sim/explain/advice sim/explain/page/picture sim/explain/page
+    sim/study/starter sim/study/compare sim/study/matrix sim/study/tune sim/study/baseline sim/study/suite
+    sim/study/standard sim/study/report sim/study/report/charts
+    sim/diagnose/infer sim/diagnose
+    sim/live/compare sim/cli sim/cli/commands sim/wasi
     tests/*
 """.split()
 # Folders whose files share one struct and may include each other.
@@ -42,7 +39,7 @@ TABLES = {
     "sim/observe/judge/invariants.def": "sim/observe/invariants",
     "sim/observe/harms/harms.def": "sim/observe/harms/rows",
     "sim/show/outputs.def": "sim/show/outputs",
-    "sim/analysis/report/charts.def": "sim/analysis/report/charts",
+    "sim/study/report/charts.def": "sim/study/report/charts",
     "sim/cli/commands.def": "sim/cli/commands",
 }
 BOUNDARY = """raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/ledger.h raft/log.h
@@ -54,8 +51,8 @@ STRING_ALLOCATOR = "sim/base/str.c"
 EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/scenario/action.*
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
 REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/logs/read.c sim/observe/run
-    sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/analysis/standard/run.c sim/analysis/suite/smallest.c sim/cli/commands
-    sim/cli/junit_times.c sim/live/lab sim/live/member/io sim/live/servers sim/live/driver sim/analysis/live sim/wasi/workers.c"""
+    sim/show/outputs sim/study/sweep/run.c sim/study/suite/work.c sim/study/standard/run.c sim/study/suite/smallest.c sim/cli/commands
+    sim/cli/junit_times.c sim/live/lab sim/live/member/io sim/live/servers sim/live/driver sim/live/compare sim/wasi/workers.c"""
 BANNED = [  # words, files, where they are allowed, why
     (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),
     (r"\b(time|clock|gettimeofday|localtime|gmtime)\s*\(", PRODUCT, "", "time comes from the world"),
@@ -75,7 +72,7 @@ BANNED = [  # words, files, where they are allowed, why
     (r"&action_\w+", "sim/*", "sim/scenario/action.c", "ask for the action's effects"),
     (r"strcmp\([^)]*action->name\b, *\"", "sim/*", "", "ask for the action's effects"),
     (r"\baction_find\(\s*\"", "sim/*", "", "ask for the action's effects"),
-    (r"\bplanned_end_ns\b", "sim/observe/* sim/show/* sim/analysis/explain/*", "", "a heal may end it earlier: use fault_end_ns"),
+    (r"\bplanned_end_ns\b", "sim/observe/* sim/show/* sim/explain/*", "", "a heal may end it earlier: use fault_end_ns"),
     (r"\b__builtin_prefetch\b", PRODUCT, "sim/cluster/brokers/prefetch.c", "it gained less than 5 % anywhere else"),
     (r"\b(START_TEST|tcase_add_\w+)\b", "tests/unit/*", "tests/unit/unit.h", "use TEST, which cannot be left out of its suite"),
     (r"\b(setlocale|srand|alloca)\s*\(", "*", "sim/backends/surroundings.c", "not here"),

@@ -6,7 +6,7 @@ commands := run explain plot sweep test
 # sim/wasi/ replaces the files in `replaced`. The playground does not offer the features in `left_out`.
 replaced := $(addprefix sim/,base/workers.c base/system.c backends/library.c backends/guard.c show/gnuplot/process.c)
 left_out := $(patsubst %,sim/backends/%.c,answer child elector_% host link log program progress surroundings) \
-            $(patsubst %,sim/analysis/%/%,diagnose explore live matrix report tune) \
+            $(patsubst %,sim/%/%,diagnose search/explore study/matrix study/report study/tune) \
             sim/live/% sim/logs/% sim/cli/commands/% sim/cli/catalogue.c
 sources  := $(filter-out $(replaced) $(left_out),$(sort $(shell find raft sim -name '*.c'))) sim/logs/stamp.c \
             $(commands:%=sim/cli/commands/%.c)
@@ -38,7 +38,7 @@ $(out)/include/sim/cli/commands.def: sim/cli/commands.def scripts/compile/wasm.m
 	@ln -sf $(addprefix /usr/include/,cjson xxhash.h sqlite3.h yaml.h zlib.h zconf.h) $(out)/include/
 	@grep -F $(commands:%=-e 'ROW(%,') $< >$@
 
-$(out)/templates.c: $(wildcard reports/pages/report/* reports/pages/picture/*)
+$(out)/templates.c: $(wildcard sim/show/pages/report/* sim/show/pages/picture/*)
 $(out)/templates.c $(out)/no-scenarios.c: scripts/compile/embed
 	@scripts/compile/embed $(basename $(@F)) >$@
 

@@ -2,9 +2,9 @@
 #ifndef SIM_CLI_CLUSTER_FLAGS_H
 #define SIM_CLI_CLUSTER_FLAGS_H
 
-#include "sim/analysis/starter/starter.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/scenario/deployed.h"
+#include "sim/study/starter/starter.h"
 
 /* A field is 0 or NULL if its flag was not given. */
 struct cluster_flags {

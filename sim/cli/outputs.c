@@ -3,13 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/baseline/baseline.h"
-#include "sim/analysis/store/store.h"
 #include "sim/base/paths.h"
 #include "sim/cli/command.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/folder.h"
 #include "sim/scenario/settings.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/store/store.h"
 
 /* Parses the file and returns true if it looks like a scenario, even an invalid one. A file with a
  * "schema" key is raftsim's own output, not a scenario. The caller must close `json` in either

@@ -6,8 +6,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/analysis/batch/batch.h"
-#include "sim/analysis/sweep/page.h"
 #include "sim/backends/backend.h"
 #include "sim/backends/library.h"
 #include "sim/base/paths.h"
@@ -18,6 +16,8 @@
 #include "sim/observe/run/run.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/settings.h"
+#include "sim/study/batch/batch.h"
+#include "sim/study/sweep/page.h"
 
 void print_errors(const struct scenario *scenario, const struct error *error)
 {

@@ -39,8 +39,8 @@ expect "the action runs" 0 run_action "scenarios: mine.json"
 holds "  setup first" said '^setup ran$'
 
 # Give the action a fake Makefile that adds a line to the file "builds" on every build.
-mkdir -p action/{raft,sim,scripts/compile,reports/pages/{picture,report}}
-touch action/{raft/raft.h,scripts/compile/build.mk,scripts/compile/embed,scripts/compile/find-libraries,reports/pages/report/page.html}
+mkdir -p action/{raft,sim,scripts/compile,sim/show/pages/{picture,report}}
+touch action/{raft/raft.h,scripts/compile/build.mk,scripts/compile/embed,scripts/compile/find-libraries,sim/show/pages/report/page.html}
 printf 'build/raftsim:\n\techo >>../builds && mkdir -p build && cp %s $@\n' "$RAFTSIM" >action/Makefile
 # Runs the action as on a new machine that has only the cache, then checks the total number of builds.
 # Arguments: the expected number.

@@ -2,11 +2,11 @@
 . tests/cli/lib/claims.sh
 unset WERROR BUILD CC CFLAGS OPTIMIZE
 
-mkdir -p "$folder"/tree/{raft,sim,scripts/{compile,checks,package},reports/pages,bin}
+mkdir -p "$folder"/tree/{raft,sim,scripts/{compile,checks,package},sim/show/pages,bin}
 cp Makefile "$folder/tree"
 cp scripts/compile/{build.mk,embed,find-libraries} "$folder/tree/scripts/compile"
 cp scripts/checks/check "$folder/tree/scripts/checks"
-cp -r reports/pages/{report,picture} "$folder/tree/reports/pages"
+cp -r sim/show/pages/{report,picture} "$folder/tree/sim/show/pages"
 cp --parents sim/live/servers/kafka_client.java "$folder/tree"
 cd "$folder/tree" || exit 1
 

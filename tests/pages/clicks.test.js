@@ -1,7 +1,7 @@
 /* Tests the playground's first screen, and what each click on the cluster does. */
 import assert from 'node:assert/strict';
 import {text} from './pictures.js';
-import {WELCOME} from '../../reports/pages/playground/welcome.js';
+import {WELCOME} from '../../sim/show/pages/playground/welcome.js';
 import {SPLIT_VOTE, choose, downloadScenario, goToTime, linkTo, picture, playgroundTest, splitVoteWith, typeOver,
   waitForResult} from './playground.js';
 

@@ -1,7 +1,7 @@
 /* Tests that the playground's edits of a scenario change only one thing and keep comments. tests/pages/run runs it. */
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
-import {withChange, withValue} from '../../reports/pages/playground/edits.js';
+import {withChange, withValue} from '../../sim/show/pages/playground/edits.js';
 
 const parse = text => JSON.parse(text.replace(/\/\*.*?\*\/|\/\/.*/g, ''));
 const comments = text => text.match(/\/\*.*?\*\/|\/\/.*/g);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import {readFileSync} from 'node:fs';
 import {gunzipSync} from 'node:zlib';
-import {WELCOME} from '../../reports/pages/playground/welcome.js';
+import {WELCOME} from '../../sim/show/pages/playground/welcome.js';
 import {text, top} from './pictures.js';
 import {PAGE, SPLIT_VOTE, VERSION, choose, clickAndSaveDownload, downloadScenario, goToTime, linkTo, picture, playgroundTest,
   replaceText, splitVoteWith, typeOver, waitForResult} from './playground.js';

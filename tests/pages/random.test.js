@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import {seededRandom, text} from './pictures.js';
 import {picture, playgroundTest, replaceText} from './playground.js';
-import {withValue} from '../../reports/pages/playground/edits.js';
-import {parseFragment} from '../../reports/pages/playground/link.js';
-import {WELCOME} from '../../reports/pages/playground/welcome.js';
+import {withValue} from '../../sim/show/pages/playground/edits.js';
+import {parseFragment} from '../../sim/show/pages/playground/link.js';
+import {WELCOME} from '../../sim/show/pages/playground/welcome.js';
 
 const {SEED = 1, STEPS = 200, EXAMPLES} = process.env;
 const next = seededRandom(Number(SEED) * 7919), oneOf = list => list[Math.floor(next() * list.length)];

@@ -4,8 +4,8 @@ import {spawnSync} from 'node:child_process';
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {test} from 'node:test';
-import {runCommand} from '../../reports/pages/playground/command.js';
-import {withValues} from '../../reports/pages/playground/edits.js';
+import {runCommand} from '../../sim/show/pages/playground/command.js';
+import {withValues} from '../../sim/show/pages/playground/edits.js';
 import {RAFTSIM, folder, text, top} from './pictures.js';
 import {downloadScenario, linkTo, playgroundTest, splitVoteWith, typeOver, waitForResult} from './playground.js';
 

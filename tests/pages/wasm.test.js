@@ -6,8 +6,8 @@ import {tmpdir} from 'node:os';
 import {basename, join} from 'node:path';
 import {after, test} from 'node:test';
 import {inflateSync} from 'node:zlib';
-import {runCommand, SCENARIO_FILE} from '../../reports/pages/playground/command.js';
-import {commandWords, fieldsOf, locateRefusal, shellCommand, splitAtFlags} from '../../reports/pages/playground/cluster/fields.js';
+import {runCommand, SCENARIO_FILE} from '../../sim/show/pages/playground/command.js';
+import {commandWords, fieldsOf, locateRefusal, shellCommand, splitAtFlags} from '../../sim/show/pages/playground/cluster/fields.js';
 
 const read = path => readFileSync(new URL(`../../${path}`, import.meta.url));
 const module = new WebAssembly.Module(read('build/wasm/raftsim.wasm'));

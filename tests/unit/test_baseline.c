@@ -4,8 +4,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/analysis/baseline/baseline.h"
-#include "sim/analysis/change/swap.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/change/swap.h"
 #include "tests/unit/unit.h"
 
 enum { SEEDS = 30 };

@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/change/change.h"
-#include "sim/analysis/change/ranking.h"
+#include "sim/study/change/change.h"
+#include "sim/study/change/ranking.h"
 #include "tests/unit/unit.h"
 
 /* ---- intervals of changes ---- */

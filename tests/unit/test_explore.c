@@ -2,11 +2,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explore/explore.h"
-#include "sim/analysis/schedule/draw.h"
 #include "sim/base/json.h"
 #include "sim/cluster/faults.h"
 #include "sim/scenario/read.h"
+#include "sim/search/explore/explore.h"
+#include "sim/search/schedule/draw.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/rig.h"
 #include "tests/unit/stage.h"

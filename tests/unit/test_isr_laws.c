@@ -3,11 +3,11 @@
  * ISR_SEEDS=2000 tests more scenarios. */
 #include <stdlib.h>
 
-#include "sim/analysis/schedule/draw.h"
 #include "sim/base/text.h"
 #include "sim/cluster/brokers/broker.h"
 #include "sim/cluster/brokers/parts.h"
 #include "sim/observe/run/run.h"
+#include "sim/search/schedule/draw.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/live/page.h"
+#include "sim/live/compare/page.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 

@@ -2,9 +2,9 @@
  * how many runs execute in parallel. */
 #include <stdlib.h>
 
-#include "sim/analysis/live/concurrency_limit.h"
-#include "sim/analysis/live/study.h"
 #include "sim/base/json.h"
+#include "sim/live/compare/concurrency_limit.h"
+#include "sim/live/compare/study.h"
 #include "tests/unit/unit.h"
 
 TEST(a_stall_that_two_processes_saw_counts_once)

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/analysis/diagnose/diagnose.h"
+#include "sim/diagnose/diagnose.h"
 #include "tests/unit/unit.h"
 
 static const char example_log[] =

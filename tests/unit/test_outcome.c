@@ -3,14 +3,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/batch/batch.h"
-#include "sim/analysis/live/page.h"
 #include "sim/base/json.h"
 #include "sim/base/paths.h"
 #include "sim/cluster/world/world.h"
+#include "sim/live/compare/page.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/show/run_judgement.h"
 #include "sim/show/terminal/outcome.h"
+#include "sim/study/batch/batch.h"
 #include "tests/unit/unit.h"
 
 #define SPAN(from_ms, to_ms) .from_ns = (from_ms)*NS_PER_MS, .to_ns = (to_ms)*NS_PER_MS

@@ -5,13 +5,13 @@
  * cluster does under these faults. */
 #include <string.h>
 
-#include "sim/analysis/schedule/draw.h"
-#include "sim/analysis/schedule/excuse.h"
-#include "sim/analysis/schedule/random_scenario.h"
-#include "sim/analysis/schedule/template.h"
 #include "sim/base/json.h"
 #include "sim/observe/run/run.h"
 #include "sim/scenario/settings.h"
+#include "sim/search/schedule/draw.h"
+#include "sim/search/schedule/excuse.h"
+#include "sim/search/schedule/random_scenario.h"
+#include "sim/search/schedule/template.h"
 #include "tests/unit/unit.h"
 
 enum { SEEDS = 1500 };

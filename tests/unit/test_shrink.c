@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/shrink/parts.h"
 #include "sim/base/quantity.h"
+#include "sim/search/shrink/parts.h"
 #include "sim/show/json/tree.h"
 #include "tests/unit/unit.h"
 

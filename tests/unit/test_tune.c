@@ -1,9 +1,9 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/analysis/batch/loss.h"
-#include "sim/analysis/tune/report.h"
 #include "sim/scenario/preset.h"
+#include "sim/study/needless/loss.h"
+#include "sim/study/tune/report.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 

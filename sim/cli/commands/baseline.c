@@ -5,9 +5,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "sim/analysis/baseline/baseline.h"
-#include "sim/analysis/suite/cases.h"
-#include "sim/analysis/suite/files.h"
 #include "sim/base/embedded.h"
 #include "sim/base/file.h"
 #include "sim/base/input.h"
@@ -23,6 +20,9 @@
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/terminal/page.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/suite/cases.h"
+#include "sim/study/suite/files.h"
 
 enum { FILES_MAX = 10000 };
 

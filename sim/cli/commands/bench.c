@@ -5,7 +5,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/analysis/sweep/sweep.h"
 #include "sim/base/object.h"
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
@@ -16,6 +15,7 @@
 #include "sim/observe/run/run.h"
 #include "sim/show/grid.h"
 #include "sim/show/json/tree.h"
+#include "sim/study/sweep/sweep.h"
 
 /* How far it is, for a user at a terminal. */
 struct steps {

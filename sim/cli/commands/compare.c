@@ -2,10 +2,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/baseline/baseline.h"
-#include "sim/analysis/matrix/matrix.h"
-#include "sim/analysis/standard/files.h"
-#include "sim/analysis/sweep/page.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/object.h"
@@ -19,6 +15,10 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/gnuplot/web.h"
 #include "sim/show/json/tree.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/matrix/matrix.h"
+#include "sim/study/standard/files.h"
+#include "sim/study/sweep/page.h"
 
 struct compare_flags {
     struct seeds_flag seeds;

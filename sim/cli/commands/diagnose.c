@@ -2,14 +2,14 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "sim/analysis/diagnose/dates.h"
-#include "sim/analysis/diagnose/diagnose.h"
 #include "sim/base/file.h"
 #include "sim/base/paths.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/outputs.h"
 #include "sim/cli/shared_flags.h"
+#include "sim/diagnose/dates.h"
+#include "sim/diagnose/diagnose.h"
 #include "sim/observe/run/run.h"
 #include "sim/show/terminal/page.h"
 

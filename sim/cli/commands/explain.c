@@ -1,10 +1,10 @@
 #include <stdio.h>
 
-#include "sim/analysis/explain/explain.h"
 #include "sim/base/quantity.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
+#include "sim/explain/explain.h"
 
 enum { SEEDS = 20 };
 

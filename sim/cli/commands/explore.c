@@ -4,8 +4,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/analysis/explore/page.h"
-#include "sim/analysis/explore/steps.h"
 #include "sim/backends/backend.h"
 #include "sim/backends/library.h"
 #include "sim/base/interrupt.h"
@@ -18,6 +16,8 @@
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
+#include "sim/search/explore/page.h"
+#include "sim/search/explore/steps.h"
 
 enum { DRAWN_DEFAULT = 10000, PAIRS_DEFAULT = 100000, BUDGET_DEFAULT_S = 30, JOBS_MAX = 256 };
 

@@ -3,19 +3,19 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/analysis/batch/batch.h"
-#include "sim/analysis/live/page.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/system.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
+#include "sim/live/compare/page.h"
 #include "sim/live/driver/accept.h"
 #include "sim/live/lab/lab.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/objectives.h"
 #include "sim/show/output.h"
 #include "sim/show/output_name.h"
+#include "sim/study/batch/batch.h"
 
 enum { RUNS_MAX = 100000, JOBS_MAX = 256, JOBS_PER_CPU = 8 };
 

@@ -1,11 +1,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/analysis/batch/needless.h"
-#include "sim/analysis/sweep/page.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/observe/pool/objectives.h"
+#include "sim/study/needless/needless.h"
+#include "sim/study/sweep/page.h"
 
 struct merge_flags {
     const char *store;

@@ -1,9 +1,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "sim/analysis/explain/page/picture/run.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
+#include "sim/explain/page/picture/run.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"

@@ -4,10 +4,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/analysis/batch/needless.h"
-#include "sim/analysis/matrix/matrix.h"
-#include "sim/analysis/report/report.h"
-#include "sim/analysis/report/verdict.h"
 #include "sim/base/file.h"
 #include "sim/base/input.h"
 #include "sim/base/interrupt.h"
@@ -21,6 +17,10 @@
 #include "sim/show/objectives.h"
 #include "sim/show/output_name.h"
 #include "sim/show/terminal/page.h"
+#include "sim/study/matrix/matrix.h"
+#include "sim/study/needless/needless.h"
+#include "sim/study/report/report.h"
+#include "sim/study/report/verdict.h"
 
 struct report_flags {
     struct seeds_flag seeds;

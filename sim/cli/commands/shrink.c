@@ -4,7 +4,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/analysis/shrink/shrink.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/object.h"
@@ -14,6 +13,7 @@
 #include "sim/cli/outputs.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/scenario/settings.h"
+#include "sim/search/shrink/shrink.h"
 #include "sim/show/grid.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"

@@ -2,9 +2,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/analysis/batch/batch.h"
-#include "sim/analysis/batch/needless.h"
-#include "sim/analysis/sweep/page.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/paths.h"
@@ -14,6 +11,9 @@
 #include "sim/cli/shared_flags.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/objectives.h"
+#include "sim/study/batch/batch.h"
+#include "sim/study/needless/needless.h"
+#include "sim/study/sweep/page.h"
 
 struct sweep_flags {
     struct seeds_flag seeds;

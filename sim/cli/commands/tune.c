@@ -3,9 +3,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "sim/analysis/batch/shorter.h"
-#include "sim/analysis/compare/report.h"
-#include "sim/analysis/tune/report.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
@@ -14,6 +11,9 @@
 #include "sim/show/gnuplot/web.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/objectives.h"
+#include "sim/study/compare/report.h"
+#include "sim/study/needless/shorter.h"
+#include "sim/study/tune/report.h"
 
 #define HOUR_NS (3600 * NS_PER_S)
 

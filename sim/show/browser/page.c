@@ -1,4 +1,4 @@
-/* Fills the template from reports/pages/picture/ with a run's data, and writes the page. */
+/* Fills the template from sim/show/pages/picture/ with a run's data, and writes the page. */
 #include <stdlib.h>
 #include <string.h>
 #include <zlib.h>
@@ -8,7 +8,7 @@
 #include "sim/base/object.h"
 #include "sim/show/browser/picture.h"
 
-/* scripts/compile/embed generates these from reports/pages/picture/. The hashes allow a browser to
+/* scripts/compile/embed generates these from sim/show/pages/picture/. The hashes allow a browser to
  * run only this script and apply only this style. */
 extern const char picture_template[], picture_style[], picture_script[];
 extern const char picture_style_hash[], picture_script_hash[];
@@ -76,7 +76,7 @@ static void flush_columns(struct text columns[COLUMNS], struct text *bytes)
 }
 
 /* Encodes the trace events as columns of numbers, in the format that
- * reports/pages/picture/data.js reads. */
+ * sim/show/pages/picture/data.js reads. */
 static void encode_trace_events(const struct picture_page *page, struct text *bytes)
 {
     struct text columns[COLUMNS] = {{0}};

@@ -1,5 +1,5 @@
 /* Writes one run as an HTML page, with a lane for each node, messages as arrows, and the cause of
- * each event. This module packs the data; the code that draws it is in reports/pages/picture/. */
+ * each event. This module packs the data; the code that draws it is in sim/show/pages/picture/. */
 #ifndef SIM_SHOW_BROWSER_PICTURE_H
 #define SIM_SHOW_BROWSER_PICTURE_H
 

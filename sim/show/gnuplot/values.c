@@ -1,4 +1,4 @@
-/* Generates a tooltip for each point of a diagram's curves. reports/pages/report/page.js shows the
+/* Generates a tooltip for each point of a diagram's curves. sim/show/pages/report/page.js shows the
  * one nearest the pointer. */
 #include <math.h>
 #include <stdlib.h>

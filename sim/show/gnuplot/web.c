@@ -8,7 +8,7 @@
 #include "sim/base/html.h"
 #include "sim/show/json/tree.h"
 
-/* scripts/compile/embed generates these from the files in reports/pages/report/. */
+/* scripts/compile/embed generates these from the files in sim/show/pages/report/. */
 extern const char report_template[], report_style[], report_script[], report_script_hash[];
 
 /* ---- the page ---- */

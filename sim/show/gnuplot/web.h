@@ -1,5 +1,5 @@
 /* Writes an HTML page with inline gnuplot charts, in the style that `report`, `compare` and `tune`
- * share (reports/pages/report/page.*). The page needs no network.
+ * share (sim/show/pages/report/page.*). The page needs no network.
  *
  * Fill a DOC_HTML document with the verdict, tiles, figures and sections, then call web_write.
  * Tables, paragraphs and commands come from document.h. All text is escaped. */

@@ -1,0 +1,190 @@
+/* Writes advice for each cause of an outage. A setting is simulated with the logged faults before
+ * it is recommended. */
+#include "sim/diagnose/parts.h"
+#include "sim/explain/advice/fix.h"
+#include "sim/explain/explain.h"
+#include "sim/scenario/system_settings.h"
+#include "sim/scenario/system_tools.h"
+
+enum { EVENTS_BUDGET = 2000000 }; /* events per variant; long scenarios get fewer seeds */
+
+/* The result of simulating the logged faults before and after a change of settings. */
+struct simulation {
+    uint64_t before_ns, after_ns; /* time in outages, summed over the seeds */
+    uint32_t seeds;      /* seeds whose two runs had the same faults; 0 if nothing could run */
+    const char *setting; /* the change, in the real system's configuration syntax */
+};
+
+/* Returns the longest time for which a leader stalled, among the outages with that cause. A stall
+ * is measured from the loss of the leader to the outage's first evidence line, which the leader
+ * logs when its pause or slow write ends. */
+static uint64_t longest_stall_ns(const struct incident *incident, enum lost_cause cause)
+{
+    uint64_t most_ns = 0;
+    for (size_t i = 0; i < incident->outage_count; i++) {
+        const struct logged_outage *outage = &incident->outages[i];
+        if (outage_sole_possible_cause(outage) != cause || !outage->evidence_count)
+            continue;
+        const struct fact *after = &incident->logs->facts[outage->evidence[0]];
+        uint64_t ns = elapsed_ns(leader_loss_time(outage), log_line_time_range(after));
+        most_ns = ns > most_ns ? ns : most_ns;
+    }
+    return most_ns;
+}
+
+/* Runs each seed without and with the changed setting, and sums the outage times in `simulation`.
+ * Leaves out a seed if a run is undecided or fewer faults fired with the change, and stops when the
+ * event budget is spent. */
+static void run_before_and_after(const struct scenario *logged, struct trial_variant *with,
+                                 uint32_t seeds, struct simulation *simulation)
+{
+    struct trials trials = {logged, .goal = {HARM_COUNT, .gauge = GAUGE_LEADERLESS}, .seed = 1,
+                            .jobs = 1, .event_limit = EVENTS_BUDGET};
+    struct trial_variant without = {0};
+    for (uint32_t i = 0; i < seeds && trials.spent < 2 * (uint64_t)EVENTS_BUDGET; i++) {
+        trials_run(&trials, &without, i + 1);
+        trials_run(&trials, with, i + 1);
+        const struct score *before = &without.scores[i], *after = &with->scores[i];
+        if (before->decided && after->decided && after->fired >= before->fired) {
+            simulation->before_ns += before->amount;
+            simulation->after_ns += after->amount;
+            simulation->seeds++;
+        }
+    }
+    variant_close(&without);
+}
+
+/* Simulates the logged faults with and without the setting that should prevent outages with this
+ * cause. For a stalled leader, that setting is a longer election timeout: about twice the old
+ * timeout, plus the length of the stall. */
+static struct simulation simulate_fix(const struct incident *incident, enum lost_cause cause,
+                                      uint32_t seeds)
+{
+    enum { STALLED_MAX = 48 };
+    struct simulation simulation = {.setting = ""};
+    struct scenario logged = {0}, changed = {0};
+    struct trial_variant fix = {0};
+    uint64_t stalled = longest_stall_ns(incident, cause) / incident->election_ns;
+    if (stalled <= STALLED_MAX && build_replay_scenario(incident, &logged)) {
+        if (cause == LOST_REJOIN)
+            variant_add_override(&fix, "cluster.raft.pre_vote=true");
+        else if (cause == LOST_STARTER)
+            variant_add_override(&fix, "cluster.raft.skip_first_ticks=false");
+        else
+            scale_timeouts(&fix, &logged, stalled + 2, 1);
+    }
+    if (fix.count && apply_variant(&fix, &logged, &changed)) {
+        const struct raft_options *before = &typical_node(&logged)->options,
+                                  *after = &typical_node(&changed)->options;
+        simulation.setting = system_describe_raft_changes(logged.preset, before, after);
+        if (system_can_change_raft_options(logged.preset, before, after))
+            run_before_and_after(&logged, &fix, seeds, &simulation);
+    }
+    variant_close(&fix);
+    scenario_close(&logged);
+    scenario_close(&changed);
+    return simulation;
+}
+
+/* Returns true if the changed setting cut the simulated outage time by more than 10 %. */
+static bool reduces_outage_time(const struct simulation *simulation)
+{
+    return simulation->seeds && simulation->after_ns * 10 < simulation->before_ns * 9;
+}
+
+static const char *simulated_outage_times(const struct simulation *simulation)
+{
+    return str("the cluster had no working leader for %s instead of %s (mean of %s).",
+               str_span(simulation->after_ns / simulation->seeds),
+               str_span(simulation->before_ns / simulation->seeds),
+               str_counted(simulation->seeds, "run"));
+}
+
+/* Returns the advice to start the members with `flag`, and whether the simulation confirmed it. */
+static const char *flag_advice(struct simulation simulation, const char *flag, const char *effect)
+{
+    if (reduces_outage_time(&simulation))
+        return str(
+            "Start every member with %s, so that %s. In a simulation of the logged faults, %s",
+            flag, effect, simulated_outage_times(&simulation));
+    return str(
+        "With %s, %s. This may help, but a simulation of the logged faults did not confirm it.",
+        flag, effect);
+}
+
+/* Returns whether a longer election timeout helped in the simulation, if one could run. */
+static const char *timeout_advice(struct simulation simulation)
+{
+    return IF(simulation.seeds && *simulation.setting, "%s In a simulation with %s, %s",
+              reduces_outage_time(&simulation)
+                  ? "A longer timeout helps, but crashes take longer to detect."
+                  : "A longer timeout does not help, because clients keep waiting "
+                    "for the stalled leader.",
+              simulation.setting, simulated_outage_times(&simulation));
+}
+
+/* Returns the advice for outages with this cause, if there is any. A suggested flag or longer
+ * timeout is first simulated on up to `seeds` seeds. */
+static const char *advice_for_cause(const struct incident *incident, enum lost_cause cause,
+                                    uint32_t seeds)
+{
+    const struct logs *logs = incident->logs;
+    bool has_flags = !system_logs(logs->format->name, logs->program->name)->lacks_flags;
+    switch (cause) {
+    case LOST_REJOIN:
+        if (has_flags && logs->format->prevote && !logs->prevote)
+            return flag_advice(simulate_fix(incident, cause, seeds), logs->format->prevote,
+                               "an isolated member keeps its term and does not disrupt the leader "
+                               "when it rejoins");
+        break;
+    case LOST_STARTER:
+        if (has_flags && logs->format->full_timeout)
+            return flag_advice(
+                simulate_fix(incident, cause, seeds), logs->format->full_timeout,
+                "a member waits a full election timeout after startup before it campaigns");
+        break;
+    case LOST_DISK:
+        return SENTENCES("Put the Raft log on a faster, dedicated disk.",
+                         timeout_advice(simulate_fix(incident, cause, seeds)));
+    case LOST_PAUSE:
+        return SENTENCES("Check for CPU starvation, memory pressure or a paused virtual machine.",
+                         timeout_advice(simulate_fix(incident, cause, seeds)));
+    case LOST_REMOVAL:
+        return "Transfer leadership to another member before you remove the leader.";
+    case LOST_EXIT:
+    case LOST_ISOLATE:
+        return "The followers waited for their election timeout. To see whether it can be "
+               "shorter, measure RTT and disk latency and run raftsim tune.";
+    case LOST_STOP:
+    case LOST_TRANSFER:
+    case LOST_RESTART:
+    case LOST_QUORUM:
+    case LOST_LATE:
+    case LOST_COUNT:
+        break;
+    }
+    return "";
+}
+
+void prepare_outage_advice(struct incident *incident, uint32_t seeds)
+{
+    bool occurs[LOST_COUNT + 1] = {false};
+    for (size_t i = 0; i < incident->outage_count; i++)
+        occurs[outage_sole_possible_cause(&incident->outages[i])] = true;
+    for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
+        if (occurs[cause])
+            incident->advice[cause] = copy_text(advice_for_cause(incident, cause, seeds));
+}
+
+const char *logged_outage_advice(const struct incident *incident,
+                                 const struct logged_outage *outage)
+{
+    enum lost_cause cause = outage_sole_possible_cause(outage);
+    /* After a crash or an isolation, suggest a shorter timeout only if a new leader was elected
+     * within 4 timeouts. A longer outage was not just spent waiting for the timeout. */
+    bool waited =
+        outage->after && elapsed_ns(leader_loss_time(outage), next_leader_time(incident, outage)) <
+                             4 * incident->election_ns;
+    bool applies = cause != LOST_COUNT && (waited || (cause != LOST_EXIT && cause != LOST_ISOLATE));
+    return applies && incident->advice[cause] ? incident->advice[cause] : "";
+}

@@ -1,0 +1,79 @@
+/* Finds which faults were necessary for a run's harm, and which changes would have helped, by
+ * running variants of the scenario. docs/explain.md describes the rules. */
+#ifndef SIM_EXPLAIN_ADVICE_ADVICE_H
+#define SIM_EXPLAIN_ADVICE_ADVICE_H
+
+#include "sim/explain/advice/fix.h"
+#include "sim/explain/remedy/recovery_steps.h"
+#include "sim/explain/words.h"
+
+enum { TRIALS_MAX = 101 };
+
+/* Which run the advice is about: the run that the user asked to explain (the original run), or a
+ * variant of that run. */
+enum subject {
+    SUBJECT_ORIGINAL, /* the original run */
+    /* only the beginning of a long original run, if that is enough to reproduce the problem */
+    SUBJECT_BEGINNING,
+    /* the original run plus a client that waits for its writes, which reveals a worse problem */
+    SUBJECT_CLIENT_ADDED,
+    /* a long run without injected faults, in which slow disks, CPUs or links cause leader losses */
+    SUBJECT_FAULT_FREE
+};
+
+struct advice {
+    enum subject subject;
+    /* the changes that turn the user's scenario into the one that the advice is about */
+    struct trial_variant staging;
+    struct scenario scenario; /* the scenario with those changes */
+    struct trials trials;
+    struct trial_variant before; /* the baseline: the reruns without any fix */
+    /* the name of the user's faulty code, such as "the elector", or NULL; if set, no fixes are
+     * tried */
+    const char *buggy;
+    bool is_ordinary_failover; /* the impact was no worse than an ordinary failover */
+    /* The causes: each fault or permanent condition (such as slow disks) without which the harm
+     * disappears. */
+    struct strs necessary;
+    /* some fault could not be tested, because the reruns hit their limit on simulated events */
+    bool partly_known;
+    /* Set only if no single fault is necessary. `needs_faults`: the harm disappears when all faults
+     * are removed. `needs_no_fault`: the harm occurs even then. Both are false if that is
+     * unknown. */
+    bool needs_faults, needs_no_fault;
+    struct fixes fixes; /* all fixes that were run, best first */
+    /* the number of fixes left untested, because the reruns hit their limit on simulated events */
+    uint32_t untried;
+    struct text why_not_shorter; /* why shorter timeouts are not advised */
+};
+
+/* Runs the search and fills in `advice`. The caller releases it with advice_close. */
+void advice_find(const struct explain *explain, struct advice *advice);
+void advice_close(struct advice *advice);
+
+/* Lists the steps that an operator can take to recover from a lasting quorum loss, or from
+ * partitions that have no replica left to lead them (trouble.c). */
+void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice);
+const char *recovery_title(const struct explain *explain);
+
+/* ---- in words (words.c) ---- */
+
+/* Returns sentences that name the causes of the run's problem: the faults and conditions without
+ * which the problem disappears. Returns "" if there is no problem to explain. */
+const char *necessary_causes_text(const struct advice *advice);
+/* Returns the advice section. */
+struct lines advice_lines(const struct explain *explain, const struct advice *advice);
+
+/* ---- internal to this folder ---- */
+
+/* Rates a fix by comparing runs of the same seeds with and without it (judge.c). */
+struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
+                            const struct fix *fix);
+/* Returns true if fix `a` should be advised before fix `b`. */
+bool ranks_before(const struct fix *a, const struct fix *b);
+/* Finds the faults without which the harm disappears, and adds them to advice->necessary. `run` is
+ * the unchanged run on the original seed, and `budget` is in simulated events (necessary.c). */
+void find_necessary_faults(const struct explain *explain, struct advice *advice,
+                           const struct run *run, uint64_t budget);
+
+#endif

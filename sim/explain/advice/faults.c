@@ -1,0 +1,280 @@
+/* Proposes fixes that remove faults and permanent conditions: better disks, CPUs, clocks and links.
+ * Each fix removes every fault of its kind, not only those on this run's leader, because other
+ * seeds elect other leaders. */
+#include "sim/base/quantity.h"
+#include "sim/explain/advice/fix.h"
+#include "sim/scenario/system_tools.h"
+
+/* etcd's documentation asks for syncs within 10 ms. */
+#define FAST_WRITE_NS (10 * NS_PER_MS)
+#define FAST_STEP_NS (NS_PER_MS / 10)
+
+/* The kinds of infrastructure that a fault can affect. */
+enum part {
+    DISKS,
+    DISK_SPACE,
+    DURABLE_DISKS,
+    CPU,
+    STATE_MACHINES,
+    CLOCKS,
+    ADDRESSES,
+    CLIENT_LINKS,
+    LINKS,
+    DISTANCE,
+    NO_PART
+};
+
+static const struct fix_kind kinds[] = {
+    [DISKS] =
+        {EFFORT_DISKS, REMOVES_FAULTS,
+         "Use faster, healthy disks: every write must finish well within the election timeout",
+         .price = "you may need new disks, or to move other I/O elsewhere"},
+    [DISK_SPACE] = {EFFORT_DISKS, REMOVES_FAULTS, .does = "Keep the disks from filling up"},
+    [DURABLE_DISKS] = {EFFORT_DISKS, REMOVES_FAULTS | KEEPS_SAFE | KEEPS_DATA,
+                       .does = "Use disks that report a write as durable only when it is: keep "
+                               "fsync on, and avoid write caches that have no battery"},
+    [CPU] = {EFFORT_MACHINES, REMOVES_FAULTS,
+             .does = "Give the servers enough CPU and memory: avoid long pauses, such as those "
+                     "caused by garbage collection or VM snapshots"},
+    [STATE_MACHINES] = {EFFORT_MACHINES, REMOVES_FAULTS,
+                        .does = "Keep the state machine from stalling: look for maintenance, log "
+                                "replay or large requests that block it"},
+    [CLOCKS] = {EFFORT_MACHINES, REMOVES_FAULTS,
+                .does = "Keep the clocks from jumping and drifting"},
+    [ADDRESSES] = {EFFORT_NETWORK, REMOVES_FAULTS,
+                   .does = "Give the servers stable addresses, or update their peers as soon as an "
+                           "address changes"},
+    [CLIENT_LINKS] = {EFFORT_SETTING, REMOVES_FAULTS,
+                      .does = "Fix the path from clients to servers: check load balancers, "
+                              "firewalls and advertised addresses"},
+    [LINKS] = {EFFORT_NETWORK, REMOVES_FAULTS,
+               .does = "Fix the network: all servers must reach each other in both directions, "
+                       "without long delays"},
+    [DISTANCE] = {EFFORT_SERVERS, REMOVES_FAULTS, "Move the servers closer together",
+                  .price = "you need other sites or a faster network"},
+};
+
+/* Returns true if the timeline entry's fault affects only messages to and from clients. */
+static bool hits_only_clients(const struct item *entry)
+{
+    const uint64_t of_clients = RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT;
+    return !fault_hits_message_kinds(
+        &(struct deed){.action = entry->action, .params = entry->params}, ~of_clients);
+}
+
+/* Returns the first fault that the timeline entry injected in the run, or NULL. */
+static const struct deed *first_firing_of(const struct fixes *fixes, const struct item *entry)
+{
+    const struct fault_query query = {.item = (uint32_t)(entry - fixes->scenario->items) + 1};
+    return fault_next(fixes->run->cluster, &query, NULL);
+}
+
+/* Returns true if the timeline entry's fault ends at some point. Checks the actual end if the fault
+ * fired, because a heal action can end a fault that has no duration. */
+static bool is_fault_temporary(const struct fixes *fixes, const struct item *entry)
+{
+    const struct deed *fault = first_firing_of(fixes, entry);
+    return fault ? fault_end_ns(fault) < NS_MAX : entry->for_given;
+}
+
+/* Returns the kind of infrastructure (disks, CPU, links, ...) that a timeline entry's fault
+ * affects. A permanent delay counts as distance between servers, not as a network fault. */
+static enum part infrastructure_affected_by(const struct fixes *fixes, const struct item *entry)
+{
+    const struct action *action = entry->action;
+    if (hits_only_clients(entry))
+        return CLIENT_LINKS;
+    if (action_does(action, EFFECT(DELAYS)) && !is_fault_temporary(fixes, entry))
+        return DISTANCE;
+    if (action_does(action, EFFECT(STALLS_APPLY)))
+        return STATE_MACHINES;
+    if (action_does(action, EFFECT(CHANGES_CLOCK)))
+        return CLOCKS;
+    if (action_does(action, EFFECT(CHANGES_ADDRESS)))
+        return ADDRESSES;
+    if (action->cause == CAUSE_DISK)
+        return action_does(action, EFFECT(FAKES_DURABILITY)) ? DURABLE_DISKS
+               : action_does(action, EFFECT(FAILS_WRITES))   ? DISK_SPACE
+                                                             : DISKS;
+    if (action->cause == CAUSE_PAUSE || action_does(action, EFFECT(SILENCES_BROKER)))
+        return CPU;
+    const uint32_t links = CAUSE_BIT(LINK) | CAUSE_BIT(ISOLATE) | CAUSE_BIT(PARTITION);
+    return links >> action->cause & 1 ? LINKS : NO_PART;
+}
+
+/* Adds a candidate fix that removes every fault that affects one kind of infrastructure, such as
+ * disks. A cluster should tolerate temporary network partitions. So a fix that removes nothing else
+ * is marked as a mitigation, not a cure. */
+static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
+{
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = fix_add(fixes, &kinds[part]);
+    bool accidents = true;
+    /* Iterate backwards, so that removing a timeline entry does not shift the remaining indexes. */
+    for (uint32_t i = scenario->item_count; i-- > 0;) {
+        const struct item *entry = &scenario->items[i];
+        if (infrastructure_affected_by(fixes, entry) != part)
+            continue;
+        const struct deed *fault = first_firing_of(fixes, entry);
+        accidents &=
+            !fault || (splits_network(scenario, fault) && is_fault_temporary(fixes, entry));
+        bool lasts = entry->action->ends_by && part != ADDRESSES;
+        fix_set(fix, lasts ? "%s.for=0s" : "%s=null", timeline_entry_path(scenario, entry));
+    }
+    fix->only_mitigates = accidents && fix->variant.count;
+    return fix;
+}
+
+/* ---- permanent conditions ---- */
+
+/* Returns true if the delay's high end is at least a quarter of the election timeout. */
+static bool is_delay_slow(const struct fixes *fixes, const struct distribution *delay)
+{
+    return distribution_high(delay) * 4 >= min_election_timeout_ns(fixes->options);
+}
+
+/* Returns true if the delay is slow only occasionally, as on a shared disk or link. */
+static bool has_spikes(const struct fixes *fixes, const struct distribution *delay)
+{
+    return is_delay_slow(fixes, delay) &&
+           distribution_median(delay) * 10 <= min_election_timeout_ns(fixes->options) &&
+           distribution_median(delay) * 10 < distribution_high(delay);
+}
+
+static struct short_text rounded_duration(uint64_t ns)
+{
+    return duration_write(round_near(ns, 2));
+}
+
+/* Sets the cause that the fix removes, such as "disk writes that take up to 2 s". */
+static void name_slowness_as_cause(struct fix *fix, const char *what,
+                                   const struct distribution *delay)
+{
+    fix_format(fix, condition, "%s that take up to %s", what,
+               str_duration(round_near(distribution_high(delay), 2)));
+}
+
+static void propose_faster_disks(struct fixes *fixes)
+{
+    const struct distribution *fsync = &fixes->scenario->fsync;
+    struct fix *fix = add_fault_removal(fixes, DISKS);
+    if (fixes->goal->of_partitions)
+        fix_format(fix, does,
+                   "Use faster, healthy disks: a slow or stalled disk holds up its node");
+    /* Some leaders (hashicorp/raft) cannot apply entries, and so cannot reply to clients, while
+     * they write their log. Back-to-back writes then add up to a long delay, so propose a faster
+     * disk even if no single write is slow. */
+    bool adds_up = fixes->scenario->nodes[1].host.applies_between_writes &&
+                   distribution_median(fsync) > FAST_COMMIT_NS / 2;
+    if (!is_delay_slow(fixes, fsync) && !adds_up)
+        return;
+    uint64_t fast_ns = min_u64(min_election_timeout_ns(fixes->options) / 10, FAST_WRITE_NS);
+    fix_set(fix, "disk.fsync=%s",
+            rounded_duration(has_spikes(fixes, fsync) ? distribution_median(fsync) : fast_ns).text);
+    name_slowness_as_cause(fix, "disk writes", fsync);
+    if (has_spikes(fixes, fsync))
+        fix_format(fix, does,
+                   "Give the Raft log a dedicated, faster disk: write latency must not spike");
+}
+
+static void propose_better_cpus_and_clocks(struct fixes *fixes)
+{
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = add_fault_removal(fixes, CPU);
+    /* A leader runs one processing step per message, and the steps add up. So a step counts as slow
+     * if it can take 1 % of the election timeout or more. */
+    if (distribution_high(&scenario->step_time) * 100 >= min_election_timeout_ns(fixes->options)) {
+        fix_set(fix, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
+        name_slowness_as_cause(fix, "processing steps", &scenario->step_time);
+    }
+    fix = add_fault_removal(fixes, CLOCKS);
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (scenario->nodes[id].drift_ppm) {
+            fix_set(fix, "clocks%s.drift_ppm=0", path_key(scenario->nodes[id].name));
+            fix_format(fix, condition, "clock drift");
+        }
+}
+
+/* Overrides `key` everywhere that the scenario's "network" object sets it: at the top level, and in
+ * the entries of "links" and "interfaces". */
+static void override_network_key(const struct fixes *fixes, struct fix *fix, const char *key,
+                                 const char *value)
+{
+    static const char *const lists[] = {"links", "interfaces"};
+    const cJSON *network = json_member(fixes->tree, "network");
+    if (json_member(network, key))
+        fix_set(fix, "network.%s=%s", key, value);
+    for (size_t i = 0; i < countof(lists); i++) {
+        const cJSON *list = json_member(network, lists[i]);
+        uint32_t position = 0;
+        for (const cJSON *rule = list ? list->child : NULL; rule; rule = rule->next, position++)
+            if (json_member(rule, key))
+                fix_set(fix, "network.%s[%u].%s=%s", lists[i], position, key, value);
+    }
+}
+
+/* Makes the fix set the scenario's one-way latencies to `wanted_ns` and its round trips to twice
+ * that. Also names the old `latency` as the cause that the fix removes. */
+static void override_network_latency(const struct fixes *fixes, struct fix *fix,
+                                     const struct distribution *latency, uint64_t wanted_ns)
+{
+    override_network_key(fixes, fix, "latency", rounded_duration(wanted_ns).text);
+    override_network_key(fixes, fix, "rtt", rounded_duration(2 * wanted_ns).text);
+    name_slowness_as_cause(fix, "messages", latency);
+}
+
+/* Proposes three fixes: removing link faults, packet loss and latency spikes; more bandwidth; and
+ * moving the servers closer together. */
+static void propose_network_fixes(struct fixes *fixes)
+{
+    static const struct fix_kind wider = {
+        EFFORT_NETWORK, REMOVES_FAULTS,
+        "Provide more bandwidth, or send less at once: heartbeats and snapshots must not queue "
+        "behind other data",
+        .condition = "limited bandwidth"};
+    const struct scenario *scenario = fixes->scenario;
+    const struct distribution *slowest = &scenario->classes[0].latency;
+    uint64_t loss = 0;
+    for (uint32_t i = 0; i < scenario->class_count; i++) {
+        const struct link_class *class = &scenario->classes[i];
+        loss = max_u64(loss, class->loss);
+        if (distribution_high(&class->latency) > distribution_high(slowest))
+            slowest = &class->latency;
+    }
+    struct fix *fix = add_fault_removal(fixes, LINKS);
+    if (loss >= UINT64_MAX / 101) { /* a loss of about 1 % or more counts as a fault */
+        override_network_key(fixes, fix, "loss", "0");
+        fix_format(fix, condition, "%s %% packet loss",
+                   short_number(100 * probability_number(loss), 1).text);
+    }
+    if (has_spikes(fixes, slowest))
+        override_network_latency(fixes, fix, slowest, distribution_median(slowest));
+    fix->only_mitigates &= !*fix->condition;
+    override_network_key(fixes, fix_add(fixes, &wider), "bandwidth", "10Gbit/s");
+    fix = add_fault_removal(fixes, DISTANCE);
+    if (is_delay_slow(fixes, slowest) && !has_spikes(fixes, slowest))
+        override_network_latency(fixes, fix, slowest,
+                                 min_election_timeout_ns(fixes->options) / 100);
+}
+
+/* Proposes one fix per kind of infrastructure, such as disks, which removes the faults of that
+ * kind. */
+void propose_fault_removals(struct fixes *fixes)
+{
+    propose_faster_disks(fixes);
+    add_fault_removal(fixes, DISK_SPACE);
+    add_fault_removal(fixes, DURABLE_DISKS);
+    propose_better_cpus_and_clocks(fixes);
+    struct fix *fix = add_fault_removal(fixes, STATE_MACHINES);
+    if (fixes->scenario->elector)
+        fix_format(fix, does,
+                   "Keep the state machine from stalling: brokers and controllers must apply "
+                   "metadata changes immediately");
+    else if (system_commands(system_of(fixes->scenario)).defragments)
+        fix_format(fix, does,
+                   "Keep the state machine from stalling: defragment only followers that serve no "
+                   "clients, and split large requests");
+    add_fault_removal(fixes, ADDRESSES);
+    add_fault_removal(fixes, CLIENT_LINKS);
+    propose_network_fixes(fixes);
+}

@@ -1,0 +1,283 @@
+/* Builds the list of fixes that a system's users could apply, described with that system's setting
+ * names. */
+#include "sim/explain/advice/fix.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/scenario/system_settings.h"
+#include "sim/study/needless/fault_effect.h"
+#include "sim/study/needless/shorter.h"
+
+/* Fixes with the same effort are listed in the order of these functions. */
+typedef void fix_proposer(struct fixes *fixes);
+static fix_proposer *const makers[] = {
+    propose_raft_option_fixes, propose_timer_fixes,    propose_procedure_fixes,
+    propose_membership_fixes,  propose_topic_fixes,    propose_client_fixes,
+    propose_fault_removals,    propose_snapshot_fixes,
+};
+
+struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
+{
+    fixes->items = make_room(fixes->items, &fixes->room, fixes->count + 1, sizeof *fixes->items);
+    struct fix *fix = &fixes->items[fixes->count++];
+    *fix = (struct fix){.kind = kind, .effort = kind->effort, .traits = kind->traits};
+    fix_format(fix, does, "%s", kind->does);
+    fix_format(fix, condition, "%s", kind->condition ? kind->condition : "");
+    return fix;
+}
+
+const char *fix_instruction(const struct fix *fix)
+{
+    return fix->second ? fix->does : str("%.*s", (int)strcspn(fix->does, ":"), fix->does);
+}
+
+const char *fix_reason(const struct fix *fix)
+{
+    const char *colon = strchr(fix->does, ':');
+    return colon && !fix->second ? str_capital(colon + 2) : "";
+}
+
+void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
+{
+    struct fix *pair = fix_add(pairs, first->kind);
+    /* Describe a change to the cluster before an operation that moves its leader. */
+    bool swaps = first->traits & MOVES_LEADER && !(second->traits & MOVES_LEADER);
+    const struct fix *const both[] = {swaps ? second : first, swaps ? first : second};
+    const char *does[countof(both)];
+    for (size_t i = 0; i < countof(both); i++) {
+        const char *instruction =
+            JOIN(" ", fix_instruction(both[i]), IF(*both[i]->own, "(%s)", both[i]->own));
+        does[i] = JOIN(". ", instruction, fix_reason(both[i]));
+        pair->traits |= both[i]->traits;
+        pair->shortens |= both[i]->shortens;
+        pair->adds_extra_copies |= both[i]->adds_extra_copies;
+        pair->is_setting |= both[i]->is_setting;
+        pair->only_mitigates |= both[i]->only_mitigates;
+    }
+    variant_append_changes(&pair->variant, &first->variant);
+    variant_append_changes(&pair->variant, &second->variant);
+    pair->second = second->kind;
+    pair->effort = first->effort > second->effort ? first->effort : second->effort;
+    fix_format(pair, does, "%s. In addition, %c%s", does[0], tolower((unsigned char)*does[1]),
+               does[1] + 1);
+    fix_format(pair, condition, "%s", *first->condition ? first->condition : second->condition);
+}
+
+void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
+                   const struct raft_set *nodes)
+{
+    struct strs names = {0};
+    for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
+        strs_add(&names, str("\"%s\"", scenario->nodes[id].name));
+    fix_set(fix, "%s=[%s]", path, strs_join(names, ","));
+}
+
+/* ---- the scenario ---- */
+
+const struct node_plan *typical_node(const struct scenario *scenario)
+{
+    const struct node_plan *best = &scenario->nodes[1];
+    uint32_t best_count = 0;
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        const struct raft_options *a = &scenario->nodes[id].options;
+        uint32_t count = 0;
+        for (uint32_t other = 1; other <= scenario->node_count; other++) {
+            const struct raft_options *b = &scenario->nodes[other].options;
+            count += min_election_timeout_ns(a) == min_election_timeout_ns(b) &&
+                     a->election_max == b->election_max && a->pre_vote == b->pre_vote &&
+                     a->check_quorum == b->check_quorum;
+        }
+        if (count <= best_count)
+            continue;
+        best = &scenario->nodes[id];
+        best_count = count;
+    }
+    return best;
+}
+
+const char *system_of(const struct scenario *scenario)
+{
+    return scenario->nodes[1].backend.build ? NULL : scenario->preset;
+}
+
+const char *path_key(const char *name)
+{
+    return str(strchr(name, '.') ? "[\"%s\"]" : ".%s", name);
+}
+
+/* Returns true if the fault cuts all links to and from node `id`, and no other links. */
+static bool isolates_only_this_node(const struct cluster_state *cluster, const struct deed *fault,
+                                    uint32_t id)
+{
+    for (uint32_t from = 1; from <= cluster->node_count; from++)
+        for (uint32_t to = 1; to <= cluster->node_count; to++) {
+            const struct fault_query link = {.from = from, .to = to};
+            if (from != to && fault_matches(cluster, fault, &link) != (from == id || to == id))
+                return false;
+        }
+    return true;
+}
+
+uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault)
+{
+    const struct scenario *scenario = fixes->scenario;
+    /* With two nodes, a cut link isolates both equally, so neither can be singled out. */
+    if (scenario->node_count < 3 ||
+        !fault_has_effect(&scenario->items[fault->item], EFFECT(CUTS_LINKS)))
+        return 0;
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (isolates_only_this_node(fixes->run->cluster, fault, id))
+            return id;
+    return 0;
+}
+
+struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *fault)
+{
+    const struct fault_query now = {.during = timespan_at(fault->began_ns)};
+    struct raft_set nodes = fault->hit;
+    for (const struct deed *other = NULL; (other = fault_next(fixes->run->cluster, &now, other));)
+        for (uint32_t id = 0; other->action == fault->action &&
+                              other->began_ns == fault->began_ns &&
+                              (id = raft_set_next(&other->hit, id));)
+            raft_set_add(&nodes, id);
+    return nodes;
+}
+
+/* Returns the entry's index in its list in the scenario: "timeline" or "chaos". */
+static uint32_t entry_index(const struct scenario *scenario, const struct item *entry)
+{
+    return (uint32_t)(entry - scenario->items) - (entry->chaos ? timeline_count(scenario) : 0);
+}
+
+const char *timeline_entry_path(const struct scenario *scenario, const struct item *entry)
+{
+    return str("%s[%u]", entry->chaos ? "chaos" : "timeline", entry_index(scenario, entry));
+}
+
+const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *entry)
+{
+    return cJSON_GetArrayItem(json_member(fixes->tree, entry->chaos ? "chaos" : "timeline"),
+                              (int)entry_index(fixes->scenario, entry));
+}
+
+/* ---- which fixes are possible ---- */
+
+/* Returns true if the real system, such as etcd, has settings for the fix's change to each node,
+ * and if its servers would still start with those settings. */
+static bool system_allows_fix(const struct scenario *before, const struct scenario *after,
+                              const struct fix *fix)
+{
+    for (uint32_t id = 1; id <= before->node_count; id++) {
+        struct node_options from = node_options_of(&before->nodes[id]),
+                            to = node_options_of(&after->nodes[id]);
+        if (fix->by_command)
+            to.host.hands_over = from.host.hands_over;
+        if (!system_can_change(after->preset, &from, &to))
+            return false;
+    }
+    return true;
+}
+
+/* Returns true if the fix just changes settings, as opposed to hardware, procedures or the version.
+ * Risky settings that give up a protection do not count. */
+static bool is_configuration_change(const struct fix *fix)
+{
+    const uint32_t settings = 1U << EFFORT_SETTING | 1U << EFFORT_DEFAULTS | 1U << EFFORT_NUMBER |
+                              1U << EFFORT_LONGER | 1U << EFFORT_SHORTER;
+    if (fix->traits & REMOVES_FAULTS || fix->names_version)
+        return false;
+    return settings >> fix->effort & 1 || (fix->effort == EFFORT_VERSION && *fix->own);
+}
+
+/* Sets the fix's flags, such as `shortens`, by comparing the scenario without the fix (`before`)
+ * and with it (`after`). If fix->own is empty, stores there the real system's settings that apply
+ * the fix, such as "pre-vote = true" for etcd. */
+static void fill_in_flags_and_real_settings(const struct scenario *before,
+                                            const struct scenario *after, struct fix *fix)
+{
+    const struct node_options from = node_options_of(typical_node(before)),
+                              to = node_options_of(typical_node(after));
+    if (!*fix->own)
+        fix_format(fix, own, "%s", system_describe_changes(after->preset, &from, &to));
+    fix->is_setting = is_configuration_change(fix);
+    fix->shortens |= shortens_timeouts(before, after);
+    fix->lengthens = min_election_timeout_ns(&to.raft) > min_election_timeout_ns(&from.raft);
+    fix->only_mitigates |= fix->effort >= EFFORT_LONGER && fix->traits & TIMERS;
+}
+
+/* Returns false if this type of fix cannot cure the run's harm. For example, a change of timing
+ * cannot cure data loss. */
+static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
+{
+    const struct goal *goal = fixes->goal;
+    if (goal->harm >= HARM_clients_unserved &&
+        harms_have(fixes->run->account.harms, HARM_apply_stalled))
+        return fix->traits & (REMOVES_FAULTS | AVOIDS_STALLS);
+    if (goal->harm == HARM_safety || goal->harm == HARM_data_lost)
+        return fix->traits & (goal->harm == HARM_safety ? KEEPS_SAFE : KEEPS_DATA);
+    return true;
+}
+
+/* Returns true if the fix is worth trying: it suits the harm, the real system allows it, it changes
+ * the scenario, and it differs from the first `kept` fixes. If so, also fills in the fix's flags
+ * and real settings. */
+static bool check_and_fill_in_fix(const struct fixes *fixes, size_t kept, struct fix *fix)
+{
+    struct scenario changed = {0};
+    bool ok = fix->variant.count > 0 && can_address_harm(fix, fixes);
+    for (size_t i = 0; ok && i < kept; i++)
+        ok = !variant_equals(&fixes->items[i].variant, &fix->variant);
+    ok = ok && apply_variant(&fix->variant, fixes->scenario, &changed) &&
+         changed.digest != fixes->scenario->digest &&
+         !flavor_lacks_more(&changed, fixes->scenario) &&
+         system_allows_fix(fixes->scenario, &changed, fix);
+    if (ok)
+        fill_in_flags_and_real_settings(fixes->scenario, &changed, fix);
+    scenario_close(&changed);
+    return ok;
+}
+
+/* Drops the fixes that are not worth a rerun, and sorts the rest by effort, easiest first. */
+static void keep_fixes_worth_trying(struct fixes *fixes)
+{
+    struct fix *all = fixes->items;
+    size_t count = fixes->count;
+    fixes->items = allocate(count, sizeof *all);
+    fixes->room = count;
+    fixes->count = 0;
+    for (enum effort effort = 0; effort <= EFFORT_RISKY; effort++)
+        for (size_t i = 0; i < count; i++) {
+            if (all[i].effort != effort)
+                continue;
+            if (check_and_fill_in_fix(fixes, fixes->count, &all[i]))
+                fixes->items[fixes->count++] = all[i];
+            else
+                variant_close(&all[i].variant);
+        }
+    free(all);
+}
+
+void list_candidate_fixes(struct fixes *fixes, const struct run *run, const struct goal *goal)
+{
+    const struct scenario *scenario = run->scenario;
+    struct json json;
+    struct error error;
+    bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
+    *fixes =
+        (struct fixes){scenario, &typical_node(scenario)->options, json.root, run, .goal = goal};
+    for (size_t i = 0; ok && i < countof(makers); i++)
+        makers[i](fixes);
+    keep_fixes_worth_trying(fixes);
+    *fixes = (struct fixes){.items = fixes->items, .count = fixes->count, .room = fixes->room};
+    json_close(&json);
+}
+
+void fixes_close(struct fixes *fixes)
+{
+    for (size_t i = 0; i < fixes->count; i++)
+        variant_close(&fixes->items[i].variant);
+    free(fixes->items);
+    *fixes = (struct fixes){0};
+}

@@ -1,0 +1,212 @@
+/* Lists candidate fixes: changes to a scenario that may reduce its harm. Reruns decide later
+ * whether a fix works.
+ *
+ * Equivalent scenarios must get the same fixes. So code that proposes a fix looks at the cluster's
+ * state, the declared effects of actions, and the settings that the system offers. The code must
+ * not depend on what an action or node is called, or on the order of timeline entries. */
+#ifndef SIM_EXPLAIN_ADVICE_FIX_H
+#define SIM_EXPLAIN_ADVICE_FIX_H
+
+#include <stdio.h>
+
+#include "sim/base/json.h"
+#include "sim/cluster/faults.h"
+#include "sim/explain/trials/trial.h"
+
+/* How hard a fix is to apply, easiest first. Among fixes that leave the same harm, the easier one
+ * is advised first. */
+enum effort {
+    EFFORT_REPAIR,   /* fix a bug in the application that hosts Raft */
+    EFFORT_DISKS,    /* better disks; ranked before settings, which only hide a bad disk */
+    EFFORT_SETTING,  /* a setting that guards against the fault, or that was wrong */
+    EFFORT_STEP,     /* a different procedure for the same operation */
+    EFFORT_VERSION,  /* an upgrade */
+    EFFORT_DEFAULTS, /* restore the system's default timers */
+    EFFORT_MACHINES, /* better CPUs and clocks */
+    EFFORT_NUMBER,   /* change a limit of clients, brokers or snapshots */
+    EFFORT_SHAPE,    /* change the placement of voters and replicas */
+    EFFORT_NETWORK,  /* a better network, which is often beyond the user's control */
+    EFFORT_LONGER,   /* longer timeouts, which hide a fault and slow down every failover */
+    EFFORT_RESCUE,   /* an operator acts during the incident */
+    EFFORT_SERVERS,  /* add servers or relocate them */
+    EFFORT_SHORTER,  /* shorter timeouts, which shorten the outage but leave its cause */
+    EFFORT_RISKY     /* gives up a protection, so it comes last whatever it gains */
+};
+
+enum fix_trait {
+    /* The fix may prevent a safety violation (KEEPS_SAFE) or data loss (KEEPS_DATA). Only such
+     * fixes are tried on those harms, because a change of timing cannot cure them. */
+    KEEPS_SAFE = 1 << 0,
+    KEEPS_DATA = 1 << 1,
+    MOVES_LEADER = 1 << 2, /* the fix may cause a deliberate failover */
+    /* The fix shortens a timeout, so it is skipped if the scenario's network and disk delays are
+     * defaults or invented. Such delays would make the fix look too good. */
+    NEEDS_DELAYS = 1 << 3,
+    REMOVES_FAULTS = 1 << 4, /* the fix removes faults instead of tolerating them */
+    TIMERS = 1 << 5, /* the fix changes when elections begin, so it may win one run by luck */
+    /* The fix avoids a state machine stall. No timeout ends such a stall, so only these fixes and
+     * REMOVES_FAULTS fixes are tried on it. */
+    AVOIDS_STALLS = 1 << 6,
+    TUNABLE = 1 << 7 /* `raftsim tune` can weigh the fix against its cost */
+};
+
+/* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only
+ * the best fix of each kind is advised. */
+struct fix_kind {
+    enum effort effort;
+    uint32_t traits;
+    const char *does; /* an instruction, and why it works */
+    /* The standing weakness of the cluster that the fix removes, such as "the lack of pre-vote", or
+     * NULL. */
+    const char *condition;
+    const char *price; /* the drawback of the fix, or NULL if it is negligible */
+};
+
+enum { FIX_TEXT = 280 };
+
+/* How much of the targeted harm remains with a fix. */
+enum level { LEVEL_GONE, LEVEL_LOWER, LEVEL_SAME };
+
+/* The result of comparing reruns with and without a fix. */
+struct fix_result {
+    enum level level;
+    enum harm_id left;  /* the most serious harm that most runs still have; HARM_COUNT: none */
+    enum harm_id added; /* the most serious harm that more runs have than before */
+    bool single_voter;  /* the fix leaves the cluster with one voter */
+    /* On the original seed, the runs with and without the fix cannot be compared: one of the
+     * scenario's faults no longer fired with the fix, or a run gave no result. */
+    bool other_faults;
+    /* On the original seed, a fault misses the leader with the fix, so only other seeds count. */
+    bool other_roles;
+    /* `seeds` counts the reruns in which the problem occurred, with or without the fix. It leaves
+     * out the repeat of the original run, and reruns that skip forcing the first leader (see
+     * judge_fix). `better` counts those of the `seeds` reruns in which the fix helped. */
+    uint32_t seeds, better;
+    /* the median over those reruns of the quantity to reduce, with the fix and without it */
+    uint64_t median, median_before;
+    uint64_t changes, changes_before; /* leader changes, summed over all trials */
+};
+
+struct fix {
+    const struct fix_kind *kind, *second; /* `second` is NULL unless this is a pair of fixes */
+    struct trial_variant variant;
+    /* this fix's wording of kind->does (instruction and reason) and of kind->condition */
+    char does[2 * FIX_TEXT], condition[FIX_TEXT];
+    /* how to apply the fix in the real system's own terms: a setting or command, such as
+     * "pre-vote = true"; empty if unknown */
+    char own[FIX_TEXT];
+    enum effort effort;
+    uint32_t traits;
+    bool names_version; /* `own` names another version, not a setting */
+    bool by_command;    /* leadership is transferred by an operator's command, not by a setting */
+    /* True if the fix must never be rated as a complete cure. Such a fix relies on luck, for
+     * example that no network partition happens again. Or it only changes a timer to hide or
+     * shorten the harm. */
+    bool only_mitigates;
+    bool shortens;   /* the fix shortens a timeout after which a leader counts as lost */
+    bool lengthens;  /* the fix lengthens the election timeout */
+    bool is_setting; /* the fix changes the configuration and gives up no protection */
+    /* the fix adds voters or replicas beyond three; a larger failure would take those down too */
+    bool adds_extra_copies;
+    /* the run lost data, and the fix turns off unclean leader elections */
+    bool prevents_loss;
+    bool helps; /* the fix is confirmed and will be advised */
+    /* why the fix makes the scenario worse across seeds, or "" if it does not */
+    char loss[FIX_TEXT];
+    char fatal_zone[FIX_TEXT]; /* a zone whose failure the fix's layout does not survive, or "" */
+    char misses[FIX_TEXT];     /* the objective that the fix misses, with value and limit, or "" */
+    struct fix_result judgement;
+};
+
+/* The candidate fixes for one scenario. */
+struct fixes {
+    const struct scenario *scenario;
+    const struct raft_options *options; /* the most common Raft options among the nodes */
+    const cJSON *tree;                  /* the scenario's JSON */
+    const struct run *run;              /* a run of that scenario */
+    const struct goal *goal;
+    struct fix *items;
+    size_t count, room;
+};
+
+/* ---- fix.c ---- */
+
+/* Lists all fixes that the system's users could apply, ordered by effort. `run` is not used after
+ * the call. */
+void list_candidate_fixes(struct fixes *fixes, const struct run *run, const struct goal *goal);
+void fixes_close(struct fixes *fixes);
+/* Appends a fix and returns a pointer that is valid until the next call. A fix that is left without
+ * changes is dropped later. */
+struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind);
+/* fix_set adds a scenario override to a fix, written as for --set: "cluster.nodes=5". fix_format
+ * printf-formats one of the fix's text fields. */
+#define fix_set(fix, ...) variant_add_override(&(fix)->variant, __VA_ARGS__)
+#define fix_format(fix, member, ...) snprintf((fix)->member, sizeof(fix)->member, __VA_ARGS__)
+/* A fix's text has the form "instruction: reason". These return its parts as sentences without a
+ * full stop. The whole text of a pair of fixes counts as the instruction. */
+const char *fix_instruction(const struct fix *fix);
+const char *fix_reason(const struct fix *fix);
+/* Appends a fix that combines two others. `second` must have been listed for the scenario with
+ * `first` applied. */
+void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second);
+
+/* Returns a typical node: one with the most common timer settings, normally those of
+ * cluster.raft. */
+const struct node_plan *typical_node(const struct scenario *scenario);
+/* Returns the name of the simulated system's preset, which selects the commands and versions in the
+ * advice. Returns NULL if there is no preset, or if the nodes run a user's library. */
+const char *system_of(const struct scenario *scenario);
+/* These return a timeline entry's path in the scenario, such as "timeline[2]", and the entry's
+ * JSON. */
+const char *timeline_entry_path(const struct scenario *scenario, const struct item *entry);
+const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *entry);
+/* Formats a name as one component of a --set key path, such as .n1 or ["eu.a"]. */
+const char *path_key(const char *name);
+/* Returns the nodes that this fault hit, plus those that other timeline entries hit with the same
+ * action at the same instant. */
+struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *fault);
+/* Returns the node that the fault isolated, or 0. The fault must cut all of that node's links in
+ * both directions, and no others. It may be written as a partition, a cut or 100 % loss. */
+uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault);
+/* Adds an override to the fix that sets the scenario key `path`, such as "timeline[2].node", to a
+ * list of these nodes' names. */
+void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
+                   const struct raft_set *nodes);
+
+static inline uint64_t min_election_timeout_ns(const struct raft_options *options)
+{
+    return options->election_min * timer_unit_ns(options);
+}
+
+/* Returns how long to wait after a change until all nodes follow one leader: two election
+ * timeouts. */
+static inline uint64_t settling_ns(const struct scenario *scenario)
+{
+    return 2 * longest_timeout_ns(scenario);
+}
+
+/* ---- functions that propose fixes ---- */
+
+void propose_raft_option_fixes(struct fixes *fixes);
+void propose_timer_fixes(struct fixes *fixes);
+void propose_snapshot_fixes(struct fixes *fixes);
+void propose_topic_fixes(struct fixes *fixes);
+void propose_client_fixes(struct fixes *fixes);
+void propose_membership_fixes(struct fixes *fixes);
+void propose_procedure_fixes(struct fixes *fixes);
+void propose_fault_removals(struct fixes *fixes);
+
+/* Multiplies the election timeouts by the fraction by/of, as closely as the system allows. Also
+ * shortens the heartbeat interval if it would exceed half the minimum election timeout
+ * (timers.c). */
+void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
+                    uint64_t of);
+/* Makes the fix add `count` non-voting brokers (members.c). Returns false if a rerun would overrate
+ * the fix: the scenario's faults name the existing brokers, and so would spare the new ones. */
+bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count);
+/* If the fix changes the voters or the zones, crashes each zone in a run of its own.
+ * Returns true, and sets fix->fatal_zone, if the cluster does not survive one of them.
+ * `run` is overwritten (members.c). */
+bool layout_fails_in_some_zone(struct trials *trials, struct run *run, struct fix *fix);
+
+#endif

@@ -1,0 +1,188 @@
+/* Decides whether a fix helps: it must reduce the most serious harm and add no other harm.
+ * sim/study/change later rechecks the fixes that pass. */
+#include <stdlib.h>
+
+#include "sim/explain/advice/advice.h"
+#include "sim/study/change/harms.h"
+
+/* Totals over the reruns in which the same faults fired with and without the fix. In each array of
+ * two, index 0 is without the fix and index 1 is with the fix. */
+struct sums {
+    uint32_t runs, better, worse;
+    /* The number of runs with each harm. Index 0 also counts the side effects of each harm, such as
+     * unserved clients when there is no leader. The fix is then not blamed for a side effect that
+     * remains. */
+    uint32_t harmed[2][HARM_COUNT];
+    uint32_t ordinary[2];
+    uint64_t amount[2], leaderless_ns[2], wait_ns[2], failover_ns;
+    uint64_t amounts[2][TRIALS_MAX];
+};
+
+/* Adds one seed's runs, without and with the fix, to the totals. The quantity to reduce
+ * (score->amount) is added only if `counts` is set. */
+static void add_run_pair_to_totals(struct sums *sums, const struct score *const scores[2],
+                                   bool counts)
+{
+    for (size_t with_fix = 0; with_fix < 2; with_fix++) {
+        uint32_t harms = scores[with_fix]->harms;
+        /* A safety violation stops the run early and hides later harms. So if the run without the
+         * fix had a violation, count the harms of the fixed run as already present. */
+        if (with_fix == 0)
+            harms |= broke_safety_rule(scores[0]) ? scores[1]->harms : harms_implied(harms);
+        for (enum harm_id id = 0; id < HARM_COUNT; id++)
+            sums->harmed[with_fix][id] += harms_have(harms, id);
+        sums->ordinary[with_fix] += scores[with_fix]->ordinary;
+        sums->amount[with_fix] += counts ? scores[with_fix]->amount : 0;
+        sums->leaderless_ns[with_fix] += scores[with_fix]->leaderless_ns;
+        sums->wait_ns[with_fix] += scores[with_fix]->wait_ns;
+    }
+    sums->runs++;
+    sums->failover_ns += scores[0]->failover_ns;
+    sums->better += counts && scores[1]->amount < scores[0]->amount;
+    sums->worse += counts && scores[1]->amount > scores[0]->amount;
+}
+
+/* Returns true if the fix noticeably increases the time without a leader or the clients' wait. A
+ * fix that moves the leader is allowed one failover. */
+static bool increases_downtime(const struct sums *sums, const struct fix *fix)
+{
+    uint64_t allowed_ns = fix->traits & MOVES_LEADER ? sums->failover_ns : sums->failover_ns / 20;
+    return sums->leaderless_ns[1] > sums->leaderless_ns[0] / 4 * 5 + allowed_ns ||
+           sums->wait_ns[1] > sums->wait_ns[0] / 4 * 5 + max_u64(allowed_ns, sums->failover_ns / 4);
+}
+
+/* Returns true if the total with the fix, sum[1], is at most `percent` % of the total without. */
+static bool is_at_most_percent(const uint64_t sum[2], uint64_t percent)
+{
+    return (double)sum[1] * 100 <= (double)sum[0] * (double)percent;
+}
+
+/* Rates a fix by how much it lowers the harm's count, such as the number of lost records. For an
+ * outage that never ends, the leaderless time or the clients' wait must improve too, or most runs
+ * must become normal failovers, or the harm must be gone. The last is not enough for no-leader: a
+ * cluster that keeps losing its leader may have one at the end by luck. */
+static enum level rate_fix_by_harm_count(const struct sums *sums, const struct goal *goal)
+{
+    enum harm_id harm = goal->harm;
+    bool in_time = !amount_is_time(goal) || goal->shows_catch_up ||
+                   (harm != HARM_no_leader && !sums->amount[1]) ||
+                   sums->ordinary[1] * 2 > sums->runs + sums->ordinary[0] ||
+                   (sums->leaderless_ns[0] && is_at_most_percent(sums->leaderless_ns, 85)) ||
+                   (sums->wait_ns[0] && is_at_most_percent(sums->wait_ns, 85));
+    if (harm == HARM_safety)
+        return sums->harmed[1][harm] ? LEVEL_SAME : LEVEL_GONE;
+    if (!in_time || !is_at_most_percent(sums->amount, 70))
+        return LEVEL_SAME;
+    return is_at_most_percent(sums->amount, 10) ? LEVEL_GONE : LEVEL_LOWER;
+}
+
+/* Rates how much harm the fix leaves. One ordinary failover is unavoidable, so a fix that leaves no
+ * more than that counts as complete. */
+static enum level rate_remaining_harm(const struct sums *sums, const struct goal *goal,
+                                      const struct fix_result *judgement)
+{
+    enum { CHANGES_LEAST = 3 };
+    uint32_t extraordinary = sums->runs - sums->ordinary[0];
+    if (!sums->amount[0])
+        return LEVEL_SAME;
+    if (goal->gauge == GAUGE_COUNT)
+        return rate_fix_by_harm_count(sums, goal);
+    if (is_at_most_percent(sums->amount, 85) && sums->better > 2 * sums->worse)
+        return is_at_most_percent(sums->amount, 33) ||
+                       (extraordinary * 2 > sums->runs &&
+                        (sums->runs - sums->ordinary[1]) * 4 <= extraordinary)
+                   ? LEVEL_GONE
+                   : LEVEL_LOWER;
+    bool steadier = judgement->changes_before >= (uint64_t)CHANGES_LEAST * sums->runs / 2 &&
+                    judgement->changes * 2 <= judgement->changes_before;
+    return steadier && goal->harm == HARM_COUNT && is_at_most_percent(sums->amount, 100)
+               ? LEVEL_LOWER
+               : LEVEL_SAME;
+}
+
+/* Sorts `numbers` in place and returns their lower median, or 0 if there are none. */
+static uint64_t median(uint64_t *numbers, uint32_t count)
+{
+    stable_sort(numbers, count, sizeof *numbers, compare_numbers);
+    return count ? numbers[(count - 1) / 2] : 0;
+}
+
+/* Returns true if the faults miss the leader only in the run with the fix, although the fix neither
+ * removes faults nor moves the leader on purpose. Once a fault has hit the leader, the successor is
+ * random unless timers favour a node. So later faults are compared only for a change of timers. */
+static bool faults_miss_leader(const struct score *const scores[2], const struct fix *fix)
+{
+    return !(fix->traits & (REMOVES_FAULTS | MOVES_LEADER)) &&
+           scores[1]->on_leader < scores[0]->on_leader &&
+           (fix->traits & TIMERS || !scores[1]->on_leader);
+}
+
+struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
+                            const struct fix *fix)
+{
+    const struct goal *goal = &trials->goal;
+    const struct trial_variant *after = &fix->variant;
+    struct fix_result judgement = {.left = HARM_COUNT, .added = HARM_COUNT};
+    struct sums sums = {0};
+    uint32_t count = before->tried < after->tried ? before->tried : after->tried, unlike = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct score *const scores[] = {&before->scores[i], &after->scores[i]};
+        bool same_faults = scores[1]->fired >= scores[0]->fired || !scores[1]->skipped ||
+                           broke_safety_rule(scores[1]) || fix->traits & REMOVES_FAULTS;
+        if (!scores[0]->decided || !scores[1]->decided || !same_faults) {
+            judgement.other_faults |= i == 0;
+            continue;
+        }
+        /* Most reruns force the same first leader, but some let any node win. In the latter, the
+         * amount of harm depends on whether the faults happen to hit that leader. So compare only
+         * which harms occur, not their amounts. */
+        bool counts = !trials->first_leader || !trial_has_random_first_leader(i);
+        if (counts && faults_miss_leader(scores, fix)) {
+            judgement.other_roles |= i == 0;
+            unlike++;
+            counts = false;
+        }
+        add_run_pair_to_totals(&sums, scores, counts);
+        judgement.single_voter |= scores[1]->fewest_voters == 1 && scores[0]->fewest_voters > 1;
+        judgement.changes_before += scores[0]->changes;
+        judgement.changes += scores[1]->changes;
+        if (i == 0 || !counts || (!scores[0]->amount && !scores[1]->amount))
+            continue;
+        judgement.better += scores[1]->amount < scores[0]->amount;
+        sums.amounts[0][judgement.seeds] = problem_size_to_show(goal, scores[0]);
+        sums.amounts[1][judgement.seeds++] = problem_size_to_show(goal, scores[1]);
+    }
+    judgement.median_before = median(sums.amounts[0], judgement.seeds);
+    judgement.median = median(sums.amounts[1], judgement.seeds);
+    for (enum harm_id id = HARM_COUNT; id-- > 0;) {
+        uint32_t with = sums.harmed[1][id], without = sums.harmed[0][id];
+        const struct harm_change change = {.runs = {without, with}, .against = {without, with}};
+        judgement.added = is_harm_made_worse(&change, id, sums.runs) ? id : judgement.added;
+        judgement.left = sums.harmed[1][id] * 2 > sums.runs ? id : judgement.left;
+    }
+    judgement.level = rate_remaining_harm(&sums, goal, &judgement);
+    if ((sums.runs - unlike) * 2 < count ||
+        (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
+        judgement.level = LEVEL_SAME;
+    if (fix->only_mitigates && judgement.level == LEVEL_GONE)
+        judgement.level = LEVEL_LOWER;
+    return judgement;
+}
+
+bool ranks_before(const struct fix *a, const struct fix *b)
+{
+    const struct fix_result *of_a = &a->judgement, *of_b = &b->judgement;
+    if (a->helps != b->helps)
+        return a->helps;
+    if ((a->effort == EFFORT_RISKY) != (b->effort == EFFORT_RISKY))
+        return b->effort == EFFORT_RISKY;
+    if (of_a->level != of_b->level)
+        return of_a->level < of_b->level;
+    if (a->prevents_loss != b->prevents_loss)
+        return a->prevents_loss;
+    if (a->adds_extra_copies != b->adds_extra_copies)
+        return b->adds_extra_copies;
+    if (of_a->left != of_b->left)
+        return of_a->left > of_b->left;
+    return a->effort != b->effort ? a->effort < b->effort : !a->second && b->second;
+}

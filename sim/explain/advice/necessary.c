@@ -1,0 +1,107 @@
+/* Finds which faults caused a harm, by rerunning the scenario without each timeline entry in turn.
+ * For an entry that hit several nodes, also reruns it with each node spared. */
+#include <stdlib.h>
+
+#include "sim/base/quantity.h"
+#include "sim/explain/advice/advice.h"
+
+enum { NODES_MAX = 8 };
+
+/* Reruns the scenario with one fault or one of its target nodes left out, as `variant` says.
+ * Returns true if the harm disappears. Frees the variant. */
+static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant variant,
+                                    uint64_t budget)
+{
+    struct fix fix = {.variant = variant, .traits = REMOVES_FAULTS | MOVES_LEADER};
+    struct trial_variant *const variants[] = {&fix.variant};
+    run_variants_against_baseline(&advice->trials, variants, 1, &advice->before, budget);
+    advice->partly_known |= !fix.variant.tried || !fix.variant.scores->decided;
+    struct fix_result judgement = judge_fix(&advice->trials, &advice->before, &fix);
+    /* The harm does not count as gone while a more serious harm remains, because the serious harm
+     * may only be hiding the lesser one. */
+    bool gone = judgement.level == LEVEL_GONE && judgement.left >= advice->trials.goal.harm &&
+                fix.variant.scores[0].amount < advice->before.scores[0].amount;
+    variant_close(&fix.variant);
+    return gone;
+}
+
+/* Returns the nodes that the fault must hit for the harm to occur, found by rerunning with each one
+ * spared. The set is empty for a chaos fault, a single target, or more than NODES_MAX targets. */
+static struct raft_set necessary_nodes(struct advice *advice, const struct deed *fault,
+                                       uint64_t budget)
+{
+    const struct scenario *scenario = &advice->scenario;
+    const struct item *entry = &scenario->items[fault->item];
+    struct raft_set necessary = {0};
+    uint32_t count = raft_set_count(&fault->hit);
+    const char *path = str("%s.node", timeline_entry_path(scenario, entry));
+    for (uint32_t id = 0; !entry->chaos && count > 1 && count <= NODES_MAX &&
+                          (id = raft_set_next(&fault->hit, id));) {
+        struct raft_set others = fault->hit;
+        struct fix fewer = {0};
+        raft_set_remove(&others, id);
+        fix_set_nodes(&fewer, path, scenario, &others);
+        if (is_harm_gone_in_variant(advice, fewer.variant, budget))
+            raft_set_add(&necessary, id);
+    }
+    return necessary;
+}
+
+/* Lists the fault as a cause of the harm, and says which of its target nodes matter most. */
+static void add_necessary_fault(const struct explain *explain, struct advice *advice,
+                                const struct deed *fault, uint64_t budget)
+{
+    const struct raft_set nodes = necessary_nodes(advice, fault, budget);
+    uint32_t count = raft_set_count(&nodes);
+    const struct item *entry = &advice->scenario.items[fault->item];
+    /* For a safety violation, do not say which nodes matter most. The run stops at the first
+     * violation, so it cannot show that the fault was harmless on the other nodes. */
+    bool names_nodes = advice->trials.goal.harm != HARM_safety && !advice->partly_known &&
+                       count > 0 && count != raft_set_count(&fault->hit);
+    const char *note = IF(names_nodes, "; %s %s most", names_text(explain, &nodes),
+                          count == 1 ? "matters" : "matter");
+    strs_add(&advice->necessary,
+             entry->chaos || entry->turns > 1
+                 ? str(entry->chaos ? "the recurring %s (%s%s)"
+                                    : "the %s of one node after another (%s%s)",
+                       fault_noun(fault), entry_place(explain, fault->item), note)
+                 : fault_with_note_text(explain, fault, note));
+}
+
+void find_necessary_faults(const struct explain *explain, struct advice *advice,
+                           const struct run *run, uint64_t budget)
+{
+    /* Rerun the scenario without each fault in turn. If no single fault is necessary, test whether
+     * the harm disappears without any faults. */
+    const struct scenario *scenario = &advice->scenario;
+    const struct fault_query any = {0};
+    bool *seen = allocate(scenario->item_count, sizeof *seen), any_fault = false;
+    const struct episode *outages; /* outages[0] is the startup election */
+    measures_episodes(run->measures, &outages);
+    for (const struct deed *fault = NULL; (fault = fault_next(run->cluster, &any, fault));) {
+        const struct item *entry = &scenario->items[fault->item];
+        /* Skip actions that are not causes. A heal only ends other faults. A forced campaign, a set
+         * timeout or a proposal before the first leader works only sets up the scenario. */
+        bool stages = action_does(fault->action, EFFECT(HEALS)) ||
+                      (is_setup_entry(entry) && fault->began_ns <= outages[0].end_ns);
+        if (seen[fault->item] || stages)
+            continue;
+        seen[fault->item] = any_fault = true;
+        if (is_harm_gone_in_variant(advice, (struct trial_variant){.without = fault->item + 1},
+                                    budget))
+            add_necessary_fault(explain, advice, fault, budget);
+    }
+    free(seen);
+    if (advice->necessary.count)
+        return;
+    struct fix fault_free = {.variant.without = WITHOUT_ANY_FAULT,
+                             .traits = REMOVES_FAULTS | MOVES_LEADER};
+
+    if (any_fault)
+        trials_run(&advice->trials, &fault_free.variant, advice->before.tried);
+    enum level level = judge_fix(&advice->trials, &advice->before, &fault_free).level;
+    advice->needs_faults = !advice->partly_known && level == LEVEL_GONE;
+    advice->needs_no_fault =
+        !any_fault || (level == LEVEL_SAME && fault_free.variant.scores[0].amount > 0);
+    variant_close(&fault_free.variant);
+}

@@ -1,0 +1,549 @@
+/* Searches for fixes worth advising. Every candidate is rerun on a few seeds, and the best ones on
+ * all seeds. The search budget counts simulated events, not time, so the result is the same on
+ * every machine. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/explain/advice/advice.h"
+#include "sim/observe/measure/silent_node.h"
+#include "sim/show/objectives.h"
+#include "sim/study/change/change.h"
+#include "sim/study/needless/shorter.h"
+#include "sim/study/sides/deposed.h"
+
+/* The search for fixes may simulate a limited number of events, which grows with --seeds. For a
+ * long scenario, this budget is raised to allow at least RUNS_LEAST reruns. */
+enum { EVENTS_PER_SEED = 400000, EVENTS_LEAST = 2000000, RUNS_LEAST = 12 };
+/* The percentage of the event budget that may be spent by the end of each search stage: finding the
+ * necessary faults, trying single fixes, and trying pairs. */
+enum { NECESSARY_SHARE = 15, SINGLES_SHARE = 55, PAIRS_SHARE = 70 };
+enum { SCREENING_TRIALS = 4, CONFIRMED_MAX = 6, ADVISED_MAX = 3, FIRSTS_MAX = 4 };
+enum { EXTRA_SETTINGS_MAX = 2 };
+/* A fix must prevent a safety violation in at least this many runs, or its success may be luck. */
+enum { BROKEN_LEAST = 5 };
+
+struct search {
+    const struct explain *explain;
+    struct advice *advice;
+    struct run *run;  /* a rerun on the original seed; its memory is reused */
+    uint64_t budget;  /* the number of events that all reruns together may simulate */
+    struct goal goal; /* what the explanation reports about the original run */
+};
+
+/* ---- which run the advice is about ---- */
+
+/* Tests whether the advice should be about a variant of the user's scenario, such as a shorter one.
+ * Applies `changes`, and runs the result once. If `accepts` is NULL or returns true for that run,
+ * keeps the variant as advice->scenario and returns true. */
+static bool try_basing_advice_on(struct search *search, struct trial_variant changes,
+                                 bool (*accepts)(const struct run *run,
+                                                 const struct goal *original))
+{
+    struct advice *advice = search->advice;
+    const struct run *original = search->explain->run;
+    if (!original->scenario->duration_given && !changes.count)
+        variant_add_override(
+            &changes, "duration=%s",
+            duration_write(round_up(2 * original->duration_ns + NS_PER_S, 2)).text);
+    bool ok = apply_variant(&changes, original->scenario, &advice->scenario);
+    if (ok)
+        run_execute(search->run, &advice->scenario, original->seed,
+                    &(struct run_options){.event_limit =
+                                              search->budget / 4 + 2 * original->cluster->events});
+    if (ok && (!accepts || accepts(search->run, &search->goal))) {
+        advice->staging = changes;
+        return true;
+    }
+    scenario_close(&advice->scenario);
+    variant_close(&changes);
+    return false;
+}
+
+/* Returns true if `run`, which has an added client, has a more serious problem than the user's
+ * original run. Lost Kafka records count, but lost Raft entries do not. Entries are normally lost
+ * only when a quorum fails for good, and then the loss is no surprise. */
+static bool shows_worse_problem(const struct run *run, const struct goal *original)
+{
+    struct goal goal = goal_of(run, GAUGE_WAIT);
+    if (goal.harm == HARM_data_lost && !goal.of_partitions)
+        return false;
+    return goal.harm < original->harm ||
+           (original->gauge == GAUGE_NOTHING && !score_of(run, &goal).ordinary);
+}
+
+/* Returns true if `run` elected at least two leaders after its first. */
+static bool changes_leader_repeatedly(const struct run *run, const struct goal *original)
+{
+    return score_of(run, original).changes >= 2;
+}
+
+/* Builds a long variant of the scenario without injected faults, to see whether permanent
+ * conditions such as a slow disk, CPU or network cause leader losses. The variant uses about 1/40
+ * of the search's budget of simulated events. Returns false if the scenario has no such condition,
+ * or if the variant would be less than twice as long as the original run. */
+static bool make_fault_free_variant(const struct search *search, struct trial_variant *fault_free)
+{
+    static const char *const keys[] = {"timeline", "chaos",   "until",
+                                       "expect",   "windows", OBJECTIVES_KEY};
+    enum { SHARE = 40 };
+    const struct run *original = search->explain->run;
+    const struct goal any = {.harm = HARM_COUNT};
+    struct fixes fixes;
+    bool fixable = false;
+    list_candidate_fixes(&fixes, original, &any);
+    for (size_t i = 0; i < fixes.count; i++)
+        fixable |= fixes.items[i].traits & REMOVES_FAULTS && *fixes.items[i].condition;
+    fixes_close(&fixes);
+    uint64_t length_ns = min_u64(
+        original->duration_ns / (original->events + 1) * (search->budget / SHARE), 3600 * NS_PER_S);
+    if (!fixable || length_ns < 2 * original->duration_ns)
+        return false;
+    for (size_t i = 0; i < countof(keys); i++)
+        if (strstr(original->scenario->text, keys[i]))
+            variant_add_override(fault_free, "%s=null", keys[i]);
+    variant_add_override(fault_free, "duration=%s", duration_write(round_down(length_ns, 1)).text);
+    return true;
+}
+
+/* Returns true if `run` has the same most serious harm and the same quantity to reduce as the
+ * user's original run, and is worse than a normal failover. */
+static bool reproduces_original_problem(const struct run *run, const struct goal *original)
+{
+    struct goal goal = goal_of(run, original->gauge);
+    return goal.harm == original->harm && goal.gauge == original->gauge &&
+           !score_of(run, &goal).ordinary;
+}
+
+/* Builds a shorter variant of a long scenario, so that reruns are cheaper. It ends 60 election
+ * timeouts after the last fault or the first few leader losses, whichever is later. Returns false
+ * if that would save little. */
+static bool make_shortened_variant(const struct search *search, struct trial_variant *shorter)
+{
+    enum { LOSSES = 3, TIMEOUTS = 60, SHARE = 200 };
+    const struct run *original = search->explain->run;
+    const struct page *page = &search->explain->page;
+    uint64_t end_ns = page->episodes[min_u64(LOSSES, page->episode_count - 1)].begin_ns;
+    for (const struct deed *fault = NULL;
+         (fault = fault_next(original->cluster, &(struct fault_query){0}, fault));)
+        if (!original->scenario->items[fault->item].chaos)
+            end_ns = max_u64(end_ns,
+                             fault_end_ns(fault) < NS_MAX ? fault_end_ns(fault) : fault->began_ns);
+    end_ns = round_up(end_ns + TIMEOUTS * longest_timeout_ns(original->scenario), 2);
+    if (original->events < search->budget / SHARE || end_ns * 2 > original->duration_ns)
+        return false;
+    variant_add_override(shorter, "duration=%s", duration_write(end_ns).text);
+    return true;
+}
+
+/* Returns true if this one run has a value beyond the limit of one of the scenario's objectives. */
+static bool exceeds_objective_limit(const struct run *run)
+{
+    const struct objective_answers answers = run_objectives(run);
+    return objectives_find_beyond_limit(&answers) != NULL;
+}
+
+/* Chooses the run that the advice is about. Takes the first of these that applies:
+ * - the beginning of a long run, if that reproduces the problem;
+ * - the run with a waiting client added, if the original has no harm and that reveals a problem;
+ * - a long run without faults, if that changes leaders repeatedly while the original was normal;
+ * - the user's original run.
+ * Returns false if the scenario cannot be run again. */
+static bool choose_run_to_advise_on(struct search *search)
+{
+    const struct run *original = search->explain->run;
+    const struct goal goal = search->goal;
+    struct trial_variant probe = {0}, fault_free = {0}, shorter = {0};
+    enum subject *subject = &search->advice->subject;
+    if (goal.gauge != GAUGE_NOTHING && make_shortened_variant(search, &shorter) &&
+        try_basing_advice_on(search, shorter, reproduces_original_problem))
+        *subject = SUBJECT_BEGINNING;
+    else if (goal.harm == HARM_COUNT && original->scenario->duration_given &&
+             original->cluster->events < search->budget / RUNS_LEAST &&
+             add_waiting_client(original->scenario, &probe) &&
+             try_basing_advice_on(search, probe, shows_worse_problem))
+        *subject = SUBJECT_CLIENT_ADDED;
+    else if (score_of(original, &goal).ordinary && !exceeds_objective_limit(original) &&
+             make_fault_free_variant(search, &fault_free) &&
+             try_basing_advice_on(search, fault_free, changes_leader_repeatedly))
+        *subject = SUBJECT_FAULT_FREE;
+    return *subject != SUBJECT_ORIGINAL ||
+           try_basing_advice_on(search, (struct trial_variant){0}, NULL);
+}
+
+/* Decides on how many seeds a fix is rerun before it is advised: fewer for a long scenario, and
+ * twice as many for a safety violation, where the faults are also shifted in time. Then runs the
+ * first few seeds without any fix, as the baseline for comparisons. */
+static void plan_reruns_and_run_baseline(struct search *search, struct goal goal)
+{
+    enum { TRIALS_LEAST = 3, EVENTS_TIMES = 6, FIXES_EXPECTED = 40 };
+    struct advice *advice = search->advice;
+    const struct run *run = search->run;
+    const struct episode *outages; /* outages[0] is the startup election */
+    struct trials *trials = &advice->trials;
+    measures_episodes(run->measures, &outages);
+    *trials = (struct trials){
+        &advice->scenario,
+        goal,
+        run->seed,
+        .jobs = (uint32_t)search->explain->options->jobs,
+        .explained = search->explain->cluster,
+        .event_limit = max_u64(run->cluster->events * EVENTS_TIMES, search->budget / 10)};
+    bool broken = trials->goal.harm == HARM_safety;
+    uint64_t events = run->cluster->events + 1;
+    search->budget = max_u64(search->budget, RUNS_LEAST * events);
+    uint64_t wanted = 1 + min_u64(search->explain->options->seeds, TRIALS_MAX) * (broken ? 2 : 1);
+    uint64_t affordable = search->budget / (events * 3 * (ADVISED_MAX + 1));
+    trials->count =
+        (uint32_t)min_u64(min_u64(wanted, TRIALS_MAX), max_u64(affordable, TRIALS_LEAST));
+    trials->moved_ns = broken ? longest_timeout_ns(&advice->scenario) : 0;
+    bool staged = fault_find(run->cluster, (struct fault_query){timespan_until(outages[0].end_ns),
+                                                                .effects = EFFECT(FORCES_CAMPAIGN) |
+                                                                           EFFECT(SETS_TIMEOUT)});
+    if (!broken && !staged && !trials->goal.with_start && advice->scenario.item_count)
+        trials->first_leader = outages[0].leader;
+    affordable = search->budget * (SINGLES_SHARE - NECESSARY_SHARE) / 100 / FIXES_EXPECTED / events;
+    trials_run(trials, &advice->before,
+               (uint32_t)min_u64(min_u64(trials->count, SCREENING_TRIALS), max_u64(affordable, 1)));
+}
+
+/* ---- screening ---- */
+
+/* Sorts the fixes, best first. */
+static void sort_by_rank(struct fixes *fixes)
+{
+    for (size_t i = 1; i < fixes->count; i++)
+        for (size_t k = i; k > 0 && ranks_before(&fixes->items[k], &fixes->items[k - 1]); k--) {
+            struct fix before = fixes->items[k - 1];
+            fixes->items[k - 1] = fixes->items[k];
+            fixes->items[k] = before;
+        }
+}
+
+/* Returns true if the fix shortens a timeout so much that healthy leaders may be deposed. Reruns
+ * cannot show this risk, because a scenario has far fewer faults than a real cluster. If `cheaply`
+ * is set, skips the part of the check that needs a long simulation. Keeps the first reason for a
+ * rejection in advice->why_not_shorter. */
+static bool shortens_timeout_too_much(struct advice *advice, const struct fix *fix, bool cheaply)
+{
+    struct scenario changed = {0};
+    struct text why = {0};
+    if (fix->traits & NEEDS_DELAYS && delays_are_placeholders(&advice->scenario))
+        text_add(&why, "%s", placeholders_text(&advice->scenario));
+    else if (fix->shortens && apply_variant(&fix->variant, &advice->scenario, &changed))
+        (cheaply ? shorter_timeout_is_ruled_out : shorter_is_vetoed)(&advice->scenario, &changed,
+                                                                     &why);
+    bool rejected = why.count > 0;
+    if (!advice->why_not_shorter.count)
+        text_add(&advice->why_not_shorter, "%s", text_of(&why));
+    text_close(&why);
+    scenario_close(&changed);
+    return rejected;
+}
+
+/* Returns true if the fix is not worth a rerun. Costly fixes are skipped after an ordinary
+ * failover. Shorter timeouts are skipped if they are risky, or if a running leader was already
+ * deposed with the current ones. */
+static bool should_skip_fix(struct advice *advice, const struct fix *fix)
+{
+    return (advice->is_ordinary_failover && fix->effort > EFFORT_MACHINES) ||
+           shortens_timeout_too_much(advice, fix, true) ||
+           (fix->shortens && advice->before.scores[0].deposed);
+}
+
+/* Reruns each fix on a few seeds, and moves the fixes that had any effect into the advice. Stops
+ * once `share` percent of the event budget is spent. Frees the `fixes` list. */
+static void try_fixes_on_few_seeds(struct search *search, struct fixes *fixes, uint64_t share)
+{
+    struct advice *advice = search->advice;
+    struct trial_variant **variants = allocate(fixes->count, sizeof(struct trial_variant *));
+    size_t count = 0;
+    for (size_t i = 0; i < fixes->count; i++)
+        if (!should_skip_fix(advice, &fixes->items[i]))
+            variants[count++] = &fixes->items[i].variant;
+    run_variants_against_baseline(&advice->trials, variants, count, &advice->before,
+                                  search->budget / 100 * share);
+    for (size_t i = 0; i < count; i++)
+        advice->untried += !variants[i]->tried || !variants[i]->scores->decided;
+    for (size_t i = 0; i < fixes->count; i++) {
+        struct fix *fix = &fixes->items[i];
+        const struct score *after = fix->variant.scores, *before = advice->before.scores;
+        if (!after || (after->hash == before->hash && after->amount == before->amount))
+            continue;
+        fix->judgement = judge_fix(&advice->trials, &advice->before, fix);
+        *fix_add(&advice->fixes, fix->kind) = *fix;
+        fix->variant = (struct trial_variant){0};
+    }
+    free((void *)variants);
+    fixes_close(fixes);
+    sort_by_rank(&advice->fixes);
+}
+
+/* Returns true if the fix reduces the problem in comparable runs, adds no harm, and does not shrink
+ * the cluster to one voter. */
+static bool is_safe_improvement(const struct fix_result *judgement)
+{
+    return judgement->level != LEVEL_SAME && judgement->added == HARM_COUNT &&
+           !judgement->single_voter && !judgement->other_faults;
+}
+
+/* Returns true if the fix ends every harm and is easy enough for an operator to apply. */
+static bool is_complete_and_easy_fix(const struct fix *fix)
+{
+    return is_safe_improvement(&fix->judgement) && fix->judgement.level == LEVEL_GONE &&
+           fix->judgement.left == HARM_COUNT && fix->effort <= EFFORT_SHAPE;
+}
+
+/* Returns true if `fix` may be combined with `first`. There are two cases:
+ * - `fix` removes faults. It must be more than a mitigation, and `first` must be another removal of
+ *   faults that helps on its own. Such a pair covers a problem with two sources, such as slow disks
+ *   and packet loss.
+ * - Any other fix must be easy to apply and must not shorten a timeout. */
+static bool may_be_paired(const struct fix *fix, const struct fix *first)
+{
+    if (fix->traits & REMOVES_FAULTS)
+        return first->traits & REMOVES_FAULTS && is_safe_improvement(&first->judgement) &&
+               !fix->only_mitigates;
+    return fix->effort <= EFFORT_SHAPE && !fix->shortens;
+}
+
+/* Applies `first`, lists the fixes for the resulting scenario, and pairs `first` with each suitable
+ * one. */
+static void list_fix_combinations(struct search *search, const struct fix *first,
+                                  struct fixes *pairs)
+{
+    struct advice *advice = search->advice;
+    struct scenario changed = {0};
+    struct fixes seconds = {0};
+    if (apply_variant(&first->variant, &advice->scenario, &changed)) {
+        run_execute(search->run, &changed, advice->trials.seed,
+                    &(struct run_options){.event_limit = advice->trials.event_limit});
+        advice->trials.spent += search->run->cluster->events;
+        const struct goal left = goal_of(search->run, advice->trials.goal.gauge);
+        list_candidate_fixes(&seconds, search->run, &left);
+    }
+    for (size_t i = 0; i < seconds.count; i++)
+        if (may_be_paired(&seconds.items[i], first) && seconds.items[i].kind != first->kind)
+            fix_add_pair(pairs, first, &seconds.items[i]);
+    fixes_close(&seconds);
+    scenario_close(&changed);
+}
+
+/* Tries pairs of fixes. Does nothing if one easy fix already solves the problem completely, or if
+ * the run was no worse than a normal failover. */
+static void try_fix_combinations(struct search *search)
+{
+    struct advice *advice = search->advice;
+    struct fixes pairs = {0};
+    uint32_t firsts = 0, untried = advice->untried;
+    for (size_t i = 0; i < advice->fixes.count; i++)
+        if (is_complete_and_easy_fix(&advice->fixes.items[i]) || advice->is_ordinary_failover)
+            return;
+    for (size_t i = 0; i < advice->fixes.count && firsts < FIRSTS_MAX &&
+                       advice->trials.spent < search->budget / 100 * PAIRS_SHARE;
+         i++) {
+        const struct fix *first = &advice->fixes.items[i];
+        if (!may_be_paired(first, first) ||
+            (first->traits & TIMERS && !is_safe_improvement(&first->judgement)))
+            continue;
+        list_fix_combinations(search, first, &pairs);
+        firsts++;
+    }
+    try_fixes_on_few_seeds(search, &pairs, PAIRS_SHARE);
+    advice->untried = untried;
+}
+
+/* ---- confirming ---- */
+
+/* Returns true if the fix is not worth advising beside the others, for one of these reasons:
+ * - a fix of the same kind is already advised;
+ * - the fix combines two fixes, and does no better than one of them alone;
+ * - the fix lengthens the election timeout, and so does a fix that is already advised. */
+static bool is_fix_redundant(const struct fixes *fixes, const struct fix *fix)
+{
+    for (size_t i = 0; i < fixes->count; i++) {
+        const struct fix *other = &fixes->items[i];
+        bool shares =
+            other->kind == fix->kind || other->kind == fix->second ||
+            (other->second && (other->second == fix->kind || other->second == fix->second));
+        bool does_as_much = !other->second && is_safe_improvement(&other->judgement) &&
+                            other->judgement.level <= fix->judgement.level &&
+                            other->judgement.left >= fix->judgement.left;
+        if (other != fix && ((shares && (other->helps || (fix->second && does_as_much))) ||
+                             (other->helps && other->lengthens && fix->lengthens)))
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if the fix adds a harm that is more serious than every harm of the run without the
+ * fix. The rank of the long-outage harm varies from run to run. So use the ranking of `before` for
+ * both runs, or a mere change of rank would look like a new harm. */
+static bool adds_more_serious_harm(const struct score *after, const struct score *before)
+{
+    return harms_most_serious(before->harms | after->harms, before->outweighed) !=
+           harms_most_serious(before->harms, before->outweighed);
+}
+
+/* Returns true if the reruns show that the fix helps. If the run's problem occurs only on the
+ * original seed, the fix must end that problem completely. The fix must then also not be a timer
+ * change, which could succeed by luck. */
+static bool is_fix_confirmed(struct advice *advice, const struct fix *fix)
+{
+    const struct fix_result *judgement = &fix->judgement;
+    const struct score *after = fix->variant.scores, *before = advice->before.scores;
+    bool gone = judgement->level == LEVEL_GONE;
+    if (!is_safe_improvement(judgement) || adds_more_serious_harm(after, before) ||
+        after->amount > before->amount || (advice->is_ordinary_failover && !gone))
+        return false;
+    if (advice->trials.goal.harm == HARM_safety)
+        return judgement->better >= min_u64(BROKEN_LEAST, advice->trials.count / 2);
+    if (!judgement->seeds && (!gone || fix->traits & TIMERS))
+        return false;
+    struct deposals deposals = {0};
+    for (uint32_t i = 0; fix->shortens && i < fix->variant.tried; i++)
+        deposals_add(&deposals, before[i].deposed, after[i].deposed);
+    return deposals.more == 0 && !shortens_timeout_too_much(advice, fix, false);
+}
+
+/* Returns true if the fix makes the scenario worse across ordinary seeds, and stores the reason in
+ * fix->loss. The earlier reruns can miss this, because they force the first leader and add a
+ * client. */
+static bool is_worse_across_seeds(const struct advice *advice, struct fix *fix)
+{
+    const struct trials *trials = &advice->trials;
+    struct scenario changed;
+    bool valid = apply_variant(&fix->variant, &advice->scenario, &changed);
+    must(valid);
+    const struct scenario *const plans[2] = {&advice->scenario, &changed};
+    struct change_trial *trial =
+        run_change_trial(plans, trials->seed, trials->count, trials->jobs, 0);
+    if (trial->verdict.rating == RATING_WORSE)
+        fix_format(fix, loss, "%s", change_loss_text(&trial->verdict, "without it"));
+    change_trial_free(trial);
+    scenario_close(&changed);
+    return *fix->loss;
+}
+
+/* Returns true if the scenario, with the fix applied, misses one of its objectives. Stores that
+ * objective in fix->misses. Applies the fix to the user's original scenario. That fails if the fix
+ * changes a client that exists only in advice->scenario, which is then used instead. */
+static bool misses_objective(const struct search *search, struct fix *fix)
+{
+    const struct scenario *own = search->explain->run->scenario;
+    struct scenario changed;
+    if (!own->objectives.count)
+        return false;
+    if (!apply_variant(&fix->variant, own, &changed)) {
+        scenario_close(&changed);
+        bool valid = apply_variant(&fix->variant, &search->advice->scenario, &changed);
+        must(valid);
+    }
+    const struct objective_answers answers = objectives_test(&changed, search->advice->trials.jobs);
+    const struct objective_answer *missed = objectives_find(&answers, OBJECTIVE_MISSED);
+    if (missed)
+        fix_format(fix, misses, "%s (%s)", objective_name_text(missed), missed->value_text);
+    scenario_close(&changed);
+    return *fix->misses;
+}
+
+/* Reruns the best fixes on all seeds, in order of rank, and sets fix->helps for those that are
+ * confirmed. A fix is rerun even if it added a harm on the first few seeds, because that may have
+ * been chance. Stops when enough fixes are confirmed or the event budget is spent. If no confirmed
+ * fix is a configuration change, then tries up to EXTRA_SETTINGS_MAX more configuration changes. */
+static void confirm_best_fixes(struct search *search)
+{
+    struct advice *advice = search->advice;
+    struct trials *trials = &advice->trials;
+    uint32_t confirmed = 0, advised = 0, extra = 0;
+    bool has_setting = false;
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        struct fix *fix = &advice->fixes.items[i];
+        const struct fix_result *judgement = &fix->judgement;
+        if (judgement->level == LEVEL_SAME || judgement->single_voter || judgement->other_faults ||
+            is_fix_redundant(&advice->fixes, fix))
+            continue;
+        bool enough = advised >= ADVISED_MAX || (confirmed >= CONFIRMED_MAX && advised > 0) ||
+                      (confirmed > 0 && trials->spent > search->budget);
+        if (enough && (has_setting || !fix->is_setting || !is_safe_improvement(judgement) ||
+                       extra++ >= EXTRA_SETTINGS_MAX))
+            continue;
+        trials_run(trials, &advice->before, trials->count);
+        trials_run(trials, &fix->variant, trials->count);
+        fix->judgement = judge_fix(trials, &advice->before, fix);
+        fix->helps = is_fix_confirmed(advice, fix) &&
+                     !layout_fails_in_some_zone(trials, search->run, fix) &&
+                     !is_worse_across_seeds(advice, fix) && !misses_objective(search, fix);
+        confirmed++;
+        advised += fix->helps;
+        has_setting |= fix->helps && fix->is_setting;
+    }
+    sort_by_rank(&advice->fixes);
+}
+
+/* Lists a permanent condition, such as slow disks, as a cause if removing it alone ends the
+ * harm. */
+static void add_conditions_as_causes(struct advice *advice)
+{
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        if (!(fix->helps || *fix->misses) || fix->judgement.level != LEVEL_GONE ||
+            !*fix->condition || fix->second || (i > 0 && !(fix->traits & REMOVES_FAULTS)))
+            continue;
+        if (advice->needs_faults && !advice->necessary.count)
+            strs_add(&advice->necessary, "the combination of faults");
+        strs_add(&advice->necessary, str("%s", fix->condition));
+    }
+}
+
+void advice_find(const struct explain *explain, struct advice *advice)
+{
+    struct search search = {
+        explain, advice, run_new(),
+        max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_PER_SEED),
+        goal_of(explain->run, harmless_gauge(explain))};
+    struct goal goal = {0};
+    struct fixes singles;
+    const struct run *run = explain->run;
+    bool stuck = (run_stuck_partition(run) && run->scenario->elector->build) ||
+                 run->cluster->stream->blamed.node;
+    *advice =
+        (struct advice){.buggy = node_was_silent(silent_node_find(run->silence, explain->cluster))
+                                     ? "the silent node"
+                                 : stuck ? "the elector"
+                                         : NULL};
+    /* Try no fixes if the user's elector program failed: each rerun would have to start it
+     * again. */
+    if (judge_library_failed(&run->cluster->stream->judge) &&
+        only_elector_is_user_code(run->scenario))
+        advice->buggy = "the elector";
+    else if (choose_run_to_advise_on(&search))
+        goal = goal_of(search.run, advice->subject == SUBJECT_CLIENT_ADDED ? GAUGE_WAIT
+                                   : advice->subject == SUBJECT_FAULT_FREE ? GAUGE_LEADERLESS
+                                                                           : search.goal.gauge);
+    if (goal.gauge != GAUGE_NOTHING) {
+        plan_reruns_and_run_baseline(&search, goal);
+        const struct score *before = advice->before.scores;
+        advice->is_ordinary_failover = search.goal.harm == HARM_COUNT && before->ordinary &&
+                                       before->decided && !before->missed &&
+                                       !exceeds_objective_limit(run);
+        find_necessary_faults(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
+    }
+    if (advice->before.tried && !advice->buggy) {
+        list_candidate_fixes(&singles, search.run, &advice->trials.goal);
+        try_fixes_on_few_seeds(&search, &singles, SINGLES_SHARE);
+        try_fix_combinations(&search);
+        confirm_best_fixes(&search);
+        add_conditions_as_causes(advice);
+    }
+    run_free(search.run);
+}
+
+void advice_close(struct advice *advice)
+{
+    variant_close(&advice->staging);
+    variant_close(&advice->before);
+    scenario_close(&advice->scenario);
+    fixes_close(&advice->fixes);
+    text_close(&advice->why_not_shorter);
+}

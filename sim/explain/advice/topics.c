@@ -1,0 +1,344 @@
+/* Proposes fixes that change topics, the controller and clients. If the scenario simulates Kafka,
+ * most fixes also give the Kafka setting to change. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/cluster/brokers/producer.h"
+#include "sim/explain/advice/fix.h"
+
+static bool is_kafka(const struct scenario *scenario)
+{
+    return scenario->elector == &elector_kraft;
+}
+
+/* ---- the controller and the ISR ---- */
+
+#define ELECTOR(member) offsetof(struct elector_options, member)
+
+/* The broker timers that a fix may multiply by the fraction by/of. `key` is the timer's name in a
+ * scenario, and `name` is its name in Kafka. */
+static const struct time_row {
+    const char *key, *name;
+    size_t offset;
+    uint64_t by, of;
+    struct fix_kind kind;
+} times[] = {
+    {"timeout",
+     "broker.session.timeout.ms",
+     ELECTOR(timeout_ns),
+     1,
+     2,
+     {EFFORT_SHORTER, TIMERS, "Halve the session timeout: a failed broker is then detected sooner",
+      .price = "a slow broker loses its partitions sooner"}},
+    {"timeout",
+     "broker.session.timeout.ms",
+     ELECTOR(timeout_ns),
+     3,
+     1,
+     {EFFORT_LONGER, TIMERS,
+      "Lengthen the session timeout: a broker then keeps its partitions when its heartbeats are "
+      "late",
+      .price = "a broker crash takes longer to detect, and a restarted broker may have to wait "
+               "longer for its old session to expire"}},
+    {"heartbeat",
+     "broker.heartbeat.interval.ms",
+     ELECTOR(heartbeat_ns),
+     1,
+     4,
+     {EFFORT_LONGER, TIMERS,
+      "Send broker heartbeats more often: a lost heartbeat then does not end the session",
+      .price = "more requests to the controller"}},
+    {"replica_lag",
+     "replica.lag.time.max.ms",
+     ELECTOR(lag_ns),
+     1,
+     3,
+     {EFFORT_SHORTER, TIMERS | NEEDS_DELAYS,
+      "Remove a lagging follower from the ISR sooner: writes then stop waiting for "
+      "that follower",
+      .price = "a follower that is slow only briefly also drops out of the ISR"}},
+    {"replica_lag",
+     "replica.lag.time.max.ms",
+     ELECTOR(lag_ns),
+     3,
+     1,
+     {EFFORT_LONGER, TIMERS, "Keep a lagging follower in the ISR for longer",
+      .price = "acknowledgements wait longer for a follower that hangs"}},
+};
+
+static void propose_broker_timer_changes(struct fixes *fixes)
+{
+    for (const struct time_row *row = times; row < times + countof(times); row++) {
+        uint64_t ns;
+        memcpy(&ns, (const char *)&fixes->scenario->elector_options + row->offset, sizeof ns);
+        ns = round_near(ns * row->by / row->of, 2);
+        if (ns < NS_PER_MS)
+            continue;
+        struct fix *fix = fix_add(fixes, &row->kind);
+        fix_set(fix, "elector.%s=%s", row->key, duration_write(ns).text);
+        if (is_kafka(fixes->scenario))
+            fix_format(fix, own, "%s = %" PRIu64, row->name, ns / NS_PER_MS);
+    }
+}
+
+/* Proposes better rules for electing partition leaders, such as Kafka's. If Kafka's are in use,
+ * proposes to turn eligible leader replicas on, and preferred leader elections off. */
+static void propose_partition_election_rules(struct fixes *fixes)
+{
+    static const struct fix_kind fixed = {
+        EFFORT_REPAIR, KEEPS_SAFE | KEEPS_DATA,
+        "Detect failed brokers by session timeout, and elect a live in-sync replica",
+        .condition = "a flaw in how partition leaders are elected"};
+    static const struct fix_kind kraft = {
+        EFFORT_VERSION, KEEPS_SAFE | KEEPS_DATA,
+        .does = "Elect partition leaders the way Kafka does: Kafka fences brokers whose sessions "
+                "expire, and keeps the ISR up to date"};
+    static const struct fix_kind eligible = {
+        EFFORT_VERSION, KEEPS_SAFE | KEEPS_DATA,
+        .does = "Turn eligible leader replicas on: a replica that has all acknowledged records can "
+                "then become leader even after it leaves the ISR"};
+    static const struct fix_kind stay = {
+        EFFORT_NUMBER, 0, "Turn automatic preferred leader elections off",
+        .price = "some brokers lead more partitions until an operator requests an election"};
+    const struct scenario *scenario = fixes->scenario;
+    if (!scenario->elector->controller)
+        fix_set(fix_add(fixes, &fixed), "elector.rules=fixed");
+    if (!is_kafka(scenario)) {
+        fix_set(fix_add(fixes, &kraft), "elector.rules=kraft");
+        return;
+    }
+    struct fix *fix = fix_add(fixes, &eligible);
+    if (!scenario->elector_options.elr)
+        fix_set(fix, "elector.elr=true");
+    fix_format(fix, own, "eligible.leader.replicas.version = 1, in Kafka 4.0 or later");
+    fix = fix_add(fixes, &stay);
+    if (scenario->elector_options.rebalance_ns)
+        fix_set(fix, "elector.rebalance=0s");
+    fix_format(fix, own, "auto.leader.rebalance.enable = false");
+}
+
+/* ---- topics ---- */
+
+enum topic_key { REPLICAS, IN_SYNC, UNCLEAN, FLUSHES };
+
+/* The changes to a topic setting that a fix may make. */
+static const struct topic_row {
+    enum topic_key key;
+    /* the amount to add to the topic's setting; for a boolean, 1 turns it on and -1 off */
+    int step;
+    struct fix_kind kind;
+} topic_rows[] = {
+    {UNCLEAN,
+     -1,
+     {EFFORT_SETTING, KEEPS_DATA,
+      "Turn unclean elections off: only a replica that has all acknowledged records can then "
+      "become leader",
+      "unclean leader election", "the partition stays offline until such a replica returns"}},
+    {IN_SYNC,
+     1,
+     {EFFORT_SETTING, KEEPS_DATA,
+      "Require one more in-sync replica: each acknowledged record is then stored on more brokers",
+      "a minimum ISR size that is too low",
+      "writes are rejected while the ISR is below the minimum"}},
+    {REPLICAS,
+     1,
+     {EFFORT_SHAPE, KEEPS_DATA,
+      "Give each partition more replicas: a partition then survives more broker failures",
+      .price = "more disk space, and acknowledgements wait for more replicas"}},
+    {FLUSHES,
+     1,
+     {EFFORT_NUMBER, KEEPS_DATA,
+      "Flush each record: a replica then writes the record to disk before acknowledging it",
+      .price = "each acknowledgement waits for a disk write"}},
+    {IN_SYNC,
+     -1,
+     {EFFORT_RISKY, 0,
+      "Require one fewer in-sync replica: writes are then accepted with a smaller ISR",
+      .price = "an acknowledged record may have fewer copies, and is lost if those replicas fail"}},
+    {UNCLEAN,
+     1,
+     {EFFORT_RISKY, 0,
+      "Turn unclean elections on: an out-of-sync replica can then take over an offline partition",
+      .price = "acknowledged records are lost if that replica does not have them"}},
+};
+
+/* Returns the topic's setting plus `step`, or -1 if that is out of range. With three or more
+ * replicas, the minimum ISR size must still allow one broker to fail. */
+static int adjusted_setting(const struct metadata_topic *topic, enum topic_key key, int step)
+{
+    int replicas = (int)topic->replication_factor;
+    const int values[] = {replicas, (int)topic->min_insync, topic->unclean, topic->flushes};
+    const int most[] = {step > 1 ? 3 : METADATA_REPLICAS_MAX,
+                        replicas > 2 ? replicas - 1 : replicas, 1, 1};
+    int value = values[key] + step;
+    return value >= (key <= IN_SYNC) && value <= most[key] ? value : -1;
+}
+
+/* Returns true if this topic change should also be made to the consumer offsets topic. Only
+ * availability matters for that topic, so changes that protect data are skipped. A new replication
+ * factor is applied only if it exceeds three, because propose_more_offsets_replicas already
+ * proposes three replicas. */
+static bool applies_to_offsets(const struct topic_row *row, int value)
+{
+    return row->key == REPLICAS ? value > 3 : !(row->kind.traits & KEEPS_DATA);
+}
+
+static void propose_more_offsets_replicas(struct fixes *fixes)
+{
+    static const struct fix_kind kind = {
+        EFFORT_SETTING, 0,
+        "Give the offsets topic more replicas: another broker can then coordinate its groups",
+        "too few replicas of the offsets topic",
+        "the setting applies only when the topic is created; reassign an existing one with "
+        "kafka-reassign-partitions.sh"};
+    const struct scenario *scenario = fixes->scenario;
+    uint32_t replicas = (uint32_t)min_u64(3, raft_set_count(&scenario->brokers));
+    if (!scenario->offsets || scenario->offsets->replication_factor >= replicas)
+        return;
+    struct fix *fix = fix_add(fixes, &kind);
+    fix_set(fix, "topics[%u].replication_factor=%u",
+            (uint32_t)(scenario->offsets - scenario->topics), replicas);
+    fix_format(fix, own, "offsets.topic.replication.factor = %u", replicas);
+}
+
+/* Proposes one fix that adds `step` to the setting row->key of each topic that allows it. The fix
+ * also adds brokers if the new replication factor needs them. */
+static void propose_topic_setting_change(struct fixes *fixes, const struct topic_row *row, int step)
+{
+    static const char *const keys[] = {"replication_factor", "min_insync_replicas",
+                                       "unclean_leader_election", "flush_each_record"};
+    static const char *const names[] = {"replication factor", "min.insync.replicas =",
+                                        "unclean.leader.election.enable =", "flush.messages ="};
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = fix_add(fixes, &row->kind);
+    struct strs own = {0};
+    int most = 0, brokers = (int)raft_set_count(&scenario->brokers);
+    for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
+        const struct metadata_topic *topic = &scenario->topics[i];
+        int value = adjusted_setting(topic, row->key, step);
+        if (value < 0 || (topic == scenario->offsets && !applies_to_offsets(row, value)))
+            continue;
+        const struct short_text number = short_count((uint64_t)value);
+        const char *word = value ? "true" : "false";
+        fix_set(fix, "topics[%u].%s=%s", i, keys[row->key],
+                row->key <= IN_SYNC ? number.text : word);
+        strs_add(&own,
+                 JOIN(" ", names[row->key], row->key == UNCLEAN ? word : number.text,
+                      IF(scenario->layout.topic_count > 1, "for %s", scenario->topic_names[i])));
+        if (row->key == REPLICAS && topic->replication_factor < 3)
+            fix_format(fix, condition, "a replication factor of %u", topic->replication_factor);
+        /* If the minimum ISR size equals the replication factor, no broker may fail. So lowering
+         * the minimum counts as a normal setting, not a risky one, as long as it stays at two or
+         * more. */
+        if (row->key == IN_SYNC && step < 0 && value >= 2) {
+            fix->effort = EFFORT_SETTING;
+            fix_format(fix, condition, "a minimum ISR size of %u", topic->min_insync);
+        }
+        most = value > most ? value : most;
+    }
+    fix->prevents_loss = row->key == UNCLEAN && step < 0 && fixes->goal->harm == HARM_data_lost;
+    if (row->key == REPLICAS && most > brokers) {
+        if (!add_brokers(fixes, fix, (uint32_t)(most - brokers)))
+            variant_close(&fix->variant);
+        strs_add(&own, str("on %d brokers", most));
+    }
+    if (row->key == REPLICAS && most > 3) {
+        fix->effort = EFFORT_SERVERS;
+        fix->adds_extra_copies = fix->only_mitigates = true;
+        fix_format(
+            fix, does,
+            "Give each partition more replicas: this helps only if no more brokers fail than "
+            "in this run");
+    }
+    if (is_kafka(scenario))
+        fix_format(fix, own, "%s", strs_join(own, ", "));
+}
+
+/* Proposes changes to topic settings, partition election rules and broker timers. */
+void propose_topic_fixes(struct fixes *fixes)
+{
+    if (!fixes->scenario->elector)
+        return;
+    propose_partition_election_rules(fixes);
+    propose_more_offsets_replicas(fixes);
+    for (const struct topic_row *row = topic_rows; row < topic_rows + countof(topic_rows); row++) {
+        /* For topics with a single replica, first propose two more, which gives the usual three.
+         * Other topics get only one more replica, below. */
+        if (row->key == REPLICAS)
+            propose_topic_setting_change(fixes, row, 2);
+        propose_topic_setting_change(fixes, row, row->step);
+    }
+    propose_broker_timer_changes(fixes);
+}
+
+/* ---- clients ---- */
+
+/* Proposes a request timeout of 5 s, which is enough for a commit in a healthy cluster. The timeout
+ * matters because clients of a stuck leader try another node only when it expires. A client timeout
+ * never deposes a leader, so the change is safe on any network. */
+static void propose_client_timeouts(struct fixes *fixes, bool longer)
+{
+    static const struct fix_kind kinds[] = {
+        {EFFORT_NUMBER, 0,
+         "Shorten the clients' request timeout: clients then look for the new leader sooner",
+         "the clients' long request timeout", "a slow server may receive duplicate requests"},
+        {EFFORT_NUMBER, 0,
+         "Lengthen the clients' request timeout: the current timeout expires before the response "
+         "arrives",
+         "the clients' short request timeout", "clients wait longer for a dead server"}};
+    const uint64_t usual_ns = 5 * NS_PER_S;
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = fix_add(fixes, &kinds[longer]);
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *client = &scenario->clients[i];
+        bool produces = client->kind == CLIENT_PRODUCES;
+        const char *part = produces ? "produce." : client->group ? "consume." : "";
+        if ((!*part && !client->timeout_given) ||
+            (longer ? client->timeout_ns >= usual_ns : client->timeout_ns <= usual_ns))
+            continue;
+        fix_set(fix, "clients[%u].%stimeout=5s", i, part);
+        if (*part && is_kafka(scenario))
+            fix_format(fix, own, "request.timeout.ms = 5000");
+    }
+}
+
+static void propose_larger_producer_buffers(struct fixes *fixes)
+{
+    static const struct fix_kind kind = {
+        EFFORT_NUMBER, 0,
+        "Enlarge the producer's buffer: new records had to wait because it was full",
+        "a full producer buffer", "the producer uses more memory"};
+    enum { DEFAULT_MIB = 32, MOST_MIB = 1024, GROWTH = 8 };
+    const struct brokers *brokers = fixes->run->cluster->brokers;
+    struct fix *fix = fix_add(fixes, &kind);
+    for (uint32_t i = 0; brokers && i < brokers->producer_count; i++) {
+        if (!brokers->producers[i].blocked.ever)
+            continue;
+        uint64_t mib = fixes->scenario->clients[i].buffer_bytes * GROWTH >> 20;
+        mib = min_u64(max_u64(mib, DEFAULT_MIB), MOST_MIB);
+        fix_set(fix, "clients[%u].produce.buffer=%" PRIu64 "MiB", i, mib);
+        if (is_kafka(fixes->scenario))
+            fix_format(fix, own, "buffer.memory = %" PRIu64, mib << 20);
+    }
+}
+
+/* Proposes acks=all, shorter and longer request timeouts, and larger producer buffers. */
+void propose_client_fixes(struct fixes *fixes)
+{
+    static const struct fix_kind all = {EFFORT_SETTING, KEEPS_DATA,
+                                        "Make producers wait for all in-sync replicas: a record "
+                                        "is then acknowledged only after it is replicated",
+                                        "producers that wait only for the leader",
+                                        "each record waits for the followers"};
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = fix_add(fixes, &all);
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (scenario->clients[i].kind == CLIENT_PRODUCES && scenario->clients[i].acks != ACKS_ALL)
+            fix_set(fix, "clients[%u].produce.acks=all", i);
+    if (is_kafka(scenario))
+        fix_format(fix, own, "acks = all for the producer");
+    propose_client_timeouts(fixes, false);
+    propose_client_timeouts(fixes, true);
+    propose_larger_producer_buffers(fixes);
+}

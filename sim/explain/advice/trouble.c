@@ -1,0 +1,468 @@
+/* Gathers the details that are needed to advise an operator on recovering from a lasting outage.
+ * Handles two kinds of outage: a missing quorum, and partitions that have no replica left to lead
+ * them. A step that brings nodes back is simulated first. */
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/cluster/repair.h"
+#include "sim/cluster/sets.h"
+#include "sim/explain/advice/advice.h"
+#include "sim/explain/blame.h"
+#include "sim/explain/cause.h"
+#include "sim/explain/partitions.h"
+#include "sim/explain/summary.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/outage.h"
+
+/* Returns how many of the leader outages that were in progress at `at_ns` had not ended before
+ * `by_ns`. */
+static uint32_t count_outages(const struct run *run, uint32_t subjects, uint64_t at_ns,
+                              uint64_t by_ns)
+{
+    uint32_t count = 0;
+    for (struct outage one = {0}; outage_next(run->measures, subjects, &one);)
+        count += one.from_ns <= at_ns && (one.ending == ENDED_NEVER || one.to_ns >= by_ns);
+    return count;
+}
+
+/* Returns those of `nodes` that were down at `at_ns` because they had failed to register, and still
+ * had their disks. */
+static struct raft_set exited_brokers(const struct explain *explain, struct raft_set nodes,
+                                      uint64_t at_ns)
+{
+    for (uint32_t id = 0; (id = raft_set_next(&nodes, id));) {
+        const struct fault_query erased = {
+            .during = timespan_at(at_ns), .node = id, .effects = EFFECT(ERASES_DISK)};
+        if (!find_broker_wait(&explain->watch->brokers, AWAITS_RESTART, id, at_ns, at_ns) ||
+            fault_find(explain->cluster, erased))
+            raft_set_remove(&nodes, id);
+    }
+    return nodes;
+}
+
+/* Repeats the run, but applies the repair `extent` to `nodes` at `when.from_ns`.
+ * Returns true if that safely ends an outage of `subjects` before `when.to_ns`. */
+static bool repair_ends_outage(const struct explain *explain, const struct raft_set *nodes,
+                               enum repair extent, uint32_t subjects, struct interval when)
+{
+    const struct run *original = explain->run;
+    const struct scenario *scenario = original->scenario;
+    const struct short_text at = duration_write(when.from_ns);
+    struct scenario changed = {0};
+    struct fix repair = {0};
+    /* A run does not wait for the end of an outage that it expects. */
+    fix_set(&repair, "expect={}");
+    fix_set(&repair, "expected_harms=[]");
+    fix_set(&repair, "duration=%s",
+            duration_write(
+                max_u64(scenario->duration_given ? scenario->duration_ns : original->duration_ns,
+                        when.from_ns + 1))
+                .text);
+    fix_set(&repair, "timeline[%u]={\"at\": \"%s\", \"do\": \"heal\"}", timeline_count(scenario),
+            at.text);
+    fix_set_nodes(&repair, str("timeline[%u].node", timeline_count(scenario)), scenario, nodes);
+    const struct raft_set exited = exited_brokers(explain, *nodes, when.from_ns);
+    if (!set_empty(&exited)) { /* no fault keeps them down, so "heal" does not start them */
+        fix_set(&repair, "timeline[%u]={\"at\": \"%s\", \"do\": \"restart\"}",
+                timeline_count(scenario) + 1, at.text);
+        fix_set_nodes(&repair, str("timeline[%u].node", timeline_count(scenario) + 1), scenario,
+                      &exited);
+    }
+    for (uint32_t id = 0; (id = raft_set_next(nodes, id));)
+        if (!explain->cluster->nodes[id]->incarnation ||
+            (scenario->nodes[id].start != NODE_NEVER &&
+             scenario->nodes[id].start_ns > when.from_ns))
+            fix_set(&repair, "cluster.overrides%s.start=%s", path_key(scenario->nodes[id].name),
+                    at.text);
+    bool ends = apply_variant(&repair.variant, scenario, &changed);
+    if (ends) {
+        struct run *run = run_new();
+        heal_limit_to(&changed.items[timeline_count(scenario)], extent);
+        run_execute(run, &changed, original->seed, &(struct run_options){0});
+        ends = run->simulated_ns > when.from_ns &&
+               !harms_have(run->account.harms & ~original->account.harms, HARM_safety) &&
+               count_outages(run, subjects, when.from_ns, when.to_ns) <
+                   count_outages(original, subjects, when.from_ns, when.to_ns);
+        run_free(run);
+    }
+    scenario_close(&changed);
+    variant_close(&repair.variant);
+    return ends;
+}
+
+/* Returns when to repair a problem that began at `since_ns`, and when the outage ended without that
+ * repair. An outage that never ended is repaired after the scenario's last fault. */
+static struct interval time_for_repair(const struct explain *explain, uint64_t since_ns)
+{
+    for (struct outage one = {0}; outage_next(explain->run->measures, OUTAGES_OF(LEADER), &one);)
+        if (one.ending != ENDED_NEVER && one.to_ns > since_ns)
+            return (struct interval){max_u64(since_ns, one.from_ns) + 1, one.to_ns};
+    return (struct interval){max_u64(since_ns + 1, explain->run->duration_ns), NS_MAX};
+}
+
+/* Returns the quorum loss that needs an operator, or NULL. An outage that ended by itself within a
+ * few timeouts needs none. */
+static const struct no_quorum *lasting_quorum_loss(const struct explain *explain)
+{
+    enum { TIMEOUTS = 4 };
+    const struct page *page = &explain->page;
+    uint32_t last = page->episode_count - 1;
+    bool open = page->episodes[last].outcome == OUTCOME_OPEN;
+    uint32_t outage_index = open ? last : worst_outage_index(explain);
+    const struct no_quorum *missing = quorum_loss_explaining(explain, outage_index);
+    /* An outage that lasts to the end of the run needs recovery steps, however short it is, unless
+     * the missing voters are back by then. Outages caused by slow disks must pass the duration test
+     * below instead, because a slow disk blocks a voter only intermittently. */
+    if (open && !(missing && quorum_slowest_write_ns(explain, missing)))
+        return current_quorum_loss(explain);
+    uint64_t least_ns = TIMEOUTS * longest_timeout_ns(page->scenario);
+    bool lasts = outage_duration_ns(page->report->run, &page->episodes[outage_index]) >= least_ns;
+    return lasts && (open || quorum_missing_ns(explain, outage_index) * 2 >= least_ns) ? missing
+                                                                                       : NULL;
+}
+
+/* Returns the voters outside the largest connected group. */
+static struct raft_set absent_voters(const struct no_quorum *missing)
+{
+    struct raft_set absent = missing->members.voters;
+    for (uint32_t id = raft_set_next(&missing->most, 0); id; id = raft_set_next(&missing->most, id))
+        raft_set_remove(&absent, id);
+    return absent;
+}
+
+static uint32_t count_common(const struct raft_set *set, const struct raft_set *other)
+{
+    uint32_t count = 0;
+    for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
+        count += raft_set_has(other, id);
+    return count;
+}
+
+/* Advises the operator to fix the disks, if the worst outage was a leader that stayed in place
+ * while disk writes hung on several voters. */
+static void add_hung_disk_advice(const struct explain *explain, struct recovery_steps *advice)
+{
+    uint32_t outage_index = worst_outage_index(explain);
+    const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
+    if (!outage_index || !former->leads || raft_set_count(&former->hung) < 2 ||
+        !repair_ends_outage(
+            explain, &former->hung, REPAIR_ALL, OUTAGES_OF(LEADER),
+            time_for_repair(explain, explain->page.episodes[outage_index].begin_ns)))
+        return;
+    text_add(add_recovery_step(advice, RECOVERY_START, "disks"),
+             "Fix the disks of %s, or replace these servers. An entry is committed only when a "
+             "quorum has written it to disk.",
+             names_text(explain, &former->hung));
+}
+
+static bool are_all_running(const struct explain *explain, const struct raft_set *nodes)
+{
+    for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
+        if (!explain->cluster->nodes[id]->running)
+            return false;
+    return true;
+}
+
+/* Removes from `nodes` the nodes that had lost their disks at `at_ns`, and returns them. */
+static struct raft_set extract_erased_nodes(const struct explain *explain, uint64_t at_ns,
+                                            struct raft_set *nodes)
+{
+    struct fault_query query = {.during = timespan_at(at_ns), .effects = EFFECT(ERASES_DISK)};
+    struct raft_set erased = {{0}};
+    while ((query.node = raft_set_next(nodes, query.node)))
+        if (fault_find(explain->cluster, query) || (!explain->cluster->nodes[query.node]->running &&
+                                                    has_lost_disk(explain->cluster, query.node)))
+            raft_set_add(&erased, query.node);
+    set_remove_all(nodes, &erased);
+    return erased;
+}
+
+/* Returns true if no majority of the voters is up. Voters that are only cut off or paused, or that
+ * failed to register, count as up, because they still have their data and may form a quorum again.
+ */
+static bool are_too_few_voters_up(const struct explain *explain, const struct no_quorum *missing)
+{
+    const struct raft_set *voters = &missing->members.voters;
+    struct raft_set up = exited_brokers(explain, *voters, explain->run->simulated_ns);
+    set_add_all(&up, &missing->up);
+    return count_common(voters, &up) <= raft_set_count(voters) / 2;
+}
+
+/* Returns true if a leader is elected once `nodes` are back. Unless they only need to be started,
+ * the repair covers the remaining voters too. */
+static bool return_restores_leader(const struct explain *explain, const struct no_quorum *missing,
+                                   struct raft_set nodes, enum repair extent)
+{
+    if (extent != REPAIR_START)
+        set_add_all(&nodes, &missing->most);
+    return repair_ends_outage(explain, &nodes, extent, OUTAGES_OF(LEADER),
+                              time_for_repair(explain, missing->since_ns));
+}
+
+/* Reduces `absent`, whose return restores a leader, to one minimal choice that still does. */
+static void choose_voters_to_return(const struct explain *explain, const struct no_quorum *missing,
+                                    struct raft_set *absent, uint32_t fewest, enum repair extent)
+{
+    struct raft_set first = {0};
+    for (uint32_t id = 0; raft_set_count(&first) < fewest && (id = raft_set_next(absent, id));)
+        raft_set_add(&first, id);
+    if (return_restores_leader(explain, missing, first, extent))
+        *absent = first;
+    for (uint32_t id = 0; raft_set_count(absent) > fewest && (id = raft_set_next(absent, id));) {
+        raft_set_remove(absent, id);
+        if (!return_restores_leader(explain, missing, *absent, extent))
+            raft_set_add(absent, id);
+    }
+}
+
+/* Returns how many of the `absent` voters must return, whichever they are, or 0 if even all of them
+ * are not enough. Simulates every choice of the fewest that complete a quorum. If there are too
+ * many choices, reduces `absent` to one of them. */
+static uint32_t count_voters_to_return(const struct explain *explain,
+                                       const struct no_quorum *missing, struct raft_set *absent,
+                                       enum repair extent)
+{
+    enum { CHOICES_MAX = 5 };
+    uint32_t count = raft_set_count(absent);
+    uint32_t fewest =
+        raft_set_count(&missing->members.voters) / 2 + 1 - raft_set_count(&missing->most);
+    bool enough = fewest < count && count <= CHOICES_MAX;
+    for (uint32_t choice = 0; enough && choice < 1U << count; choice++) {
+        struct raft_set nodes = {0};
+        for (uint32_t id = 0, bits = choice; (id = raft_set_next(absent, id)); bits >>= 1)
+            if (bits & 1)
+                raft_set_add(&nodes, id);
+        enough = raft_set_count(&nodes) != fewest ||
+                 return_restores_leader(explain, missing, nodes, extent);
+    }
+    if (enough)
+        return fewest;
+    if (fewest > count || !return_restores_leader(explain, missing, *absent, extent))
+        return 0;
+    if (count > CHOICES_MAX)
+        choose_voters_to_return(explain, missing, absent, fewest, extent);
+    return raft_set_count(absent);
+}
+
+/* Adds advice for an operator on regaining a quorum when voters are down, cut off or wiped. */
+static void add_absent_voter_advice(const struct explain *explain, const struct no_quorum *missing,
+                                    struct recovery_steps *advice)
+{
+    const struct scenario *scenario = explain->page.scenario;
+    const char *system = scenario->nodes[1].backend.build ? NULL : scenario->preset;
+    const char *dash = system ? strrchr(system, '-') : NULL;
+    struct raft_set absent = absent_voters(missing);
+    const struct raft_set erased = extract_erased_nodes(explain, missing->from_ns, &absent);
+    uint32_t count = raft_set_count(&absent);
+    bool is_over = explain->page.episodes[explain->page.episode_count - 1].outcome != OUTCOME_OPEN;
+    struct trouble trouble = {
+        .system = system,
+        .version = dash ? dash + 1 : "",
+        .is_simulated = true,
+        .voters = raft_set_count(&missing->members.voters),
+        .absence = !count_common(&absent, &missing->up)                ? ABSENT_DOWN
+                   : count_common(&absent, &missing->running) == count ? ABSENT_CUT_OFF
+                                                                       : ABSENT_MIXED,
+        .erased = names_text(explain, &erased),
+        .erased_count = raft_set_count(&erased),
+        .stays_away = !is_over || !set_empty(&erased) || !are_all_running(explain, &absent),
+        .majority = is_over                                                   ? MAJORITY_UNKNOWN
+                    : are_too_few_voters_up(explain, missing) && missing->hub ? MAJORITY_LOST
+                                                                              : MAJORITY_MISSING};
+    const struct raft_set exited = exited_brokers(explain, absent, explain->run->simulated_ns);
+    trouble.stays_away &= trouble.erased_count || raft_set_count(&exited) < count;
+    const enum repair least = trouble.absence == ABSENT_DOWN      ? REPAIR_START
+                              : trouble.absence == ABSENT_CUT_OFF ? REPAIR_RECONNECT
+                                                                  : REPAIR_ALL;
+    for (enum repair extent = least; extent <= REPAIR_ALL && !trouble.enough; extent++) {
+        trouble.enough = count_voters_to_return(explain, missing, &absent, extent);
+        trouble.needs_repair = extent > least && extent == REPAIR_ALL;
+        if (trouble.enough && extent > least && extent == REPAIR_RECONNECT)
+            trouble.absence = ABSENT_DOWN_AND_CUT_OFF;
+    }
+    trouble.absent = names_text(explain, &absent);
+    trouble.absent_count = raft_set_count(&absent);
+    add_cluster_recovery_steps(advice, &trouble);
+}
+
+/* Adds advice for an operator on recovering from hung disks or a lasting quorum loss. */
+static void add_quorum_recovery_advice(const struct explain *explain, struct recovery_steps *advice)
+{
+    const struct no_quorum *missing = lasting_quorum_loss(explain);
+    add_hung_disk_advice(explain, advice);
+    if (!missing)
+        return;
+    if (quorum_slowest_write_ns(explain, missing))
+        text_add(add_recovery_step(advice, RECOVERY_START, "disks"),
+                 "Disk writes must finish within the election timeout. Use faster disks, or reduce "
+                 "the load on them (not simulated).");
+    else if (is_membership_unsettled(missing))
+        text_add(add_recovery_step(advice, RECOVERY_START, "return"),
+                 "Until the membership change is complete, a majority of both the old and the new "
+                 "voters must be up and able to reach each other (not simulated).");
+    else
+        add_absent_voter_advice(explain, missing, advice);
+}
+
+/* ---- partitions ---- */
+
+/* The partitions that are leaderless at the end of the run, because every replica that may lead
+ * them is down or cannot reach the controller. */
+struct offline {
+    uint32_t count, first;
+    /* the first offline partition that has a replica in `others`, or NO_PARTITION */
+    uint32_t first_with_others;
+    struct raft_set eligible; /* replicas that may become leader, but are unavailable */
+    struct raft_set others;   /* replicas that may not become leader */
+    bool unclean;             /* all their topics allow unclean elections */
+};
+#define NO_PARTITION UINT32_MAX
+
+static struct raft_set running_nodes(const struct explain *explain, struct raft_set nodes)
+{
+    for (uint32_t id = raft_set_next(&nodes, 0); id; id = raft_set_next(&nodes, id))
+        if (!explain->cluster->nodes[id]->running)
+            raft_set_remove(&nodes, id);
+    return nodes;
+}
+
+/* If no eligible replica can take over the partition, counts it in `offline`, and merges in its
+ * replicas and its unclean election setting. */
+static void count_partition_if_offline(const struct explain *explain,
+                                       const struct partition_episode *failover,
+                                       struct offline *offline)
+{
+    const struct metadata_layout *layout = &explain->page.scenario->layout;
+    uint32_t partition = failover->partition;
+    const struct isr_change *last = isr_at(explain->watch->brokers.isr, partition, NS_MAX);
+    if (!last)
+        return;
+    uint16_t may = last->isr | last->elr;
+    may = may ? may : metadata_bit(layout, partition, failover->lost);
+    struct raft_set eligible = replicas_of(explain, partition, may);
+    struct raft_set running = running_nodes(explain, eligible);
+    struct raft_set others =
+        replicas_of(explain, partition, (uint16_t)(metadata_all(layout, partition) & ~may));
+    /* A running eligible replica will soon become the leader, so the partition is not offline. The
+     * exception: the metadata names no leader (last->agreed is 0), and a fault blocks that
+     * replica's heartbeats to the controller. */
+    for (uint32_t id = raft_set_next(&running, 0); id; id = raft_set_next(&running, id)) {
+        const struct timespan now = timespan_at(explain->run->simulated_ns);
+        if (last->agreed ||
+            !fault_delaying_messages(
+                 explain, select_broker_heartbeats(id, cluster_leader(explain->cluster), now))
+                 .fault)
+            return;
+    }
+    if (!offline->count++)
+        offline->first = partition;
+    if (offline->first_with_others == NO_PARTITION && !set_empty(&others))
+        offline->first_with_others = partition;
+    set_add_all(&offline->eligible, &eligible);
+    set_add_all(&offline->others, &others);
+    offline->unclean &= metadata_topic(layout, partition)->unclean;
+}
+
+static struct offline find_offline_partitions(const struct explain *explain)
+{
+    const struct partition_episode *failovers;
+    struct offline offline = {.first_with_others = NO_PARTITION, .unclean = true};
+    uint32_t count =
+        has_controller(explain->run) ? measures_partitions(explain->run->measures, &failovers) : 0;
+    for (uint32_t i = 0; i < count; i++)
+        if (failovers[i].outcome == PARTITION_OPEN && failovers[i].lost)
+            count_partition_if_offline(explain, &failovers[i], &offline);
+    return offline;
+}
+
+/* Returns true if an offline partition gets a leader once these replicas are back. The voters are
+ * repaired too, because the steps for the quorum come first. */
+static bool return_restores_partition(const struct explain *explain, struct raft_set replicas,
+                                      enum repair extent)
+{
+    uint64_t end_ns = explain->run->duration_ns;
+    struct raft_set voters = explain->cluster->members.voters;
+    extract_erased_nodes(explain, end_ns, &voters);
+    if (!current_quorum_loss(explain))
+        voters = running_nodes(explain, voters);
+    set_add_all(&replicas, &voters);
+    return repair_ends_outage(explain, &replicas, extent, OUTAGES_OF(PARTITION),
+                              (struct interval){end_ns, NS_MAX});
+}
+
+static void add_exited_brokers_step(const struct explain *explain, const struct raft_set *exited,
+                                    bool needs_repair, struct recovery_steps *advice)
+{
+    text_add(add_recovery_step(advice, RECOVERY_START, "start"),
+             "%s %s again. A broker that exited because it could not register still has its data.",
+             needs_repair ? "Repair the links and disks, then start" : "Start",
+             names_text(explain, exited));
+}
+
+/* Adds advice for an operator on getting leaders for the offline partitions, if there are any. */
+static void add_offline_partition_advice(const struct explain *explain,
+                                         struct recovery_steps *advice)
+{
+    const struct scenario *scenario = explain->page.scenario;
+    struct offline offline = find_offline_partitions(explain);
+    if (!offline.count)
+        return;
+    struct raft_set erased =
+        extract_erased_nodes(explain, explain->run->simulated_ns, &offline.eligible);
+    const struct raft_set erased_others =
+        extract_erased_nodes(explain, explain->run->simulated_ns, &offline.others);
+    set_add_all(&erased, &erased_others);
+    const char *names =
+        JOIN(" and ", partition_name_of(explain, offline.first),
+             offline.count > 1 ? format_count_of_others(offline.count - 1, "partition") : "");
+    const struct raft_set in_sync_running = running_nodes(explain, offline.eligible);
+    const struct raft_set others_running = running_nodes(explain, offline.others);
+    struct offline_partitions evidence = {
+        .names = names,
+        .in_sync = names_text(explain, &offline.eligible),
+        .others = names_text(explain, &offline.others),
+        .erased = set_empty(&erased) ? NULL : names_text(explain, &erased),
+        .in_sync_count = raft_set_count(&offline.eligible),
+        .other_count = raft_set_count(&offline.others),
+        .in_sync_run = !set_empty(&in_sync_running),
+        .others_run = !set_empty(&others_running),
+        .allows_unclean = offline.unclean};
+    for (size_t i = 0; i < explain->watch->brokers.cache_count; i++)
+        evidence.lost_cache |=
+            raft_set_has(&offline.eligible, explain->watch->brokers.caches[i].broker);
+    if (evidence.other_count && scenario->elector == &elector_kraft) {
+        uint32_t topic = scenario->layout.topic_of[offline.first_with_others];
+        evidence.topic = scenario->topic_names[topic];
+        evidence.partition = offline.first_with_others - scenario->layout.topics[topic].first;
+    }
+    if (evidence.in_sync_count &&
+        (evidence.in_sync_run ||
+         !return_restores_partition(explain, offline.eligible, REPAIR_START))) {
+        evidence.unconfirmed = !return_restores_partition(explain, offline.eligible, REPAIR_ALL);
+        evidence.needs_repair = !evidence.in_sync_run;
+    }
+    const struct raft_set exited =
+        exited_brokers(explain, scenario->brokers, explain->run->simulated_ns);
+    if (evidence.in_sync_count && !evidence.unconfirmed && set_empty(&erased) &&
+        count_common(&offline.eligible, &exited) == evidence.in_sync_count)
+        add_exited_brokers_step(explain, &exited, evidence.needs_repair, advice);
+    else
+        add_partition_recovery_steps(advice, &evidence);
+}
+
+void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice)
+{
+    /* Steps for a past quorum loss would read as steps for the partitions that are offline now. */
+    if (explain->page.episodes[explain->page.episode_count - 1].outcome == OUTCOME_OPEN ||
+        !find_offline_partitions(explain).count)
+        add_quorum_recovery_advice(explain, advice);
+    add_offline_partition_advice(explain, advice);
+}
+
+/* Returns the heading for the recovery steps: about leaders if a partition is offline, or else
+ * about the quorum. */
+const char *recovery_title(const struct explain *explain)
+{
+    return find_offline_partitions(explain).count ? "HOW TO GET LEADERS AGAIN"
+                                                  : "HOW TO GET A QUORUM AGAIN";
+}

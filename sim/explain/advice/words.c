@@ -1,0 +1,505 @@
+/* Writes the sentences that present the cause and the advice. */
+#include <ctype.h>
+#include <string.h>
+
+#include "sim/explain/advice/advice.h"
+#include "sim/explain/cause.h"
+#include "sim/scenario/epochs.h"
+#include "sim/scenario/system_settings.h"
+#include "sim/show/tally.h"
+#include "sim/study/needless/shorter.h"
+
+/* ---- the cause ---- */
+
+/* Says how often the leader changed in the long run without faults. */
+static const char *fault_free_run_text(const struct advice *advice)
+{
+    return str("Even without faults, this cluster changes its leader %u times in %s",
+               advice->before.scores[0].changes, str_duration(advice->scenario.duration_ns));
+}
+
+static const char *causes_text(const struct advice *advice)
+{
+    const struct strs causes = advice->necessary;
+    const char *label = advice->partly_known ? "Likely cause (not fully tested):" : "Cause:";
+    if (causes.count == 1)
+        return str("%s %s.", label, causes.items[0]);
+    if (causes.count)
+        return str("%s a combination of %s. Avoiding %s would have largely prevented the problem.",
+                   label, strs_and(causes), causes.count == 2 ? "either one" : "any one of them");
+    if (advice->partly_known)
+        return "The run is too long for raftsim to find the cause by removing faults one at a "
+               "time.";
+    if (advice->needs_faults)
+        return "Cause: the combination of faults. Removing any single fault is not enough.";
+    if (advice->subject == SUBJECT_FAULT_FREE)
+        return "";
+    return advice->needs_no_fault
+               ? "The faults in the timeline are not the cause: the problem also occurs without "
+                 "them."
+               : "raftsim could not trace the problem to a single fault or condition.";
+}
+
+const char *necessary_causes_text(const struct advice *advice)
+{
+    if (!advice->before.tried || !advice->before.scores[0].decided ||
+        (!advice->necessary.count && advice->subject <= SUBJECT_BEGINNING &&
+         (advice->is_ordinary_failover || !advice->scenario.item_count)))
+        return "";
+    return SENTENCES(IF(advice->subject == SUBJECT_CLIENT_ADDED,
+                        "raftsim added a client that waits for its writes, and found a problem "
+                        "that this run does not show."),
+                     IF(advice->subject == SUBJECT_FAULT_FREE, "%s.", fault_free_run_text(advice)),
+                     causes_text(advice));
+}
+
+/* ---- the advice ---- */
+
+/* Formats a value of the quantity that advice tries to reduce, as a duration or a count. */
+static const char *format_quantity_to_reduce(const struct goal *goal, uint64_t amount)
+{
+    return amount_is_time(goal) ? str_span(amount) : str_count(amount);
+}
+
+/* Returns the words that refer to the fix in a sentence. */
+static const char *changes_phrase(const struct fix *fix)
+{
+    return fix->second ? "both changes" : "this change";
+}
+
+/* Returns the run's value of the quantity that advice tries to reduce: a duration or a count. Puts
+ * "at least" before the duration of an outage that had not ended. */
+static const char *quantity_to_reduce_text(const struct goal *goal, const struct score *score)
+{
+    bool open = goal->harm != HARM_COUNT && harm_at(goal->harm)->kind == HARM_STATE &&
+                harms_have(score->harms, goal->harm);
+    return str("%s%s", open && amount_is_time(goal) ? "at least " : "",
+               format_quantity_to_reduce(goal, problem_size_to_show(goal, score)));
+}
+
+/* Returns true if the fix helps but the reported time would not show it: the run no longer ends in
+ * an outage, but an earlier outage is still the longest. */
+static bool is_gain_hidden_by_earlier_outage(const struct advice *advice, const struct fix *fix)
+{
+    const struct score *after = fix->variant.scores, *before = advice->before.scores;
+    const struct goal *goal = &advice->trials.goal;
+    uint64_t before_ns = problem_size_to_show(goal, before);
+    if (before_ns == before->wait_ns && before->unended_ns)
+        before_ns = before->unended_ns; /* the fix may change the earlier outage a little too */
+    return goal->gauge == GAUGE_COUNT && amount_is_time(goal) && !goal->shows_catch_up &&
+           !harms_have(after->harms, goal->harm) && problem_size_to_show(goal, after) >= before_ns;
+}
+
+/* Returns a sentence that compares this run with and without the fix. */
+static const char *fix_effect_text(const struct advice *advice, const struct fix *fix)
+{
+    const struct score *after = fix->variant.scores, *before = advice->before.scores;
+    const struct goal *goal = &advice->trials.goal;
+    if (broke_safety_rule(after) || broke_safety_rule(before) || goal->harm == HARM_safety) {
+        const struct score *broken = broke_safety_rule(after) ? after : before;
+        return str("With %s, the run %s%s.", changes_phrase(fix),
+                   broke_safety_rule(after) ? "" : "no longer ",
+                   broken->library_failed ? "ends with a failure in your code"
+                                          : "violates a safety rule");
+    }
+    if (fix->judgement.other_roles)
+        return "On this seed a fault then misses the leader, so the run does not count.";
+    if (is_gain_hidden_by_earlier_outage(advice, fix))
+        return str("With %s, the run no longer ends in an outage.", changes_phrase(fix));
+    return str("In this run, %s goes from %s to %s%s.",
+               translate_raft_terms(&advice->scenario, goal_quantity_name(goal)).text,
+               quantity_to_reduce_text(goal, before), quantity_to_reduce_text(goal, after),
+               IF(after->terms != before->terms && goal->gauge != GAUGE_TERMS,
+                  ", with %s instead of %u",
+                  str_counted(after->terms, translate_raft_terms(&advice->scenario, "term").text),
+                  before->terms));
+}
+
+/* Returns a sentence on how the fix did in the other reruns. These use other seeds, or, for a
+ * safety violation, faults that are shifted in time. */
+static const char *other_reruns_text(const struct advice *advice, const struct fix *fix)
+{
+    const struct fix_result *judgement = &fix->judgement;
+    const struct trials *trials = &advice->trials;
+    const char *before = format_quantity_to_reduce(&trials->goal, judgement->median_before);
+    const char *after = format_quantity_to_reduce(&trials->goal, judgement->median);
+    if (trials->goal.harm == HARM_safety)
+        return str("raftsim tried %u more runs with the faults shifted by up to %s. The problem "
+                   "occurred in %s of them before the fix, and in none after it.",
+                   trials->count - 1, str_span(trials->moved_ns),
+                   judgement->better == trials->count - 1 ? "all"
+                   : judgement->better                    ? str_count(judgement->better)
+                                                          : "none");
+    if (!judgement->seeds)
+        return str("The problem did not occur with %s, so the improvement may be luck.",
+                   str_counted(trials->count - 1, "other seed"));
+    if (is_gain_hidden_by_earlier_outage(advice, fix))
+        return str("The fix also helps on %u of %s.", judgement->better,
+                   str_counted(judgement->seeds, "other seed"));
+    if (judgement->other_roles)
+        return str("On %s, %s goes from %s to %s (median).",
+                   str_counted(judgement->seeds, "other seed"),
+                   translate_raft_terms(&advice->scenario, goal_quantity_name(&trials->goal)).text,
+                   before, after);
+    if (judgement->seeds == 1)
+        return str("With one other seed, it goes from %s to %s.", before, after);
+    if (judgement->better == judgement->seeds)
+        return str("The fix was confirmed on %u other seeds, where the median goes from %s to %s.",
+                   judgement->seeds, before, after);
+    return str("The fix helps on %u of %u other seeds: the median goes from %s to %s.",
+               judgement->better, judgement->seeds, before, after);
+}
+
+/* Returns sentences on the harm that remains with the fix, and on what the fix costs. */
+static const char *drawbacks_text(const struct fix *fix)
+{
+    const char *cost = JOIN("; ", fix->kind->price, fix->second ? fix->second->price : NULL);
+    return SENTENCES(IF(fix->judgement.left != HARM_COUNT, "Even with %s, most runs %s.",
+                        changes_phrase(fix), harm_at(fix->judgement.left)->predicate),
+                     IF(*cost, "Cost: %s.", cost));
+}
+
+/* Returns the fix's settings: in the real system's terms if known, or else as a --set override if
+ * that is short. */
+static const char *fix_settings_text(const struct advice *advice, const struct fix *fix)
+{
+    enum { SHORT = 60 };
+    if (fix->names_version)
+        return fix->own;
+    if (*fix->own)
+        return JOIN(": ", advice->scenario.preset, fix->own);
+    bool is_short = fix->variant.count == 1 && strlen(fix->variant.sets[0]) < SHORT &&
+                    !(fix->traits & REMOVES_FAULTS) && !strstr(fix->variant.sets[0], "timeline[");
+    return is_short ? fix->variant.sets[0] : "";
+}
+
+/* Returns the fix's instruction, such as "Turn pre-vote on (etcd-3.4: pre-vote = true)". */
+static const char *instruction_text(const struct advice *advice, const struct fix *fix)
+{
+    const char *settings = fix_settings_text(advice, fix);
+    return JOIN(" ", fix_instruction(fix), IF(*settings, "(%s)", settings));
+}
+
+/* Returns the fix's instruction, why it works, and its effect on this run. */
+static const char *describe_fix(const struct advice *advice, const struct fix *fix)
+{
+    return JOIN(". ", instruction_text(advice, fix), fix_reason(fix), fix_effect_text(advice, fix));
+}
+
+/* Follows a fix's line with the commands that try it. */
+static void add_fix_commands(const struct explain *explain, const struct advice *advice,
+                             const struct fix *fix, struct lines *lines)
+{
+    if (fix->traits & TUNABLE)
+        lines_add_hint(lines, "Check with `raftsim tune`.");
+    add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
+}
+
+/* Adds a numbered line with the fix, its results and its drawbacks, and a command to try it. */
+static void add_advised_fix_lines(const struct explain *explain, const struct advice *advice,
+                                  const struct fix *fix, struct lines *lines)
+{
+    lines_add(
+        lines, str("%u", (uint32_t)(fix - advice->fixes.items) + 1),
+        SENTENCES(describe_fix(advice, fix), other_reruns_text(advice, fix), drawbacks_text(fix)));
+    add_fix_commands(explain, advice, fix, lines);
+}
+
+/* Adds the best configuration change to the short explanation, because the best fix overall may be
+ * beyond the user's control. */
+static void add_best_setting_lines(const struct explain *explain, const struct advice *advice,
+                                   struct lines *lines)
+{
+    const struct fix *best = advice->fixes.items, *fix = best, *end = best + advice->fixes.count;
+    while (fix < end && !(fix->helps && fix->is_setting))
+        fix++;
+    if (fix == best || fix == end)
+        return;
+    bool needs_reruns = !fix->judgement.seeds || fix->judgement.other_roles;
+    lines_add(lines, "setting",
+              SENTENCES(str("%s.", instruction_text(advice, fix)), fix_effect_text(advice, fix),
+                        needs_reruns ? other_reruns_text(advice, fix) : "", drawbacks_text(fix)));
+    add_fix_commands(explain, advice, fix, lines);
+}
+
+/* Says why a tempting fix is not advised. */
+static const char *objection_text(const struct fix *fix, bool trades_harms)
+{
+    if (*fix->loss)
+        return str("But across all seeds the result is worse: %s.", fix->loss);
+    if (*fix->fatal_zone)
+        return str("But the cluster would not survive the loss of %s.", fix->fatal_zone);
+    if (fix->judgement.single_voter)
+        return "But the cluster then has a single voter and cannot survive any failure.";
+    if (trades_harms)
+        return str("But the change caused a less serious problem: more runs %s.",
+                   harm_at(fix->judgement.added)->predicate);
+    return "The change prevents the elections, but clients wait for the old leader instead.";
+}
+
+/* Appends a line about a tempting fix, and why it is not advised. For example, longer timeouts can
+ * stop elections without helping clients. Returns that fix's kind, so that the caller does not list
+ * the fix again, or NULL if there is no such fix. Settings that would have saved lost data each get
+ * a line, and are not returned. */
+static const struct fix_kind *add_trade_off_lines(const struct advice *advice, struct lines *lines)
+{
+    const struct score *before = advice->before.scores;
+    const struct fix *best = advice->fixes.items;
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        const struct fix_result *judgement = &fix->judgement;
+        bool saves_data = advice->trials.goal.harm == HARM_data_lost &&
+                          fix->effort == EFFORT_SETTING && !fix->second;
+        bool gains = judgement->level == LEVEL_GONE &&
+                     (!best->helps || best->judgement.level != LEVEL_GONE ||
+                      ((judgement->single_voter || saves_data) && fix->effort < best->effort));
+        bool trades = judgement->added != HARM_COUNT && judgement->added > advice->trials.goal.harm;
+        bool steadies = fix->lengthens && before->changes >= 2 && !fix->variant.scores->changes;
+        if (fix->helps && fix->lengthens)
+            return NULL;
+        if (fix->helps ||
+            !(*fix->loss || *fix->fatal_zone || (gains && (trades || judgement->single_voter)) ||
+              (steadies && judgement->level == LEVEL_SAME)))
+            continue;
+        lines_add(lines, "trade-off",
+                  SENTENCES(saves_data
+                                ? "Consider this only if data matters more than availability."
+                                : "raftsim does not advise the following change.",
+                            describe_fix(advice, fix), objection_text(fix, gains && trades)));
+        /* for lost data, keep looping to list every setting that would have saved it */
+        if (!saves_data)
+            return fix->kind;
+    }
+    return NULL;
+}
+
+/* Appends a line about the best fix that is rejected only because it misses an objective. Returns
+ * false if there is none. */
+static bool add_objective_conflict_line(const struct explain *explain, const struct advice *advice,
+                                        struct lines *lines)
+{
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        if (!*fix->misses)
+            continue;
+        const struct objective_answers answers = run_objectives(explain->run);
+        const struct objective_answer *beyond = objectives_find_beyond_limit(&answers);
+        const char *outside =
+            IF(beyond && !strstr(fix->misses, beyond->objective->text),
+               " this run, which is outside %s %s", beyond->objective->text, beyond->limit->text);
+        lines_add(lines, "trade-off",
+                  str("The following change helps%s, but is not advised because it misses the "
+                      "objective %s. %s",
+                      outside, fix->misses, describe_fix(advice, fix)));
+        return true;
+    }
+    return false;
+}
+
+/* Suggests an operator action that prevents the safety violation in most runs. Used when no fix
+ * prevents it in all runs. Returns the kind of the suggested fix, or NULL. */
+static const struct fix_kind *suggest_risk_reducing_action(const struct advice *advice,
+                                                           struct lines *lines)
+{
+    for (size_t i = 0; advice->trials.goal.harm == HARM_safety && i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        const struct fix_result *judgement = &fix->judgement;
+        if (fix->effort != EFFORT_RESCUE || judgement->better * 2 <= judgement->seeds)
+            continue;
+        lines_add(lines, "less risk",
+                  str("%s. That prevented the violation in %u of %s, but is no guarantee: back up "
+                      "the data first.",
+                      fix->does, judgement->better, str_counted(judgement->seeds, "other run")));
+        return fix->kind;
+    }
+    return NULL;
+}
+
+/* Returns true if the fix may help, and so must not be listed among the changes that did not help.
+ * An operator's intervention during the incident always counts, whatever its rating. The rating may
+ * reflect only the longest wait, and an intervention that is too late for that wait can still
+ * prevent later waits. */
+static bool may_help(const struct advice *advice, const struct fix *fix)
+{
+    return fix->judgement.level != LEVEL_SAME || fix->judgement.other_faults ||
+           fix->effort == EFFORT_RESCUE ||
+           (advice->before.scores[0].missed && fix->variant.tried &&
+            !fix->variant.scores[0].missed);
+}
+
+/* Appends a line that lists the fixes that did not help. Leaves out fixes of the kind `traded`,
+ * which already have their own line. */
+static void list_unhelpful_fixes(const struct advice *advice, const struct fix_kind *traded,
+                                 struct lines *lines)
+{
+    struct strs tried = {0};
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        bool skip = fix->second || fix->kind == traded || may_help(advice, fix);
+        for (size_t k = 0; k < i; k++)
+            skip |= advice->fixes.items[k].kind == fix->kind;
+        if (skip)
+            continue;
+        const char *does = *fix->kind->does && strstr(fix->does, fix->kind->does + 1)
+                               ? fix->kind->does
+                               /* prefer the generic text, which has no "If ..., " prefix */
+                               : fix->does;
+        strs_add(&tried, str("%c%.*s", tolower((unsigned char)*does), (int)strcspn(does + 1, ":"),
+                             does + 1));
+    }
+    if (tried.count)
+        lines_add(lines, "no help",
+                  str("%s did not help: %s.", tried.count > 1 ? "These changes" : "This change",
+                      strs_join(tried, "; ")));
+}
+
+/* If rare delays would depose healthy leaders too often, appends a warning and returns true. The
+ * rate is estimated separately from the explained run, because even a long run can miss a delay
+ * that occurs once per week. */
+static bool warn_of_rare_delays(const struct advice *advice, struct lines *lines)
+{
+    struct text why = {0};
+    bool at_risk = has_too_many_needless_elections(&advice->scenario, &why);
+    if (at_risk)
+        lines_add(
+            lines, "risk",
+            str("This failover was normal, but rare delays can depose a healthy leader. %s Remove "
+                "these delays, for example with a dedicated disk, and do not shorten any timeout.",
+                text_of(&why)));
+    text_close(&why);
+    return at_risk;
+}
+
+static const char *why_no_fix_text(const struct advice *advice)
+{
+    uint32_t losses = advice->before.scores[0].losses;
+    if (advice->is_ordinary_failover && losses > 2)
+        return str("Each failover was normal, but the cluster lost its leader %s. Only preventing "
+                   "those losses would help.",
+                   str_counted(losses, "time"));
+    if (advice->is_ordinary_failover)
+        return str("Nothing is wrong%s.",
+                   losses > 1 ? " with the elections: no outage was longer than a normal failover"
+                   : losses || advice->trials.goal.gauge == GAUGE_WAIT
+                       ? ": the impact was no worse than a normal failover"
+                       : ": the first election took no longer than usual");
+    return SENTENCES(
+        advice->before.scores[0].decided
+            ? "raftsim found no change that reduces this problem without causing another."
+            : "raftsim cannot tell, because the run did not reach its end.",
+        IF(!system_has_settings(advice->scenario.preset), "%s has no configurable Raft settings.",
+           advice->scenario.preset));
+}
+
+/* Adds a line that says why no fix is advised: the failovers were normal, the run did not finish,
+ * or no change helped. */
+static void explain_why_no_fix(const struct advice *advice, struct lines *lines)
+{
+    bool is_fine = advice->is_ordinary_failover && advice->before.scores[0].losses <= 2;
+    lines_add(lines, is_fine ? "nothing" : "none", why_no_fix_text(advice));
+    if (is_fine && system_can_set_election_timeout(advice->scenario.preset))
+        lines_add_hint(lines, "Run `raftsim tune` to check whether shorter timeouts are safe.");
+}
+
+/* Adds a caveat for clusters with topics: a real one may recover more slowly than the
+ * simulation. */
+static void add_simulation_limits_line(const struct explain *explain, struct lines *lines)
+{
+    const struct scenario *scenario = explain->run->scenario;
+    if (scenario->elector && scenario->item_count)
+        lines_add(
+            lines, "limits",
+            "raftsim does not simulate rebalances or per-partition work such as log recovery. With "
+            "many partitions or consumer groups, a real cluster can take minutes longer.");
+}
+
+/* Compares the run's rate of leader changes with the rate measured on the real cluster. The run
+ * explains the real changes only if the rates are similar. Returns false if the scenario gives no
+ * measurement. */
+static bool compare_with_real_cluster(const struct run *run, struct lines *lines)
+{
+    const struct scenario *scenario = run->scenario;
+    if (!scenario->measured.leader_changes)
+        return false;
+    const struct change_rates rates = results_of_run(run).rates;
+    uint64_t over_ns = scenario->measured.over_ns;
+    lines_add(lines, "measured",
+              str("The real cluster had %s%s, and this run had %s in %s. %s",
+                  str_counted(scenario->measured.leader_changes, "leader change"),
+                  IF(over_ns, " in %s", str_duration(over_ns)),
+                  str_count(rates.simulated.changes.hits), str_duration(run->duration_ns),
+                  rates_text(&rates)));
+    return true;
+}
+
+struct lines advice_lines(const struct explain *explain, const struct advice *advice)
+{
+    struct lines lines = {0};
+    const struct fix *fixes = advice->fixes.items;
+    bool any = advice->fixes.count && fixes[0].helps, missed = false;
+    bool warned = warn_of_lost_entries(explain, &lines);
+    warned |= compare_with_real_cluster(explain->run, &lines);
+    if (advice->is_ordinary_failover && explain->run->account.harms) {
+        lines_add(&lines, "scenario",
+                  str("Correct the scenario first: this run %s.",
+                      harm_at(account_most_serious(&explain->run->account))->predicate));
+        warned = true;
+    }
+    if (advice->buggy)
+        lines_add(&lines, "the code",
+                  str("Fix %s first. raftsim tried no other settings, because they would only hide "
+                      "the bug.",
+                      advice->buggy));
+    if (!advice->before.tried && !advice->buggy)
+        add_simulation_limits_line(explain, &lines);
+    if (!advice->before.tried || advice->buggy)
+        return lines;
+    if (advice->subject == SUBJECT_FAULT_FREE)
+        lines_add(
+            &lines, "long run",
+            str("%s. The advice is based on that fault-free run.", fault_free_run_text(advice)));
+    if (advice->subject == SUBJECT_BEGINNING)
+        lines_add(&lines, "long run",
+                  str("The advice is based on the first %s of the run.",
+                      str_duration(advice->scenario.duration_ns)));
+    const struct fix_kind *safer = any ? NULL : suggest_risk_reducing_action(advice, &lines);
+    bool conflicts = !any && !advice->is_ordinary_failover &&
+                     add_objective_conflict_line(explain, advice, &lines);
+    if (!any && !safer && !conflicts &&
+        !(advice->is_ordinary_failover && (warn_of_rare_delays(advice, &lines) || warned)))
+        explain_why_no_fix(advice, &lines);
+    else if (any && advice->is_ordinary_failover)
+        lines_add(&lines, "ordinary",
+                  "The impact was no worse than a normal failover, but you can still reduce it.");
+    bool brief = any && is_brief(explain);
+    for (size_t i = 0; i < (brief ? 1 : advice->fixes.count) && fixes[i].helps; i++) {
+        add_advised_fix_lines(explain, advice, &fixes[i], &lines);
+        missed |= fixes[i].variant.scores[0].missed;
+    }
+    if (brief)
+        add_best_setting_lines(explain, advice, &lines);
+    else if (any)
+        add_objective_conflict_line(explain, advice, &lines);
+    if (missed && !advice->before.scores[0].missed)
+        lines_add(&lines, "expected",
+                  "If you apply a fix, you may need to update the scenario's checks.");
+    if (advice->is_ordinary_failover) {
+        add_simulation_limits_line(explain, &lines);
+        return lines;
+    }
+    if (!brief)
+        list_unhelpful_fixes(advice, safer ? safer : add_trade_off_lines(advice, &lines), &lines);
+    else if (advice->trials.goal.harm == HARM_data_lost)
+        add_trade_off_lines(advice, &lines);
+    if (advice->why_not_shorter.count)
+        lines_add(&lines, "not tried",
+                  str("Shorter server timeouts are not advised. %s",
+                      brief ? "Use -v to see why." : text_of(&advice->why_not_shorter)));
+    if (advice->untried && advice->before.scores[0].decided) {
+        lines_add(&lines, "not tried",
+                  str("raftsim skipped %s because the run is long.",
+                      str_counted(advice->untried, "change")));
+        lines_add_hint(&lines, "Raise --runs to try more.");
+    }
+    return lines;
+}

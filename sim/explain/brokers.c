@@ -1,0 +1,302 @@
+#include "sim/explain/brokers.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/brokers/controller_channel.h"
+#include "sim/cluster/faults.h"
+
+const struct broker_wait *find_broker_wait(const struct brokers_seen *seen,
+                                           enum broker_wait_kind kind, uint32_t broker,
+                                           uint64_t from_ns, uint64_t to_ns)
+{
+    for (size_t i = seen->wait_count; i-- > 0;) {
+        const struct broker_wait *wait = &seen->waits[i];
+        if (wait->kind == kind && wait->broker == broker && wait->from_ns <= to_ns &&
+            wait->to_ns >= from_ns)
+            return wait;
+    }
+    return NULL;
+}
+
+/* Begins or ends a wait of the record's node, unless that has already happened. */
+static void set_waiting(struct brokers_seen *seen, const struct record *record,
+                        enum broker_wait_kind kind, bool waits, uint16_t controller)
+{
+    if (waits == raft_set_has(&seen->waiting[kind], record->node))
+        return;
+    if (waits) {
+        raft_set_add(&seen->waiting[kind], record->node);
+        seen->waits =
+            make_room(seen->waits, &seen->wait_room, seen->wait_count + 1, sizeof *seen->waits);
+        seen->waits[seen->wait_count++] =
+            (struct broker_wait){kind, (uint16_t)record->node, controller, record->at_ns, NS_MAX};
+    } else {
+        raft_set_remove(&seen->waiting[kind], record->node);
+        const struct broker_wait *open = find_broker_wait(seen, kind, record->node, 0, NS_MAX);
+        seen->waits[open - seen->waits].to_ns = record->at_ns;
+    }
+}
+
+/* Returns the replaced controller that the channel's request is addressed to, or 0. */
+static uint16_t awaited_old_controller(const struct brokers_seen *seen,
+                                       const struct controller_channel *channel)
+{
+    return channel->request && channel->controller != seen->controller
+               ? (uint16_t)channel->controller
+               : 0;
+}
+
+static void update_broker_waits(void *state, const struct cluster_state *cluster,
+                                const struct record *record)
+{
+    struct brokers_seen *seen = state;
+    const struct broker *broker = &brokers_of(cluster)->items[record->node];
+    bool runs = record->kind != RECORD_CRASHED && record->kind != RECORD_STARTED;
+    uint16_t old = awaited_old_controller(seen, &broker->channels[API_ALTER_PARTITION]);
+    bool is_refused =
+        broker->channels[API_BROKER_HEARTBEAT].connected && !broker->lifecycle.is_registered;
+    set_waiting(seen, record, AWAITS_OLD_CONTROLLER, runs && old, old);
+    set_waiting(seen, record, AWAITS_OLD_SESSION, runs && is_refused, 0);
+    if (!runs)
+        set_waiting(seen, record, AWAITS_RESTART,
+                    record->kind == RECORD_CRASHED && record->detail == CRASH_UNREGISTERED, 0);
+}
+
+/* Returns the pause that the broker is taking after a failed heartbeat, or 0. */
+static uint64_t heartbeat_backoff_ns(const struct brokers *brokers, const struct broker *broker)
+{
+    const struct controller_channel *channel = &broker->channels[API_BROKER_HEARTBEAT];
+    if (!brokers->is_kafka || channel->request || channel->connected)
+        return 0;
+    return broker->lifecycle.backoff_ns ? broker->lifecycle.backoff_ns
+                                        : brokers->options.heartbeat_ns;
+}
+
+/* If the proposed metadata command fences a broker, stores when and why that happened. */
+static void record_fencing(struct brokers_seen *seen, const struct cluster_state *cluster,
+                           const struct record *record)
+{
+    const struct metadata_command *command = &brokers_of(cluster)->commands[record->index - 1];
+    if (command->kind != METADATA_FENCE)
+        return;
+    const struct contact *contact = &seen->contacts[command->broker];
+    bool heard =
+        contact->controller == record->node && contact->at_ns >= seen->elected_ns[record->node];
+    uint64_t silent_ns = heard ? contact->at_ns : seen->elected_ns[record->node];
+    const struct fault_query pause = {
+        .during = timespan_since(silent_ns), .node = command->broker, .effects = EFFECT(PAUSES)};
+    bool ran = node_runs(cluster, command->broker) &&
+               seen->started_ns[command->broker] <= silent_ns && !fault_find(cluster, pause);
+    const struct broker *broker = &brokers_of(cluster)->items[command->broker];
+    const struct controller_channel *heartbeats = &broker->channels[API_BROKER_HEARTBEAT];
+    seen->fencings = make_room(seen->fencings, &seen->fencing_room, seen->fencing_count + 1,
+                               sizeof *seen->fencings);
+    seen->fencings[seen->fencing_count++] =
+        (struct fencing){.at_ns = cluster->now_ns,
+                         .heard_ns = heard ? contact->at_ns : NS_MAX,
+                         .controller_elected_ns = seen->elected_ns[record->node],
+                         .started_ns = seen->started_ns[command->broker],
+                         .broker = (uint16_t)command->broker,
+                         .controller = (uint16_t)record->node,
+                         .old_controller = awaited_old_controller(seen, heartbeats),
+                         .backoff_ns = heartbeat_backoff_ns(brokers_of(cluster), broker),
+                         .reason = record->detail,
+                         .ran = ran};
+}
+
+/* Stores when the controller heard from a broker. Ignores a restarted broker that has not
+ * registered again. */
+static void record_heartbeat(struct brokers_seen *seen, const struct cluster_state *cluster,
+                             const struct record *record)
+{
+    const struct broker *controller = &brokers_of(cluster)->items[record->node];
+    if (controller->metadata.brokers[record->peer].incarnation ==
+        cluster->nodes[record->peer]->incarnation)
+        seen->contacts[record->peer] = (struct contact){cluster->now_ns, record->node};
+}
+
+/* Returns the index of this pair of brokers in the table brokers_seen.answered_ns. */
+static size_t leader_follower_index(const struct cluster_state *cluster, uint32_t leader,
+                                    uint32_t follower)
+{
+    return (size_t)leader * (cluster->node_count + 1) + follower;
+}
+
+/* Stores the fetch that has just reached a leader, with the time since the leader's last reply to
+ * that follower. */
+static void observe_fetch(struct brokers_seen *seen, const struct cluster_state *cluster,
+                          const struct record *record)
+{
+    uint64_t answered_ns =
+        seen->answered_ns[leader_follower_index(cluster, record->node, record->peer)];
+    seen->fetch.at_ns = cluster->now_ns;
+    seen->fetch.took_ns = answered_ns ? cluster->now_ns - answered_ns : 0;
+    seen->fetch.leader = record->node;
+    seen->fetch.follower = record->peer;
+}
+
+/* Adds `took_ns` to the time that writes have waited for this broker. Ignores normal waits (below
+ * SLOW_NS) and outages (a second or more). */
+static void record_slow_wait(struct brokers_seen *seen, const struct cluster_state *cluster,
+                             uint32_t broker, uint32_t leader, uint64_t took_ns)
+{
+    struct slowness *slow = &seen->slow[broker];
+    if (took_ns < SLOW_NS || took_ns >= NS_PER_S || slow->to_ns == cluster->now_ns)
+        return;
+    if (!slow->count++)
+        slow->from_ns = cluster->now_ns - took_ns;
+    slow->to_ns = cluster->now_ns;
+    slow->sum_ns += took_ns;
+    slow->leader = leader;
+}
+
+/* Returns where the arrival time of the Kafka record with this number is stored. Grows the table if
+ * needed. */
+static uint64_t *arrival_time_slot(struct brokers_seen *seen, uint64_t record)
+{
+    static const struct row_type type = {.size = sizeof(uint64_t)};
+    return packed_at_or_grow(&seen->arrivals, &type, record - 1);
+}
+
+static void record_produce_arrival_time(struct brokers_seen *seen,
+                                        const struct cluster_state *cluster,
+                                        const struct record *record)
+{
+    *arrival_time_slot(seen, record->value) = cluster->now_ns;
+}
+
+/* Counts the time from a Kafka record's arrival until the leader stored it, if that was slow. */
+static void record_slow_append(struct brokers_seen *seen, const struct cluster_state *cluster,
+                               const struct record *record)
+{
+    const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
+    uint64_t since_ns = *arrival_time_slot(seen, replica_record_at(replica, record->value)->record);
+    record_slow_wait(seen, cluster, record->node, record->node, cluster->now_ns - since_ns);
+}
+
+/* The high watermark rises when the ISR's slowest replica fetches. So charge the wait to the
+ * follower whose fetch has just arrived. */
+static void charge_wait_to_slowest_follower(struct brokers_seen *seen,
+                                            const struct cluster_state *cluster,
+                                            const struct record *record)
+{
+    if (seen->fetch.leader == record->node && seen->fetch.at_ns == cluster->now_ns)
+        record_slow_wait(seen, cluster, seen->fetch.follower, record->node, seen->fetch.took_ns);
+}
+
+/* Updates `state`, a struct brokers_seen, from one trace event. It tracks slow writes and fetches,
+ * heartbeats, controller elections, starts, lost caches and fencings. */
+static void update_brokers_seen(void *state, const struct cluster_state *cluster,
+                                const struct record *record)
+{
+    struct brokers_seen *seen = state;
+    if (record->kind == RECORD_SENT) {
+        if (record->message == RAFT_MSG_FETCH_REPLY)
+            seen->answered_ns[leader_follower_index(cluster, record->node, record->peer)] =
+                cluster->now_ns;
+    } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_FETCH) {
+        observe_fetch(seen, cluster, record);
+    } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_PRODUCE) {
+        record_produce_arrival_time(seen, cluster, record);
+    } else if (record->kind == RECORD_APPENDED) {
+        record_slow_append(seen, cluster, record);
+    } else if (record->kind == RECORD_HIGH_WATERMARK) {
+        charge_wait_to_slowest_follower(seen, cluster, record);
+    } else if (record->kind == RECORD_DELIVERED) {
+        if (record->message == RAFT_MSG_BROKER_HEARTBEAT)
+            record_heartbeat(seen, cluster, record);
+    } else if (record->kind == RECORD_BECAME_LEADER) {
+        seen->elected_ns[record->node] = cluster->now_ns;
+        seen->controller = record->node;
+    } else if (record->kind == RECORD_STARTED) {
+        seen->started_ns[record->node] = cluster->now_ns;
+        seen->starts =
+            make_room(seen->starts, &seen->start_room, seen->start_count + 1, sizeof *record);
+        seen->starts[seen->start_count++] = *record;
+    } else if (record->kind == RECORD_CACHE_LOST) {
+        seen->caches =
+            make_room(seen->caches, &seen->cache_room, seen->cache_count + 1, sizeof *seen->caches);
+        seen->caches[seen->cache_count++] =
+            (struct cache_lost){cluster->now_ns, record->node, (uint32_t)record->index};
+    } else {
+        record_fencing(seen, cluster, record);
+    }
+}
+
+static void store_injected_message_drop(void *state, const struct cluster_state *cluster,
+                                        const struct record *record)
+{
+    struct brokers_seen *seen = state;
+    (void)cluster;
+    if (record->detail != LOSS_PLAN)
+        return;
+    seen->drops = make_room(seen->drops, &seen->drop_room, seen->drop_count + 1, sizeof *record);
+    seen->drops[seen->drop_count++] = *record;
+}
+
+void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cluster)
+{
+    size_t count = (size_t)cluster->node_count + 1;
+    if (!seen->isr)
+        seen->isr = isr_history_new();
+    isr_history_open(seen->isr, cluster);
+    deliveries_open(&seen->deliveries, cluster);
+    seen->fencing_count = seen->cache_count = seen->drop_count = seen->start_count = 0;
+    seen->wait_count = seen->controller = 0;
+    memset(seen->waiting, 0, sizeof seen->waiting);
+    packed_clear(&seen->arrivals);
+    if (!cluster->brokers)
+        return;
+    seen->contacts = make_room(seen->contacts, &seen->contact_room, count, sizeof *seen->contacts);
+    seen->elected_ns =
+        make_room(seen->elected_ns, &seen->elected_room, count, sizeof *seen->elected_ns);
+    seen->started_ns =
+        make_room(seen->started_ns, &seen->started_room, count, sizeof *seen->started_ns);
+    seen->slow = make_room(seen->slow, &seen->slow_room, count, sizeof *seen->slow);
+    seen->answered_ns = make_room(seen->answered_ns, &seen->answered_room, count * count,
+                                  sizeof *seen->answered_ns);
+    memset(seen->slow, 0, count * sizeof *seen->slow);
+    memset(seen->answered_ns, 0, count * count * sizeof *seen->answered_ns);
+    for (size_t id = 0; id < count; id++) {
+        seen->contacts[id] = (struct contact){0};
+        seen->elected_ns[id] = seen->started_ns[id] = 0;
+    }
+    if (cluster->brokers->is_kafka)
+        cluster_subscribe(
+            cluster, KINDS(RECORD_SENT, RECORD_METADATA_PROPOSED, RECORD_CRASHED, RECORD_STARTED),
+            (struct subscription){.observe = update_broker_waits,
+                                  .state = seen,
+                                  .messages = RAFT_MSG_BIT(BROKER_HEARTBEAT) |
+                                              RAFT_MSG_BIT(BROKER_HEARTBEAT_REPLY) |
+                                              RAFT_MSG_BIT(ALTER_PARTITION)});
+    cluster_subscribe(cluster, KINDS(RECORD_LOST),
+                      (struct subscription){.observe = store_injected_message_drop, .state = seen});
+    cluster_subscribe(
+        cluster,
+        KINDS(RECORD_DELIVERED, RECORD_BECAME_LEADER, RECORD_METADATA_PROPOSED, RECORD_STARTED,
+              RECORD_CACHE_LOST, RECORD_SENT, RECORD_HIGH_WATERMARK, RECORD_APPENDED),
+        (struct subscription){.observe = update_brokers_seen,
+                              .state = seen,
+                              .messages = RAFT_MSG_BIT(BROKER_HEARTBEAT) | RAFT_MSG_BIT(FETCH) |
+                                          RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(PRODUCE)});
+}
+
+/* Frees the data collected on brokers. */
+void brokers_seen_close(struct brokers_seen *seen)
+{
+    isr_history_free(seen->isr);
+    free(seen->contacts);
+    free(seen->elected_ns);
+    free(seen->started_ns);
+    free(seen->answered_ns);
+    packed_close(&seen->arrivals);
+    deliveries_close(&seen->deliveries);
+    free(seen->drops);
+    free(seen->waits);
+    free(seen->starts);
+    free(seen->slow);
+    free(seen->fencings);
+    free(seen->caches);
+    *seen = (struct brokers_seen){0};
+}

@@ -1,0 +1,96 @@
+/* An observer that collects the data for explaining partition outages: the ISR over time, and the
+ * brokers' sessions with the controller. */
+#ifndef SIM_EXPLAIN_BROKERS_H
+#define SIM_EXPLAIN_BROKERS_H
+
+#include "sim/base/packed.h"
+#include "sim/explain/deliveries.h"
+#include "sim/observe/timeline/isr.h"
+
+/* The controller's decision to fence a broker, which then may not lead any partition. */
+struct fencing {
+    uint64_t at_ns;
+    /* when this controller last received the broker's heartbeat; NS_MAX if never */
+    uint64_t heard_ns;
+    uint64_t controller_elected_ns; /* when this controller was elected */
+    uint64_t started_ns;            /* when the broker's process last started */
+    uint64_t backoff_ns; /* the pause after failed heartbeats that the broker was in, or 0 */
+    uint16_t broker, controller;
+    uint16_t old_controller; /* the replaced controller that its heartbeats still went to, or 0 */
+    uint8_t reason;          /* enum metadata_reason */
+    bool ran; /* the broker has been running ever since it last renewed its session */
+};
+
+/* The last heartbeat of a broker's session, and the controller that received it (0 if none did). A
+ * restarted broker has no session until it has registered. */
+struct contact {
+    uint64_t at_ns;
+    uint32_t controller;
+};
+
+/* A period in which a Kafka broker was held up by its dealings with the controller. */
+struct broker_wait {
+    enum broker_wait_kind {
+        AWAITS_OLD_CONTROLLER, /* its ISR change was addressed to a replaced controller */
+        AWAITS_OLD_SESSION,    /* the controller refused to register its new process */
+        AWAITS_RESTART         /* it had exited, because it could not register in time */
+    } kind;
+    uint16_t broker, controller;
+    uint64_t from_ns, to_ns; /* to_ns is NS_MAX while the wait lasts */
+};
+
+/* A power loss in which a broker lost records of a partition that were only in its page cache. */
+struct cache_lost {
+    uint64_t at_ns;
+    uint32_t broker, partition;
+};
+
+/* The total time that Kafka records waited for one replica. If the replica is the leader, a wait
+ * lasts from a record's arrival until it is stored. If it is the ISR's slowest follower, a wait
+ * lasts from the leader's reply until the next fetch. Only waits between SLOW_NS and one second
+ * count: shorter ones are normal, and longer ones are outages. */
+struct slowness {
+    uint64_t sum_ns, count;
+    uint64_t from_ns, to_ns;
+    uint32_t leader; /* the leader during the latest wait, which may be this replica */
+};
+#define SLOW_NS (50 * NS_PER_MS)
+
+/* The observer's state. A zeroed struct is empty. */
+struct brokers_seen {
+    struct isr_history *isr;
+    struct contact *contacts;  /* [broker] */
+    uint64_t *elected_ns;      /* [node]: when it last became the Raft leader */
+    uint64_t *started_ns;      /* [node]: when its process last started */
+    struct fencing *fencings;  /* oldest first */
+    struct cache_lost *caches; /* oldest first */
+    uint64_t *answered_ns; /* [leader * (nodes + 1) + follower]: time of the latest fetch reply */
+    struct slowness *slow; /* [broker] */
+    struct {
+        /* at_ns: when the fetch arrived; took_ns: time since the leader's previous reply */
+        uint64_t at_ns, took_ns;
+        uint32_t leader, follower;
+    } fetch;                /* the latest fetch that reached a leader */
+    struct packed arrivals; /* [Kafka record number - 1]: when a broker last received that record */
+    struct deliveries deliveries;
+    struct record *drops;  /* messages that the scenario dropped, oldest first */
+    struct record *starts; /* process starts, oldest first */
+    size_t drop_count, drop_room, start_count, start_room;
+    size_t answered_room, slow_room;
+    size_t contact_room, elected_room, started_room, fencing_count, fencing_room;
+    size_t cache_count, cache_room;
+    struct broker_wait *waits; /* oldest first */
+    size_t wait_count, wait_room;
+    struct raft_set waiting[AWAITS_RESTART + 1]; /* the brokers in each kind of wait */
+    uint32_t controller;                         /* the latest to be elected */
+};
+
+/* Discards the previous run's data, and subscribes to the cluster if the scenario has topics. */
+void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cluster);
+void brokers_seen_close(struct brokers_seen *seen);
+/* Returns the broker's latest wait of this kind that overlaps the period, or NULL. */
+const struct broker_wait *find_broker_wait(const struct brokers_seen *seen,
+                                           enum broker_wait_kind kind, uint32_t broker,
+                                           uint64_t from_ns, uint64_t to_ns);
+
+#endif

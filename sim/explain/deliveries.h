@@ -1,0 +1,83 @@
+/* An observer that follows each partition's oldest unacknowledged Kafka record, and stores where on
+ * its way (producer, network, broker) it was stuck and for how long. */
+#ifndef SIM_EXPLAIN_DELIVERIES_H
+#define SIM_EXPLAIN_DELIVERIES_H
+
+#include "sim/base/packed.h"
+#include "sim/cluster/stream.h"
+
+/* Where a Kafka record is waiting on its way from the producer to an acknowledgement. */
+enum delivery_stage {
+    DELIVERY_NONE,        /* no record is waiting */
+    DELIVERY_UNSENT,      /* the producer has not sent the record */
+    DELIVERY_BLOCKED,     /* the producer's buffer is full */
+    DELIVERY_QUEUED,      /* queued behind another partition on the same connection */
+    DELIVERY_SENT,        /* sent, but not yet received by the broker */
+    DELIVERY_RECEIVED,    /* received, with no reply yet for an unknown reason */
+    DELIVERY_STORING,     /* waiting for the broker's disk */
+    DELIVERY_REPLICATING, /* waiting for followers in the ISR */
+    DELIVERY_REPLIED,     /* the producer has not received the reply */
+    DELIVERY_REFUSED      /* the producer has received an error, and not yet retried */
+};
+
+/* A period in which a partition's oldest unacknowledged Kafka record waited at one place, such as
+ * the broker's disk. */
+struct delivery {
+    uint64_t from_ns, to_ns;
+    uint64_t sent_ns; /* when the latest attempt was sent */
+    uint32_t partition, client;
+    uint16_t broker;
+    uint16_t behind;   /* REPLICATING: bits of the replicas that have not confirmed the record */
+    uint32_t ahead;    /* DELIVERY_QUEUED only: the partition that this record is queued behind */
+    uint32_t follower; /* DELIVERY_QUEUED only: a broker that partition `ahead` waits for, or 0 */
+    enum delivery_stage stage;
+};
+
+/* Returns true if both waits are of the same partition, at the same stage and broker, and for the
+ * same followers. */
+static inline bool is_same_delivery_stage(const struct delivery *a, const struct delivery *b)
+{
+    return a->partition == b->partition && a->stage == b->stage && a->broker == b->broker &&
+           a->behind == b->behind && a->follower == b->follower;
+}
+
+/* A producer's request for metadata, by which it looks up partition leaders. */
+struct metadata_request {
+    /* from_ns: when the request was sent. to_ns: if the request timed out, when the producer sent
+     * its next metadata request; otherwise 0. */
+    uint64_t from_ns, to_ns;
+    uint64_t number;
+    uint32_t client, broker; /* broker is 0 once the request has been answered */
+};
+
+/* The observer's state. A zeroed struct is empty. */
+struct deliveries {
+    /* the finished waits of Kafka records, ordered by end time; those under 20 ms are left out */
+    struct delivery *items;
+    size_t count, room;
+    /* the delivery state of each Kafka record, indexed by its number - 1 */
+    struct packed records;
+    struct pending_queue *pending; /* [partition] */
+    uint64_t next_poll_ns;
+    /* The first entries hold each client's latest metadata request, at index client - 1. All
+     * requests that timed out are appended after them. */
+    struct metadata_request *lookups;
+    size_t lookup_count, lookup_room;
+};
+
+/* Discards the previous run's data, and subscribes to the cluster if the scenario has topics. */
+void deliveries_open(struct deliveries *all, const struct cluster_state *cluster);
+void deliveries_close(struct deliveries *all);
+
+/* Returns where the partition's Kafka records were stuck longest in [from_ns, to_ns], such as at
+ * the broker's disk. The result runs from the start of the first wait there to the end of the last,
+ * so it may contain gaps. *total_ns gets the time without those gaps. */
+struct delivery find_where_records_stuck_longest(const struct deliveries *all, uint32_t partition,
+                                                 uint64_t from_ns, uint64_t to_ns,
+                                                 uint64_t *total_ns);
+
+/* Returns the first metadata request that timed out while the record was stuck, or NULL. */
+const struct metadata_request *find_timed_out_metadata_request(const struct deliveries *all,
+                                                               const struct delivery *stuck);
+
+#endif

@@ -1,0 +1,21 @@
+/* Writes the summary sentences for those harms (such as unserved clients or term churn) that no
+ * other section of the explanation covers. */
+#ifndef SIM_EXPLAIN_HARMS_H
+#define SIM_EXPLAIN_HARMS_H
+
+#include "sim/explain/long_wait.h"
+#include "sim/explain/words.h"
+
+/* Describes which nodes or clients the most serious harm affected, and which faults were in effect,
+ * unless the explanation covers that harm elsewhere. The headline has already named the harm. */
+const char *worst_harm_summary(const struct explain *explain);
+/* Names and describes each of the less serious harms, except those that the explanation covers
+ * elsewhere. */
+const char *lesser_harms_summary(const struct explain *explain);
+/* Returns a headline for a client that waited long despite a working leader, with the cause if
+ * known. */
+const char *long_wait_headline(const struct explain *explain, const struct service_wait *wait);
+/* Describes a client's long wait in full sentences, and names the faults in effect. */
+const char *long_wait_summary(const struct explain *explain, const struct service_wait *wait);
+
+#endif

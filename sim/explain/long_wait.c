@@ -1,0 +1,53 @@
+#include "sim/explain/long_wait.h"
+
+#include "sim/base/str.h"
+#include "sim/observe/harms/outages.h"
+
+static uint64_t leaderless_ns_during(const struct run *run, const struct service_wait *wait)
+{
+    const struct episode *outages;
+    uint32_t count = measures_episodes(run->measures, &outages);
+    uint64_t sum_ns = 0;
+    for (uint32_t i = 0; i < count && outages[i].begin_ns < wait->to_ns; i++) {
+        uint64_t from_ns = max_u64(outages[i].begin_ns, wait->from_ns);
+        sum_ns += max_u64(min_u64(outages[i].end_ns, wait->to_ns), from_ns) - from_ns;
+    }
+    return sum_ns;
+}
+
+/* Returns true if the client waited much longer than the cluster was leaderless. First subtracts
+ * the client's request interval and a normal response time, because a retry takes that long
+ * anyway. */
+static bool is_wait_unexplained(const struct run *run, const struct service_wait *wait)
+{
+    if (!is_client_commands_or_reads(wait->flow))
+        return false;
+    const struct client_plan *plan = &run->scenario->clients[wait->flow.number - 1];
+    uint64_t usual_ns = longest_request_interval_ns(plan, wait->flow.kind) +
+                        2 * health_of(run->cluster)->stall.usual_ns;
+    uint64_t length_ns = wait->to_ns - wait->from_ns;
+    bool is_harm = wait->open && harms_have(run->account.harms, HARM_clients_unserved);
+    if (plan->kind == CLIENT_PRODUCES || is_harm || length_ns < usual_ns + LONG_WAIT_NS)
+        return false;
+    uint64_t leaderless_ns = leaderless_ns_during(run, wait);
+    return length_ns - usual_ns >= leaderless_ns + max_u64(leaderless_ns, LONG_WAIT_NS);
+}
+
+const struct service_wait *longest_unexplained_wait(const struct run *run)
+{
+    const struct service *service = measures_service(run->measures);
+    const struct service_wait *longest = NULL;
+    for (const struct service_wait *wait = service->waits;
+         wait < service->waits + service->wait_count; wait++)
+        if ((!longest || wait->to_ns - wait->from_ns > longest->to_ns - longest->from_ns) &&
+            is_wait_unexplained(run, wait))
+            longest = wait;
+    return longest;
+}
+
+const char *long_wait_text(const struct run *run, const struct service_wait *wait)
+{
+    return str("%s %s for %s%s", client_or_partition_text(run->scenario, wait->flow),
+               wait->flow.kind == FLOW_READS ? "could not read" : "was not served",
+               wait->open ? "at least " : "", str_span(wait->to_ns - wait->from_ns));
+}

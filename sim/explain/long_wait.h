@@ -1,0 +1,16 @@
+/* Finds a client that waited long although the cluster had a working leader. */
+#ifndef SIM_EXPLAIN_LONG_WAIT_H
+#define SIM_EXPLAIN_LONG_WAIT_H
+
+#include "sim/observe/measure/service.h"
+#include "sim/observe/run/state.h"
+
+/* Returns the longest client wait (for a command or a read) that was much longer than the time
+ * without a leader, or NULL. Skips a wait that lasts to the end of the run, if the run already has
+ * the harm for unserved clients. Also skips producers, because their waits are reported per
+ * partition. */
+const struct service_wait *longest_unexplained_wait(const struct run *run);
+/* Returns a clause about the wait, such as "the client was not served for 2 min". */
+const char *long_wait_text(const struct run *run, const struct service_wait *wait);
+
+#endif

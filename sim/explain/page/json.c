@@ -1,0 +1,228 @@
+/* The same facts for programs: raftsim-explain/1. */
+
+#include "sim/explain/advice/advice.h"
+#include "sim/explain/campaign.h"
+#include "sim/explain/connections.h"
+#include "sim/explain/page/page.h"
+#include "sim/explain/partitions.h"
+#include "sim/explain/sections.h"
+#include "sim/explain/snapshots.h"
+#include "sim/explain/summary.h"
+#include "sim/show/action_notes.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
+#include "sim/show/transport.h"
+
+static const char *or_null(const char *words)
+{
+    return *words ? words : NULL;
+}
+
+static cJSON *tree_of_time(uint64_t at_ns)
+{
+    return at_ns == NONE_NS ? cJSON_CreateNull() : tree_of_ms(at_ns);
+}
+
+static cJSON *tree_of_wait(const struct explain *explain, const struct message_wait *wait)
+{
+    static const char *const ends[] = {
+        [WAIT_OPEN] = NULL, [WAIT_ARRIVED] = "arrived", [WAIT_LOST] = "lost"};
+    if (!wait)
+        return NULL;
+    return OBJECT(KEY("message", raft_message_name(wait->stall.message)),
+                  KEY("from", name_of(explain, wait->stall.node)),
+                  KEY("to", name_of(explain, wait->stall.peer)),
+                  KEY("at_ms", tree_of_ms(wait_sent_ns(wait))),
+                  KEY("waited_ms", tree_of_ms(wait->stall.value)),
+                  KEY("why", wait->stall.detail ? record_detail_name(&wait->stall) : NULL),
+                  KEY("losses", wait->stall.index), KEY("end", ends[wait->end]),
+                  KEY("text", delayed_message_text(explain, wait)));
+}
+
+static cJSON *tree_of_ballot(const struct explain *explain, uint32_t at,
+                             const struct watched_vote *ballot)
+{
+    const struct campaign *campaign = &explain->page.campaigns[at];
+    return OBJECT(KEY("voter", name_of(explain, ballot->voter)),
+                  KEY("answer", answer_name(vote_request_outcome(campaign, ballot))),
+                  KEY("sent_ms", tree_of_time(ballot->sent_ns)),
+                  KEY("arrived_ms", tree_of_time(ballot->arrived_ns)),
+                  KEY("answered_ms", tree_of_time(ballot->answered_ns)),
+                  KEY("heard_ms", tree_of_time(ballot->heard_ns)),
+                  KEY("held_up", tree_of_wait(explain, delay_blocking_vote(explain, at, ballot))));
+}
+
+static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
+{
+    const struct campaign *campaign = &explain->page.campaigns[at];
+    const struct campaign_start *start = &explain->watch->starts[at];
+    cJSON *ballots = cJSON_CreateArray();
+    for (uint32_t i = 0; i < start->count; i++)
+        ADD_ITEM(ballots, tree_of_ballot(explain, at, &explain->watch->ballots[start->first + i]));
+    return OBJECT(KEY("at_ms", tree_of_ms(campaign->at_ns)),
+                  KEY("node", name_of(explain, campaign->node)), KEY("term", campaign->term),
+                  KEY("prevote", campaign->prevote),
+                  KEY("trigger", trigger_name(campaign->trigger)),
+                  KEY("timeout_ms", tree_of_ms(start->drawn * start->unit_ns)),
+                  KEY("heard_ms", tree_of_time(start->heard ? start->heard_ns : NONE_NS)),
+                  KEY("held_up", tree_of_wait(explain, delay_causing_campaign(explain, at))),
+                  KEY("won", campaign->won), KEY("failure", failure_name(campaign->failure)),
+                  KEY("ballots", ballots));
+}
+
+static cJSON *tree_of_episode(const struct explain *explain, uint32_t at)
+{
+    enum { CAMPAIGNS_MAX = 100 };
+    const struct episode *episode = &explain->page.episodes[at];
+    cJSON *campaigns = cJSON_CreateArray();
+    for (uint32_t i = 0; i < episode->campaign_count && i < CAMPAIGNS_MAX; i++)
+        if (explain->page.campaigns[episode->campaign_first + i].episode == at)
+            cJSON_AddItemToArray(campaigns, tree_of_campaign(explain, episode->campaign_first + i));
+    return OBJECT(
+        KEY("cause", cause_name(episode->cause)), KEY("at_ms", tree_of_ms(episode->begin_ns)),
+        KEY_OR_NULL(episode->outcome != OUTCOME_OPEN, "end_ms", tree_of_time(episode->end_ns)),
+        KEY("words", lines_to_json(episode_lines(explain, at))), KEY("campaigns", campaigns));
+}
+
+static void add_episodes(const struct explain *explain, cJSON *tree)
+{
+    enum { EPISODES_MAX = 100 };
+    cJSON *episodes = cJSON_AddArrayToObject(tree, "episodes");
+    for (uint32_t i = 0; i < explain->page.episode_count && i < EPISODES_MAX; i++)
+        cJSON_AddItemToArray(episodes, tree_of_episode(explain, i));
+}
+
+static struct strs sets_of(const struct trial_variant *variant)
+{
+    return strs_of((const char *const *)variant->sets, variant->count);
+}
+
+static const char *harm_name_or_null(enum harm_id id)
+{
+    return id == HARM_COUNT ? NULL : harm_at(id)->name;
+}
+
+/* NAME_ms and NAME_count, of which one is null. */
+static cJSON *amount_keys(const char *name, const struct goal *goal, uint64_t amount)
+{
+    return OBJECT(KEY_OR_NULL(amount_is_time(goal), str("%s_ms", name), value_ms(amount).number),
+                  KEY_OR_NULL(!amount_is_time(goal), str("%s_count", name), (double)amount));
+}
+
+static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
+{
+    const struct score *after = fix->variant.scores, *before = advice->before.scores;
+    const struct fix_result *judgement = &fix->judgement;
+    const struct goal *goal = &advice->trials.goal;
+    cJSON *tree =
+        OBJECT(KEY("set", sets_of(&fix->variant)), KEY("own_names", *fix->own ? fix->own : NULL),
+               KEY("helps", fix->helps), KEY("setting", fix->is_setting),
+               KEY("same_faults", (bool)(!judgement->other_faults && !judgement->other_roles)),
+               KEY("does", fix->does), KEY("price", fix->kind->price),
+               KEY("leaves", harm_name_or_null(judgement->left)),
+               KEY("adds", harm_name_or_null(judgement->added)),
+               KEY("worse", *fix->loss ? fix->loss : NULL),
+               KEY_IF(*fix->fatal_zone, "fatal_zone", fix->fatal_zone),
+               KEY_IF(*fix->misses, "misses", fix->misses),
+               KEYS_OF(amount_keys("without", goal, problem_size_to_show(goal, after))),
+               KEYS_OF(amount_keys("without_before", goal, problem_size_to_show(goal, before))),
+               KEY("terms", after->terms), KEY("terms_before", before->terms));
+    if (!fix->helps)
+        return tree;
+    return ADD_KEYS(tree, KEY("seeds", judgement->seeds), KEY("seeds_better", judgement->better),
+                    KEYS_OF(amount_keys("median", goal, judgement->median)),
+                    KEYS_OF(amount_keys("median_before", goal, judgement->median_before)));
+}
+
+static void add_advice(const struct explain *explain, const struct advice *advice, cJSON *tree)
+{
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; i < advice->fixes.count; i++)
+        cJSON_AddItemToArray(list, tree_of_fix(advice, &advice->fixes.items[i]));
+    ADD_KEYS(tree, KEY("cause", or_null(necessary_causes_text(advice))),
+             KEY("necessary", advice->necessary), KEY("ordinary", advice->is_ordinary_failover),
+             KEY("advice_about", sets_of(&advice->staging)), KEY("advice", list),
+             KEY("advice_words", lines_to_json(advice_lines(explain, advice))));
+}
+
+static void add_instant(struct explain *explain, struct watch *watch, cJSON *tree)
+{
+    bool over = watch_go(watch, explain->options->at_ns);
+    reload_outages_and_campaigns(explain);
+    struct lines lines = state_lines(explain);
+    if (!over)
+        watch_go(watch, NS_MAX);
+    reload_outages_and_campaigns(explain);
+    next_lines(explain, &lines);
+    ADD_KEYS(tree, KEY("at_ms", tree_of_ms(explain->options->at_ns)),
+             KEY_IF(over, "run_ended_ms", tree_of_ms(explain->run->simulated_ns)),
+             KEY("state", lines_to_json(lines)));
+}
+
+static cJSON *tree_of_partition_outages(const struct explain *explain)
+{
+    struct outage_section outages[PARTITION_OUTAGES_SHOWN];
+    uint32_t count = describe_partition_outages(explain, outages);
+    cJSON *list = cJSON_CreateArray();
+    for (uint32_t i = 0; i < count; i++)
+        ADD_ITEM(list, OBJECT(KEY("title", outages[i].title),
+                              KEY("words", lines_to_json(outages[i].lines))));
+    return list;
+}
+
+static void add_run(const struct explain *explain, cJSON *tree)
+{
+    const struct objective_answers objectives = run_objectives(explain->run);
+    objectives_add_json(tree, &objectives);
+    tree_add_harms(tree, explain->run);
+    ADD_KEYS(tree, KEY("headline", headline_text(explain)), KEY("gist", summary_text(explain)),
+             KEY("cut_off", or_null(stopped_early_text(explain))),
+             KEY("settings", or_null(settings_caveat(explain->page.scenario))),
+             KEY("caveat", or_null(transport_warning(explain->page.scenario, "--set"))),
+             KEY("violation", lines_to_json(violation_lines(explain))));
+    last_output_add_json(tree, explain->run->last_output.text);
+    add_episodes(explain, tree);
+    struct recovery_steps recovery_steps = {.count = 0};
+    list_recovery_steps(explain, &recovery_steps);
+    ADD_KEYS(tree, KEY("while_a_leader_served", lines_to_json(idle_campaign_lines(explain))),
+             KEY("partition_outages", tree_of_partition_outages(explain)),
+             KEY("partitions", lines_to_json(partition_lines(explain))),
+             KEY("slow_replica", lines_to_json(slow_replica_lines(explain))),
+             KEY("records_lost", lines_to_json(lost_records_lines(explain))),
+             KEY("snapshots", lines_to_json(snapshot_lines(explain))),
+             KEY("connections", lines_to_json(connection_lines(explain))),
+             KEY("recovery", recovery_steps_json(&recovery_steps)),
+             KEY("if_links_keep_order", lines_to_json(reordering_warning_lines(explain))));
+    recovery_steps_close(&recovery_steps);
+}
+
+void explain_json(const struct report *report, struct watch *watch,
+                  const struct explain_options *options, FILE *out)
+{
+    struct explain_options complete = *options;
+    complete.verbose = true;
+    struct explain explain = explain_of(report, watch, &complete);
+    cJSON *tree =
+        OBJECT(KEY("schema", "raftsim-explain/1"),
+               KEY("scenario", report->run->scenario->given_name), KEY("seed", report->run->seed));
+    notes_add_json(tree, report->run->scenario);
+    action_notes_add_json(tree, report->run);
+    if (options->at_given) {
+        add_instant(&explain, watch, tree);
+    } else {
+        watch_go(watch, NS_MAX);
+        reload_outages_and_campaigns(&explain);
+        add_node_behaviour_warning_json(
+            tree, silent_node_find(report->run->silence, report->run->cluster));
+        add_run(&explain, tree);
+        struct advice advice;
+        advice_find(&explain, &advice);
+        add_advice(&explain, &advice, tree);
+        if (options->verbose)
+            explain_add_page_json(explain, &advice, tree);
+        advice_close(&advice);
+    }
+    ADD_KEYS(tree, KEY("replay", report_replay(report)));
+    tree_print(tree, out);
+    cJSON_Delete(tree);
+}

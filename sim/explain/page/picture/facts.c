@@ -1,0 +1,280 @@
+/* Builds the HTML page's JSON for everything except trace events: nodes, faults, outages and
+ * campaigns. */
+#include <inttypes.h>
+
+#include "sim/explain/page/picture/parts.h"
+#include "sim/show/action_notes.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
+#include "sim/show/objectives.h"
+#include "sim/show/run_judgement.h"
+#include "sim/show/tally.h"
+#include "sim/show/terminal/page.h"
+
+static const struct scenario *scenario_of(const struct page_source *source)
+{
+    return source->report->run->scenario;
+}
+
+static struct explained_run explained_run_of(const struct page_source *source)
+{
+    return (struct explained_run){source->report, source->watch};
+}
+
+/* ---- JSON helpers ---- */
+
+cJSON *microseconds_json(uint64_t ns)
+{
+    /* A JavaScript number holds up to 285 years of microseconds exactly. */
+    return ns >= NS_MAX ? cJSON_CreateNull() : cJSON_CreateNumber((double)ns_to_us_rounded_up(ns));
+}
+
+static cJSON *node_ids_json(const struct raft_set *set)
+{
+    cJSON *list = cJSON_CreateArray();
+    for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
+        ADD_ITEM(list, id);
+    return list;
+}
+
+/* ---- nodes ---- */
+
+/* Returns 1 + the index of the campaign that made the node a candidate or pre-candidate, or 0. */
+static uint32_t campaign_number_for_role(const struct page_source *source, uint32_t node,
+                                         const struct look_change *look)
+{
+    const struct campaign *campaigns;
+    uint32_t count = measures_campaigns(source->report->run->measures, &campaigns);
+    uint32_t low = 0, high = count;
+    if (look->look != LOOK_CANDIDATE && look->look != LOOK_PRECANDIDATE)
+        return 0;
+    while (low < high) { /* find the first campaign that began later */
+        uint32_t middle = low + (high - low) / 2;
+        if (campaigns[middle].at_ns <= look->at_ns)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    while (low-- > 0)
+        if (campaigns[low].node == node)
+            return campaigns[low].prevote == (look->look == LOOK_PRECANDIDATE) ? low + 1 : 0;
+    return 0;
+}
+
+/* Returns the node's roles over time, as a JSON list of [from, role (enum look), term, 1 + campaign
+ * index]. Each entry applies until the next. */
+static cJSON *role_history_json(const struct page_source *source, uint32_t node)
+{
+    const struct lane *lane = strip_lane(source->report->strip, node);
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; i < lane->count; i++) {
+        const struct look_change *change = &lane->items[i];
+        ADD_ITEM(list, LIST(microseconds_json(change->at_ns), tree_of_count(change->look),
+                            cJSON_CreateNumber((double)change->term),
+                            TREE(campaign_number_for_role(source, node, change))));
+    }
+    return list;
+}
+
+static void add_nodes_json(const struct page_source *source, cJSON *tree)
+{
+    cJSON *nodes = cJSON_AddArrayToObject(tree, "nodes");
+    for (uint32_t node = 1; node <= scenario_of(source)->node_count; node++) {
+        const struct scenario *scenario = scenario_of(source);
+        const struct node_plan *plan = &scenario->nodes[node];
+        cJSON *item = OBJECT(
+            KEY("name", plan->name),
+            KEY_IF(plan->zone, "zone", scenario->zones[plan->zone - 1].name),
+            KEY("broker", (bool)(scenario->elector && raft_set_has(&scenario->brokers, node))),
+            KEY("voter", members_vote(&scenario->members, node)),
+            KEY("timed", (bool)(plan->backend.election_due != NULL)),
+            KEY("lane", role_history_json(source, node)),
+            KEY("leads", led_partition_counts_json(source->recording, node)));
+        ADD_ITEM(nodes, item);
+    }
+}
+
+/* ---- the scenario's actions ---- */
+
+static cJSON *fault_to_json(const struct page_source *source, const struct span *span)
+{
+    const struct deed *fault = &source->report->run->cluster->deeds[span->number];
+    struct page page = {.report = source->report,
+                        .scenario = scenario_of(source),
+                        .name_width = PAGE_NAME_WIDTH_MAX};
+    const struct item *entry = &page.scenario->items[fault->item];
+    return OBJECT(
+        KEY("words", deed_text(&page, fault)), KEY("at", microseconds_json(span->begin_ns)),
+        KEY("end", microseconds_json(deed_is_lasting(fault) ? span->end_ns : span->begin_ns)),
+        KEY("nodes", node_ids_json(&fault->hit)),
+        KEY_IF(entry->id && !entry->chaos && !entry->turns, "id", entry->id),
+        KEY("action", fault->action->name),
+        KEY("harmless", action_does(fault->action, EFFECT(HEALS) | EFFECT(PROPOSES))));
+}
+
+static void add_faults_json(const struct page_source *source, cJSON *tree)
+{
+    const struct span *spans;
+    size_t count = strip_spans(source->report->strip, &spans);
+    cJSON *faults = cJSON_AddArrayToObject(tree, "faults");
+    for (size_t i = 0; i < count; i++)
+        cJSON_AddItemToArray(faults, fault_to_json(source, &spans[i]));
+}
+
+/* ---- campaigns ---- */
+
+/* Returns the JSON object with which the HTML page shows one campaign. */
+static cJSON *campaign_to_json(const struct page_source *source, uint32_t campaign_index)
+{
+    const struct campaign *campaigns;
+    struct explained_run explained = explained_run_of(source);
+    measures_campaigns(source->report->run->measures, &campaigns);
+    const struct campaign *campaign = &campaigns[campaign_index];
+    return OBJECT(
+        KEY("node", campaign->node), KEY("at", microseconds_json(campaign->at_ns)),
+        KEY("heard", microseconds_json(last_leader_contact_ns(&explained, campaign_index))),
+        KEY("silence", describe_delayed_heartbeat(&explained, campaign_index)),
+        KEY("term", campaign->term),
+        KEY_IF(campaign->episode != UINT32_MAX, "outage", campaign->episode),
+        KEY("prevote", campaign->prevote), KEY("why", trigger_name(campaign->trigger)),
+        KEY("votes", node_ids_json(&campaign->votes)), KEY("voters", campaign->voters),
+        KEY("needs", campaign->voters / 2 + 1), KEY("won", campaign->won),
+        KEY("failure", campaign->ended ? failure_name(campaign->failure) : ""),
+        KEY("words", describe_campaign(&explained, campaign_index)));
+}
+
+static void add_campaigns_json(const struct page_source *source, cJSON *tree)
+{
+    const struct campaign *campaigns;
+    uint32_t count = measures_campaigns(source->report->run->measures, &campaigns);
+    cJSON *list = cJSON_AddArrayToObject(tree, "campaigns");
+    for (uint32_t i = 0; i < count; i++) {
+        struct str_scope scope = str_scope_begin();
+        ADD_ITEM(list, campaign_to_json(source, i));
+        str_scope_end(scope);
+    }
+}
+
+/* ---- outages ---- */
+
+void add_outage_phase(cJSON *phases, const char *words, uint64_t end_ns)
+{
+    ADD_ITEM(phases, LIST(TREE(words), microseconds_json(end_ns)));
+}
+
+/* Returns the outage's phases. The list is empty unless a leader was elected. */
+static cJSON *failover_phases_json(const struct episode *outage)
+{
+    static const char *const words[PHASE_COUNT] = {
+        [PHASE_NO_QUORUM] = "too few nodes for a majority",
+        [PHASE_DETECT] = "until a node campaigns",
+        [PHASE_PREVOTE] = "pre-votes",
+        [PHASE_VOTE] = "voting",
+        [PHASE_COMMIT] = "first entry",
+    };
+    cJSON *phases = cJSON_CreateArray();
+    uint64_t before_ns = outage->begin_ns;
+    if (outage->outcome != OUTCOME_ELECTED)
+        return phases;
+    for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
+        uint64_t end_ns = phase_begins_ns(outage, phase + 1);
+        if (end_ns <= before_ns || end_ns > outage->end_ns)
+            continue;
+        add_outage_phase(phases, words[phase], end_ns);
+        before_ns = end_ns;
+    }
+    return phases;
+}
+
+/* Returns the JSON object with which the HTML page shows one outage. */
+static cJSON *outage_to_json(const struct page_source *source, uint32_t outage_index)
+{
+    const struct episode *outages;
+    struct explained_run explained = explained_run_of(source);
+    measures_episodes(source->report->run->measures, &outages);
+    const struct episode *outage = &outages[outage_index];
+    return OBJECT(KEY("startup", (bool)(outage_index == 0)),
+                  KEY("at", microseconds_json(outage->begin_ns)),
+                  KEY("end", microseconds_json(outage->end_ns)),
+                  KEY("cause", describe_episode_cause(&explained, outage_index)),
+                  KEY("leader", outage->leader), KEY("parts", failover_phases_json(outage)),
+                  KEY("told", episode_paragraphs(&explained, outage_index)));
+}
+
+/* Adds the array "outages" with the Raft and partition outages. If there are topics, also adds the
+ * "partitions" object. */
+static void add_outages_json(const struct page_source *source, cJSON *tree)
+{
+    const struct episode *outages;
+    uint32_t count = measures_episodes(source->report->run->measures, &outages);
+    cJSON *list = cJSON_AddArrayToObject(tree, "outages");
+    for (uint32_t i = 0; i < count; i++) {
+        struct str_scope scope = str_scope_begin();
+        ADD_ITEM(list, outage_to_json(source, i));
+        str_scope_end(scope);
+    }
+    add_partitions_json(source, tree, list);
+}
+
+/* ---- the run ---- */
+
+/* If the run broke a safety rule, adds the object "broken" with the time, rule and explanation. */
+static void add_broken_rule(const struct page_source *source, cJSON *tree)
+{
+    const struct run *run = source->report->run;
+    struct explained_run explained = explained_run_of(source);
+    if (!run->cluster->stream->judge.broken)
+        return;
+    ADD_KEYS(tree,
+             KEY("broken", OBJECT(KEY("at", microseconds_json(run->cluster->stream->judge.at_ns)),
+                                  KEY("rule", run->cluster->stream->judge.rule),
+                                  KEY("told", violation_paragraphs(&explained)))));
+}
+
+/* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, summary, replay
+ * command, end time and event counts. */
+static void add_verdict_and_summary(const struct page_source *source, cJSON *tree)
+{
+    const struct run *run = source->report->run;
+    const struct judgement judgement = run_judgement(run);
+    struct explained_run explained = explained_run_of(source);
+    ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
+             KEY("settings", str("%s, seed %" PRIu64, settings_words(run->scenario), run->seed)),
+             KEY("verdict", judgement_word_name(judgement.word)),
+             KEY("judged", JOIN(". ", judgement.reason, verdict_caveats_text(run))));
+    tree_add_harms(tree, run);
+    notes_add_json(tree, run->scenario);
+    action_notes_add_json(tree, run);
+    add_node_behaviour_warning_json(tree, silent_node_find(run->silence, run->cluster));
+    ADD_KEYS(tree, KEY("passed", (bool)(run_verdict_with_objectives(run) == VERDICT_PASS)),
+             KEY_IF(scenario_is_kraft(run->scenario), "kraft", (bool)true),
+             KEY("gist", describe_run(&explained)), KEY("replay", report_replay(source->report)),
+             KEY("end", microseconds_json(run->simulated_ns)),
+             KEY("count", source->recording->count), KEY("seen", source->recording->seen));
+}
+
+static void add_objectives_json(const struct run *run, cJSON *tree)
+{
+    const struct objective_answers answers = run_objectives(run);
+    cJSON *list = cJSON_AddArrayToObject(tree, "objectives");
+    for (uint32_t i = 0; i < answers.count; i++)
+        ADD_ITEM(list, OBJECT(KEY("what", objective_answer_word(&answers.items[i])),
+                              KEY("text", describe_objective_value(&answers.items[i]))));
+}
+
+cJSON *page_data_json(const struct page_source *source)
+{
+    cJSON *tree = cJSON_CreateObject();
+    add_verdict_and_summary(source, tree);
+    add_objectives_json(source->report->run, tree);
+    const struct results results = results_of_run(source->report->run);
+    results_add_boxes_json(&results, tree);
+    add_broken_rule(source, tree);
+    picture_add_names(tree);
+    add_nodes_json(source, tree);
+    add_faults_json(source, tree);
+    add_campaigns_json(source, tree);
+    add_outages_json(source, tree);
+    add_what_if_menu(source, tree);
+    return tree;
+}

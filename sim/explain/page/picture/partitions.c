@@ -1,0 +1,326 @@
+/* Builds the HTML page's JSON for partitions: their outages, their leaders and their in-sync
+ * replicas. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/explain/page/picture/parts.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_outage.h"
+#include "sim/observe/measure/service.h"
+#include "sim/show/ending.h"
+
+enum { ROWS_MAX = 8, NAMES_MAX = 3 };
+
+static uint64_t failover_length_ns(const struct run *run, const struct partition_episode *failover)
+{
+    uint64_t end_ns = failover->outcome == PARTITION_OPEN ? run->simulated_ns : failover->end_ns;
+    return end_ns - failover->begin_ns;
+}
+
+/* Returns true if the partition really lost a leader, unlike at startup or when the same leader was
+ * re-elected. */
+static bool is_leader_loss(const struct partition_episode *failover)
+{
+    return failover->cause != PARTITION_LOST_START && failover->outcome != PARTITION_KEPT;
+}
+
+/* ---- outages ---- */
+
+/* Returns the number of recorded events up to `at_ns`. */
+static size_t count_events_until(const struct recording *recording, uint64_t at_ns)
+{
+    size_t low = 0, high = recording->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (recording->recorded_events[middle].record.at_ns <= at_ns)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+/* Returns when the controller last heard from the lost leader. Returns NS_MAX if no heartbeat
+ * arrived in the two session timeouts before the controller's decision. */
+static uint64_t last_heartbeat_ns(const struct page_source *source,
+                                  const struct partition_episode *failover)
+{
+    uint64_t session_ns = source->report->run->scenario->elector_options.timeout_ns;
+    const struct recorded_event *recorded_events = source->recording->recorded_events;
+    for (size_t i = count_events_until(source->recording, failover->decided_ns); i-- > 0;) {
+        const struct record *record = &recorded_events[i].record;
+        if (record->at_ns + 2 * session_ns < failover->decided_ns)
+            break;
+        if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_BROKER_HEARTBEAT &&
+            record->peer == failover->lost)
+            return record->at_ns;
+    }
+    return NS_MAX;
+}
+
+/* Returns [broker, from, to] if the election had to wait for the lost leader's session to expire,
+ * and NULL otherwise. */
+static cJSON *session_expiry_json(const struct page_source *source,
+                                  const struct partition_episode *failover)
+{
+    static const uint32_t losses = 1u << PARTITION_LOST_CRASH | 1u << PARTITION_LOST_PAUSE |
+                                   1u << PARTITION_LOST_ISOLATE | 1u << PARTITION_LOST_SESSION;
+    bool waits =
+        source->report->run->scenario->elector->controller && losses >> failover->cause & 1;
+    uint64_t from_ns =
+        waits && failover->decided_ns < NS_MAX ? last_heartbeat_ns(source, failover) : NS_MAX;
+    if (from_ns >= NS_MAX)
+        return NULL;
+    return LIST(TREE(failover->lost), microseconds_json(from_ns),
+                microseconds_json(failover->decided_ns));
+}
+
+/* Adds the array "parts" with the phases of a completed partition failover; it may stay empty. Also
+ * adds "session" if the election waited for the old leader's session to expire. */
+static void add_failover_phases_json(const struct page_source *source,
+                                     const struct partition_episode *failover, cJSON *item)
+{
+    cJSON *session = session_expiry_json(source, failover), *phases = cJSON_CreateArray();
+    ADD_KEYS(item, KEY("session", session), KEY("parts", phases));
+    if (failover->outcome != PARTITION_ELECTED || failover->decided_ns <= failover->begin_ns ||
+        failover->elected_ns < failover->decided_ns || failover->end_ns < failover->elected_ns)
+        return;
+    const char *words = session ? str("until %s's session expires",
+                                      source->report->run->scenario->nodes[failover->lost].name)
+                                : "until a leader is chosen";
+    add_outage_phase(phases, words, failover->decided_ns);
+    add_outage_phase(phases, "to commit the change", failover->elected_ns);
+    add_outage_phase(phases, "until the new leader takes over", failover->end_ns);
+}
+
+/* Attaches the outage's explanation, which exists only for the worst outages. */
+static void attach_outage_explanation(const struct page_source *source,
+                                      const struct partition_episode *failover,
+                                      const cJSON *explanations, cJSON *item)
+{
+    struct partition_outage outages[PARTITION_OUTAGES_MAX];
+    uint32_t count = run_partition_outages(source->report->run, outages);
+    for (uint32_t i = 0; i < count && i < (uint32_t)cJSON_GetArraySize(explanations); i++)
+        if (outages[i].episode && outages[i].from_ns == failover->begin_ns) {
+            cJSON_AddItemToObject(item, "told",
+                                  cJSON_Duplicate(cJSON_GetArrayItem(explanations, (int)i), true));
+            return;
+        }
+}
+
+/* Returns the cause, such as "its leader's broker crashed". For several partitions, "its" becomes
+ * "their". */
+static const char *leader_loss_cause_text(const struct run *run,
+                                          const struct partition_episode *failover, bool several)
+{
+    const char *cause = partition_loss_text(run->cluster, failover);
+    return several && strncmp(cause, "its ", 4) == 0 ? str("their %s", cause + 4) : cause;
+}
+
+/* Returns a single JSON outage for a group of partitions that lost their leaders at the same
+ * instant for the same reason. */
+static cJSON *grouped_outage_json(const struct page_source *source,
+                                  const struct partition_episode *failovers, uint32_t count,
+                                  const cJSON *explanations)
+{
+    const struct run *run = source->report->run;
+    const struct partition_episode *longest = failovers;
+    struct strs names = {0};
+    for (uint32_t i = 0; i < count; i++) {
+        if (i < NAMES_MAX)
+            strs_add(&names, str("%s", partition_name(run->scenario, failovers[i].partition).text));
+        if (failover_length_ns(run, &failovers[i]) > failover_length_ns(run, longest))
+            longest = &failovers[i];
+    }
+    const char *cause = str("%s%s: %s", strs_join(names, ", "),
+                            IF(count > NAMES_MAX, " and %u more", count - NAMES_MAX),
+                            leader_loss_cause_text(run, failovers, count > 1));
+    cJSON *item =
+        OBJECT(KEY("partitions", count), KEY("at", microseconds_json(failovers->begin_ns)),
+               KEY("end", microseconds_json(longest->outcome == PARTITION_OPEN ? NS_MAX
+                                                                               : longest->end_ns)),
+               KEY("cause", cause), KEY("leader", longest->leader));
+    add_failover_phases_json(source, longest, item);
+    attach_outage_explanation(source, failovers, explanations, item);
+    return item;
+}
+
+/* Adds the periods in which producers waited although their partition had a leader most of the
+ * time. */
+static void add_write_stalls_json(const struct page_source *source, const cJSON *explanations,
+                                  cJSON *outages)
+{
+    const struct run *run = source->report->run;
+    struct partition_outage stalls[PARTITION_OUTAGES_MAX];
+    uint32_t count = run_partition_outages(run, stalls);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct partition_outage *stall = &stalls[i];
+        if (stall->episode)
+            continue;
+        const char *cause =
+            str("writes stalled on %s%s", partition_name(run->scenario, stall->partition).text,
+                IF(stall->alike, " and %u more", stall->alike));
+        cJSON *told = cJSON_GetArrayItem(explanations, (int)i);
+        ADD_ITEM(outages, OBJECT(KEY("stall", (bool)true), KEY("partitions", stall->alike + 1),
+                                 KEY("at", microseconds_json(stall->from_ns)),
+                                 KEY("end", microseconds_json(stall->open ? NS_MAX : stall->to_ns)),
+                                 KEY("cause", cause), KEY("parts", cJSON_CreateArray()),
+                                 KEY_IF(told, "told", cJSON_Duplicate(told, true))));
+    }
+}
+
+/* Appends to `outages` one entry per group of partitions that lost their leaders together, and then
+ * the write stalls. */
+static void add_partition_outages(const struct page_source *source, cJSON *outages)
+{
+    const struct partition_episode *failovers;
+    uint32_t count = measures_partitions(source->report->run->measures, &failovers);
+    cJSON *explanations =
+        partition_outage_paragraphs(&(struct explained_run){source->report, source->watch});
+    for (uint32_t first = 0, end; first < count; first = end) {
+        end = first + 1;
+        while (end < count && failovers[end].begin_ns == failovers[first].begin_ns &&
+               failovers[end].cause == failovers[first].cause && is_leader_loss(&failovers[end]))
+            end++;
+        if (is_leader_loss(&failovers[first]) &&
+            !partition_episode_is_write_stall(source->report->run->measures, &failovers[first]))
+            cJSON_AddItemToArray(
+                outages, grouped_outage_json(source, &failovers[first], end - first, explanations));
+    }
+    add_write_stalls_json(source, explanations, outages);
+    cJSON_Delete(explanations);
+}
+
+/* ---- one chart row per partition ---- */
+
+/* Returns the longest wait of the partition's producers, or 0 if it is below LONG_WAIT_NS. */
+static uint64_t longest_write_stall_ns(const struct run *run, uint32_t partition)
+{
+    struct stall stall = partition_longest_wait(run->measures, partition);
+    return stall.to_ns - stall.from_ns >= LONG_WAIT_NS ? stall.to_ns - stall.from_ns : 0;
+}
+
+/* Chooses up to ROWS_MAX partitions to draw in the chart, preferring those with the longest outages
+ * or write stalls. Returns a flag per partition, in an array that the caller frees. */
+static bool *choose_partition_rows(const struct page_source *source)
+{
+    const struct run *run = source->report->run;
+    const struct partition_episode *failovers;
+    uint32_t count = run->scenario->layout.partition_count;
+    uint32_t failover_count = measures_partitions(run->measures, &failovers);
+    uint64_t *outage_ns = allocate(count, sizeof *outage_ns);
+    bool *chosen = allocate(count, sizeof *chosen);
+    for (uint32_t i = 0; i < count; i++)
+        outage_ns[i] = longest_write_stall_ns(run, i);
+    for (uint32_t i = 0; i < failover_count; i++) {
+        uint64_t *most = &outage_ns[failovers[i].partition];
+        if (is_leader_loss(&failovers[i]) && failover_length_ns(run, &failovers[i]) > *most)
+            *most = failover_length_ns(run, &failovers[i]);
+    }
+    for (uint32_t row = 0; row < ROWS_MAX && row < data_partition_count(run->scenario); row++) {
+        uint32_t best = UINT32_MAX;
+        for (uint32_t i = 0; i < count; i++)
+            if (!chosen[i] && !is_offsets_partition(run->scenario, i) &&
+                (best == UINT32_MAX || outage_ns[i] > outage_ns[best]))
+                best = i;
+        chosen[best] = true;
+    }
+    free(outage_ns);
+    return chosen;
+}
+
+/* Returns a partition's state as [from, leader, in-sync replicas...]. It holds until the next
+ * change. */
+static cJSON *partition_state_json(const struct page_source *source,
+                                   const struct partition_move *move)
+{
+    const struct metadata_layout *layout = &source->report->run->scenario->layout;
+    cJSON *item = LIST(microseconds_json(move->at_ns), TREE(move->node));
+    for (uint32_t position = 0; position < layout->stride; position++)
+        if (move->isr & metadata_at(position))
+            ADD_ITEM(item, metadata_replica(layout, move->partition, position));
+    return item;
+}
+
+/* Returns a partition's chart row: its leader and ISR changes, its longest write stall if that was
+ * long, and its leaderless periods. */
+static cJSON *partition_history_json(const struct page_source *source, uint32_t partition)
+{
+    const struct run *run = source->report->run;
+    const struct partition_episode *failovers;
+    uint32_t count = measures_partitions(run->measures, &failovers);
+    cJSON *changes = cJSON_CreateArray(), *without = cJSON_CreateArray();
+    for (size_t i = 0; i < source->recording->move_count; i++) {
+        const struct partition_move *move = &source->recording->moves[i];
+        if (move->partition == partition && move->kind == RECORD_PARTITION_CHANGED)
+            cJSON_AddItemToArray(changes, partition_state_json(source, move));
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        if (failovers[i].partition != partition || failovers[i].outcome == PARTITION_KEPT)
+            continue;
+        uint64_t end_ns = failovers[i].outcome == PARTITION_OPEN ? NS_MAX : failovers[i].end_ns;
+        ADD_ITEM(without,
+                 LIST(microseconds_json(failovers[i].begin_ns), microseconds_json(end_ns)));
+    }
+    struct stall longest = partition_longest_wait(run->measures, partition);
+    const struct short_text name = partition_name(run->scenario, partition);
+    return OBJECT(
+        KEY("name", name.text), KEY("changes", changes),
+        KEY_IF(longest_write_stall_ns(run, partition), "stall",
+               LIST(microseconds_json(longest.from_ns), microseconds_json(longest.to_ns))),
+        KEY("without", without));
+}
+
+void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *outages)
+{
+    uint32_t count = source->report->run->scenario->layout.partition_count;
+    struct explained_run explained = {source->report, source->watch};
+    if (!count)
+        return;
+    add_partition_outages(source, outages);
+    cJSON *rows = cJSON_CreateArray();
+    ADD_KEYS(tree, KEY("partitions",
+                       OBJECT(KEY("count", data_partition_count(source->report->run->scenario)),
+                              KEY("controller", source->report->run->scenario->elector->controller),
+                              KEY("told", partition_paragraphs(&explained)), KEY("rows", rows))));
+    bool *chosen = choose_partition_rows(source);
+    for (uint32_t i = 0; i < count; i++)
+        if (chosen[i])
+            cJSON_AddItemToArray(rows, partition_history_json(source, i));
+    free(chosen);
+}
+
+/* ---- brokers ---- */
+
+static void append_led_partition_count(cJSON *list, uint64_t at_ns, uint32_t count)
+{
+    ADD_ITEM(list, LIST(microseconds_json(at_ns), TREE(count)));
+}
+
+cJSON *led_partition_counts_json(const struct recording *recording, uint32_t node)
+{
+    cJSON *list = cJSON_CreateArray();
+    uint64_t since_ns = 0;
+    uint32_t count = 0, last_count = 0;
+    /* Keep a flag per partition to avoid counting it twice: a leader reports the partition again in
+     * each new epoch, without giving it up first. */
+    bool *leads = allocate(recording->run->scenario->layout.partition_count + 1, sizeof *leads);
+    for (size_t i = 0; i < recording->move_count; i++) {
+        const struct partition_move *move = &recording->moves[i];
+        if (move->node != node || move->kind == RECORD_PARTITION_CHANGED)
+            continue;
+        if (move->at_ns != since_ns &&
+            count != last_count) { /* merge all changes at the same instant */
+            append_led_partition_count(list, since_ns, count);
+            last_count = count;
+        }
+        since_ns = move->at_ns;
+        count -= leads[move->partition];
+        leads[move->partition] = move->kind == RECORD_PARTITION_LED;
+        count += leads[move->partition];
+    }
+    free(leads);
+    if (count != last_count)
+        append_led_partition_count(list, since_ns, count);
+    return list;
+}

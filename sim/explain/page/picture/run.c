@@ -1,0 +1,73 @@
+/* Runs a scenario while recording what its HTML page shows, and writes the page. */
+#include "sim/explain/page/picture/run.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/base/file.h"
+#include "sim/explain/page/picture/parts.h"
+
+/* The observers that record what the HTML page shows. */
+struct picture_observers {
+    struct strip *strip;
+    struct recording *recording;
+    struct states *states;
+};
+
+static bool write_html_page(const struct page_source *source, struct states *states,
+                            const char *path, struct error *error)
+{
+    const struct scenario *scenario = source->report->run->scenario;
+    struct picture_page page = {.name = scenario->name,
+                                .description = scenario->description,
+                                .facts = page_data_json(source),
+                                .count = source->recording->count};
+    struct picture_record *records = build_page_events(source, page.facts);
+    page.records = records;
+    attach_states_to_page(states, &page);
+    bool ok = picture_write_page(&page, path, error);
+    free(records);
+    cJSON_Delete(page.facts);
+    return ok;
+}
+
+static void attach_page_observers(void *context, const struct cluster_state *cluster)
+{
+    struct picture_observers *observers = context;
+    strip_open(observers->strip, cluster);
+    recording_open(observers->recording, cluster);
+    observers->states = states_open(observers->recording, cluster);
+}
+
+bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
+{
+    struct run *run = run_new();
+    struct watch *watch = watch_new();
+    struct recording recording = {.run = run};
+    struct picture_observers observers = {strip_new(), &recording, NULL};
+    struct run_options options = {.subscribe = attach_page_observers, .context = &observers};
+    struct record evidence[EVIDENCE_MAX];
+    struct report report = {.run = run,
+                            .strip = observers.strip,
+                            .program = picture->program,
+                            .settings = picture->settings,
+                            .flags = ""};
+    watch_begin(watch, run, picture->scenario, picture->seed, &options);
+    for (bool goes_on = true; goes_on; states_update(observers.states, run->cluster))
+        goes_on = watch_step(watch);
+    recording_finish(&recording, evidence,
+                     find_violation_evidence(&(struct explained_run){&report, watch}, evidence));
+    text_file_name(name, picture->name);
+    text_add(name, "-seed%" PRIu64 ".html", picture->seed);
+    struct str_scope scope = str_scope_begin();
+    const char *path = str("%s/%s", picture->folder, text_of(name));
+    bool ok = write_html_page(&(struct page_source){&report, watch, &recording}, observers.states,
+                              path, error);
+    str_scope_end(scope);
+    states_free(observers.states);
+    recording_close(&recording);
+    strip_free(observers.strip);
+    watch_free(watch);
+    run_free(run);
+    return ok;
+}

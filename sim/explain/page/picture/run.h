@@ -1,0 +1,21 @@
+/* Runs a scenario and writes an HTML page that visualizes the run. */
+#ifndef SIM_EXPLAIN_PAGE_PICTURE_RUN_H
+#define SIM_EXPLAIN_PAGE_PICTURE_RUN_H
+
+#include "sim/base/text.h"
+#include "sim/scenario/scenario.h"
+
+struct picture_plan {
+    const struct scenario *scenario;
+    uint64_t seed;
+    const char *program;             /* the program name as invoked, for the page's commands */
+    const struct settings *settings; /* the --set changes, for the page's commands */
+    const char *folder;              /* the output folder, which must exist */
+    const char *name;                /* the NAME in NAME-seedN.html */
+};
+
+/* Runs the scenario and writes NAME-seedN.html into the folder. `name` gets the file's name, which
+ * is safe in paths, links and shells. Returns false and sets `error` on failure. */
+bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error);
+
+#endif

@@ -1,0 +1,187 @@
+/* Explains how acknowledged records were lost when a partition's leader changed. */
+
+#include "sim/explain/partitions.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_log.h"
+
+enum { SHOWN_MAX = 6 };
+
+/* Returns true if the broker that lacks the records rejoined the ISR after `since_ns`. It had then
+ * caught up, so data that it lost before `since_ns` cannot explain the missing records. */
+static bool has_rejoined_isr_since(const struct explain *explain, const struct records_lost *lost,
+                                   uint64_t since_ns)
+{
+    const struct isr_history *isr = explain->watch->brokers.isr;
+    uint16_t bit = metadata_bit(&explain->page.scenario->layout, lost->partition, lost->to);
+    const struct isr_change *change = isr_at(isr, lost->partition, lost->at_ns), *before;
+    for (; change && change->at_ns > since_ns && (before = isr_previous_change(isr, change));
+         change = before)
+        if (change->reason == METADATA_ISR_EXPAND && change->isr & bit && !(before->isr & bit))
+            return true;
+    return false;
+}
+
+/* Returns the page cache loss that explains why the broker lacks the records, or NULL. */
+static const struct cache_lost *find_cache_loss(const struct explain *explain,
+                                                const struct records_lost *lost)
+{
+    const struct brokers_seen *seen = &explain->watch->brokers;
+    for (size_t i = seen->cache_count; i-- > 0;)
+        if (seen->caches[i].partition == lost->partition && seen->caches[i].broker == lost->to &&
+            seen->caches[i].at_ns <= lost->at_ns)
+            return has_rejoined_isr_since(explain, lost, seen->caches[i].at_ns) ? NULL
+                                                                                : &seen->caches[i];
+    return NULL;
+}
+
+/* Returns the last wipe of the broker's disk before the loss, or NULL. */
+static const struct deed *last_disk_wipe(const struct explain *explain,
+                                         const struct records_lost *lost, uint32_t broker)
+{
+    const struct fault_query query = {
+        .during = timespan_until(lost->at_ns), .node = broker, .effects = EFFECT(ERASES_DISK)};
+    return broker ? fault_find(explain->cluster, query) : NULL;
+}
+
+/* Returns the brokers that are replicas of the partition that lost the records. */
+static struct raft_set all_replicas(const struct explain *explain, const struct records_lost *lost)
+{
+    return replicas_of(explain, lost->partition,
+                       metadata_all(&explain->page.scenario->layout, lost->partition));
+}
+
+/* Returns a sentence that blames the lost Kafka records on wiped disks. */
+static const char *disk_wipe_cause_text(const struct explain *explain,
+                                        const struct records_lost *lost, const struct deed *wipe)
+{
+    const struct raft_set replicas = all_replicas(explain, lost);
+    bool all = true;
+    for (uint32_t id = raft_set_next(&replicas, 0); id; id = raft_set_next(&replicas, id)) {
+        const struct deed *its = last_disk_wipe(explain, lost, id);
+        struct records_lost own = *lost;
+        own.to = (uint16_t)id;
+        all &= its && !has_rejoined_isr_since(explain, &own, its->began_ns);
+    }
+    if (all && raft_set_count(&replicas) > 1)
+        return str("The disks of all replicas were wiped: %s.", names_text(explain, &replicas));
+    return str("The disk of %s was wiped at %s, and %s.", name_of(explain, lost->to),
+               str_at(wipe->began_ns),
+               all ? "it was the only replica" : "no other in-sync replica was left");
+}
+
+/* Returns true if the partition's last leader is down for good and no broker took over. Its records
+ * then count as lost, even though they may still be on its disk. */
+static bool is_last_leader_gone_for_good(const struct explain *explain,
+                                         const struct records_lost *lost)
+{
+    return lost->from == lost->to && lost->at_ns == explain->run->simulated_ns &&
+           is_permanently_down(explain, lost->to);
+}
+
+/* Says that the lost Kafka records were stored only on brokers that never come back. */
+static const char *replicas_gone_for_good_text(const struct explain *explain,
+                                               const struct records_lost *lost)
+{
+    const struct raft_set replicas = all_replicas(explain, lost);
+    struct raft_set gone = {{0}};
+    for (uint32_t id = raft_set_next(&replicas, 0); id; id = raft_set_next(&replicas, id))
+        if (is_permanently_down(explain, id))
+            raft_set_add(&gone, id);
+    bool all = raft_set_count(&gone) == raft_set_count(&replicas);
+    return str("The records were stored only on %s, which never come%s back%s.",
+               names_text(explain, &gone), raft_set_count(&gone) == 1 ? "s" : "",
+               all ? ", so the partition has no replica left" : "");
+}
+
+static bool has_acks_1_producer(const struct scenario *scenario, uint32_t partition)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (scenario->clients[i].kind == CLIENT_PRODUCES &&
+            scenario->clients[i].topic == scenario->layout.topic_of[partition] &&
+            scenario->clients[i].acks == ACKS_LEADER)
+            return true;
+    return false;
+}
+
+/* Returns why acknowledged Kafka records were lost: a wiped disk, replicas that never return, a
+ * lost page cache, an unclean election, or unfinished replication. */
+static const char *loss_reason_text(const struct explain *explain, const struct records_lost *lost)
+{
+    const struct isr_change *change =
+        isr_at(explain->watch->brokers.isr, lost->partition, lost->at_ns);
+    const struct cache_lost *cache = find_cache_loss(explain, lost);
+    const char *from = name_of(explain, lost->from), *to = name_of(explain, lost->to);
+    const struct deed *wipe = last_disk_wipe(explain, lost, lost->to);
+    if (wipe && !has_rejoined_isr_since(explain, lost, wipe->began_ns))
+        return disk_wipe_cause_text(explain, lost, wipe);
+    if (is_last_leader_gone_for_good(explain, lost))
+        return replicas_gone_for_good_text(explain, lost);
+    if (cache && change && metadata_reason_unclean(change->reason))
+        return str("%s lost the records from its page cache when it lost power at %s. It was "
+                   "elected anyway, because no replica was known to be complete.",
+                   to, str_at(cache->at_ns));
+    if (cache)
+        return str("%s lost the records from its page cache when it lost power at %s. Kafka "
+                   "acknowledges a record before it is on disk.",
+                   name_of(explain, cache->broker), str_at(cache->at_ns));
+    if (change && metadata_reason_unclean(change->reason))
+        return str("%s was elected although it was not in sync.", to);
+    return str("%sThe old leader, %s, had not yet replicated these records to %s.",
+               has_acks_1_producer(explain->page.scenario, lost->partition)
+                   ? "With acks=1, a leader acknowledges a record before any follower has it. "
+                   : "",
+               from, lost->from == lost->to ? "its followers" : to);
+}
+
+uint64_t count_lost_records(const struct explain *explain)
+{
+    const struct records_lost *losses;
+    size_t count = measures_records_lost(explain->run->measures, &losses);
+    uint64_t sum = 0;
+    for (size_t i = 0; i < count; i++)
+        sum += losses[i].count;
+    return sum;
+}
+
+const char *records_lost_summary(const struct explain *explain)
+{
+    const struct records_lost *losses, *worst = NULL;
+    size_t count = measures_records_lost(explain->run->measures, &losses);
+    uint64_t sum = count_lost_records(explain);
+    for (size_t i = 0; i < count; i++)
+        worst = !worst || losses[i].count > worst->count ? &losses[i] : worst;
+    if (!worst)
+        return "";
+    return SENTENCES(
+        str("%s acknowledged record%s lost.", str_count(sum), sum == 1 ? " was" : "s were"),
+        IF(worst->count < sum, "%s of them were in %s.", str_count(worst->count),
+           partition_name_of(explain, worst->partition)),
+        loss_reason_text(explain, worst));
+}
+
+struct lines lost_records_lines(const struct explain *explain)
+{
+    struct lines lines = {0};
+    const struct records_lost *losses;
+    size_t count = measures_records_lost(explain->run->measures, &losses);
+    uint64_t more = 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct records_lost *lost = &losses[i];
+        if (i >= SHOWN_MAX) {
+            more += lost->count;
+            continue;
+        }
+        const char *words = str(
+            "%s acknowledged record%s missing%s%s. %s", str_count(lost->count),
+            lost->count == 1 ? " is" : "s are",
+            IF(!is_last_leader_gone_for_good(explain, lost), " from the log of %s",
+               name_of(explain, lost->to)),
+            IF(lost->from != lost->to, ", which took over from %s", name_of(explain, lost->from)),
+            loss_reason_text(explain, lost));
+        lines_add(&lines, partition_name_of(explain, lost->partition), words);
+    }
+    if (more)
+        lines_add(&lines, "..",
+                  str("The list omits %s.", format_count_of_others(more, "lost record")));
+    return lines;
+}

@@ -1,0 +1,64 @@
+/* Finds a replica that is slow but stays in the ISR. Each record with acks=all waits for it only
+ * briefly, so the run shows no outage. */
+
+#include "sim/explain/blame.h"
+#include "sim/explain/partitions.h"
+
+uint32_t slow_replica(const struct explain *explain)
+{
+    const struct brokers_seen *seen = &explain->watch->brokers;
+    const struct cluster_state *cluster = explain->cluster;
+    uint64_t all_ns = 0;
+    uint32_t slowest = 0;
+    for (uint32_t id = 1; cluster->brokers && id <= cluster->node_count; id++) {
+        all_ns += seen->slow[id].sum_ns;
+        slowest = seen->slow[id].sum_ns > seen->slow[slowest].sum_ns ? id : slowest;
+    }
+    return all_ns >= NS_PER_S && seen->slow[slowest].sum_ns * 3 >= all_ns * 2 ? slowest : 0;
+}
+
+/* Returns why the broker `slow` was a slow replica, if that is known: a fault, or a long round trip
+ * to the leader. */
+static const char *why_replica_is_slow_text(const struct explain *explain, uint32_t slow)
+{
+    const struct slowness *slowness = &explain->watch->brokers.slow[slow];
+    struct blamed_fault blamed = fault_delaying_messages(
+        explain, select_replication_messages(slow, slowness->leader,
+                                             timespan(slowness->from_ns, slowness->to_ns)));
+    uint64_t trip_ns = slowness->leader == slow
+                           ? 0
+                           : round_trip_ns(explain->page.scenario, slow, slowness->leader);
+    if (blamed.fault)
+        return blame_sentence(explain, &blamed);
+    return IF(trip_ns * 2 > slowness->sum_ns / slowness->count,
+              "The round trip to the leader %s takes %s.", name_of(explain, slowness->leader),
+              str_span(trip_ns));
+}
+
+struct lines slow_replica_lines(const struct explain *explain)
+{
+    struct lines lines = {0};
+    uint32_t slow = slow_replica(explain);
+    if (!slow)
+        return lines;
+    const struct slowness *slowness = &explain->watch->brokers.slow[slow];
+    const char *name = name_of(explain, slow);
+    lines_add(&lines, name,
+              SENTENCES(str("From %s to %s, writes waited for %s, the slowest replica in the ISR.",
+                            str_at(slowness->from_ns), str_at(slowness->to_ns), name),
+                        str(slowness->leader == slow
+                                ? "It was the leader and took %s on average to store a record."
+                                : "On average, its next fetch came %s after the leader's reply.",
+                            str_span(slowness->sum_ns / slowness->count)),
+                        why_replica_is_slow_text(explain, slow)));
+    lines_add(
+        &lines, "settings",
+        str("No setting makes a slow replica faster. With acks=all, a write waits for every "
+            "replica in the ISR, regardless of %s. %s stays in the ISR as long as it catches up "
+            "within %s (%s). Fix its disk or network, or move its replicas to another broker%s.",
+            setting_name(explain, "min.insync.replicas", "min_insync_replicas"), name,
+            str_duration(explain->page.scenario->elector_options.lag_ns),
+            setting_name(explain, "replica.lag.time.max.ms", "elector.replica_lag"),
+            setting_name(explain, " (kafka-reassign-partitions.sh)", "")));
+    return lines;
+}

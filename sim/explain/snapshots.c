@@ -1,0 +1,197 @@
+#include "sim/explain/snapshots.h"
+
+#include "sim/explain/explain.h"
+
+enum { TRANSFERS_SHOWN = 4 };
+
+static const struct catch_ups *catch_ups_of(const struct explain *explain)
+{
+    return measures_catch_ups(explain->run->measures);
+}
+
+/* Formats a number of bytes, such as "1.5 MB". */
+static const char *format_byte_size(uint64_t bytes)
+{
+    static const char *const units[] = {"B", "kB", "MB", "GB"};
+    double size = (double)bytes;
+    size_t unit = 0;
+    for (; size >= 999.5 && unit + 1 < countof(units); unit++)
+        size /= 1000;
+    return str("%.3g %s", size, units[unit]);
+}
+
+/* ---- heartbeats behind a snapshot ---- */
+
+static uint64_t min_nonzero(uint64_t a, uint64_t b)
+{
+    return a && b ? min_u64(a, b) : a + b;
+}
+
+/* Returns the tightest bandwidth limit, in bits per second, that applies both to the snapshot and
+ * to the leader's messages to `node`. Returns 0 if no limit applies to both. */
+static uint64_t shared_bandwidth(const struct scenario *scenario,
+                                 const struct snapshot_transfer *snapshot_transfer, uint32_t node)
+{
+    size_t link =
+        (size_t)snapshot_transfer->from * (scenario->node_count + 1) + snapshot_transfer->to;
+    uint64_t sender = scenario->nodes[snapshot_transfer->from].bandwidth;
+    uint64_t rest = min_nonzero(scenario->classes[scenario->link_classes[link]].bandwidth,
+                                scenario->nodes[snapshot_transfer->to].bandwidth);
+    return node == snapshot_transfer->to ? min_nonzero(sender, rest) : sender;
+}
+
+static uint64_t transfer_duration_ns(const struct snapshot_transfer *snapshot_transfer,
+                                     uint64_t bandwidth)
+{
+    return (uint64_t)((double)snapshot_transfer->bytes * 8 / (double)bandwidth * (double)NS_PER_S);
+}
+
+/* Returns a snapshot transfer that delayed the leader's messages to `node` at `at_ns`, or NULL. A
+ * transfer counts only if it occupies their shared bandwidth for at least half an election
+ * timeout. */
+static const struct snapshot_transfer *
+blocking_snapshot(const struct explain *explain, uint32_t leader, uint32_t node, uint64_t at_ns)
+{
+    const struct catch_ups *all = catch_ups_of(explain);
+    uint64_t timeout_ns = explain->cluster->shortest_timeout_ns;
+    for (size_t i = all->snapshot_transfer_count; i-- > 0;) {
+        const struct snapshot_transfer *snapshot_transfer = &all->snapshot_transfers[i];
+        uint64_t bandwidth = shared_bandwidth(explain->page.scenario, snapshot_transfer, node);
+        if (snapshot_transfer->from == leader && snapshot_transfer->sent_ns <= at_ns &&
+            at_ns <= snapshot_transfer->end_ns && bandwidth &&
+            transfer_duration_ns(snapshot_transfer, bandwidth) >= timeout_ns / 2)
+            return snapshot_transfer;
+    }
+    return NULL;
+}
+
+const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
+                                                             uint32_t outage_index)
+{
+    /* Check the path to the node that deposed the leader. If there is no such node, check only the
+     * leader's own network interface. */
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    if (outage->cause != CAUSE_UNPLANNED)
+        return NULL;
+    const struct snapshot_transfer *snapshot_transfer =
+        blocking_snapshot(explain, outage->lost, outage->by, outage->noticed_ns);
+    return snapshot_transfer
+               ? snapshot_transfer
+               : blocking_snapshot(explain, outage->lost, outage->by, outage->begin_ns);
+}
+
+const char *blocked_heartbeats_text(const struct explain *explain, uint32_t outage_index)
+{
+    const struct snapshot_transfer *snapshot_transfer =
+        snapshot_blocking_heartbeats(explain, outage_index);
+    if (!snapshot_transfer)
+        return "";
+    uint64_t bandwidth = shared_bandwidth(explain->page.scenario, snapshot_transfer,
+                                          explain->page.episodes[outage_index].by);
+    return str("The %s from %s were queued behind a %s snapshot for %s. That transfer began at %s "
+               "and needs the full bandwidth for %s.",
+               leader_heartbeat_noun(explain), name_of(explain, snapshot_transfer->from),
+               format_byte_size(snapshot_transfer->bytes), name_of(explain, snapshot_transfer->to),
+               str_at(snapshot_transfer->sent_ns),
+               str_span(transfer_duration_ns(snapshot_transfer, bandwidth)));
+}
+
+/* ---- snapshots that are out of date ---- */
+
+const struct catch_up *worst_failing_catch_up(const struct run *run)
+{
+    const struct catch_up *worst = find_worst_catch_up(measures_catch_ups(run->measures));
+    return worst && (worst->end == CATCH_UP_OPEN || worst->outdated) ? worst : NULL;
+}
+
+/* Returns true if the snapshot was sent to the lagging follower while it was catching up. */
+static bool belongs_to_catch_up(const struct snapshot_transfer *snapshot_transfer,
+                                const struct catch_up *one)
+{
+    return snapshot_transfer->to == one->node && snapshot_transfer->sent_ns >= one->begin_ns &&
+           snapshot_transfer->sent_ns <= one->end_ns;
+}
+
+const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *all,
+                                                       const struct catch_up *one)
+{
+    const struct snapshot_transfer *most = NULL;
+    for (size_t i = 0; i < all->snapshot_transfer_count; i++) {
+        const struct snapshot_transfer *snapshot_transfer = &all->snapshot_transfers[i];
+        if (belongs_to_catch_up(snapshot_transfer, one) && snapshot_transfer->outdated_by &&
+            (!most || snapshot_transfer->written > most->written))
+            most = snapshot_transfer;
+    }
+    return most;
+}
+
+/* Returns a sentence on what kept the follower from catching up. */
+static const char *catch_up_obstacle_text(const struct explain *explain, const struct catch_up *one)
+{
+    const struct snapshot_transfer *outdated = most_outdated_snapshot(catch_ups_of(explain), one);
+    if (outdated)
+        return str("%s %s already out of date when restored. During one transfer (%s), %s entries "
+                   "were written, but %s keeps only %s when it compacts its log.",
+                   str_counted(one->outdated, "snapshot"), one->outdated == 1 ? "was" : "were",
+                   str_span(outdated->end_ns - outdated->sent_ns), str_count(outdated->written),
+                   name_of(explain, outdated->from),
+                   str_count(explain->cluster->nodes[outdated->from]->host.snapshot.keep));
+    if (one->restored_ns == NS_MAX)
+        return "No snapshot was restored before the run ended.";
+    return str("It restored a snapshot at %s, but is still %s entries behind.",
+               str_at(one->restored_ns), str_count(one->lag));
+}
+
+const char *catch_up_summary(const struct explain *explain)
+{
+    const struct catch_up *one = worst_failing_catch_up(explain->run);
+    return IF(one, "%s. %s", catch_up_text(explain->cluster, one),
+              catch_up_obstacle_text(explain, one));
+}
+
+/* ---- the explanation's section on snapshots ---- */
+
+static const char *describe_snapshot_transfer(const struct explain *explain,
+                                              const struct snapshot_transfer *transfer)
+{
+    return SENTENCES(
+        str("At %s %s began to send %s a snapshot up to index %s.", str_at(transfer->sent_ns),
+            name_of(explain, transfer->from), name_of(explain, transfer->to),
+            str_count(transfer->index)),
+        transfer->end_ns == NS_MAX
+            ? "The snapshot had not been restored when the run ended."
+            : str("The %s %s later.",
+                  transfer->restored ? "snapshot was restored" : "transfer was abandoned",
+                  str_span(transfer->end_ns - transfer->sent_ns)),
+        IF(transfer->outdated_by,
+           "By then the leader's log started at index %s, so another snapshot was needed.",
+           str_count(transfer->outdated_by)));
+}
+
+struct lines snapshot_lines(const struct explain *explain)
+{
+    struct lines lines = {0};
+    const struct catch_ups *all = catch_ups_of(explain);
+    const struct catch_up *one = find_worst_catch_up(all);
+    uint32_t starved = 0;
+    if (!one)
+        return lines;
+    for (size_t i = 0; i < all->snapshot_transfer_count && lines.count < TRANSFERS_SHOWN; i++)
+        if (belongs_to_catch_up(&all->snapshot_transfers[i], one))
+            lines_add(&lines, "snapshot",
+                      describe_snapshot_transfer(explain, &all->snapshot_transfers[i]));
+    lines_add(&lines, "result",
+              SENTENCES(str("%s.", catch_up_text(explain->cluster, one)),
+                        IF(one->end == CATCH_UP_OPEN && is_voter(explain->cluster, one->node),
+                           "Until it catches up, the cluster tolerates one failure fewer."),
+                        IF(all->count > 1,
+                           "This was the worst of %s cases in which a follower needed a snapshot.",
+                           str_count(all->count))));
+    for (uint32_t i = 1; i < explain->page.episode_count; i++)
+        starved += snapshot_blocking_heartbeats(explain, i) != NULL;
+    if (starved)
+        lines_add(&lines, "leaders",
+                  str("The leader was lost %s while its %s waited behind a snapshot.",
+                      str_times(starved), leader_heartbeat_noun(explain)));
+    return lines;
+}

@@ -1,0 +1,472 @@
+/* The run in a few sentences: how long the cluster had no leader, and what took that long. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/explain/campaign.h"
+#include "sim/explain/cause.h"
+#include "sim/explain/connections.h"
+#include "sim/explain/consumers.h"
+#include "sim/explain/harms.h"
+#include "sim/explain/partitions.h"
+#include "sim/explain/snapshots.h"
+#include "sim/explain/summary.h"
+#include "sim/observe/measure/silent_node.h"
+#include "sim/observe/run/account.h"
+#include "sim/show/run_judgement.h"
+
+uint32_t worst_outage_index(const struct explain *explain)
+{
+    const struct run *run = explain->run;
+    const struct episode *episodes = explain->page.episodes;
+    uint32_t last = explain->page.episode_count - 1;
+    /* A scenario that expects no-leader gets no extra time, so its last outage may be a brief one.
+     */
+    bool stays_leaderless =
+        harms_have(run->account.harms, HARM_no_leader) && run_extra_time_ns(run);
+    if (last == 0 || (stays_leaderless && current_quorum_loss(explain)))
+        return last;
+    bool with_start = harms_have(run->account.harms, HARM_long_outage) &&
+                      !run->account.signs[HARM_long_outage].subject;
+    uint32_t best = with_start ? 0 : 1;
+    for (uint32_t i = 1; i <= last; i++)
+        if (outage_duration_ns(run, &episodes[i]) > outage_duration_ns(run, &episodes[best]))
+            best = i;
+    return best;
+}
+
+static uint64_t without_ns(const struct explain *explain)
+{
+    uint64_t sum_ns = 0;
+    for (uint32_t i = 1; i < explain->page.episode_count; i++)
+        sum_ns += outage_duration_ns(explain->run, &explain->page.episodes[i]);
+    return sum_ns;
+}
+
+bool has_controller(const struct run *run)
+{
+    return measures_of_topics(run->measures) && run->scenario->elector->controller;
+}
+
+/* How long clients were harmed by the loss of Raft leaders. That of a controller harms none by
+ * itself: partitions keep their leaders. */
+static uint64_t raft_harm_ns(const struct explain *explain)
+{
+    return has_controller(explain->run) ? 0 : without_ns(explain);
+}
+
+bool partitions_are_worst(const struct explain *explain)
+{
+    enum harm_id gravest = harms_first_in_table(explain->run->account.harms);
+    if (gravest == HARM_partitions_down)
+        return true;
+    return gravest != HARM_safety && gravest != HARM_no_leader &&
+           explain->page.episodes[0].outcome != OUTCOME_OPEN &&
+           (count_lost_records(explain) ||
+            find_worst_partition_outage(explain, raft_harm_ns(explain), NULL));
+}
+
+bool catch_up_is_worst(const struct explain *explain)
+{
+    const struct run *run = explain->run;
+    const struct catch_up *one = worst_failing_catch_up(run);
+    for (uint32_t i = 0; one && i < explain->page.episode_count; i++)
+        if (explain->page.episodes[i].outcome == OUTCOME_OPEN ||
+            snapshot_blocking_heartbeats(explain, i))
+            return false;
+    return one && !run->cluster->stream->judge.broken && !partitions_are_worst(explain) &&
+           one->end_ns - one->begin_ns > without_ns(explain);
+}
+
+static const char *leader_noun(const struct explain *explain)
+{
+    return has_controller(explain->run) ? "controller" : "leader";
+}
+
+struct headline {
+    enum gauge gauge;
+    const char *words;
+};
+
+/* Returns what stood out in a run without a harm, and the quantity that measures it. */
+static struct headline harmless_headline(const struct explain *explain)
+{
+    const struct run *run = explain->run;
+    uint32_t count = explain->page.episode_count - 1;
+    bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
+    const struct service_wait *wait = longest_unexplained_wait(run);
+    struct partition_outage outage;
+    if (open && !count)
+        return (struct headline){GAUGE_NOTHING, str("the run ended before there was a working %s",
+                                                    leader_noun(explain))};
+    if (wait && wait->to_ns - wait->from_ns > without_ns(explain) &&
+        !find_worst_partition_outage(explain, wait->to_ns - wait->from_ns, NULL))
+        return (struct headline){GAUGE_WAIT, long_wait_headline(explain, wait)};
+    if (catch_up_is_worst(explain))
+        return (struct headline){GAUGE_CATCH_UP,
+                                 catch_up_text(run->cluster, worst_failing_catch_up(run))};
+    if (find_worst_partition_outage(explain, raft_harm_ns(explain), &outage))
+        return (struct headline){GAUGE_WAIT, partition_outage_title(explain, &outage)};
+    if (count)
+        return (struct headline){GAUGE_LEADERLESS,
+                                 str("%s%s without a %s%s", IF(open, "at least "),
+                                     str_span(without_ns(explain)), leader_noun(explain),
+                                     IF(count > 1, " in total"))};
+    if (slow_replica(explain))
+        return (struct headline){
+            GAUGE_WAIT, str("records waited for %s", name_of(explain, slow_replica(explain)))};
+    const struct term_begun *terms;
+    uint32_t at_startup = explain->page.episodes[0].terms;
+    enum gauge gauge = measures_terms(run->measures, &terms) > at_startup ? GAUGE_TERMS
+                       : at_startup > 1                                   ? GAUGE_LEADERLESS
+                                                                          : GAUGE_NOTHING;
+    return (struct headline){gauge, "no leader was lost"};
+}
+
+enum gauge harmless_gauge(const struct explain *explain)
+{
+    return find_failed_latency_check(explain->run) == UINT32_MAX ? harmless_headline(explain).gauge
+                                                                 : GAUGE_LATENCY;
+}
+
+const char *headline_text(const struct explain *explain)
+{
+    const struct run *run = explain->run;
+    const struct judge *judge = &run->cluster->stream->judge;
+    const struct service_wait *wait = longest_unexplained_wait(run);
+    enum harm_id harm = account_most_serious(&run->account);
+    uint32_t latency = find_failed_latency_check(run);
+    if (judge->broken)
+        return str("%s at %s", broken_rule_text(run->scenario, judge->rule),
+                   short_instant(judge->at_ns).text);
+    /* The wait is that harm, and its own words have the cause. */
+    if (harm == HARM_client_outage && wait && run->account.signs[harm].count == 1 &&
+        latency == UINT32_MAX)
+        return long_wait_headline(explain, wait);
+    if (harm == HARM_not_survived && wait && !run->liveness_absent && latency == UINT32_MAX)
+        return str("the cluster %s; %s", harm_at(harm)->predicate,
+                   long_wait_headline(explain, wait));
+    const char *failed = run->liveness_absent ? "liveness was violated"
+                                              : IF(latency != UINT32_MAX, "%s was %s",
+                                                   run->findings[latency].expectation->text,
+                                                   run->findings[latency].got_text);
+    if (run->account.harms)
+        return JOIN("; ", account_harm_text(run, harm), failed,
+                    wait && harm != HARM_client_outage ? long_wait_text(run, wait) : "");
+    if (*failed)
+        return failed;
+    return run->account.excused ? account_harm_text(run, harms_first_in_table(run->account.excused))
+                                : harmless_headline(explain).words;
+}
+
+/* ---- where the time went ---- */
+
+/* Why the episode's terms failed, most often first. */
+static const char *failures_text(const struct explain *explain, uint32_t at)
+{
+    const struct term_begun *terms;
+    uint32_t failures[FAILURE_COUNT] = {0}, failed = 0, most = 0;
+    uint32_t refused[FAILURE_COUNT] = {0}, most_refused = 0;
+    uint32_t count = measures_terms(explain->run->measures, &terms);
+    for (uint32_t i = 0; i < count; i++) {
+        if (terms[i].episode != at || !term_failed(&terms[i]))
+            continue;
+        failed++;
+        failures[terms[i].failure]++;
+    }
+    for (uint32_t i = 0; !failed && i < explain->page.campaign_count; i++) {
+        const struct campaign *campaign = &explain->page.campaigns[i];
+        if (campaign->episode == at && campaign->prevote && campaign->ended && !campaign->won)
+            refused[campaign->failure]++;
+    }
+    for (uint32_t i = 1; i < FAILURE_COUNT; i++) {
+        most = failures[i] > failures[most] ? i : most;
+        most_refused = refused[i] > refused[most_refused] ? i : most_refused;
+    }
+    const char *why =
+        translated_phrase(explain, failure_words((enum failure)(failed ? most : most_refused)));
+    if (!failed)
+        return IF(refused[most_refused] > 1, "%s pre-votes failed because %s.",
+                  str_count(refused[most_refused]), why);
+    if (failed == 1)
+        return str("One election failed because %s.", why);
+    if (failed == failures[most])
+        return str("%s elections failed, each time because %s.", str_count(failed), why);
+    return str("%s elections failed, %s of them because %s.", str_count(failed),
+               failures[most] == 1 ? "one" : str_count(failures[most]), why);
+}
+
+/* The campaign that ended the detection: NO_CAMPAIGN if the phase is a sum of several times. */
+static uint32_t detecting_campaign(const struct explain *explain, const struct episode *episode)
+{
+    for (uint32_t i = episode->campaign_first;
+         i < episode->campaign_first + episode->campaign_count; i++)
+        if (explain->page.campaigns[i].at_ns == episode->detect_ns)
+            return i;
+    return NO_CAMPAIGN;
+}
+
+/* A leader that was removed, or waits for its disk, may still send heartbeats: as long as they
+ * arrive, no follower campaigns. */
+static const char *detection_reason(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    uint64_t detect_ns = episode->detect_ns - episode->quorum_ns;
+    uint32_t campaign = detecting_campaign(explain, episode);
+    if (campaign == NO_CAMPAIGN || is_forced(&explain->page.campaigns[campaign]))
+        return "";
+    const struct campaign_start *start = &explain->watch->starts[campaign];
+    const char *timeout = timeout_name(start);
+    uint32_t node = explain->page.campaigns[campaign].node;
+    uint32_t factor = explain->cluster->nodes[node]->host.restart_factor;
+    if (detect_ns <= start->high * start->unit_ns &&
+        start->restart.at_ns <= episode->quorum_ns + detect_ns / 2)
+        return str("because of the %s", timeout);
+    if (start->heard == episode->lost && start->heard_ns > episode->quorum_ns + detect_ns / 4)
+        return str("because %s from %s kept arriving until %s", leader_heartbeat_noun(explain),
+                   name_of(explain, episode->lost), str_at(start->heard_ns));
+    if (factor > 1 && start->drawn > start->high &&
+        !fault_find(explain->cluster,
+                    (struct fault_query){.node = node, .effects = EFFECT(SETS_TIMEOUT)}))
+        return str("because %s's first %s after its restart was %u times as long as usual",
+                   name_of(explain, node), timeout, factor);
+    if (timer_expired_on_schedule(explain, campaign))
+        return str("because %s's %s did not start until %s", name_of(explain, node), timeout,
+                   str_at(start->restart.at_ns));
+    if (start->polled && start->blocked_to_ns <= start->restart.at_ns)
+        return "because followers check on the leader only once per election timeout";
+    return "";
+}
+
+/* The part of an elected leader's episode that took most of it. */
+static const char *phase_text(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    uint64_t all_ns = episode->end_ns - episode->begin_ns;
+    uint64_t detect_ns = episode->detect_ns - episode->quorum_ns;
+    uint64_t commit_ns = episode->end_ns - episode->elected_ns;
+    if (episode->outcome != OUTCOME_ELECTED)
+        return "";
+    if ((episode->quorum_ns - episode->begin_ns) * 2 > all_ns)
+        return str("The cluster had no quorum for %s.",
+                   str_span(episode->quorum_ns - episode->begin_ns));
+    if (detect_ns * 2 > all_ns)
+        return str("Failure detection took %s.",
+                   JOIN(" ", str_span(detect_ns), detection_reason(explain, at)));
+    if (commit_ns * 2 > all_ns)
+        return str("The new leader needed %s to %s.", str_span(commit_ns),
+                   first_commit_ns(explain, episode) == episode->end_ns ? "commit its first entry"
+                                                                        : "start serving");
+    return str("The election ended %s after the first campaign began.",
+               str_span(episode->elected_ns - episode->detect_ns));
+}
+
+/* Is a missing quorum all that needs to be said of an episode? */
+static bool quorum_explains(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    if (episode->outcome == OUTCOME_OPEN)
+        return current_quorum_loss(explain) != NULL;
+    return quorum_missing_ns(explain, at) * 2 >= episode->end_ns - episode->begin_ns;
+}
+
+/* Says when and why the leader was lost, and how that outage ended. Begins with "at 2.000 s". */
+static const char *loss_and_end_text(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    const char *loss = str("at %s%s %s.", str_at(episode->begin_ns),
+                           IF(explain->page.episode_count > 2, ":"), cause_text(explain, at));
+    const char *leader = name_of(explain, episode->leader),
+               *length = str_span(outage_duration_ns(explain->run, episode));
+    if (episode->outcome == OUTCOME_OPEN)
+        return str("%s The cluster never had a working %s again.", loss, leader_noun(explain));
+    if (episode->outcome == OUTCOME_RESUMED)
+        return str("%s %s resumed as leader %s later, without an election.", loss, leader, length);
+    return str("%s %s %s %s later.", loss, leader,
+               episode->leader == episode->lost ? "became leader again" : "took over", length);
+}
+
+/* Says what caused the outage, and what made it last. */
+static const char *episode_text(const struct explain *explain, uint32_t at)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    struct strs sentences = {0};
+    strs_add(&sentences, wiped_disks_text(explain, at));
+    const struct no_quorum *missing = quorum_loss_explaining(explain, at);
+    if (missing) {
+        strs_add(&sentences, quorum_text(explain, missing, at));
+        if (quorum_explains(explain, at))
+            return strs_join(sentences, " ");
+    } else if (episode->awaited) {
+        const struct deed *fault = fault_causing_outage(explain, episode);
+        strs_add(&sentences, fault ? likely_cause_text(explain, fault, NULL) : "");
+    }
+    strs_add(&sentences, challenger_text(explain, at));
+    strs_add(&sentences, blocked_heartbeats_text(explain, at));
+    if (is_stalled_leader_still_heard(explain, at))
+        strs_add(&sentences, str("%s kept sending %s, so no follower campaigned.",
+                                 name_of(explain, episode->lost), leader_heartbeat_noun(explain)));
+    strs_add(&sentences, failed_transfer_text(explain, at));
+    strs_add(&sentences, phase_text(explain, at));
+    strs_add(&sentences, split_vote_text(explain, at));
+    strs_add(&sentences, connections_summary(explain, at));
+    if (!node_was_silent(silent_node_find(explain->run->silence, explain->cluster)))
+        strs_add(&sentences, failures_text(explain, at));
+    strs_add(&sentences, host_bugs_text(explain, at ? episode->lost : 1));
+    return strs_join(sentences, " ");
+}
+
+/* Since when a leader of a term has led. */
+static uint64_t led_from_ns(const struct explain *explain, uint32_t leader, uint64_t term)
+{
+    for (uint32_t i = explain->page.campaign_count; i-- > 0;) {
+        const struct campaign *campaign = &explain->page.campaigns[i];
+        if (campaign->node == leader && campaign->term == term && campaign->won &&
+            !campaign->prevote)
+            return campaign->ended_ns;
+    }
+    return 0;
+}
+
+/* How a node came to answer a read that it should not have answered. */
+static const char *read_text(const struct explain *explain)
+{
+    const struct cluster_state *cluster = explain->cluster;
+    uint32_t node = raft_set_next(&cluster->stream->judge.nodes, 0),
+             leader = cluster_leader(cluster);
+    enum raft_read_way way = node ? cluster->nodes[node]->options.read : RAFT_READ_INDEX;
+    const char *rule = cluster->stream->judge.rule;
+    /* "read-never-lost" is about the records of a partition, which no Raft read returns. */
+    if (strncmp(rule, "read", 4) != 0 || strcmp(rule, "read-never-lost") == 0 ||
+        way == RAFT_READ_INDEX)
+        return "";
+    if (way == RAFT_READ_LOCAL)
+        return str("%s answered the read from its local state, without asking any other node.",
+                   name_of(explain, node));
+    if (leader && leader != node)
+        return translated(explain,
+                          "%s answered the read under its leader lease for term %" PRIu64
+                          ", although %s had led term %" PRIu64 " since %s.",
+                          name_of(explain, node), cluster->nodes[node]->view->term,
+                          name_of(explain, leader), cluster->nodes[leader]->view->term,
+                          str_at(led_from_ns(explain, leader, cluster->nodes[leader]->view->term)));
+    return "";
+}
+
+/* Only a scenario with "continue_after" goes on. */
+static const char *damage_text(const struct cluster_state *cluster)
+{
+    if (cluster->stream->damage_count == 0)
+        return cluster->now_ns == cluster->stream->judge.at_ns
+                   ? "The run stopped there."
+                   : "The run continued, and no other rule was broken.";
+    struct strs sentences = {0};
+    for (uint32_t i = 0; i < cluster->stream->damage_count; i++)
+        strs_add(&sentences, str("%s rule %s was broken at %s: %s.", i > 0 ? "The" : "Then the",
+                                 cluster->stream->damage[i].rule,
+                                 short_instant(cluster->stream->damage[i].at_ns).text,
+                                 cluster->stream->damage[i].sentence));
+    return strs_join(sentences, " ");
+}
+
+static const char *broken_text(const struct explain *explain)
+{
+    struct forgotten forgotten;
+    return SENTENCES(
+        str("%s.", explain->cluster->stream->judge.sentence), read_text(explain),
+        find_lost_durable_state(explain, &forgotten) ? lost_durable_state_text(explain, &forgotten)
+                                                     : "",
+        measures_of_topics(explain->run->measures) ? records_lost_summary(explain) : "",
+        damage_text(explain->cluster));
+}
+
+/* Describes the startup election of a run that lost no leader. */
+static const char *startup_summary(const struct explain *explain)
+{
+    const struct run *run = explain->run;
+    const struct episode *first = &explain->page.episodes[0];
+    if (first->outcome == OUTCOME_OPEN)
+        return SENTENCES("The cluster never had a working leader.", episode_text(explain, 0));
+    const char *start = str(
+        has_controller(run) ? "%s became the controller %s after the start and was never replaced."
+        : run->end == RUN_LIMIT
+            ? "%s became leader %s after the start and stayed leader until the run was cut off."
+            : "%s became leader %s after the start and stayed leader to the end.",
+        name_of(explain, first->leader), str_span(outage_duration_ns(explain->run, first)));
+    return SENTENCES(start, connections_summary(explain, 0), failures_text(explain, 0));
+}
+
+/* Says how often the leader was lost, and describes the worst outage. */
+static const char *leader_losses_summary(const struct explain *explain)
+{
+    const struct run *run = explain->run;
+    uint32_t at = worst_outage_index(explain), count = explain->page.episode_count - 1;
+    const struct episode *worst = &explain->page.episodes[at];
+    bool handed_over = worst->cause == CAUSE_TRANSFER && worst->outcome == OUTCOME_ELECTED &&
+                       worst->leader != worst->lost;
+    const char *startup = str_span(outage_duration_ns(run, &explain->page.episodes[0]));
+    const char *total =
+        str("%s%s", IF(explain->page.episodes[count].outcome == OUTCOME_OPEN, "at least "),
+            str_span(without_ns(explain)));
+    const char *details = episode_text(explain, at);
+    if (at == 0)
+        return SENTENCES(
+            str("The election at startup took %s, which was the longest outage.", startup), details,
+            str("The cluster later lost its %s %s, for %s%s.", leader_noun(explain),
+                str_times(count), IF(count > 1, "a total of "), total));
+    if (count == 1)
+        return SENTENCES(str("The %s %s once: %s", leader_noun(explain),
+                             handed_over ? "changed" : "was lost", loss_and_end_text(explain, at)),
+                         details);
+    return SENTENCES(
+        str("The cluster lost its %s %s, for a total of %s in a run of %s.", leader_noun(explain),
+            str_times(count), total, str_span(run->simulated_ns)),
+        IF(!is_brief(explain) || harms_have(run->account.harms, HARM_long_outage),
+           "In addition, the election at startup took %s.", startup),
+        most_frequent_cause_text(explain),
+        str("The %s outage began %s", worst->outcome == OUTCOME_OPEN ? "last" : "longest",
+            loss_and_end_text(explain, at)),
+        details);
+}
+
+const char *summary_text(const struct explain *explain)
+{
+    const struct run *run = explain->run;
+    if (run->cluster->stream->judge.broken)
+        return broken_text(explain);
+    struct strs sentences = {0};
+    strs_add(&sentences, consumers_summary(explain));
+    strs_add(&sentences, worst_harm_summary(explain));
+    const struct service_wait *wait = longest_unexplained_wait(run);
+    if (wait)
+        strs_add(&sentences, long_wait_summary(explain, wait));
+    if (find_failed_latency_check(run) != UINT32_MAX)
+        strs_add(&sentences, latency_text(explain, find_failed_latency_check(run)));
+    strs_add(&sentences,
+             IF(run->liveness_absent, "Liveness was violated: %s.", run_liveness_reason(run).text));
+    strs_add(&sentences, records_lost_summary(explain));
+    struct partition_outage outage;
+    uint32_t told = UINT32_MAX;
+    if (measures_of_topics(run->measures) && explain->page.episodes[0].outcome != OUTCOME_OPEN &&
+        find_worst_partition_outage(explain, raft_harm_ns(explain), &outage)) {
+        strs_add(&sentences, partition_outage_summary(explain, &outage));
+        told = outage.episode ? outage.alike + 1 : 0;
+    }
+    if (explain->page.episode_count > 1)
+        strs_add(&sentences, leader_losses_summary(explain));
+    else if (!is_brief(explain) || told == UINT32_MAX)
+        strs_add(&sentences, startup_summary(explain));
+    strs_add(&sentences,
+             IF(!run->liveness_absent && !run->liveness_holds,
+                "Liveness was not checked at the end, because %s.", run_liveness_reason(run).text));
+    strs_add(&sentences, exited_brokers_summary(explain));
+    strs_add(&sentences, partitions_summary(explain, told));
+    strs_add(&sentences, catch_up_summary(explain));
+    strs_add(&sentences, lesser_harms_summary(explain));
+    return strs_join(sentences, " ");
+}
+
+const char *stopped_early_text(const struct explain *explain)
+{
+    return IF(explain->run->end == RUN_LIMIT && explain->run->verdict == VERDICT_UNDECIDED,
+              "This run is incomplete and undecided: %s.", explain->run->why);
+}

@@ -1,0 +1,372 @@
+/* This file scores runs, so that fixes can be compared. A score covers harms, outages, client waits
+ * and terms. */
+#include "sim/cluster/faults.h"
+#include "sim/explain/cause.h"
+#include "sim/explain/long_wait.h"
+#include "sim/explain/trials/trial.h"
+#include "sim/observe/harms/churn.h"
+#include "sim/observe/harms/outages.h"
+#include "sim/study/sides/deposed.h"
+
+/* How advice measures each harm. A harm that lasts to the end of the run is counted, because its
+ * length only says how long the run waited. */
+static const struct {
+    enum gauge gauge;
+    enum gauge shown; /* set if users see a time in place of the count */
+    const char *name; /* NULL if the gauge that is shown has a name of its own */
+} harm_gauges[HARM_COUNT + 1] = {
+    [HARM_safety] = {GAUGE_COUNT, .name = "the number of broken rules"},
+    [HARM_data_lost] = {GAUGE_COUNT, .name = "the number of lost acknowledged writes"},
+    [HARM_no_leader] = {GAUGE_COUNT, .shown = GAUGE_LEADERLESS},
+    [HARM_partitions_down] = {GAUGE_COUNT, .shown = GAUGE_WAIT},
+    [HARM_clients_unserved] = {GAUGE_COUNT, .shown = GAUGE_WAIT},
+    [HARM_apply_stalled] = {GAUGE_COUNT, .name = "the number of stalls that block clients"},
+    [HARM_followers_behind] = {GAUGE_COUNT, .name = "the number of lagging followers"},
+    [HARM_long_outage] = {.gauge = GAUGE_LEADERLESS},
+    [HARM_client_outage] = {GAUGE_LENGTH, .name = "the time without service"},
+    [HARM_not_survived] = {GAUGE_LENGTH, .name = "the wait for the fault to end"},
+    [HARM_requests_failed] = {GAUGE_COUNT, .name = "the number of recurring request failures"},
+    [HARM_backlog] = {GAUGE_LENGTH, .name = "the longest delay in a backlog"},
+    [HARM_records_dropped] = {GAUGE_COUNT, .name = "the number of dropped records"},
+    [HARM_replica_out_of_sync] = {GAUGE_COUNT, .name = "the number of replicas out of sync"},
+    [HARM_step_unfinished] = {GAUGE_COUNT, .name = "the number of unfinished operations"},
+    [HARM_term_churn] = {GAUGE_TERMS, .name = "the number of unplanned elections"},
+};
+
+/* Returns the run's metric `name`, converted from ms to ns. */
+static uint64_t metric_ns(const struct run *run, const char *name)
+{
+    return (uint64_t)(run_metric(run, name) * (double)NS_PER_MS);
+}
+
+/* Returns the run's harms, without those that blame the scenario instead of the cluster, such as a
+ * fault that never fired. */
+static uint32_t harms_caused_by_cluster(const struct run *run)
+{
+    return run->account.harms & ~HARMS_OF_SCENARIO;
+}
+
+/* Returns the length to score for something that never ended, and had lasted `length_ns` when the
+ * run stopped waiting. */
+static uint64_t unended_length_ns(const struct run *run, const struct goal *goal,
+                                  uint64_t length_ns)
+{
+    length_ns += goal->extra_ns;
+    return length_ns - min_u64(length_ns, run_extra_time_ns(run));
+}
+
+static uint64_t leaderless_ns_of(const struct run *run, const struct goal *goal,
+                                 const struct episode *outage)
+{
+    uint64_t length_ns = outage_duration_ns(run, outage);
+    return outage->outcome == OUTCOME_OPEN ? unended_length_ns(run, goal, length_ns) : length_ns;
+}
+
+static uint64_t unended_wait_ns(const struct run *run, const struct goal *goal)
+{
+    const struct harm_sign *signs = run->account.signs;
+    return unended_length_ns(
+        run, goal,
+        max_u64(signs[HARM_partitions_down].length_ns, signs[HARM_clients_unserved].length_ns));
+}
+
+/* Returns the longest wait in a run that ends with unserved clients or leaderless partitions. */
+static uint64_t longest_wait_with_unended_ns(const struct run *run, const struct goal *goal)
+{
+    uint64_t longest_ns = unended_wait_ns(run, goal);
+    for (struct outage one = {0};
+         outage_next(run->measures, OUTAGES_OF_ALL & ~OUTAGES_OF_LEADERS, &one);)
+        if (one.ending != ENDED_NEVER && !one.cold_start)
+            longest_ns = max_u64(longest_ns, outage_length_ns(&one));
+    return longest_ns;
+}
+
+/* Returns the longest client wait in a run with Kafka consumers. Also checks the harm
+ * client-outage, because no metric includes the time in which a group cannot commit offsets. */
+static uint64_t consumer_wait_ns(const struct run *run)
+{
+    const struct harm_sign *ended = &run->account.signs[HARM_client_outage];
+    return max_u64(metric_ns(run, "client.wait_ms"), ended->count == 1 ? ended->length_ns : 0);
+}
+
+/* Returns the longest time that a client waited, or that a Kafka partition accepted no writes.
+ * Without topics, leaves out the wait for the first leader if that election took no longer than a
+ * normal failover. */
+static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *view)
+{
+    if (measures_of_topics(run->measures))
+        return max_u64(max_u64(metric_ns(run, "produce.stall_ms"),
+                               run->scenario->consumer_count ? consumer_wait_ns(run) : 0),
+                       metric_ns(run, "partition.longest_outage_ms"));
+    const struct episode *start;
+    measures_episodes(run->measures, &start);
+    bool ordinary =
+        start->outcome != OUTCOME_OPEN && start->end_ns <= ordinary_failover_max_ns(view, false);
+    const struct interval wait = clients_longest_wait(run->measures, ordinary ? start->end_ns : 0);
+    uint64_t wait_ns = wait.to_ns - wait.from_ns;
+    /* The metric client.wait_ms leaves out the whole wait for the first leader, including the
+     * client's retry after the election. So use that metric if it is smaller. */
+    if (ordinary)
+        wait_ns = min_u64(wait_ns, metric_ns(run, "client.wait_ms"));
+    /* wait_ns covers only writes. To cover reads too, also take the longest wait, for any kind of
+     * request, that a missing leader does not explain. */
+    const struct service_wait *other = longest_unexplained_wait(run);
+    return max_u64(wait_ns, other ? other->to_ns - other->from_ns : 0);
+}
+
+/* Returns how many of the run's first terms are scored: those up to the duration, or to the end of
+ * the last outage that ended. The number of later terms depends on how long the run waited. */
+static uint32_t count_scored_terms(const struct run *run)
+{
+    const struct term_begun *terms;
+    uint32_t count = measures_terms(run->measures, &terms);
+    uint64_t until_ns = run->duration_ns;
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF(LEADER), &one);)
+        if (one.ending != ENDED_NEVER)
+            until_ns = max_u64(until_ns, one.to_ns);
+    while (count && terms[count - 1].at_ns > until_ns)
+        count--;
+    return count;
+}
+
+/* Counts the unnecessary terms. A term is unnecessary in any of these cases:
+ * - it began while a leader was working;
+ * - no injected fault or operator action caused its election, as when a heartbeat is merely late;
+ * - it is not the first term of its outage, as after a split vote. */
+static uint32_t count_unnecessary_terms(const struct run *run)
+{
+    const struct term_begun *terms;
+    const struct episode *outages;
+    uint32_t count = count_scored_terms(run), unnecessary = 0;
+    measures_terms(run->measures, &terms);
+    measures_episodes(run->measures, &outages);
+    for (uint32_t i = 0; i < count; i++)
+        unnecessary += terms[i].episode == UINT32_MAX || is_unplanned(&outages[terms[i].episode]) ||
+                       (i > 0 && terms[i - 1].episode == terms[i].episode);
+    return unnecessary;
+}
+
+bool splits_network(const struct scenario *scenario, const struct deed *fault)
+{
+    const struct action *action = fault->action;
+    const struct link_effect effect =
+        action->link_effect ? action->link_effect(fault->params) : (struct link_effect){0};
+    bool splits = fault->both && !effect.choosy &&
+                  (action_does(action, EFFECT(CUTS_LINKS)) || effect.loss == UINT64_MAX);
+    for (uint32_t id = 1; splits && id <= scenario->node_count; id++)
+        splits = raft_set_has(&fault->from, id) || raft_set_has(&fault->to, id);
+    return splits || action_does(action, EFFECT(PARTITIONS));
+}
+
+/* Returns true if the outage was caused by a link fault that amounts to a network partition. */
+static bool began_with_network_split(const struct run *run, const struct episode *outage)
+{
+    if (outage->cause != CAUSE_LINK || !outage->item)
+        return false;
+    const struct deed *fault = fault_find(
+        run->cluster, (struct fault_query){timespan_until(outage->begin_ns), .item = outage->item});
+    return fault && splits_network(run->scenario, fault);
+}
+
+/* Adds the Raft leader losses, the leader changes and the leaderless time to the score. Sets
+ * score->ordinary to false unless every loss was an ordinary failover:
+ * - losing a crashed or removed leader is ordinary, even if a split vote adds a term;
+ * - losing an isolated or stalled leader is ordinary, but only once;
+ * - a successful transfer is ordinary;
+ * - losing the quorum or deposing a healthy leader is not. */
+static void score_raft_leader_losses(const struct run *run, const struct goal *goal,
+                                     struct score *score)
+{
+    const uint32_t gone = CAUSE_BIT(CRASH) | CAUSE_BIT(REMOVAL);
+    const uint32_t own = CAUSE_BIT(ISOLATE) | CAUSE_BIT(PARTITION) | CAUSE_BIT(QUORUM) |
+                         CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK);
+    const struct episode *outages; /* outages[0] is the startup election */
+    uint32_t count = measures_episodes(run->measures, &outages), tolerated = 0;
+    score->losses = count - 1;
+    bool never_led = goal->harm == HARM_no_leader && outages[0].outcome == OUTCOME_OPEN;
+    score->leaderless_ns =
+        goal->with_start || never_led ? leaderless_ns_of(run, goal, &outages[0]) : 0;
+    for (uint32_t i = 1; i < count; i++) {
+        const struct episode *outage = &outages[i];
+        score->leaderless_ns += leaderless_ns_of(run, goal, outage);
+        score->changes += outage->outcome == OUTCOME_ELECTED;
+        if (outage->cause == CAUSE_TRANSFER && outage->outcome == OUTCOME_ELECTED)
+            continue;
+        score->deposed += is_deposed(outage->cause, outage->outcome);
+        score->ordinary &= outage->quorum_ns == outage->begin_ns && outage->terms <= 3 &&
+                           (gone >> outage->cause & 1 ||
+                            ((own >> outage->cause & 1 || began_with_network_split(run, outage)) &&
+                             outage->outcome == OUTCOME_ELECTED && outage->leader != outage->lost &&
+                             !tolerated++));
+    }
+}
+
+/* Adds to score->deposed the partition leaders that were replaced while running. Sets
+ * score->ordinary to false if a partition's leader was paused, let its session expire, or was
+ * replaced for no good reason. */
+static void score_partition_leader_losses(const struct run *run, struct score *score)
+{
+    const uint32_t abnormal =
+        1U << PARTITION_LOST_PAUSE | 1U << PARTITION_LOST_SESSION | 1U << PARTITION_LOST_SPURIOUS;
+    const struct partition_episode *outages;
+    for (uint32_t i = measures_partitions(run->measures, &outages); i-- > 0;) {
+        score->deposed += is_deposed_in_partition(outages[i].cause);
+        score->ordinary &= !(abnormal >> outages[i].cause & 1);
+    }
+}
+
+static uint64_t longest_catch_up_ns(const struct run *run, const struct goal *goal)
+{
+    uint64_t length_ns = metric_ns(run, "snapshots.catch_up_ms");
+    return length_ns && harms_have(run->account.harms, HARM_followers_behind)
+               ? unended_length_ns(run, goal, length_ns)
+               : length_ns;
+}
+
+static uint64_t longest_partition_downtime_ns(const struct run *run, const struct goal *goal)
+{
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    uint64_t longest_ns = 0;
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF(PARTITION), &one);) {
+        uint64_t ns = one.to_ns - outage_downtime(&view, &one).from_ns;
+        longest_ns =
+            max_u64(longest_ns, one.ending == ENDED_NEVER ? unended_length_ns(run, goal, ns) : ns);
+    }
+    return longest_ns;
+}
+
+/* Returns the run's value of the quantity that advice tries to reduce: a count, or a time in ns. */
+static uint64_t measure_quantity_to_reduce(const struct run *run, const struct goal *goal,
+                                           const struct score *score)
+{
+    const struct harm_view original_limits = {run->cluster, run->measures,
+                                              .timeout_ns = goal->timeout_ns};
+    switch (goal->gauge) {
+    case GAUGE_COUNT:
+        if (harm_at(goal->harm)->kind == HARM_EXCESS)
+            return harm_detect(goal->harm, &original_limits).count;
+        return harms_have(score->harms, goal->harm)
+                   ? max_u64(run->account.signs[goal->harm].count, 1)
+                   : 0;
+    case GAUGE_LENGTH: {
+        const struct harm_sign sign = harm_detect(goal->harm, &original_limits);
+        /* The size of client-outage includes the cold start, and omits waits below a second. */
+        uint64_t ordinary_ns = goal->harm == HARM_client_outage ? score->wait_ns : sign.size_ns;
+        uint64_t hidden_ns = goal->harm == HARM_not_survived ? run->yardstick.hidden.longest_ns : 0;
+        return max_u64(sign.count ? sign.length_ns : ordinary_ns, hidden_ns);
+    }
+    case GAUGE_PARTITION:
+        return longest_partition_downtime_ns(run, goal);
+    case GAUGE_LEADERLESS:
+        return score->leaderless_ns;
+    case GAUGE_WAIT:
+        return score->wait_ns;
+    case GAUGE_TERMS:
+        return count_unnecessary_terms(run);
+    case GAUGE_CATCH_UP:
+        return score->catch_up_ns;
+    case GAUGE_LATENCY:
+        return (uint64_t)(run->findings[goal->finding].got.number * (double)NS_PER_MS);
+    case GAUGE_NOTHING:
+        break;
+    }
+    return 0;
+}
+
+/* Measures a finished run's harms, outages and waits, so that runs can be compared. */
+struct score score_of(const struct run *run, const struct goal *goal)
+{
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    bool ends_waiting =
+        run->account.harms & (HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
+    struct score score = {
+        .harms = harms_caused_by_cluster(run),
+        .outweighed = run->account.outweighed,
+        .unended_ns = ends_waiting ? unended_wait_ns(run, goal) : 0,
+        .wait_ns =
+            ends_waiting ? longest_wait_with_unended_ns(run, goal) : longest_wait_ns(run, &view),
+        .catch_up_ns = longest_catch_up_ns(run, goal),
+        .failover_ns = ordinary_failover_max_ns(&view, measures_of_topics(run->measures)),
+        .terms = count_scored_terms(run),
+        .decided = run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET,
+        .missed = run->missed_count > 0,
+        .library_failed = judge_library_failed(&run->cluster->stream->judge),
+        .hash = run->trace_hash,
+        .events = run->cluster->events,
+    };
+    score.ordinary = !score.harms && score.wait_ns <= score.failover_ns;
+    score_raft_leader_losses(run, goal, &score);
+    score.leaderless_ns += run->yardstick.hidden.total_ns;
+    score.ordinary &= !run->yardstick.hidden.count;
+    score_partition_leader_losses(run, &score);
+    score.ordinary &= score.losses || !longest_unexplained_wait(run);
+    if (goal->gauge == GAUGE_LATENCY)
+        score.decided &= run->findings[goal->finding].got.known;
+    score.amount = score.decided ? measure_quantity_to_reduce(run, goal, &score) : 0;
+    score.ordinary &= goal->gauge < GAUGE_TERMS || score.amount == 0;
+    return score;
+}
+
+struct goal goal_of(const struct run *run, enum gauge harmless)
+{
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    const struct episode *outages;
+    uint32_t count = measures_episodes(run->measures, &outages);
+    struct goal goal = {
+        .harm = harms_most_serious(harms_caused_by_cluster(run), run->account.outweighed),
+        .finding = find_failed_latency_check(run),
+        .extra_ns = run_extra_time_ns(run),
+        .timeout_ns = view.timeout_ns};
+    goal.with_start =
+        count == 1 ? outages[0].terms > 1 || outages[0].outcome == OUTCOME_OPEN ||
+                         goal.harm == HARM_long_outage
+                   : outage_duration_ns(run, &outages[0]) > ordinary_failover_max_ns(&view, false);
+    goal.with_consumers = run->scenario->consumer_count > 0;
+    goal.shows_catch_up = goal.harm == HARM_followers_behind && longest_catch_up_ns(run, &goal);
+    goal.of_partitions = measures_of_topics(run->measures);
+    goal.gauge = goal.harm == HARM_COUNT ? harmless : harm_gauges[goal.harm].gauge;
+    if (goal.harm == HARM_long_outage && run->account.signs[goal.harm].subject)
+        goal.gauge = GAUGE_PARTITION;
+    if (is_partition_churn(goal.harm, &run->account.signs[HARM_term_churn]))
+        goal.gauge = GAUGE_COUNT;
+    if (goal.gauge == GAUGE_LATENCY && goal.finding == UINT32_MAX)
+        goal.gauge = GAUGE_NOTHING;
+    goal.with_start &= goal.gauge != GAUGE_TERMS && goal.gauge != GAUGE_PARTITION;
+    return goal;
+}
+
+static enum gauge shown_gauge(const struct goal *goal)
+{
+    if (goal->shows_catch_up)
+        return GAUGE_CATCH_UP;
+    return harm_gauges[goal->harm].shown ? harm_gauges[goal->harm].shown : goal->gauge;
+}
+
+const char *goal_quantity_name(const struct goal *goal)
+{
+    static const char *const names[] = {[GAUGE_LEADERLESS] = "the time without a leader",
+                                        [GAUGE_PARTITION] = "the longest partition outage",
+                                        [GAUGE_WAIT] = "the longest client outage",
+                                        [GAUGE_TERMS] = "the number of unnecessary terms",
+                                        [GAUGE_CATCH_UP] =
+                                            "the time spent catching up from snapshots",
+                                        [GAUGE_LATENCY] = "the measured latency"};
+    enum gauge shown = shown_gauge(goal);
+    if (shown == GAUGE_WAIT && goal->of_partitions && !goal->with_consumers)
+        return "the longest write stall";
+    return names[shown] ? names[shown] : harm_gauges[goal->harm].name;
+}
+
+bool amount_is_time(const struct goal *goal)
+{
+    return shown_gauge(goal) != GAUGE_TERMS && shown_gauge(goal) != GAUGE_COUNT;
+}
+
+uint64_t problem_size_to_show(const struct goal *goal, const struct score *score)
+{
+    if (shown_gauge(goal) == GAUGE_LEADERLESS)
+        return score->leaderless_ns;
+    if (goal->shows_catch_up)
+        return score->catch_up_ns;
+    return shown_gauge(goal) == GAUGE_WAIT ? score->wait_ns : score->amount;
+}

@@ -1,0 +1,395 @@
+/* Builds variants of a scenario, and runs them on several seeds. */
+#include "sim/explain/trials/trial.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/base/rng.h"
+#include "sim/study/batch/batch.h"
+
+/* ---- variants ---- */
+
+void variant_add_override(struct trial_variant *variant, const char *format, ...)
+{
+    struct text text = {0};
+    va_list arguments;
+    va_start(arguments, format);
+    text_add_list(&text, format, arguments);
+    va_end(arguments);
+    variant->sets = make_room(variant->sets, &variant->room, variant->count + 1, sizeof(char *));
+    variant->sets[variant->count++] = text.data;
+}
+
+void variant_append_changes(struct trial_variant *variant, const struct trial_variant *more)
+{
+    for (size_t i = 0; i < more->count; i++)
+        variant_add_override(variant, "%s", more->sets[i]);
+}
+
+/* Returns true if both variants have the same overrides in the same order. Ignores other fields. */
+bool variant_equals(const struct trial_variant *a, const struct trial_variant *b)
+{
+    for (size_t i = 0; a->count == b->count && i < a->count; i++)
+        if (strcmp(a->sets[i], b->sets[i]) != 0)
+            return false;
+    return a->count == b->count;
+}
+
+bool apply_variant(const struct trial_variant *variant, const struct scenario *scenario,
+                   struct scenario *changed)
+{
+    const struct settings settings = {(uint32_t)variant->count, (const char *const *)variant->sets};
+    struct error error;
+    return variant_read(changed, scenario->file, scenario->text, &settings, &error);
+}
+
+/* Frees the variant's overrides and scores, and leaves the variant empty. */
+void variant_close(struct trial_variant *variant)
+{
+    for (size_t i = 0; i < variant->count; i++)
+        free(variant->sets[i]);
+    free((void *)variant->sets);
+    free(variant->scores);
+    *variant = (struct trial_variant){0};
+}
+
+void add_rerun_command_line(const struct explain *explain, const struct trial_variant *first,
+                            const struct trial_variant *second, struct lines *lines)
+{
+    struct strs sets = {0};
+    struct strs words = STRS(report_command(explain->page.report, "run"),
+                             str("--seed %" PRIu64, explain->run->seed));
+    for (size_t i = 0; i < first->count + second->count; i++) {
+        const char *set = i < first->count ? first->sets[i] : second->sets[i - first->count];
+        strs_add(&sets, str("%s", set));
+        strs_add(&words, str("--set %s", str_shell(set)));
+    }
+    struct labelled_line *line = lines_add(lines, "", strs_join(words, " "));
+    line->command = true;
+    line->sets = sets;
+}
+
+uint32_t timeline_count(const struct scenario *scenario)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        count += !scenario->items[i].chaos;
+    return count;
+}
+
+bool is_setup_entry(const struct item *entry)
+{
+    return action_does(entry->action, EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
+                                          EFFECT(PROPOSES) | EFFECT(HEALS));
+}
+
+/* ---- the scenario of a trial ---- */
+
+bool add_writing_client(const struct scenario *scenario, struct trial_variant *variant)
+{
+    enum { WRITES_MAX = 1000, TOPICS_MAX = 4 };
+    uint32_t topics = scenario->layout.topic_count, next = scenario->client_count;
+    uint64_t every_ns =
+        max_u64(longest_timeout_ns(scenario) / 8, scenario->duration_ns / WRITES_MAX);
+    const struct short_text every = duration_write(round_near(max_u64(every_ns, NS_PER_MS), 1));
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (scenario->clients[i].kind == CLIENT_PRODUCES ||
+            (!topics && scenario->clients[i].kind == CLIENT_PROPOSES))
+            return false;
+    if (!topics)
+        variant_add_override(variant, "clients[%u]={\"propose\": {\"every\": \"%s\"}}", next,
+                             every.text);
+    for (uint32_t i = 0; i < topics && i < TOPICS_MAX; i++)
+        variant_add_override(variant,
+                             "clients[%u]={\"produce\": {\"topic\": \"%s\", \"every\": \"%s\"}}",
+                             next++, scenario->topic_names[i], every.text);
+    return true;
+}
+
+bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant)
+{
+    /* A leader whose disk hangs may keep committing entries without answering clients, which only a
+     * waiting client reveals. A Raft client is made to wait by giving it a timeout. */
+    const struct short_text timeout =
+        duration_write(round_up(max_u64(longest_timeout_ns(scenario), NS_PER_S), 1));
+    bool probes = add_writing_client(scenario, variant);
+    if (scenario->layout.topic_count || (scenario->any_calls && !probes))
+        return probes;
+    for (uint32_t i = probes ? scenario->client_count : 0; i < scenario->client_count + probes; i++)
+        variant_add_override(variant, "clients[%u].timeout=%s", i, timeout.text);
+    return true;
+}
+
+/* Applies the changes in `more` to the scenario, unless the result is invalid, and frees `more`.
+ * For example, adding a writing client is invalid if the user's library accepts no commands. */
+static void apply_changes_if_valid(struct scenario *scenario, struct trial_variant *more)
+{
+    struct scenario changed = {0};
+    if (more->count && apply_variant(more, scenario, &changed)) {
+        scenario_close(scenario);
+        *scenario = changed;
+    } else {
+        scenario_close(&changed);
+    }
+    variant_close(more);
+}
+
+/* Seeds each timeline entry's randomness from its action and time, not from its position in the
+ * file. Reordering the entries then does not change the advice. */
+static void seed_entries_by_action_and_time(struct scenario *scenario,
+                                            const struct scenario *original)
+{
+    for (uint32_t i = 0; i < original->item_count; i++) {
+        const struct item *entry = &original->items[i];
+        uint64_t at_ns = distribution_min(entry->chaos ? &entry->every : &entry->at), rank = 0;
+        for (uint32_t k = 0; k < i; k++) {
+            const struct item *other = &original->items[k];
+            rank += other->action == entry->action &&
+                    distribution_min(other->chaos ? &other->every : &other->at) == at_ns;
+        }
+        for (uint32_t k = 0; k < scenario->item_count; k++)
+            if (strcmp(scenario->items[k].id, entry->id) == 0)
+                scenario->items[k].key = chance_draw(name_hash(entry->action->name) + rank, at_ns);
+    }
+}
+
+/* Delays all faults by the same random time. In half of the trials, each fault is also delayed and
+ * lengthened a little on its own. Clients are delayed too, so faults meet requests and timers at
+ * different moments. */
+static void delay_faults_and_clients(struct scenario *scenario, uint64_t key, uint64_t most_ns)
+{
+    enum { TOGETHER, APART, FIRST_CLIENT, APART_SHARE = 8 };
+    uint64_t together_ns = chance_between(chance_draw(key, TOGETHER), 0, most_ns);
+    uint64_t apart_ns = chance_draw(key, APART) % 2 ? most_ns / APART_SHARE : 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        struct item *entry = &scenario->items[i];
+        uint64_t own_ns = chance_between(chance_draw(key, entry->key), 0, apart_ns);
+        if (!entry->chaos && entry->after.kind == DISTRIBUTION_CONSTANT)
+            entry->after.a += together_ns + own_ns;
+        if (!entry->chaos && entry->length.kind == DISTRIBUTION_CONSTANT)
+            entry->length.a += own_ns;
+    }
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        struct client_plan *client = &scenario->clients[i];
+        uint64_t by_ns = chance_between(chance_draw(key, FIRST_CLIENT + i), 0, most_ns);
+        client->from_ns += by_ns;
+        client->read.from_ns += by_ns;
+        if (client->until_ns < NS_MAX)
+            client->until_ns += by_ns;
+        if (client->read.until_ns < NS_MAX)
+            client->read.until_ns += by_ns;
+    }
+    if (scenario->duration_given)
+        scenario->duration_ns += 2 * most_ns;
+}
+
+/* Returns true if the entry only started nodes in the explained run. Without their fault, a restart
+ * would kill them instead. */
+static bool was_only_a_repair(const struct trials *trials, const struct item *entry)
+{
+    const struct cluster_state *cluster = trials->explained;
+    if (!cluster || !entry->action->as_repair || entry->chaos || entry->turns)
+        return false;
+    for (uint32_t i = 0; i < cluster->deed_count; i++)
+        if (strcmp(cluster->scenario->items[cluster->deeds[i].item].id, entry->id) == 0)
+            return cluster->deeds[i].action == entry->action->as_repair;
+    return false;
+}
+
+/* Disables timeline entries by moving them past the end of the run. `without` is 1 + the index of
+ * one entry, or WITHOUT_ANY_FAULT for all faults, or 0 for none. Also marks all entries as
+ * optional, so that an entry that finds no target does not end the run. */
+static void disable_timeline_entries(struct scenario *scenario, const struct trials *trials,
+                                     uint32_t without)
+{
+    const struct scenario *original = trials->scenario;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        struct item *entry = &scenario->items[i];
+        /* Make the entry optional, unless the run's problem is an operator action that never
+         * finished, such as a membership change. An optional action never counts as unfinished, so
+         * that problem would vanish. */
+        entry->optional |= trials->goal.harm != HARM_step_unfinished;
+        if (was_only_a_repair(trials, entry))
+            entry->action = entry->action->as_repair;
+        if (without == WITHOUT_ANY_FAULT
+                ? is_setup_entry(entry)
+                : !without || strcmp(entry->id, original->items[without - 1].id) != 0)
+            continue;
+        distribution_close(&entry->after);
+        entry->after = (struct distribution){.a = NS_MAX / 2};
+        entry->from_ns = entry->chaos ? NS_MAX / 2 : entry->from_ns;
+    }
+}
+
+/* Adapts the scenario for rerun `number`, and returns the rerun's seed. If trials->moved_ns is set,
+ * most reruns start the faults later by a random time. The odd-numbered reruns then keep the
+ * explained run's seed, so that only the timing differs. */
+static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
+                              struct scenario *scenario)
+{
+    static const uint64_t shares[] = {4, 16, 0, 1};
+    uint64_t share = shares[number % countof(shares)];
+    bool moved = trials->moved_ns && share;
+    struct trial_variant more = {0};
+    if (number == 0)
+        return trials->seed;
+    if (!trials->moved_ns) {
+        /* Writes would hide the churn of partitions that are re-elected for being idle. */
+        if (trials->goal.harm != HARM_term_churn || !trials->goal.of_partitions)
+            add_writing_client(scenario, &more);
+        apply_changes_if_valid(scenario, &more);
+        if (trials->first_leader && !trial_has_random_first_leader(number))
+            variant_add_override(
+                &more, "timeline[%u]={\"at\": \"1ms\", \"do\": \"campaign\", \"node\": \"%s\"}",
+                timeline_count(scenario), scenario->nodes[trials->first_leader].name);
+        apply_changes_if_valid(scenario, &more);
+        seed_entries_by_action_and_time(scenario, trials->scenario);
+    }
+    if (moved)
+        delay_faults_and_clients(scenario, rng_key(trials->seed, RNG_MOVE, number, 0),
+                                 trials->moved_ns / share);
+    return moved && number % 2 ? trials->seed : (trials->seed + number) & WHOLE_MAX;
+}
+
+/* ---- one trial ---- */
+
+/* The fields of struct score that are counted while the run is in progress. */
+struct observed {
+    uint32_t fired, skipped, on_leader, fewest_voters;
+};
+
+/* Returns true if the fault is aimed at this node. A network fault is aimed at its smaller side. */
+static bool is_aimed_at(const struct deed *fault, uint32_t id)
+{
+    const struct raft_set ends[] = {fault->from, fault->to};
+    const struct raft_set *sides = fault->side_count ? fault->sides : ends;
+    uint32_t least = UINT32_MAX, own = UINT32_MAX;
+    for (uint32_t i = 0; i < (fault->side_count ? fault->side_count : countof(ends)); i++) {
+        uint32_t size = raft_set_count(&sides[i]);
+        least = size < least ? size : least;
+        own = size < own && raft_set_has(&sides[i], id) ? size : own;
+    }
+    return least ? own == least : raft_set_has(&fault->hit, id);
+}
+
+/* Counts the timed faults that fired or were skipped, and tracks the lowest number of voters. */
+static void track_actions_and_voter_count(void *state, const struct cluster_state *cluster,
+                                          const struct record *record)
+{
+    struct observed *seen = state;
+    if (record->kind != RECORD_MEMBERS) {
+        const struct item *entry = &cluster->scenario->items[record->index];
+        uint32_t leader = cluster_leader(cluster);
+        bool fired = record->kind == RECORD_ACTION_BEGIN;
+        if (!entry->at_given || is_setup_entry(entry))
+            return;
+        seen->fired += fired;
+        seen->skipped += !fired;
+        seen->on_leader += fired && leader && is_aimed_at(&cluster->deeds[record->value], leader);
+    } else if (record->value > 0 && record->value < seen->fewest_voters) {
+        seen->fewest_voters = (uint32_t)record->value;
+    }
+}
+
+static void attach_trial_observer(void *context, const struct cluster_state *cluster)
+{
+    cluster_subscribe(
+        cluster, KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_SKIPPED, RECORD_MEMBERS),
+        (struct subscription){.observe = track_actions_and_voter_count, .state = context});
+}
+
+/* Runs the changed scenario once, as rerun `number`, and returns its score. */
+static struct score run_and_score_variant(const struct trials *trials, struct run *run,
+                                          const struct trial_variant *variant, uint32_t number)
+{
+    struct scenario scenario = {0};
+    struct score score = {0};
+    if (apply_variant(variant, trials->scenario, &scenario)) {
+        uint64_t seed = prepare_trial(trials, number, &scenario);
+        struct observed seen = {.fewest_voters = raft_set_count(&scenario.members.voters)};
+        disable_timeline_entries(&scenario, trials, variant->without);
+        bool waits_longer = longest_timeout_ns(&scenario) > longest_timeout_ns(trials->scenario);
+        run_execute(run, &scenario, seed,
+                    &(struct run_options){.event_limit = trials->event_limit,
+                                          .yardstick = waits_longer ? trials->scenario : NULL,
+                                          .subscribe = attach_trial_observer,
+                                          .context = &seen});
+        score = score_of(run, &trials->goal);
+        score.fired = seen.fired;
+        score.on_leader = seen.on_leader;
+        score.skipped = seen.skipped;
+        score.fewest_voters = seen.fewest_voters;
+    }
+    scenario_close(&scenario);
+    return score;
+}
+
+/* ---- many trials ---- */
+
+/* A batch of parallel reruns. If `baseline` is set, each job runs one of `variants` on all seeds
+ * that the baseline has run. If `baseline` is NULL, each job runs variants[0] on one seed. */
+struct round {
+    struct trials *trials;
+    struct trial_variant *const *variants;
+    const struct trial_variant *baseline;
+    uint32_t first;  /* without a baseline: the trial number of job 0 */
+    uint64_t budget; /* in simulated events */
+};
+
+/* Runs one job of a parallel batch, and appends the scores to `result`. The job is one variant on
+ * the baseline's seeds, or on a single seed if there is no baseline. */
+static void run_variant_in_worker(void *context, struct run **worlds, uint64_t job,
+                                  struct bytes *result)
+{
+    const struct round *round = context;
+    const struct trial_variant *variant = round->variants[round->baseline ? job : 0];
+    uint32_t first = round->baseline ? 0 : round->first + (uint32_t)job;
+    for (uint32_t number = first; number < (round->baseline ? round->baseline->tried : first + 1);
+         number++) {
+        struct score score = run_and_score_variant(round->trials, worlds[0], variant, number);
+        bytes_add(result, &score, sizeof score);
+        /* Skip the other seeds if the variant's first run equals the baseline's. Compare
+         * score.amount, such as the number of lost records, as well as the run's hash: the hash
+         * does not cover partition logs. */
+        if (round->baseline && number == 0 && score.hash == round->baseline->scores[0].hash &&
+            score.amount == round->baseline->scores[0].amount)
+            return;
+    }
+}
+
+/* Appends a finished job's scores to its variant. Returns false once the event budget is spent. */
+static bool collect_scores(void *context, uint64_t job, const struct bytes *result)
+{
+    const struct round *round = context;
+    struct trial_variant *variant = round->variants[round->baseline ? job : 0];
+    size_t count = result->size / sizeof *variant->scores;
+    variant->scores = make_room(variant->scores, &variant->score_room, variant->tried + count,
+                                sizeof *variant->scores);
+    memcpy(&variant->scores[variant->tried], result->data, result->size);
+    for (size_t i = 0; i < count; i++)
+        round->trials->spent += variant->scores[variant->tried++].events;
+    return round->trials->spent < round->budget;
+}
+
+void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count)
+{
+    struct round round = {trials, &variant, .first = variant->tried, .budget = UINT64_MAX};
+
+    if (count > variant->tried)
+        batch_run_in_order(&(struct job_batch){"runs", count - variant->tried, trials->jobs, &round,
+                                               .work = run_variant_in_worker,
+                                               .take = collect_scores});
+}
+
+void run_variants_against_baseline(struct trials *trials, struct trial_variant *const *variants,
+                                   size_t variant_count, const struct trial_variant *baseline,
+                                   uint64_t budget)
+{
+    struct round round = {trials, variants, baseline, .budget = budget};
+    if (variant_count && trials->spent < budget)
+        batch_run_in_order(&(struct job_batch){"changes", variant_count, trials->jobs, &round,
+                                               .work = run_variant_in_worker,
+                                               .take = collect_scores});
+}

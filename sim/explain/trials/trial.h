@@ -1,0 +1,164 @@
+/* Runs variants of a scenario on several seeds and scores each run, so that the variants can be
+ * compared. Each such run is a trial. */
+#ifndef SIM_EXPLAIN_TRIALS_TRIAL_H
+#define SIM_EXPLAIN_TRIALS_TRIAL_H
+
+#include "sim/explain/summary.h"
+#include "sim/observe/run/run.h"
+
+/* ---- what is measured (score.c) ---- */
+
+/* What the fixes that `raftsim explain` advises should reduce. This is the run's most serious harm.
+ * A run without any harm may still have something to reduce, such as its failover time. */
+struct goal {
+    enum harm_id harm; /* the most serious harm, or the sentinel HARM_COUNT for none */
+    enum gauge gauge;
+    bool with_start;    /* the startup election counts as time without a leader */
+    bool of_partitions; /* the scenario has topics */
+    bool with_consumers;
+    bool shows_catch_up; /* lagging followers are shown as the time spent on snapshots */
+    uint32_t finding;    /* GAUGE_LATENCY: position in the run's findings */
+    /* The extra time of the explained run. Every score counts an outage that never ends until this
+     * long after the duration, so that a run which stops waiting sooner does not look better. */
+    uint64_t extra_ns;
+    /* The explained run's election timeout. It sets the harm's limit in every score, so that a
+     * longer timeout cannot hide the harm. */
+    uint64_t timeout_ns;
+};
+
+/* The result of one run. */
+struct score {
+    /* a bit per harm; wrong-model is left out, and so is fault-not-fired, because a fix may prevent
+     * a fault's trigger */
+    uint32_t harms;
+    /* a bit per harm that ranks below long-outage in this run, although it normally ranks above
+     * (see harms_ranked_below_long_outage) */
+    uint32_t outweighed;
+    /* the value of the quantity that advice tries to reduce; times are in ns */
+    uint64_t amount;
+    uint64_t leaderless_ns, wait_ns, catch_up_ns;
+    uint64_t unended_ns;  /* the longest wait that never ended, or 0 */
+    uint64_t failover_ns; /* the time allowed for an ordinary failover */
+    uint32_t terms, losses;
+    uint32_t changes; /* leaders elected after the first */
+    uint32_t deposed; /* Raft and partition leaders that were replaced while running */
+    /* Of the timeline's faults that have an "at" time: how many began (`fired`), and how many found
+     * no target (`skipped`). */
+    uint32_t fired;
+    uint32_t skipped;
+    uint32_t on_leader;     /* how many of the fired faults were aimed at the Raft leader */
+    uint32_t fewest_voters; /* the lowest number of voters at any time */
+    bool ordinary;          /* no fault cost more than an ordinary failover */
+    /* `decided`: the run gave a result. `missed`: the run failed an expectation. */
+    bool decided, missed;
+    bool library_failed; /* HARM_safety is due to a failed library, not a broken rule */
+    uint64_t hash, events;
+};
+
+/* Returns true if the run broke a safety rule. Such a run stops early, which may hide other
+ * harms. */
+static inline bool broke_safety_rule(const struct score *score)
+{
+    return harms_have(score->harms, HARM_safety);
+}
+
+/* Returns true if the fault splits the network into groups, whichever action it uses. */
+bool splits_network(const struct scenario *scenario, const struct deed *fault);
+
+/* Returns the goal of reducing the run's most serious harm, or `harmless` if it has no harm. */
+struct goal goal_of(const struct run *run, enum gauge harmless);
+/* Names the quantity that problem_size_to_show returns, such as "the time without a leader". */
+const char *goal_quantity_name(const struct goal *goal);
+struct score score_of(const struct run *run, const struct goal *goal);
+/* Returns the quantity that advice tries to reduce, as users see it. This is normally
+ * score->amount. For an outage that lasts to the end of the run, score->amount is only a count,
+ * such as of offline partitions, so the outage's duration is returned instead. */
+uint64_t problem_size_to_show(const struct goal *goal, const struct score *score);
+/* Returns true if the quantity that advice tries to reduce is shown as a time in ns, and false if
+ * it is shown as a count, such as of Kafka records, followers or terms. */
+bool amount_is_time(const struct goal *goal);
+
+/* ---- variants of a scenario (trial.c) ---- */
+
+#define WITHOUT_ANY_FAULT UINT32_MAX
+
+/* A set of changes to a scenario, with its scores. A zeroed struct is the unchanged scenario. */
+struct trial_variant {
+    char **sets; /* PATH=VALUE */
+    size_t count, room;
+    /* 1 + the index of a timeline entry to leave out, or WITHOUT_ANY_FAULT, or 0 */
+    uint32_t without;
+    struct score *scores; /* the scores of the first `tried` trials */
+    size_t score_room;
+    uint32_t tried;
+};
+
+void variant_add_override(struct trial_variant *variant, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Appends the changes of `more`. */
+void variant_append_changes(struct trial_variant *variant, const struct trial_variant *more);
+bool variant_equals(const struct trial_variant *a, const struct trial_variant *b);
+/* Applies the variant to the scenario, and returns false if the result is invalid. The caller
+ * closes `changed` either way. */
+bool apply_variant(const struct trial_variant *variant, const struct scenario *scenario,
+                   struct scenario *changed);
+void variant_close(struct trial_variant *variant);
+/* Adds a line with the command that repeats the explained run with the changes of both variants. */
+void add_rerun_command_line(const struct explain *explain, const struct trial_variant *first,
+                            const struct trial_variant *second, struct lines *lines);
+
+/* Returns the number of timeline entries, which is also the index for appending one. Random (chaos)
+ * faults do not count. */
+uint32_t timeline_count(const struct scenario *scenario);
+/* Returns true if the timeline entry breaks nothing, and so is not a fault: it forces a campaign,
+ * sets a timeout, proposes commands or heals other faults. */
+bool is_setup_entry(const struct item *entry);
+
+/* ---- trials (trial.c) ---- */
+
+/* The settings of a series of reruns (trials). Trial 0 repeats the explained run exactly as
+ * `raftsim run` would. The other trials use other seeds and add a writing client. Most of them also
+ * force the same first leader; otherwise a fault that names a node would hit the leader only by
+ * luck. If `moved_ns` is set, the trials vary the seed and the faults' timing instead. */
+struct trials {
+    /* the original scenario; its timeouts decide how long a delay must be to count as an outage */
+    const struct scenario *scenario;
+    struct goal goal;
+    uint64_t seed;
+    uint32_t count;
+    uint32_t first_leader; /* the node to elect first; 0 for any */
+    uint64_t moved_ns;     /* the maximum random delay added to the start of faults and clients */
+    uint32_t jobs;
+    uint64_t event_limit;                  /* the limit for one run */
+    uint64_t spent;                        /* events of all runs so far */
+    const struct cluster_state *explained; /* the run that is explained, or NULL */
+};
+
+/* Adds a client that proposes commands. If there are topics, adds a producer for each of the first
+ * four topics instead. Returns false if the scenario already has such a client. */
+bool add_writing_client(const struct scenario *scenario, struct trial_variant *variant);
+/* Ensures that a writing client exists and waits for replies. Returns false if no change is
+ * needed. */
+bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant);
+/* Returns true if rerun `number` lets any node become the first leader, instead of forcing
+ * trials->first_leader. Every fourth rerun does, so that a fix is also tested under other
+ * leaders. */
+static inline bool trial_has_random_first_leader(uint32_t number)
+{
+    return number > 0 && number % 4 == 0;
+}
+/* Reruns the changed scenario on further seeds, until variant->scores has `count` scores. */
+void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count);
+/* Reruns each changed scenario in `variants` on the same seeds as `baseline`, the unchanged
+ * scenario. A variant whose first run is identical to the baseline's gets no further runs. Stops
+ * when trials->spent reaches `budget`, in simulated events. */
+void run_variants_against_baseline(struct trials *trials, struct trial_variant *const *variants,
+                                   size_t variant_count, const struct trial_variant *baseline,
+                                   uint64_t budget);
+
+/* Returns a warning if the scenario is too optimistic because its messages can overtake each other.
+ * Over TCP, a delayed message also holds up later heartbeats, so the cluster may lose its leader
+ * far more often (order.c). */
+struct lines reordering_warning_lines(const struct explain *explain);
+
+#endif

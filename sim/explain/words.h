@@ -1,0 +1,89 @@
+/* Defines the context of the run being explained, and helpers that name its nodes and faults in
+ * text.
+ *
+ * A sentence that names a fault changes how later sentences refer to it (see `named`). So build
+ * such sentences in separate statements, in the order in which they are read. */
+#ifndef SIM_EXPLAIN_WORDS_H
+#define SIM_EXPLAIN_WORDS_H
+
+#include "sim/cluster/faults.h"
+#include "sim/explain/lines.h"
+#include "sim/explain/watch.h"
+
+#define NO_CAMPAIGN UINT32_MAX
+#define NO_EPISODE UINT32_MAX
+
+struct explain {
+    struct page page;
+    const struct run *run;               /* same as page.report->run */
+    const struct cluster_state *cluster; /* same as run->cluster */
+    const struct watch *watch;
+    const struct explain_options *options;
+    /* the faults that the explanation has already named; NULL if each paragraph must stand alone */
+    struct map *named;
+};
+
+/* Returns true for the short explanation, which is printed without -v. */
+static inline bool is_brief(const struct explain *explain)
+{
+    return explain->options && !explain->options->verbose;
+}
+
+struct explain explain_of(const struct report *report, const struct watch *watch,
+                          const struct explain_options *options);
+/* Reloads the lists of outages and campaigns from the run's measurements. */
+void reload_outages_and_campaigns(struct explain *explain);
+
+/* Lists the names of the nodes, as in "n1, n2 and n3". */
+const char *names_text(const struct explain *explain, const struct raft_set *set);
+const char *name_of(const struct explain *explain, uint32_t node);
+/* Returns the name of the messages that show a leader is alive, such as "heartbeats". */
+const char *leader_heartbeat_noun(const struct explain *explain);
+/* Returns the name of the timeout that started the campaign, such as "election timeout". */
+const char *timeout_name(const struct campaign_start *start);
+/* Returns the fault's line in the scenario file, as in " (line 24)", or "" if `fault` is NULL. */
+const char *scenario_line_text(const struct explain *explain, const struct deed *fault);
+/* Formats a count of other things, such as "3 other partitions". */
+const char *format_count_of_others(uint64_t count, const char *noun);
+/* Returns where the timeline entry is written, such as "line 24". */
+const char *entry_place(const struct explain *explain, uint32_t entry_index);
+const char *partition_name_of(const struct explain *explain, uint32_t partition);
+/* For KRaft, these replace "term" with "epoch" in the format or phrase, but not in arguments. */
+const char *translated(const struct explain *explain, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+const char *translated_phrase(const struct explain *explain, const char *phrase);
+/* Returns a noun for the fault, such as "crash" or "packet loss". */
+const char *fault_noun(const struct deed *fault);
+/* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
+const char *dial_failure_phrase(const struct deed *fault);
+/* Returns a phrase that names the fault, as in "the crash of n1 (line 24)". Also marks the fault as
+ * named, so that later sentences need not repeat it. */
+const char *fault_phrase_text(const struct explain *explain, const struct deed *fault);
+/* Like fault_phrase_text, but `note` follows the line number inside the parentheses. */
+const char *fault_with_note_text(const struct explain *explain, const struct deed *fault,
+                                 const char *note);
+/* Returns a phrase such as "the crash of n1 (line 11, from 20.000 s to 40.000 s)". A fault can end
+ * at different times on different nodes or links, so `query` selects the node or link whose end
+ * time is shown. */
+const char *fault_with_times_text(const struct explain *explain, const struct deed *fault,
+                                  const struct fault_query *query);
+/* Returns true if the explanation has already named the fault and should not name it again. */
+bool is_fault_already_named(const struct explain *explain, const struct deed *fault);
+/* Returns a sentence that blames the fault, unless the explanation has already named it. If `query`
+ * is not NULL, the sentence includes the fault's times. */
+const char *likely_cause_text(const struct explain *explain, const struct deed *fault,
+                              const struct fault_query *query);
+/* Returns a clause such as " because of a crash (line 24)" for a sentence that already names the
+ * node. Returns "" if `fault` is NULL, or if the short explanation has already named the fault. */
+const char *because_of_fault_text(const struct explain *explain, const struct deed *fault);
+/* Among the faults that match the filter `query`, returns the one that was in effect longest in the
+ * period `query.during`. Returns NULL if none lasted `least_ns`. */
+const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
+                                 uint64_t least_ns);
+/* Returns true if the node is down and nothing in the scenario brings it back: a fault that never
+ * ends keeps it down or fails its writes. */
+bool is_permanently_down(const struct explain *explain, uint32_t node);
+/* Returns the duration of an outage. An open outage counts up to the end of the run. */
+uint64_t outage_duration_ns(const struct run *run, const struct episode *outage);
+
+#endif

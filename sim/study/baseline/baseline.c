@@ -1,0 +1,118 @@
+#include "sim/study/baseline/baseline.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+char *baseline_path(const char *scenario)
+{
+    size_t size = strlen(scenario);
+    if (size > 5 && strcmp(scenario + size - 5, ".json") == 0)
+        size -= 5;
+    return copy_text(str("%.*s.baseline", (int)size, scenario));
+}
+
+_Static_assert(3 + 1 + PHASE_COUNT <= GATED_MAX, "the default gates fit");
+
+static void add_gate(struct baseline *baseline, const char *metric, uint32_t cause)
+{
+    baseline->gated[baseline->gated_count++] = copy_text(metric_name_for_cause(metric, cause));
+}
+
+void baseline_gates(const struct side *side, struct baseline *baseline)
+{
+    const struct leading_causes leading = leading_causes_of(side);
+    if (leading.partitions)
+        add_gate(baseline, "partition.total_ms", leading.partitions);
+    if (side->plan->layout.partition_count) {
+        baseline->gated[baseline->gated_count++] = copy_text("partition.unavailable_ms");
+        baseline->gated[baseline->gated_count++] = copy_text("produce.stall_ms");
+    }
+    add_gate(baseline, "failover.total_ms", leading.raft);
+#define X(id, name, words) add_gate(baseline, "failover." name "_ms", leading.raft);
+    PHASES(X)
+#undef X
+}
+
+/* `gated` is what baseline_gates made, which ends with a total and its phases, and then the extra
+ * metric. */
+const char *baseline_extra_metric(const struct baseline *baseline)
+{
+    uint32_t end = 0;
+    for (uint32_t i = 0; i < baseline->gated_count && !end; i++) {
+        struct metric_ref ref;
+        if (metric_resolve(baseline->gated[i], &ref, NULL) && ref.metric->kind == METRIC_EPISODE)
+            end = i + 1 + PHASE_COUNT;
+    }
+    return end < baseline->gated_count ? baseline->gated[baseline->gated_count - 1] : NULL;
+}
+
+/* The causes that were saved stay the leading ones, because only they are sure to have saved
+ * values. */
+void baseline_criteria(const struct baseline *baseline, struct runs *runs,
+                       struct criteria *criteria)
+{
+    struct leading_causes leading = {0};
+    const char *extra = baseline_extra_metric(baseline);
+    if (extra)
+        criteria_add_named(criteria, runs, extra);
+    for (uint32_t i = 0; i < baseline->gated_count; i++) {
+        const struct metric_ref ref = metric_named(baseline->gated[i]);
+        uint32_t cause = ref.one_cause ? ref.cause : CAUSE_START;
+        if (ref.metric->kind == METRIC_PARTITION && i == 0)
+            leading.partitions = cause;
+        if (ref.metric->kind == METRIC_EPISODE) {
+            leading.raft = cause;
+            criteria_add_defaults(criteria, runs, leading);
+            return;
+        }
+    }
+}
+
+void baseline_close(struct baseline *baseline)
+{
+    for (uint32_t i = 0; i < baseline->gated_count; i++)
+        free(baseline->gated[i]);
+    for (uint32_t i = 0; i < baseline->kept_count; i++)
+        free(baseline->kept[i]);
+    free(baseline->program);
+    free(baseline->text);
+    *baseline = (struct baseline){0};
+}
+
+void baseline_ask(const struct baseline *baseline, struct runs *runs, uint32_t *metrics)
+{
+    for (uint32_t i = 0; i < baseline->kept_count; i++)
+        runs_ask(runs, baseline->kept[i]);
+    for (uint32_t i = 0; i < baseline->gated_count; i++)
+        metrics[i] = compare_ask(runs, baseline->gated[i]);
+}
+
+void baseline_round(struct runs *runs, uint32_t side)
+{
+    for (uint32_t i = 0; i < runs->metric_count; i++) {
+        const struct asked_metric *metric = &runs->metrics[i];
+        const struct values_by_seed *values = &runs->sides[side].values[i];
+        for (size_t row = 0; row < values->starts[runs->last - runs->first + 1]; row++) {
+            double *item = &values->items[row];
+            if (isfinite(*item))
+                *item = floor(*item * baseline_steps(metric->ref.metric) + 0.5) /
+                        baseline_steps(metric->ref.metric);
+        }
+    }
+}
+
+double baseline_steps(const struct metric *metric)
+{
+    switch (metric->unit) {
+    case UNIT_MS:
+        return 1000;
+    case UNIT_COUNT:
+        return 1;
+    case UNIT_FRACTION:
+    case UNIT_PER_MINUTE:
+    case UNIT_PER_SECOND:
+        break;
+    }
+    return 1000000;
+}

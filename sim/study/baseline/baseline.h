@@ -1,0 +1,181 @@
+/* A baseline is a small file beside a scenario: the scenario as it was saved, and each seed's
+ * harms, missed expectations and values of the metrics that are gated. A check runs the same seeds
+ * of the scenario as it is now.
+ *
+ * The saved scenario is run again and compared with the present one by analysis/change. If its
+ * results are not the saved ones, that is a warning after an upgrade of raftsim. In the same
+ * version the model has changed, and such a check never passes. */
+#ifndef SIM_STUDY_BASELINE_BASELINE_H
+#define SIM_STUDY_BASELINE_BASELINE_H
+
+#include <stdio.h>
+
+#include "sim/show/judgement.h"
+#include "sim/study/change/change.h"
+
+enum { GATED_MAX = 12, KEPT_MAX = METRICS_MAX / 2, SAVED_ROWS_MAX = 48 };
+/* Changes for the worse up to this share pass, unless the user says otherwise. */
+#define BASELINE_TOLERANCE .05
+
+/* The head of the file, a line of JSON, readable as it is. */
+struct baseline {
+    char *program;        /* the version that ran it */
+    uint64_t plan;        /* digest of the scenario's text */
+    char *text;           /* that text, in one line; NULL: raftsim 0.2.0 did not keep it */
+    uint64_t trace_hash;  /* of all runs */
+    uint64_t first, last; /* seeds */
+    char *gated[GATED_MAX];
+    uint32_t gated_count;
+    char *kept[KEPT_MAX]; /* metrics that the file has values of, in its order */
+    uint32_t kept_count;
+    /* For each bit of harm that a seed has in the file, its row (see harms.h); HARM_ROWS: one that
+     * this raftsim does not know. Up to raftsim 0.3.0 there were none. */
+    uint32_t rows[SAVED_ROWS_MAX], row_count;
+    bool measures_partition_churn; /* up to raftsim 0.7.0, term-churn covered only Raft */
+    uint64_t size, packed;         /* bytes of the values, and of them in the file */
+    long values_at;                /* where they begin in it */
+};
+
+/* scenarios/NAME.baseline of scenarios/NAME.json. The caller frees it. */
+char *baseline_path(const char *scenario);
+/* Does the file begin as a baseline does? */
+bool baseline_file_exists(const char *path);
+
+/* What is gated of finished runs when nothing else is asked for: with topics the failover and the
+ * outages of partitions; then the total of the leading cause and its phases.
+ * Adds them to `gated`; the caller frees each. */
+void baseline_gates(const struct side *side, struct baseline *baseline);
+
+/* The --metric that it was saved with, or NULL. */
+const char *baseline_extra_metric(const struct baseline *baseline);
+/* Requests the criteria of a check: the metric that the user named when saving, and the table. */
+void baseline_criteria(const struct baseline *baseline, struct runs *runs,
+                       struct criteria *criteria);
+
+/* Values as they are kept: in steps of a microsecond, of 1, or of a millionth. Both sides of a
+ * check are rounded alike. */
+void baseline_round(struct runs *runs, uint32_t side);
+/* How many such steps make 1. */
+double baseline_steps(const struct metric *metric);
+
+/* Writes the baseline of side 0 of finished runs, whole or not at all. */
+bool baseline_write(const struct baseline *baseline, const char *path, const struct runs *runs,
+                    struct error *error);
+/* Reads the head. False: there is none, or it is none of ours. baseline_close in any case. */
+bool baseline_open(struct baseline *baseline, const char *path, struct error *error);
+/* Asks for what the file keeps, then for what a comparison needs of the gated metrics, whose
+ * positions it returns: [gated_count]. */
+void baseline_ask(const struct baseline *baseline, struct runs *runs, uint32_t *metrics);
+/* Reads the values into side 0, which is given; runs have its seeds, and baseline_ask was the first
+ * to ask. Metrics that the file does not keep are NaN. */
+bool baseline_read(const struct baseline *baseline, const char *path, struct runs *runs,
+                   struct error *error);
+void baseline_close(struct baseline *baseline);
+
+/* ---- check.c ---- */
+
+/* The sides of a check. */
+enum { SAVED_VALUES, NOW, SAVED_AGAIN };
+
+struct baseline_check {
+    /* Given by the caller. */
+    const struct scenario *now;
+    const struct settings *settings; /* that `now` was read with */
+    bool is_fresh; /* runs seeds fresh_first..fresh_last instead of the saved ones */
+    uint64_t fresh_first, fresh_last;
+    bool may_add_seeds;      /* the user did not choose the seeds */
+    uint32_t jobs;           /* the workers for any extra runs */
+    struct paths *exercised; /* shared by the checks of a suite; see change/exercise.h */
+
+    const struct scenario *given; /* `now` at first; see baseline_check_open */
+    struct scenario unedited;
+    struct objective_answers objectives; /* after baseline_check_objectives; not in `verdict` */
+    char *path;
+    struct baseline baseline;
+    struct scenario saved; /* as it was saved; runs only if `now` or its seeds are others */
+    struct runs *runs;     /* sides: saved values, `now`, `saved` */
+    uint32_t metrics[GATED_MAX];
+    struct criteria criteria;
+    struct change_verdict change;
+    double tolerance;
+    uint64_t pairs;       /* of the first gated metric, or else the seeds */
+    bool same_runs;       /* every run has the hash and the metrics that it had */
+    enum verdict verdict; /* EXPECTATION: worse than the baseline */
+    const char *why;      /* undecided: the reason */
+    bool model_changed;
+    uint32_t before;     /* the side that the current runs are compared with */
+    struct text upgrade; /* how another version of raftsim changed the saved results, if it did */
+};
+
+/* Is there a baseline beside this scenario? */
+bool baseline_exists(const char *scenario);
+/* Reads the baseline and prepares `runs`, which the caller then executes. False: `error` says why
+ * it cannot be compared with the scenario. baseline_check_close in any case.
+ * After an edit that cannot change a run, such as of objectives, `now` is the saved text. */
+bool baseline_check_open(struct baseline_check *check, struct error *error);
+/* Compares the finished runs with the baseline, adds seeds if it needs and may, and
+ * stores the verdict in `check`. */
+void baseline_check_judge(struct baseline_check *check, double tolerance);
+/* Tries to settle an undecided check; call it after all checks of a suite. Judges again if another
+ * check exercised a changed setting that this one did not. */
+void baseline_check_retry_undecided(struct baseline_check *check);
+/* Evaluates the current objectives into check->objectives, unless that is already done. Uses the
+ * check's seeds, or judges as `test` does if those are too few. */
+void baseline_check_objectives(struct baseline_check *check);
+/* If a shortened timeout looks too risky, appends a warning with the reason. The warning does not
+ * change the exit status. */
+const char *baseline_veto_text(const struct baseline_check *check);
+void baseline_check_close(struct baseline_check *check);
+
+/* ---- upgrade.c ---- */
+
+/* Returns true if another version saved the baseline, and nothing else can explain other results.
+ */
+bool baseline_is_from_other_version(const struct baseline_check *check);
+/* Compares the saved values with `side`, the saved scenario as this version runs it. Fills
+ * check->upgrade if they differ significantly, or if the runs were not `reproduced`. */
+void baseline_describe_upgrade(struct baseline_check *check, uint32_t side, bool reproduced);
+/* Returns true if the saved scenario names a file of samples, as baselines did up to 0.3.0. That
+ * file may have changed since. */
+bool baseline_refers_to_sample_file(const struct baseline *baseline);
+bool baseline_runs_user_code(const struct scenario *scenario);
+
+/* ---- gone.c ---- */
+
+struct seed_range;
+
+/* A check may expect a symptom, such as a slow failover, and fail once the symptom is fixed. If the
+ * scenario was changed, these functions mark such a check as passed, provided that the saved
+ * scenario passes it on the same seeds. `check` may be NULL. */
+void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed);
+void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
+                           struct expectation_result *findings, uint32_t count);
+
+/* ---- findings.c ---- */
+
+/* Prints what got worse or better since the baseline, worst first and indented by 4: harms,
+ * settings that were not judged, and the criteria that decided. */
+void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
+/* Adds the name of the harm, or the metric and its statistic, that became worse. */
+const char *baseline_worst_regression_text(const struct baseline_check *check);
+/* Adds the flags that `baseline save` needs to keep the extra metric and at least as many seeds. */
+const char *baseline_save_flags(const struct baseline_check *check);
+
+/* ---- judgement.c ---- */
+
+/* Returns why a side's runs violate safety or liveness. */
+const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side);
+/* Returns the reason for check->verdict, without a verdict's word or the scenario's name. */
+const char *baseline_reason(const struct baseline_check *check);
+/* These two also consider the objectives. */
+enum light baseline_light(const struct baseline_check *check);
+struct judgement baseline_judgement(const struct baseline_check *check);
+
+/* ---- json.c ---- */
+
+/* Adds "light", and the lists "harms" and "missed", as `compare` has them. */
+void baseline_add_harms(struct cJSON *object, const struct harm_comparison *harms, bool passed);
+/* The caller owns the result. */
+struct cJSON *baseline_check_to_json(const struct baseline_check *check);
+
+#endif

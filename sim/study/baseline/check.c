@@ -1,0 +1,451 @@
+#include <ctype.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "sim/base/json.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/change/clients.h"
+
+bool baseline_exists(const char *scenario)
+{
+    char *path = baseline_path(scenario);
+    bool exists = lstat(path, &(struct stat){0}) == 0; /* a broken link must fail the check */
+    free(path);
+    return exists;
+}
+
+/* ---- the saved scenario ---- */
+
+/* Returns the length of `word` if the text begins with it as a whole word, or else 0. */
+static size_t leading_word_length(const char *text, const char *word)
+{
+    size_t size = strlen(word);
+    return strncmp(text, word, size) == 0 && !isalnum((unsigned char)text[size]) ? size : 0;
+}
+
+/* Returns true if two JSON texts are equal but for the names of renamed topics. */
+static bool is_same_but_for_topic_names(const struct scenario *saved, const char *old,
+                                        const struct scenario *now, const char *own)
+{
+    while (*old && *old == *own) {
+        bool begins_name = *old == '"' || *old == ':';
+        size_t skipped[2] = {0};
+        for (uint32_t i = 0; begins_name && i < saved->layout.topic_count; i++) {
+            size_t size = leading_word_length(old + 1, saved->topic_names[i]);
+            if (size > skipped[0] && matching_topic(saved, i, now) == i &&
+                leading_word_length(own + 1, now->topic_names[i])) {
+                skipped[0] = size;
+                skipped[1] = strlen(now->topic_names[i]);
+            }
+        }
+        old += 1 + skipped[0];
+        own += 1 + skipped[1];
+    }
+    return *old == *own;
+}
+
+/* Returns the first key about faults or the length of a run, such as "timeline", that differs
+ * between the two scenarios, or NULL. If such a key differs, comparing the runs cannot show whether
+ * the cluster became worse. */
+static const char *changed_fault_key(const struct scenario *saved, const struct scenario *now)
+{
+    static const char *const keys[] = {"duration", "timeline", "chaos", "until"};
+    const char *differs = NULL;
+    struct error ignored;
+    struct json trees[2];
+    bool read[2] = {json_open(&trees[0], "", saved->text, strlen(saved->text), &ignored),
+                    json_open(&trees[1], "", now->text, strlen(now->text), &ignored)};
+    must(read[0] && read[1]);
+    for (size_t i = 0; i < countof(keys) && !differs; i++) {
+        const cJSON *a = json_member(trees[0].root, keys[i]);
+        const cJSON *b = json_member(trees[1].root, keys[i]);
+        char *old = a ? json_text(a) : NULL, *new = b ? json_text(b) : NULL;
+        if (!old != !new || (old && !is_same_but_for_topic_names(saved, old, now, new)))
+            differs = keys[i];
+        free(old);
+        free(new);
+    }
+    json_close(&trees[0]);
+    json_close(&trees[1]);
+    return differs;
+}
+
+/* Reads the scenario again without the keys that only control how harms are judged. */
+static bool reread_without_verdict_keys(struct scenario *scenario, const char *file,
+                                        struct error *error)
+{
+    struct json json;
+    bool read = json_open(&json, "", scenario->text, strlen(scenario->text), error);
+    must(read);
+    cJSON_DeleteItemFromObjectCaseSensitive(json.root, STRICT_KEY);
+    cJSON_DeleteItemFromObjectCaseSensitive(json.root, "expected_harms");
+    cJSON_DeleteItemFromObjectCaseSensitive(json.root, OBJECTIVES_KEY);
+    char *text = json_text(json.root);
+    json_close(&json);
+    scenario_close(scenario);
+    read = variant_read(scenario, file, text, NULL, error);
+    free(text);
+    return read;
+}
+
+/* Reads the scenario with which the baseline was saved. raftsim 0.2.0 stored only the scenario's
+ * digest (a hash), not its text. In that case the current file is read without --set, and must
+ * match the digest. */
+static bool read_saved_scenario(struct baseline_check *check, struct error *error)
+{
+    const struct baseline *baseline = &check->baseline;
+    const struct scenario *now = check->now;
+    const char *file = now->file;
+    bool same = baseline->plan == now->digest;
+    if (!variant_read(&check->saved, file, same ? now->text : baseline->text, NULL, error) ||
+        (!baseline->text && check->saved.digest != baseline->plan &&
+         !reread_without_verdict_keys(&check->saved, file, error)))
+        return refuse(error,
+                      "%s: cannot read the saved scenario; pass the --backend or --elector that it "
+                      "was saved with, or save the baseline again",
+                      check->path);
+    if (check->saved.digest != baseline->plan)
+        return refuse(error, "%s was saved for another version of %s; save the baseline again",
+                      check->path, file);
+    const char *other = changed_fault_key(&check->saved, now);
+    if (!other && has_less_load(&check->saved, now))
+        return refuse(
+            error,
+            "%s was saved with a different \"clients\": less load could hide a regression. Test "
+            "other changes with the old load before you save the baseline again",
+            check->path);
+    return !other ||
+           refuse(
+               error,
+               "%s was saved with a different \"%s\" than %s has now%s; save the baseline again%s",
+               check->path, other, file, check->settings->count ? " with these flags" : "",
+               check->given->objectives.count ? ", but only if the objectives are met" : "");
+}
+
+/* Returns the text without the keys that cannot affect a run, or NULL if it is not JSON. The caller
+ * frees the result. */
+static char *without_cosmetic_keys(const char *text)
+{
+    static const char *const keys[] = {"name",  "description", "measured",
+                                       "sweep", STRICT_KEY,    OBJECTIVES_KEY};
+    struct json json;
+    struct error ignored;
+    char *rest = NULL;
+    if (json_open(&json, "", text, strlen(text), &ignored)) {
+        for (size_t i = 0; i < countof(keys); i++)
+            cJSON_DeleteItemFromObjectCaseSensitive(json.root, keys[i]);
+        rest = json_text(json.root);
+    }
+    json_close(&json);
+    return rest;
+}
+
+/* Uses the saved scenario instead of the current one if they differ only in keys that cannot
+ * affect a run, such as "description". */
+static void ignore_cosmetic_edits(struct baseline_check *check)
+{
+    const char *saved = check->baseline.text;
+    if (!saved || strcmp(saved, check->now->text) == 0)
+        return;
+    struct error ignored;
+    char *old = without_cosmetic_keys(saved);
+    char *own = without_cosmetic_keys(check->now->text);
+    if (old && own && strcmp(old, own) == 0 &&
+        variant_read(&check->unedited, check->now->file, saved, NULL, &ignored))
+        check->now = &check->unedited;
+    free(old);
+    free(own);
+}
+
+bool baseline_check_open(struct baseline_check *check, struct error *error)
+{
+    const struct baseline *baseline = &check->baseline;
+    check->path = baseline_path(check->now->file);
+    if (!baseline_open(&check->baseline, check->path, error))
+        return false;
+    if (check->is_fresh &&
+        check->fresh_last - check->fresh_first != baseline->last - baseline->first)
+        return refuse(error, "--seeds or --runs must cover as many seeds as the baseline (%s)",
+                      short_count(baseline->last - baseline->first + 1).text);
+    check->given = check->now;
+    ignore_cosmetic_edits(check);
+    /* The saved scenario is rerun if the seeds are fresh, or if the scenario was edited. A
+     * different digest does not prove an edit: the digest is a hash of the scenario's text, but
+     * also of the build of a user's Raft library or elector. A rebuild alone causes no rerun,
+     * because the old build is no longer available. */
+    bool same_text = baseline->text && strcmp(baseline->text, check->now->text) == 0;
+    bool runs_saved = check->is_fresh || (baseline->plan != check->now->digest && !same_text);
+    if (runs_saved && !read_saved_scenario(check, error))
+        return false;
+    check->runs = allocate(1, sizeof *check->runs);
+    runs_open(check->runs, baseline->first, baseline->last);
+    runs_add_side(check->runs, NULL);
+    runs_add_side(check->runs, runs_saved ? check->now : check->given);
+    check->runs->exercised = check->exercised;
+    if (!runs_saved && check->now != check->given)
+        check->runs->saved_limits = check->now;
+    if (runs_saved) {
+        runs_add_side(check->runs, &check->saved);
+        check->runs->yardstick = &check->saved;
+    }
+    if (check->is_fresh)
+        check->runs->sides[NOW].shift = check->fresh_first - baseline->first;
+    baseline_ask(baseline, check->runs, check->metrics);
+    return baseline_read(baseline, check->path, check->runs, error);
+}
+
+void baseline_check_close(struct baseline_check *check)
+{
+    if (check->runs)
+        runs_close(check->runs);
+    free(check->runs);
+    change_close(&check->change);
+    baseline_close(&check->baseline);
+    scenario_close(&check->saved);
+    scenario_close(&check->unedited);
+    free(check->path);
+    text_close(&check->upgrade);
+    *check = (struct baseline_check){0};
+}
+
+/* ---- the verdict ---- */
+
+static bool same_value(double a, double b)
+{
+    return a == b || (isnan(a) && isnan(b));
+}
+
+/* Returns true if new runs have the metric values that the baseline file stores. `side` selects the
+ * runs: NOW for the current scenario, or SAVED_AGAIN for the rerun of the saved scenario. */
+static bool has_baseline_metric_values(const struct baseline_check *check, uint32_t side)
+{
+    const struct runs *runs = check->runs;
+    for (uint32_t metric = 0; metric < check->baseline.kept_count; metric++)
+        for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
+            uint32_t rows = runs_rows(runs, SAVED_VALUES, metric, seed);
+            if (rows != runs_rows(runs, side, metric, seed))
+                return false;
+            for (uint32_t row = 0; row < rows; row++)
+                if (!same_value(runs_value(runs, SAVED_VALUES, metric, seed, row),
+                                runs_value(runs, side, metric, seed, row)))
+                    return false;
+        }
+    return true;
+}
+
+/* Returns true if each new run has the harms that the baseline file stores for its seed, and agrees
+ * with the file on whether a check failed. `side` is NOW or SAVED_AGAIN. */
+static bool has_baseline_harms(const struct runs *runs, uint32_t side)
+{
+    const struct side *saved = &runs->sides[SAVED_VALUES];
+    for (uint64_t job = 0; job <= runs->last - runs->first; job++) {
+        const struct run_account *then = &saved->facts[job].account;
+        const struct run_account *now = &runs->sides[side].facts[job].account;
+        uint32_t rows = (then->harms ^ now->harms) | (uint32_t)(!then->missed != !now->missed)
+                                                         << ROW_MISSED;
+        if (rows & ~saved->lacks)
+            return false;
+    }
+    return true;
+}
+
+/* Returns true if new runs reproduce the baseline. `side` selects the current scenario (NOW) or the
+ * rerun of the saved scenario (SAVED_AGAIN). A match of either the trace hashes or the metric
+ * values is enough, because another version of raftsim may compute hashes or metrics differently.
+ * The harms must always match, because a run can lose Kafka records without changing its hash. */
+static bool reproduces_baseline(const struct baseline_check *check, uint32_t side)
+{
+    return has_baseline_harms(check->runs, side) &&
+           (check->runs->sides[side].hash == check->baseline.trace_hash ||
+            has_baseline_metric_values(check, side));
+}
+
+/* Returns the reason why a check is undecided. */
+static const char *why_undecided(const struct baseline_check *check)
+{
+    const struct change_verdict *change = &check->change;
+    const struct harm_comparison *harms = &change->harms;
+    if (check->runs->done <= check->runs->last - check->runs->first)
+        return "cannot tell: an added seed did not finish";
+    if (check->model_changed)
+        return baseline_refers_to_sample_file(&check->baseline)
+                   ? "the model or a sample file changed; save the baseline again"
+                   : "the model changed; save the baseline again";
+    if (harms->verdict == RATING_UNSURE)
+        return harms->rows[harms_headline_row(harms)].unseen
+                   ? "cannot tell: the saved runs stopped too early for a comparison"
+                   : "cannot tell: too few runs have the new harm; save more seeds without the "
+                     "change";
+    if (change_is_unsafe_and_slower(change))
+        return "cannot tell: times are longer, but runs that break safety end early";
+    if (change->rating == RATING_MIXED)
+        return "mixed: some results are better and some are worse";
+    if (change->undecided)
+        return "more runs are undecided than in the baseline";
+    if (change->unexercised.count)
+        return "no run exercised a changed setting";
+    if (change->reason == REASON_NEEDLESS)
+        return "cannot tell: needless elections may exceed the limit";
+    if (change->reason == REASON_COPIES)
+        return "cannot tell: acknowledgements may be weaker";
+    return change->deciding->seeds_needed
+               ? "cannot tell: too few runs; save more seeds without the change"
+               : "cannot tell: a metric has no values to compare";
+}
+
+/* Returns whether the baseline check passes, fails or is undecided.  */
+static enum verdict gate_verdict(const struct baseline_check *check)
+{
+    enum verdict verdict = change_gate(&check->change);
+    if (check->model_changed) {
+        /* The simulator's model has changed since the baseline was saved. Times that differ from
+         * the saved values therefore do not show that the scenario got worse. */
+        bool worse = check->before == SAVED_AGAIN ? verdict == VERDICT_EXPECTATION
+                                                  : check->change.harms.verdict == RATING_WORSE;
+        return worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
+    }
+    /* On fresh seeds, even the comparison of a scenario with itself can be inconclusive. An
+     * unchanged scenario passes anyway. */
+    bool unchanged = check->baseline.plan == check->now->digest && !check->change.undecided;
+    return unchanged && verdict == VERDICT_UNDECIDED ? VERDICT_PASS : verdict;
+}
+
+/* Evaluates the scenario's objectives on the seeds of the baseline check. If the objectives need
+ * more seeds, it runs as many as `raftsim test` would. */
+static struct objective_answers evaluate_objectives(struct runs *runs, uint32_t side,
+                                                    const struct scenario *scenario)
+{
+    if (objectives_default_runs(scenario, runs->done) > runs->done)
+        return objectives_test(scenario, runs->jobs);
+    if (runs->sides[side].plan->digest == scenario->digest)
+        return runs_objectives(runs, side);
+    struct runs *again = allocate(1, sizeof *again);
+    runs_open(again, runs->first + runs->sides[side].shift, runs->last + runs->sides[side].shift);
+    runs_add_side(again, scenario);
+    again->look = runs->look;
+    runs_execute(again, runs->jobs, "seeds for the objectives");
+    struct objective_answers answers = runs_objectives(again, 0);
+    runs_close(again);
+    free(again);
+    return answers;
+}
+
+/* Judges again with the objectives: a slower scenario may pass if it meets one that the saved
+ * scenario misses. Both scenarios are judged by the current objectives. */
+static void judge_with_objectives(struct baseline_check *check, struct change_request request)
+{
+    struct scenario saved = {0};
+    struct error ignored;
+    baseline_check_objectives(check);
+    const char *argument = objectives_as_setting(check->given);
+    if (variant_read(&saved, check->now->file, check->saved.text, &(struct settings){1, &argument},
+                     &ignored)) {
+        const struct objective_answers before =
+            evaluate_objectives(check->runs, SAVED_AGAIN, &saved);
+        request.objectives[0] = &before;
+        request.objectives[1] = &check->objectives;
+        if (objectives_find(&before, OBJECTIVE_MISSED) ||
+            objectives_find(&check->objectives, OBJECTIVE_MISSED)) {
+            change_close(&check->change);
+            check->change = judge_change(&request);
+        }
+    }
+    scenario_close(&saved);
+}
+
+/* Finds out whether the saved results still hold, and so what to compare the current runs with. */
+static void choose_reference(struct baseline_check *check)
+{
+    const struct runs *runs = check->runs;
+    uint32_t rerun = runs->side_count > SAVED_AGAIN ? SAVED_AGAIN : NOW;
+    for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+        if (!check->baseline.measures_partition_churn &&
+            runs->sides[rerun].facts[job].account.partition_churn)
+            check->runs->sides[SAVED_VALUES].lacks |= HARM_BIT(term_churn);
+    bool same = reproduces_baseline(check, rerun);
+    check->before = rerun; /* an unchanged scenario is compared with itself */
+    check->same_runs = rerun == SAVED_AGAIN
+                           ? runs_are_identical(runs, rerun, NOW)
+                           : same && runs->sides[SAVED_VALUES].hash == runs->sides[NOW].hash;
+    if (baseline_is_from_other_version(check)) {
+        baseline_describe_upgrade(check, rerun, same);
+        check->same_runs &= !check->upgrade.count;
+    } else if (!same) {
+        bool new_build = rerun == NOW && check->baseline.plan != check->now->digest &&
+                         strcmp(check->baseline.program, RAFTSIM_VERSION) == 0;
+        check->model_changed = !new_build;
+        /* A rerun of the saved scenario would hide a harm that the changed model gives to both. */
+        if (rerun == NOW ||
+            harms_compare(runs, SAVED_VALUES, NOW, check->tolerance).verdict == RATING_WORSE)
+            check->before = SAVED_VALUES;
+    }
+}
+
+static struct change_request request_of(const struct baseline_check *check)
+{
+    return (struct change_request){check->runs, &check->criteria, check->before,
+                                   NOW,         check->tolerance, .depth = JUDGE_SETTINGS};
+}
+
+static void decide(struct baseline_check *check)
+{
+    const struct runs *runs = check->runs;
+    const struct change_request request = request_of(check);
+    check->change = judge_change(&request);
+    check->verdict = runs_verdict(runs, NOW);
+    if (check->verdict == VERDICT_PASS) {
+        if (check->before == SAVED_AGAIN && !check->model_changed &&
+            check->given->objectives.count && change_gate(&check->change) != VERDICT_PASS)
+            judge_with_objectives(check, request);
+        check->verdict =
+            runs->done > runs->last - runs->first ? gate_verdict(check) : VERDICT_UNDECIDED;
+    }
+    check->why = check->verdict == VERDICT_UNDECIDED ? why_undecided(check) : NULL;
+    check->pairs = runs->done;
+    for (uint32_t i = 0; i < check->change.count; i++) {
+        const struct comparison *c = &check->change.comparisons[i];
+        if (c->metric == check->metrics[0] && c->pairs)
+            check->pairs = c->pairs;
+    }
+}
+
+void baseline_check_judge(struct baseline_check *check, double tolerance)
+{
+    struct runs *runs = check->runs;
+    check->tolerance = tolerance;
+    runs->jobs = check->jobs;
+    baseline_criteria(&check->baseline, runs, &check->criteria);
+    for (uint32_t side = NOW; side < runs->side_count; side++)
+        baseline_round(runs, side);
+    choose_reference(check);
+    const struct change_request request = request_of(check);
+    runs->saved_limits = NULL; /* added seeds have no saved harms */
+    while (check->may_add_seeds && check->before != SAVED_VALUES && !check->model_changed &&
+           change_needs_seeds(&request) && runs_add_seeds(runs))
+        continue;
+    if (runs->added)
+        baseline_check_objectives(check);
+    decide(check);
+}
+
+void baseline_check_retry_undecided(struct baseline_check *check)
+{
+    if (is_any_setting_tested_elsewhere(check->runs, NOW, &check->change.unexercised)) {
+        change_close(&check->change);
+        decide(check);
+    }
+}
+
+void baseline_check_objectives(struct baseline_check *check)
+{
+    if (check->given->objectives.count && !check->objectives.count)
+        check->objectives = evaluate_objectives(check->runs, NOW, check->given);
+}
+
+const char *baseline_veto_text(const struct baseline_check *check)
+{
+    const struct text *veto = &check->change.veto;
+    return IF(veto->count, "A shorter timeout is not advised. %s", text_of(veto));
+}

@@ -1,0 +1,148 @@
+/* Prints the findings of a baseline check. One regression moves many metrics, so only the
+ * metrics that decided the verdict are named. The JSON output has all changes. */
+#include <inttypes.h>
+#include <math.h>
+
+#include "sim/show/gnuplot/diagram.h"
+#include "sim/study/baseline/baseline.h"
+
+static void write_finding(struct doc *doc, const char *label, const char *words)
+{
+    DOC_SAY(doc, words, .label = str("    %s", label), .indent = 12);
+}
+
+/* Returns a sentence that names the failover phase that changed most, in the same direction as the
+ * total time. */
+static const char *most_changed_phase_text(const struct comparison *c)
+{
+    enum phase most = 0;
+    if (c->all.pairs == 0 || c->verdict == RATING_UNSURE || c->by_outages)
+        return "";
+    for (enum phase phase = 1; phase < PHASE_COUNT; phase++)
+        if (c->all.phases[phase] * c->all.sum > c->all.phases[most] * c->all.sum)
+            most = phase;
+    double mean_ms = c->all.phases[most] / (double)c->all.pairs;
+    return IF(mean_ms != 0, "The largest change is in the %s phase, which is %s %s on average.",
+              phase_words(most), str_span_ms(fabs(mean_ms)), mean_ms < 0 ? "shorter" : "longer");
+}
+
+/* Returns how one metric changed, and which failover phase changed most. Some metrics, such as the
+ * client wait, have no phases. To point to a cause anyway, the phase is then taken from the next
+ * metric that has phases and got the same rating. */
+static const char *metric_change_text(const struct change_verdict *verdict,
+                                      const struct comparison *c)
+{
+    const char *change = str("%s.", compare_text(c));
+    for (const struct comparison *later = c; later < verdict->comparisons + verdict->count; later++)
+        if (later->has_phases && later->verdict == c->verdict)
+            return SENTENCES(change, most_changed_phase_text(later));
+    return change;
+}
+
+/* Prints the harms and then the metrics whose change is rated `rating`. A harm is omitted if a
+ * more serious harm implies it. For RATING_SAME, prints only the harms that still occur. */
+static void write_changes(const struct baseline_check *check, enum rating rating, struct doc *doc)
+{
+    const struct change_verdict *verdict = &check->change;
+    const struct harm_comparison *harms = &verdict->harms;
+    const char *label = rating == RATING_SAME ? "harm" : rating_name(rating);
+    const char *before =
+        check->upgrade.count ? "of the saved scenario in this version" : "in the baseline";
+    for (uint32_t place = 0, implied = 0; place < HARM_ROWS; place++) {
+        uint32_t row = harms_row_by_seriousness(harms, place);
+        const struct harm_change *change = &harms->rows[row];
+        if (change->rating != rating || (rating == RATING_SAME && !change->runs[1]) ||
+            implied >> row & 1)
+            continue;
+        implied |= row < HARM_COUNT ? harms_implied(1U << row) : 0;
+        const char *example =
+            IF(change->runs[1] || change->against[1], "see seed %" PRIu64, change->seed);
+        write_finding(doc, label, JOIN("; ", harm_change_text(harms, row, before), example));
+    }
+    /* Print inconclusive metrics only if they left the check undecided. A check can pass despite
+     * such metrics if the scenario is unchanged or a harm is fixed. */
+    if (rating == RATING_SAME || (rating == RATING_UNSURE && check->verdict != VERDICT_UNDECIDED))
+        return;
+    /* Do not report shorter waits as a gain if more Kafka records were dropped: a producer that
+     * gives up waits less. */
+    if (rating == RATING_BETTER && harms->rows[HARM_records_dropped].rating == RATING_WORSE)
+        return;
+    if (verdict->deciding->verdict == rating)
+        write_finding(doc, label, metric_change_text(verdict, verdict->deciding));
+    if (verdict->against && verdict->against->verdict == rating)
+        write_finding(doc, label, metric_change_text(verdict, verdict->against));
+}
+
+/* If the baseline file has no record of some harms, returns a note that says so, and whether the
+ * saved scenario could be run again instead. */
+static const char *missing_data_note(const struct baseline_check *check)
+{
+    struct strs names = {0};
+    for (uint32_t lacks = check->runs->sides[SAVED_VALUES].lacks; lacks; lacks &= lacks - 1)
+        strs_add(&names, harm_row_name((uint32_t)__builtin_ctz(lacks)));
+    return IF(names.count, "the baseline lacks %s, %s",
+              check->baseline.row_count ? strs_join(names, ", ")
+                                        : "a record of harms and failed checks",
+              check->model_changed ? "and this version of raftsim cannot reproduce its runs"
+                                   : "so the saved scenario was run again");
+}
+
+void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
+{
+    static const enum rating order[] = {RATING_WORSE, RATING_MIXED,  RATING_UNSURE,
+                                        RATING_SAME,  RATING_BETTER, RATING_DIFFERS};
+    const struct change_verdict *change = &check->change;
+    if (check->model_changed && check->verdict == VERDICT_EXPECTATION)
+        doc_print(doc,
+                  "    The model changed too. Fix this first, then save the baseline again.\n");
+    if (check->model_changed && change->rating != RATING_SAME)
+        doc_print(
+            doc,
+            change->harms.sides[0] == SAVED_AGAIN
+                ? "    Changes from the saved scenario, with both run by this version of raftsim:\n"
+                : "    Changes since the version of raftsim that saved the baseline:\n");
+    if (change->reason > REASON_TRADED_HARMS)
+        write_finding(doc, "reason", str("%s.", text_of(&change->reason_words)));
+    write_finding(doc, "unsure", describe_untested_settings(&change->unexercised));
+    for (size_t i = 0; i < countof(order); i++)
+        write_changes(check, order[i], doc);
+    if (!change->reason && (!change->avoided || change->harms.verdict != RATING_BETTER))
+        write_finding(doc, "but", change_offset_text(change, "in the baseline"));
+    if (check->verdict == VERDICT_PASS && change->of_criteria == RATING_SAME)
+        write_finding(doc, "note", compare_unjudged_tail(change->deciding));
+    if (change->rating != RATING_WORSE)
+        write_finding(doc, "note", describe_vanished_symptom(&change->harms));
+    write_finding(doc, "note", missing_data_note(check));
+}
+
+const char *baseline_worst_regression_text(const struct baseline_check *check)
+{
+    static const char *const reasons[] = {[REASON_OBJECTIVE] = "objectives",
+                                          [REASON_NEEDLESS] = "needless elections",
+                                          [REASON_COPIES] = "acknowledgements",
+                                          [REASON_FAILED_REQUESTS] = "client.failed_share"};
+    const struct harm_comparison *harms = &check->change.harms;
+    const struct comparison *c = check->change.deciding;
+    if (harms->verdict == RATING_WORSE)
+        return harm_row_name(harms_headline_row(harms));
+    if (check->change.reason > REASON_TRADED_HARMS)
+        return reasons[check->change.reason];
+    const char *metric = c->runs->metrics[c->by_outages ? c->outages : c->metric].name;
+    for (int row = CHANGE_P50; row <= CHANGE_MEAN && !c->by_outages; row++)
+        if (c->changes[row].judged == RATING_WORSE)
+            return str("%s %s", metric, c->changes[row].name);
+    return str("%s", metric);
+}
+
+const char *baseline_save_flags(const struct baseline_check *check)
+{
+    const struct baseline *saved = &check->baseline;
+    const struct scenario *now = check->given;
+    uint64_t by_default =
+        now->seeds_given ? now->sweep_last - now->sweep_first + 1 : SWEEP_DEFAULT_SEEDS;
+    bool has_more_seeds = saved->last - saved->first + 1 > by_default;
+    const char *extra = baseline_extra_metric(saved);
+    return str("%s%s",
+               IF(has_more_seeds, " --seeds %" PRIu64 "..%" PRIu64, saved->first, saved->last),
+               IF(extra, " --metric %s", str_shell(extra)));
+}

@@ -1,0 +1,87 @@
+/* Some checks expect a symptom, such as a slow failover, and fail once a change fixes it. This file
+ * lets such a check pass, provided that it passed before the change. A baseline does not store the
+ * result of each check, so the saved scenario is run again. */
+#include <stdlib.h>
+
+#include "sim/observe/run/verdict.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/batch/checks.h"
+#include "sim/study/sweep/sweep.h"
+
+/* Returns true if a check failed because the result is better than the check expects, for example a
+ * fast failover where the scenario expects a slow one. */
+static bool fails_by_improvement(const struct expectation_result *one)
+{
+    return !one->held && !one->unchecked && one->bound && check_side(one) == CHECK_BETTER;
+}
+
+static bool any_fails_by_improvement(const struct expectation_result *findings, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++)
+        if (fails_by_improvement(&findings[i]))
+            return true;
+    return false;
+}
+
+/* Returns true if `findings` has at least one result for the check, and all of those held. */
+static bool did_expectation_pass(const struct expectation *check,
+                                 const struct expectation_result *findings, uint32_t count)
+{
+    bool found = false;
+    for (uint32_t i = 0; i < count; i++) {
+        if (!same_expectation(findings[i].expectation, check))
+            continue;
+        if (!findings[i].held)
+            return false;
+        found = true;
+    }
+    return found;
+}
+
+/* Marks each check in `findings` as passed if it failed on a better result than expected, and the
+ * same check passed for the saved scenario (`saved`). */
+static void pass_checks_of_fixed_symptoms(struct expectation_result *findings, uint32_t count,
+                                          const struct expectation_result *saved,
+                                          uint32_t saved_count)
+{
+    for (uint32_t i = 0; i < count; i++)
+        if (fails_by_improvement(&findings[i]))
+            findings[i].held = did_expectation_pass(findings[i].expectation, saved, saved_count);
+}
+
+void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed)
+{
+    if (!check || !check->saved.expect.count || run->verdict != VERDICT_EXPECTATION ||
+        !any_fails_by_improvement(run->findings, run->finding_count))
+        return;
+    struct run *saved = run_new();
+    run_execute(saved, &check->saved, seed, NULL);
+    pass_checks_of_fixed_symptoms(run->findings, run->finding_count, saved->findings,
+                                  saved->finding_count);
+    run_free(saved);
+    verdict_find(run);
+}
+
+/* A check may expect a symptom, such as a slow failover, and fail once the symptom is fixed. Marks
+ * such checks of a sweep as passed, if a rerun of the saved scenario on the same seeds passes
+ * them. */
+void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
+                           struct expectation_result *findings, uint32_t count)
+{
+    if (!check || !check->saved.sweep_expect.count || !any_fails_by_improvement(findings, count))
+        return;
+    struct runs *runs = allocate(1, sizeof *runs);
+    runs_open(runs, range->first, range->last);
+    runs_add_side(runs, &check->saved);
+    runs->with_results = true;
+    runs_execute(runs, check->jobs, "seeds of the saved scenario");
+
+    const struct expectations *checks = &check->saved.sweep_expect;
+    struct expectation_result *saved =
+        allocate(checks->count * countof(checks->items->bounds), sizeof *saved);
+    pass_checks_of_fixed_symptoms(findings, count, saved,
+                                  sweep_findings(&runs->sides[0].sweep, saved));
+    free(saved);
+    runs_close(runs);
+    free(runs);
+}

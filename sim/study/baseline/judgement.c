@@ -1,0 +1,83 @@
+/* Decides the first line of a baseline check. */
+#include "sim/show/objectives.h"
+#include "sim/study/baseline/baseline.h"
+
+#define BEFORE "in the baseline"
+
+const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side)
+{
+    if (runs_verdict(runs, side) != VERDICT_SAFETY)
+        return "no leader was elected although a healthy quorum was connected";
+    return runs_failed_library(runs)
+               ? "your code failed"
+               : str("a safety rule was violated (%s)", runs->sides[side].rule);
+}
+
+static const char *why_passed(const struct baseline_check *check)
+{
+    const char *seeds = str_counted(check->runs->done, "seed");
+    if (check->same_runs)
+        return str("identical to the baseline, %s", seeds);
+    if (check->upgrade.count && check->before == NOW)
+        return "the scenario is unchanged";
+    if (check->change.rating == RATING_BETTER)
+        return str("better than the baseline, %s", seeds);
+    if (check->change.rating == RATING_UNSAFE)
+        return "safety violations did not increase; times are not compared";
+    if (check->change.rating == RATING_MIXED && check->change.too_short.count)
+        return compare_text(check->change.deciding);
+    return str("no significant regression above %s %%, %s", str_number(100 * check->tolerance, 2),
+               seeds);
+}
+
+static const char *warning_text(const struct baseline_check *check)
+{
+    const struct change_verdict *change = &check->change;
+    const struct harm_comparison *harms = &change->harms;
+    uint32_t row =
+        harms->harms[1] ? harms_most_serious(harms->harms[1], harms->outweighed) : ROW_MISSED;
+    if (has_harm_after_change(harms))
+        return harm_change_text(harms, row, BEFORE);
+    if (change->veto.count)
+        return "the shorter timeout may depose healthy leaders";
+    bool is_outweighed = change->against && change->deciding->verdict == RATING_BETTER;
+    if (change_has_caveat(change))
+        return compare_text(is_outweighed ? change->against : change->deciding);
+    if (check->upgrade.count)
+        return "this version of raftsim gives other results; save the baseline again";
+    if (harms->excused)
+        return str("%s " EXCUSED_PREDICATE,
+                   format_runs_out_of_total(harms->excused, harms->seeds).text);
+    return objective_reason_text(deciding_objective(&check->objectives));
+}
+
+enum light baseline_light(const struct baseline_check *check)
+{
+    return light_of(objectives_verdict(&check->objectives, check->verdict) == VERDICT_PASS,
+                    change_has_caveat(&check->change) || check->change.harms.excused ||
+                        check->upgrade.count || objectives_amber_reason(&check->objectives));
+}
+
+const char *baseline_reason(const struct baseline_check *check)
+{
+    if (check->verdict == VERDICT_UNDECIDED)
+        return check->why;
+    if (check->verdict == VERDICT_EXPECTATION)
+        return SENTENCES(
+            str("worse than the baseline: %s.", change_loss_text(&check->change, BEFORE)),
+            change_tolerance_text(&check->change));
+    if (check->verdict != VERDICT_PASS)
+        return baseline_failed_runs_text(check->runs, NOW);
+    return str("%s%s", why_passed(check),
+               IF(baseline_light(check) == LIGHT_AMBER, ", but %s", warning_text(check)));
+}
+
+struct judgement baseline_judgement(const struct baseline_check *check)
+{
+    enum verdict verdict = objectives_verdict(&check->objectives, check->verdict);
+    const char *reason = verdict == check->verdict
+                             ? baseline_reason(check)
+                             : objective_reason_text(deciding_objective(&check->objectives));
+    return judgement_of(judgement_word_for(verdict_status(verdict), baseline_light(check)),
+                        str("%s: %s", check->given->name, reason));
+}

@@ -1,0 +1,258 @@
+#include "sim/study/change/bootstrap.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "raft/chance.h"
+#include "sim/base/workers.h"
+
+enum { DRAWS = 2000, DRAWS_OF_MANY = 1000, MANY = 100000 };
+/* Loops over clusters go in blocks of a fixed size, which compilers turn into vector code. */
+enum { BLOCK = 32 };
+/* With fewer clusters, all draws take less time than starting workers. */
+enum { MIN_WORK_TO_FORK = 5000 };
+#define TAIL_99 .005
+
+static int by_value(const void *a, const void *b)
+{
+    const struct measured *x = a, *y = b;
+    if (x->value != y->value)
+        return x->value < y->value ? -1 : 1;
+    return (x->cluster > y->cluster) - (x->cluster < y->cluster);
+}
+
+void sample_sort(struct sample *sample)
+{
+    stable_sort(sample->items, sample->count, sizeof *sample->items, by_value);
+}
+
+double sample_quantile(const struct sample *sample, uint64_t share, uint64_t of)
+{
+    uint64_t rank = quantile_rank(sample->count, share, of);
+    return rank ? sample->items[rank - 1].value : (double)NAN;
+}
+
+double sample_mean(const struct sample *sample)
+{
+    double sum = 0;
+    for (size_t i = 0; i < sample->count; i++)
+        sum += sample->items[i].value;
+    return sum / (double)sample->count;
+}
+
+/* How often a cluster is drawn: a Poisson law of mean 1, whose sum is nearly their number. Draws
+ * are 16 bits, the thresholds its cumulated shares of 2^16. */
+static uint8_t times(uint16_t bits)
+{
+    return (uint8_t)((bits >= 24109) + (bits >= 48219) + (bits >= 60274) + (bits >= 64292) +
+                     (bits >= 65296) + (bits >= 65497) + (bits >= 65531));
+}
+
+static void draw_weights(uint8_t *weights, size_t places, uint64_t draw)
+{
+    enum { A_DRAW = 4 };
+    uint64_t key = chance_draw(UINT64_C(0x636f6d70617265), draw);
+    for (size_t at = 0; at < places; at += BLOCK) {
+        uint16_t bits[BLOCK];
+        uint8_t block[BLOCK];
+        for (size_t i = 0; i < BLOCK; i += A_DRAW) {
+            uint64_t word = chance_draw(key, (at + i) / A_DRAW);
+            bits[i] = (uint16_t)word;
+            bits[i + 1] = (uint16_t)(word >> 16);
+            bits[i + 2] = (uint16_t)(word >> 32);
+            bits[i + 3] = (uint16_t)(word >> 48);
+        }
+        for (size_t i = 0; i < BLOCK; i++)
+            block[i] = times(bits[i]);
+        memcpy(weights + at, block, BLOCK);
+    }
+}
+
+struct outcome {
+    const struct sample *sample;
+    uint16_t *sizes;   /* how many of it each cluster has */
+    double *quantiles; /* what it gave in each draw: [quantile * draws + draw] */
+};
+
+struct bootstrap {
+    const struct quantile_gap *gaps;
+    uint32_t count, draws;
+    size_t places;    /* clusters, rounded up to whole blocks */
+    uint8_t *weights; /* [places] */
+    struct outcome outcomes[2];
+    bool taken[DRAWS];
+};
+
+/* The quantiles of both samples in one draw. */
+struct drawn {
+    double quantiles[2][BOOTSTRAP_QUANTILES_MAX];
+};
+
+static void open_outcome(struct outcome *outcome, const struct sample *sample,
+                         const struct bootstrap *plan)
+{
+    outcome->sample = sample;
+    outcome->sizes = allocate(plan->places, sizeof *outcome->sizes);
+    outcome->quantiles = allocate((size_t)plan->count * plan->draws, sizeof *outcome->quantiles);
+    for (size_t i = 0; i < sample->count; i++)
+        outcome->sizes[sample->items[i].cluster]++;
+}
+
+static void close_outcome(struct outcome *outcome)
+{
+    free(outcome->sizes);
+    free(outcome->quantiles);
+}
+
+static uint64_t drawn_size(const struct bootstrap *plan, const uint16_t *sizes)
+{
+    uint64_t all = 0;
+    for (size_t at = 0; at < plan->places; at += BLOCK) {
+        uint32_t sum = 0;
+        for (size_t i = 0; i < BLOCK; i++)
+            sum += (uint32_t)plan->weights[at + i] * sizes[at + i];
+        all += sum;
+    }
+    return all;
+}
+
+/* From the top down: the quantiles of interest are in the upper half. */
+static void find_quantiles(const struct bootstrap *plan, const struct outcome *outcome,
+                           double *quantiles)
+{
+    const struct measured *items = outcome->sample->items;
+    uint64_t all = drawn_size(plan, outcome->sizes), passed = 0;
+    size_t at = outcome->sample->count;
+    for (uint32_t i = plan->count; i-- > 0;) {
+        uint64_t rank = quantile_rank(all, plan->gaps[i].share, plan->gaps[i].of);
+        while (rank > 0 && passed <= all - rank)
+            passed += plan->weights[items[--at].cluster];
+        quantiles[i] = rank > 0 ? items[at].value : (double)NAN;
+    }
+}
+
+static void make_draw(void *context, void *state, uint64_t draw, struct bytes *result)
+{
+    const struct bootstrap *plan = context;
+    struct drawn drawn = {0};
+    (void)state;
+    draw_weights(plan->weights, plan->places, draw);
+    for (int which = 0; which < 2; which++)
+        find_quantiles(plan, &plan->outcomes[which], drawn.quantiles[which]);
+    bytes_add(result, &drawn, sizeof drawn);
+}
+
+static void take_draw(void *context, uint64_t draw, const struct bytes *result)
+{
+    struct bootstrap *plan = context;
+    struct drawn drawn;
+    memcpy(&drawn, result->data, sizeof drawn);
+    for (int which = 0; which < 2; which++)
+        for (size_t i = 0; i < plan->count; i++)
+            plan->outcomes[which].quantiles[i * plan->draws + draw] = drawn.quantiles[which][i];
+    plan->taken[draw] = true;
+}
+
+static void lose_draw(void *context, uint64_t draw, const char *why)
+{
+    (void)context, (void)draw, (void)why; /* make_draws makes it again */
+}
+
+/* This process makes what workers have not: all if there are few, and the rest after Ctrl-C. */
+static void make_draws(struct bootstrap *plan, uint32_t workers)
+{
+    struct bytes result = {0};
+    if (plan->places >= MIN_WORK_TO_FORK && workers != 1)
+        workers_run(&(struct workers){.count = workers,
+                                      .jobs = plan->draws,
+                                      .context = plan,
+                                      .work = make_draw,
+                                      .take = take_draw,
+                                      .lost = lose_draw});
+    for (uint32_t draw = 0; draw < plan->draws; draw++) {
+        if (plan->taken[draw])
+            continue;
+        result.size = 0;
+        make_draw(plan, NULL, draw, &result);
+        take_draw(plan, draw, &result);
+    }
+    free(result.data);
+}
+
+/* The interval that leaves out the share `tail` of the ascending changes on each side. */
+static struct confidence middle(const double *changes, uint32_t draws, double tail)
+{
+    uint32_t out = (uint32_t)(tail * draws);
+    return (struct confidence){changes[out], changes[draws - 1 - out]};
+}
+
+/* The changes of one quantile, where b's draw is `shift` after a's. False: some draw has none. */
+static bool find_changes(const double *a, const double *b, uint32_t draws, uint32_t shift,
+                         double *changes)
+{
+    for (uint32_t draw = 0; draw < draws; draw++) {
+        changes[draw] = b[(draw + shift) % draws] - a[draw];
+        if (isnan(changes[draw]))
+            return false;
+    }
+    statistics_sort(changes, draws);
+    return true;
+}
+
+static bool is_supported(const struct sample *sample, const struct quantile_gap *gap)
+{
+    uint64_t low, high;
+    return quantile_interval(sample->count, gap->share, gap->of, &low, &high);
+}
+
+static void fill_gap(const struct outcome *a, const struct outcome *b, struct quantile_gap *gap,
+                     const double *quantiles[2], uint32_t draws)
+{
+    double *changes = allocate(draws, sizeof *changes);
+    gap->bounded = is_supported(a->sample, gap) && is_supported(b->sample, gap) &&
+                   find_changes(quantiles[0], quantiles[1], draws, 0, changes);
+    if (gap->bounded) {
+        gap->paired = middle(changes, draws, TAIL_95);
+        gap->strict = middle(changes, draws, TAIL_99);
+        gap->bounded = find_changes(quantiles[0], quantiles[1], draws, 1, changes);
+        gap->apart = middle(changes, draws, TAIL_95);
+    }
+    free(changes);
+}
+
+void bootstrap_no_gaps(const struct sample *sample, uint32_t clusters, struct quantile_gap *gaps,
+                       uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        gaps[i].bounded = clusters >= BOOTSTRAP_CLUSTERS_LEAST && is_supported(sample, &gaps[i]);
+        gaps[i].paired = gaps[i].strict = gaps[i].apart = (struct confidence){0, 0};
+    }
+}
+
+void bootstrap_gaps(const struct sample samples[2], uint32_t clusters, struct quantile_gap *gaps,
+                    uint32_t count, uint32_t workers)
+{
+    struct bootstrap plan = {.gaps = gaps,
+                             .count = count,
+                             .draws = clusters > MANY ? DRAWS_OF_MANY : DRAWS,
+                             .places = ((size_t)clusters + BLOCK - 1) / BLOCK * BLOCK};
+    struct outcome *outcomes = plan.outcomes;
+    must(count <= BOOTSTRAP_QUANTILES_MAX);
+    for (uint32_t i = 0; i < count; i++)
+        gaps[i].bounded = false;
+    if (clusters < BOOTSTRAP_CLUSTERS_LEAST)
+        return;
+    plan.weights = allocate(plan.places, sizeof *plan.weights);
+    open_outcome(&outcomes[0], &samples[0], &plan);
+    open_outcome(&outcomes[1], &samples[1], &plan);
+    make_draws(&plan, workers);
+    for (uint32_t i = 0; i < count; i++) {
+        size_t at = (size_t)i * plan.draws;
+        const double *quantiles[2] = {outcomes[0].quantiles + at, outcomes[1].quantiles + at};
+        fill_gap(&outcomes[0], &outcomes[1], &gaps[i], quantiles, plan.draws);
+    }
+    close_outcome(&outcomes[0]);
+    close_outcome(&outcomes[1]);
+    free(plan.weights);
+}

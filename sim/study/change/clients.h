@@ -1,0 +1,22 @@
+/* Matches the clients of two scenarios, so that they can be compared. */
+#ifndef SIM_STUDY_CHANGE_CLIENTS_H
+#define SIM_STUDY_CHANGE_CLIENTS_H
+
+#include "sim/scenario/scenario.h"
+
+#define NO_PARTNER UINT32_MAX
+
+/* For each client of `one`, returns the position of the most similar client of `other`, or
+ * NO_PARTNER. No position is used twice. The caller frees the result. */
+uint32_t *match_clients_across_scenarios(const struct scenario *one, const struct scenario *other);
+/* Returns the position in `other` of a topic of `one`, or NO_PARTNER. A new name at the position of
+ * a vanished one counts as a rename. */
+uint32_t matching_topic(const struct scenario *one, uint32_t topic, const struct scenario *other);
+/* Returns true unless each client of `before` has its own client in `after` that sends at least as
+ * much. The order of the clients does not matter. */
+bool has_less_load(const struct scenario *before, const struct scenario *after);
+/* Returns the median time between the busiest client's requests, or NS_MAX if there are no
+ * clients. */
+uint64_t clients_interval_ns(const struct scenario *scenario);
+
+#endif

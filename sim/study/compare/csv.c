@@ -1,0 +1,133 @@
+/* Writes a comparison as CSV, with one row per run. Runs with the same seed are adjacent. */
+#include "sim/base/csv.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/study/compare/report.h"
+
+static const char *const extras[] = {"terms.begun", "terms.failed", "outage.longest_ms"};
+
+void compare_csv_request_metrics(struct runs *runs)
+{
+    for (size_t i = 0; i < countof(extras); i++)
+        runs_ask(runs, extras[i]);
+}
+
+static bool is_per_outage_metric(const struct asked_metric *metric)
+{
+    return metric->ref.metric->kind != METRIC_RUN;
+}
+
+/* Returns true if a ".count" column must precede this metric. A run may have several outages, so
+ * the CSV gives their number once, followed by the maximum of each per-outage metric. */
+static bool needs_count_column(const struct runs *runs, uint32_t metric)
+{
+    return is_per_outage_metric(&runs->metrics[metric]) && runs->metrics[metric].group == metric;
+}
+
+/* Returns true if this is a default metric of the comparison (criteria.def) for which the report
+ * normally prints no table of percentiles. */
+static bool is_unlisted_default_metric(const struct compare_report *report, uint32_t metric)
+{
+    for (uint32_t i = 0; i < report->criteria.count; i++) {
+        const struct chosen_criterion *chosen = &report->criteria.items[i];
+        if (chosen->metric == metric)
+            return chosen->row && !chosen->row->listed;
+    }
+    return false;
+}
+
+/* Fills `order` with the indices of all metrics, in the order of the CSV columns. Default metrics
+ * that the report normally does not print come last. */
+enum { PLACE_FIRST, PLACE_EXTRA, PLACE_UNLISTED = PLACE_EXTRA + countof(extras), PLACE_SECONDARY };
+
+static size_t place_of(const struct compare_report *report, uint32_t metric)
+{
+    uint32_t primary = report->criteria.primary_metrics;
+    if (!primary || metric < primary)
+        return is_unlisted_default_metric(report, metric) ? PLACE_UNLISTED : PLACE_FIRST;
+    for (size_t i = 0; i < countof(extras); i++)
+        if (strcmp(report->runs->metrics[metric].name, extras[i]) == 0)
+            return PLACE_EXTRA + i;
+    return PLACE_SECONDARY;
+}
+
+/* Fills `order` with the indices of all metrics, in the order of the CSV columns. */
+static void order_metrics(const struct compare_report *report, uint32_t *order)
+{
+    for (size_t place = PLACE_FIRST; place <= PLACE_SECONDARY; place++)
+        for (uint32_t metric = 0; metric < report->runs->metric_count; metric++)
+            if (place_of(report, metric) == place)
+                *order++ = metric;
+}
+
+static void write_header(const struct compare_report *report, const uint32_t *order,
+                         struct csv *csv)
+{
+    const struct runs *runs = report->runs;
+    static const char *const names[] = {"side", "scenario", "settings", "seed", "verdict", "harms"};
+    for (size_t i = 0; i < countof(names); i++)
+        csv_write_text(csv, names[i]);
+    for (uint32_t i = 0; i < runs->metric_count; i++) {
+        const struct asked_metric *metric = &runs->metrics[order[i]];
+        if (needs_count_column(runs, order[i]))
+            csv_write_text(csv, str("%s.count", metric->name));
+        csv_write_text(csv,
+                       is_per_outage_metric(metric) ? str("%s.max", metric->name) : metric->name);
+    }
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        if (!report->axes[i].of_files)
+            csv_write_text(csv, report->axes[i].path);
+    csv_end_row(csv);
+}
+
+/* Writes a cell with each metric's largest value in one run, preceded where needed by the number of
+ * outages. */
+static void write_metrics(const struct runs *runs, const uint32_t *order, uint32_t side,
+                          uint64_t seed, struct csv *csv)
+{
+    for (uint32_t i = 0; i < runs->metric_count; i++) {
+        uint32_t metric = order[i];
+        uint32_t rows = runs_rows(runs, side, metric, seed);
+        double largest = NAN;
+        for (uint32_t row = 0; row < rows; row++)
+            largest = fmax(largest, runs_value(runs, side, metric, seed, row));
+        if (needs_count_column(runs, metric))
+            csv_write_count(csv, rows);
+        csv_write_number(csv, largest);
+    }
+}
+
+static void write_run(const struct compare_report *report, const uint32_t *order, uint32_t side,
+                      uint64_t seed, struct csv *csv)
+{
+    const struct variant *variant = &report->variants[side];
+    const struct run_facts *facts = &report->runs->sides[side].facts[seed - report->runs->first];
+    struct str_scope scope = str_scope_begin();
+    csv_write_text(csv, side_id(report, side));
+    csv_write_text(csv, variant->scenario.given_name);
+    csv_write_text(csv, strs_join(strs_of(variant->items, variant->settings.count), " "));
+    csv_write_count(csv, seed);
+    csv_write_text(csv, verdict_name((enum verdict)facts->verdict));
+    csv_write_text(csv, harms_text(facts->account.harms, facts->account.outweighed));
+    write_metrics(report->runs, order, side, seed, csv);
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        if (!report->axes[i].of_files)
+            csv_write_text(csv, variant->values[i] ? variant->values[i] : "");
+    csv_end_row(csv);
+    str_scope_end(scope);
+}
+
+void print_comparison_csv(const struct compare_report *report, FILE *out)
+{
+    const struct runs *runs = report->runs;
+    struct csv csv = {.out = out};
+    uint32_t order[METRICS_MAX] = {0};
+    order_metrics(report, order);
+    write_header(report, order, &csv);
+    for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+        for (uint32_t side = 0; side < runs->side_count && runs_has(runs, runs->first + job);
+             side++)
+            write_run(report, order, side, runs->first + job, &csv);
+}

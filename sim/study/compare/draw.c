@@ -1,0 +1,170 @@
+/* Draws the charts that compare A (the original scenario) and B (the changed one). They show the
+ * metric or harm on which the verdict rests. */
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/study/compare/figures.h"
+#include "sim/study/compare/limit_charts.h"
+
+enum { NAME_COLUMNS = 60 };
+
+struct drawn_samples samples_to_draw(const struct sample *sample)
+{
+    struct drawn_samples samples = {.all = sample->count};
+    size_t runs = 0;
+    for (size_t i = 0; i < sample->count; i++)
+        runs = max_u64(runs, sample->items[i].cluster + 1);
+    samples.items = allocate(sample->count, sizeof *samples.items);
+    while (samples.count < sample->count && isfinite(sample->items[samples.count].value)) {
+        samples.items[samples.count] = sample->items[samples.count].value;
+        samples.count++;
+    }
+    struct size_estimator size_estimator = effective_size_begin(
+        (struct sorted_values){samples.items, samples.count, samples.all}, runs);
+    for (size_t i = 0; i < sample->count; i++)
+        effective_size_add_value(&size_estimator, sample->items[i].cluster, sample->items[i].value);
+    samples.independent = effective_size_finish(&size_estimator);
+    return samples;
+}
+
+const struct comparison *comparison_to_chart(const struct compare_report *report)
+{
+    const struct comparison *c = report->variants[1].change.deciding;
+    return c->samples[0].count + c->samples[1].count ? c : report_comparison(report, 1, 0);
+}
+
+const char *scenario_legend_label(const struct compare_report *report, uint32_t side)
+{
+    const struct variant *variant = &report->variants[side];
+    bool other_file = strcmp(variant->file, report->variants[0].file) != 0;
+    struct strs changes = {0};
+    for (uint32_t i = report->both; i < variant->settings.count; i++) {
+        const char *setting = variant->items[i];
+        strs_add(&changes, is_config_file_setting(setting) ? strchr(setting, '=') + 1 : setting);
+    }
+    if (!changes.count)
+        strs_add(&changes, other_file ? variant->file : "unchanged");
+    struct text clipped = {0};
+    draw_clipped(strs_join(changes, ", "), NAME_COLUMNS, &clipped);
+    return str("%s: %s", side_name(report, side).text, str_take(&clipped));
+}
+
+/* Sets up the axes, and adds each scenario's curve of the high percentiles of the charted
+ * metric. */
+static void add_tail_curves(const struct compare_report *report, struct diagram *diagram)
+{
+    const struct comparison *c = comparison_to_chart(report);
+    tail_axis(&diagram->y);
+    bool time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS;
+    diagram->x = (struct axis){.label = chart_metric_name(c), .time = time};
+    for (uint32_t side = 0; side < 2; side++) {
+        struct drawn_samples samples = samples_to_draw(&c->samples[side]);
+        const char *name = scenario_legend_label(report, side);
+        if (samples.count) {
+            axis_fit(&diagram->x, &samples, 1);
+            diagram_add_tail(diagram, &samples, side ? VERMILION : BLUE, name);
+        }
+        free(samples.items);
+    }
+}
+
+/* Marks the p99 of both scenarios, from left to right, or their p50 if there are too few
+ * samples. */
+static void add_percentile_marks(const struct comparison *c, struct diagram *diagram)
+{
+    bool tail =
+        c->samples[0].count >= RESULT_P99_SAMPLES && c->samples[1].count >= RESULT_P99_SAMPLES;
+    const struct change *change = &c->changes[tail ? CHANGE_P99 : CHANGE_P50];
+    for (int i = 0; i < 2; i++) {
+        bool is_b = (change->b.number < change->a.number) == (i == 0);
+        struct value value = is_b ? change->b : change->a;
+        if (!value.known || !isfinite(value.number))
+            continue;
+        const char *amount =
+            diagram->x.time ? str_span_ms(value.number) : str_number(value.number, 3);
+        diagram_mark(diagram, (double[]){value.number, tail ? 99 : 50}, is_b ? VERMILION : BLUE,
+                     str("%s %s %s", is_b ? "B" : "A", change->name, amount));
+    }
+}
+
+/* Sets up the axes, adds each scenario's percentile curve of the charted metric, and marks their
+ * p99 or p50. */
+static void add_percentile_curves(const struct compare_report *report, struct diagram *diagram)
+{
+    const struct comparison *c = comparison_to_chart(report);
+    diagram->x = (struct axis){.label = chart_metric_name(c),
+                               .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
+    diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
+    for (uint32_t side = 0; side < 2; side++) {
+        struct drawn_samples samples = samples_to_draw(&c->samples[side]);
+        const char *name = scenario_legend_label(report, side);
+        axis_fit(&diagram->x, &samples, 1);
+        if (samples.count)
+            series_percentiles(diagram_add(diagram, SERIES_LINE, (enum colour)side, name),
+                               &samples);
+        free(samples.items);
+    }
+    if (diagram->count)
+        add_percentile_marks(c, diagram);
+}
+
+/* Returns an empty diagram titled "SCENARIO: `what`", with the seeds as its note. The title begins
+ * with a warning if a run broke safety. */
+static struct diagram new_titled_diagram(const struct compare_report *report, const char *what)
+{
+    struct diagram diagram = {0};
+    if (compare_is_unsafe(report->runs))
+        text_add(&diagram.title, "%s: ", compare_unsafe_words(report->runs));
+    text_add(&diagram.title, "%s: %s", report->variants[0].scenario.name, what);
+    text_add(&diagram.note, "seeds %" PRIu64 "..%" PRIu64, report->runs->first, report->runs->last);
+    return diagram;
+}
+
+/* Draws and frees the diagram. An empty diagram produces no files. */
+static enum drawn draw_and_close_diagram(struct diagram *diagram, const char *folder,
+                                         const char *name, struct error *error)
+{
+    enum drawn drawn = diagram->count ? diagram_draw(diagram, folder, name, error) : DRAWN;
+    diagram_close(diagram);
+    return drawn;
+}
+
+/* Draws one bar per scenario for the result that the report names first, such as the number of runs
+ * that lost data. Draws nothing if that result is an objective or a distribution of times. */
+static enum drawn draw_headline_bars(const struct compare_report *report, const char *folder,
+                                     const char *name, struct error *error)
+{
+    enum { LANE_PIXELS = 46 };
+    struct result_summary summary = summarise_main_result(report);
+    if (summary.kind != SUMMARY_OF_AMOUNT)
+        return DRAWN;
+    struct diagram diagram = new_titled_diagram(report, summary.title);
+    diagram.x = (struct axis){.label = summary.unit, .time = summary.is_time};
+    diagram.y = (struct axis){.label = "", .lanes = true, .to = 2};
+    diagram.height = 2 * LANE_PIXELS;
+    text_add(&diagram.y.ticks, "'' 0");
+    for (uint32_t side = 0; side < 2; side++)
+        bar_add(&diagram, 2 - side, summary.values[side], (enum colour)side,
+                str("%s: %s", side_name(report, side).text, summary.texts[side]));
+    diagram.x.to = diagram.x.to > 0 ? diagram.x.to * 1.06 : 1;
+    return draw_and_close_diagram(&diagram, folder, str("%s" BARS_SUFFIX, name), error);
+}
+
+enum drawn draw_comparison_charts(const struct compare_report *report, const char *folder,
+                                  const char *name, struct error *error)
+{
+    struct diagram curves = new_titled_diagram(report, "distribution");
+    struct diagram quantiles = new_titled_diagram(report, "tail");
+    add_percentile_curves(report, &curves);
+    add_tail_curves(report, &quantiles);
+    if (!quantiles.count)
+        fprintf(stderr, "note: no run has a value for %s, so there is nothing to draw\n",
+                report->runs->metrics[comparison_to_chart(report)->metric].name);
+    enum drawn first =
+        draw_and_close_diagram(&curves, folder, str("%s" CURVES_SUFFIX, name), error);
+    enum drawn second = draw_and_close_diagram(&quantiles, folder, name, error);
+    return (enum drawn)max_u64(max_u64(first, second),
+                               draw_headline_bars(report, folder, name, error));
+}

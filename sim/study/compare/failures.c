@@ -1,0 +1,100 @@
+/* Reports the runs that failed in any compared scenario, whatever the comparison shows. */
+#include <inttypes.h>
+
+#include "sim/base/interrupt.h"
+#include "sim/cluster/stream.h"
+#include "sim/study/compare/report.h"
+
+struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict)
+{
+    const struct sweep *sweep = &runs->sides[side].sweep;
+    struct side_failure failure = {sweep->verdicts[verdict], sweep->first_seeds[verdict]};
+    if (verdict != VERDICT_SAFETY)
+        return failure;
+    /* A violation counts even if the scenario expects it. */
+    return (struct side_failure){sweep->unsafe,
+                                 failure.runs ? failure.seed : sweep->harms[HARM_safety].seed};
+}
+
+enum verdict compare_worst_run(const struct runs *runs)
+{
+    enum verdict worst = VERDICT_PASS;
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        if (runs_verdict(runs, side) < worst)
+            worst = runs_verdict(runs, side);
+    return worst;
+}
+
+const char *compare_unsafe_words(const struct runs *runs)
+{
+    const struct scenario *failed = runs_failed_library(runs);
+    if (!failed)
+        return "a safety rule was violated";
+    return only_elector_is_user_code(failed) ? "the elector failed" : "the library failed";
+}
+
+/* Returns the first side other than A with runs of this verdict, or else A. */
+static uint32_t example_side(const struct runs *runs, enum verdict verdict)
+{
+    for (uint32_t side = 1; side < runs->side_count; side++)
+        if (side_failure(runs, side, verdict).runs)
+            return side;
+    return 0;
+}
+
+const char *failed_runs_text(const struct compare_report *report, enum verdict verdict)
+{
+    const struct runs *runs = report->runs;
+    const char *words = verdict == VERDICT_SAFETY     ? compare_unsafe_words(runs)
+                        : verdict == VERDICT_LIVENESS ? "a healthy, connected quorum had no leader"
+                                                      : "the result is undecided";
+    struct strs sides = {0};
+    for (uint32_t side = 0; side < runs->side_count; side++) {
+        uint64_t count = side_failure(runs, side, verdict).runs;
+        const char *rule = *runs->sides[side].rule ? runs->sides[side].rule : "as expected";
+        strs_add(&sides,
+                 IF(count, "under %s in %s%s%s", side_name(report, side).text, str_count(count),
+                    IF(!sides.count, " of %s", str_counted(runs->done, "run")),
+                    IF(verdict == VERDICT_SAFETY, " (%s)", rule)));
+    }
+    return SENTENCES(
+        str("%s %s.", words, strs_join(sides, ", and ")),
+        IF(verdict == VERDICT_UNDECIDED,
+           "These runs had no leader, reached a limit, or had a fault that hit nothing."));
+}
+
+const char *describe_unfinished_runs(const struct runs *runs)
+{
+    return str("%s of %s finished%s%s.", str_count(runs->done),
+               str_counted(runs->last - runs->first + 1, "seed"),
+               IF(interrupt_signal(), " before raftsim was interrupted"),
+               IF(runs->lost,
+                  "; raftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)",
+                  str_count(runs->lost), runs->lost_seed, runs->lost_why));
+}
+
+void compare_print_failures(const struct compare_report *report, enum verdict stated,
+                            struct doc *doc)
+{
+    static const enum verdict kinds[] = {VERDICT_SAFETY, VERDICT_LIVENESS, VERDICT_UNDECIDED};
+    const struct runs *runs = report->runs;
+    for (size_t i = 0; i < countof(kinds); i++) {
+        uint32_t side = example_side(runs, kinds[i]);
+        struct side_failure failure = side_failure(runs, side, kinds[i]);
+        if (!failure.runs)
+            continue;
+        DOC_SAY(doc, IF(kinds[i] != stated, "Note: %s", failed_runs_text(report, kinds[i])));
+        if (kinds[i] == VERDICT_SAFETY)
+            side_print_user_failure(&runs->sides[side], doc);
+        DOC_COMMAND(doc, compare_seed_command(report, side, failure.seed), .indent = 2);
+        doc_print(doc, "\n");
+    }
+}
+
+bool compare_is_unsafe(const struct runs *runs)
+{
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        if (side_failure(runs, side, VERDICT_SAFETY).runs > 0)
+            return true;
+    return false;
+}

@@ -1,0 +1,167 @@
+#include "sim/study/compare/figures.h"
+
+#include <string.h>
+
+#include "sim/study/compare/limit_charts.h"
+
+static void set_count_of_total(struct result_summary *summary, int side, uint64_t count,
+                               uint64_t all)
+{
+    summary->values[side] = (struct value){.known = true, .number = (double)count};
+    summary->texts[side] = str("%s of %s", str_count(count), str_count(all));
+}
+
+/* Returns, for each scenario, the number of runs with this harm. */
+struct result_summary summarise_harm(const struct harm_comparison *harms, uint32_t row)
+{
+    struct result_summary summary = {SUMMARY_OF_AMOUNT, .unit = "runs",
+                                     .result = rating_name(harms->rows[row].rating)};
+    const struct harm_change *change = &harms->rows[row];
+    if (change->rating == RATING_SAME && change->runs[0] != change->runs[1])
+        summary.result =
+            change->against[0] + change->against[1] ? "not significant" : "not counted";
+    summary.title = str("%s (runs)", harm_row_title(row));
+    for (int side = 0; side < 2; side++)
+        set_count_of_total(&summary, side, change->runs[side], harms->seeds);
+    return summary;
+}
+
+/* Returns, for each scenario, the number of runs in which its acknowledgements were riskier than
+ * the other scenario's, as with acks=1 instead of acks=all. */
+struct result_summary summarise_riskier_ack_runs(const struct harm_comparison *harms)
+{
+    struct result_summary summary = {SUMMARY_OF_AMOUNT, "weaker acknowledgements (runs)", "runs",
+                                     .result = rating_name(harms->acks.rating)};
+    for (int side = 0; side < 2; side++)
+        set_count_of_total(&summary, side, harms->acks.against[side], harms->seeds);
+    return summary;
+}
+
+/* Returns how often each scenario replaces a healthy leader, per month. A rate that has only a
+ * bound is marked unknown, so that it gets no bar. Confidence intervals are left out, because the
+ * report's opening verdict shows them. */
+static struct result_summary summarise_needless_elections(const struct change_verdict *change)
+{
+    struct result_summary summary = {SUMMARY_OF_AMOUNT, "needless elections per month", "elections",
+                                     .result = rating_name(change->rating)};
+    for (int side = 0; side < 2; side++) {
+        const struct needless *needless = &change->needless[side];
+        const char *words = needless_rate_text(needless), *interval = strstr(words, " [");
+        summary.values[side] =
+            (struct value){.known = interval != NULL, .number = needless->rate * DAYS_A_MONTH};
+        summary.texts[side] = interval ? str("%.*s", (int)(interval - words), words) : words;
+    }
+    return summary;
+}
+
+/* Returns how often something happened in each scenario, as counts such as "3 of 20". */
+static struct result_summary summarise_rate(const struct rate *rate)
+{
+    struct result_summary summary = {SUMMARY_OF_AMOUNT, .unit = rate->of,
+                                     .result = rating_name(rate->sure)};
+    summary.title = str("%s (%s)", rate_title(rate->name), rate->of);
+    for (int side = 0; side < 2; side++)
+        set_count_of_total(&summary, side, rate->sides[side].hits, rate->sides[side].count);
+    return summary;
+}
+
+/* Returns one statistic of a metric, such as failover p99, for each scenario. */
+static struct result_summary summarise_statistic(const struct comparison *c,
+                                                 const struct change *change)
+{
+    const struct metric *metric =
+        c->runs->metrics[c->by_outages ? c->outages : c->metric].ref.metric;
+    bool is_time = metric->unit == UNIT_MS;
+    struct result_summary summary = {
+        is_time && !c->by_outages ? SUMMARY_OF_TIMES : SUMMARY_OF_AMOUNT, .unit = "value",
+        .is_time = is_time, .values = {change->a, change->b}, .result = rating_name(c->verdict)};
+    if (c->by_outages)
+        summary.title = "time without a leader per run";
+    else
+        summary.title =
+            str("%s %s", c->tolerance.title ? c->tolerance.title : c->runs->metrics[c->metric].name,
+                change->name);
+    for (int side = 0; side < 2; side++)
+        summary.texts[side] = summary.values[side].known
+                                  ? compared_amount(c, summary.values[side].number)
+                              : c->unended[side] ? "unfinished"
+                                                 : "none";
+    return summary;
+}
+
+struct result_summary summarise_metric_change(const struct comparison *c)
+{
+    static const int statistics[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
+    static const int rates[] = {RATE_RISING, RATE_DISRUPTED, RATE_TERMS};
+    if (c->rates[RATE_BROKEN].sides[1].hits)
+        return summarise_rate(&c->rates[RATE_BROKEN]);
+    if (c->by_outages)
+        return summarise_statistic(c, &c->outage);
+    if (c->rates[RATE_UNENDED].sure != RATING_SAME)
+        return summarise_rate(&c->rates[RATE_UNENDED]);
+    bool has_moved = c->verdict != RATING_SAME && c->verdict != RATING_UNSURE;
+    for (size_t i = 0; has_moved && i < countof(statistics); i++)
+        if (c->changes[statistics[i]].judged != RATING_SAME)
+            return summarise_statistic(c, &c->changes[statistics[i]]);
+    for (size_t i = 0; has_moved && i < countof(rates); i++)
+        if (c->rates[rates[i]].judged != RATING_SAME)
+            return summarise_rate(&c->rates[rates[i]]);
+    return summarise_statistic(
+        c, c->seeds_needed && !c->unsettled_outages ? &c->unsettled : &c->changes[CHANGE_P50]);
+}
+
+static struct result_summary summarise_objective(const struct compare_report *report,
+                                                 const struct objective_answer *answer)
+{
+    const struct objective_answer *before =
+        find_matching_objective(&report->variants[0].objectives, answer);
+    return (struct result_summary){
+        SUMMARY_OF_OBJECTIVE, str("%s %s", answer->objective->text, answer->limit->text),
+        .texts = {before ? before->value_text : "-", answer->value_text},
+        .result = objective_state_name(answer->state),
+        .objective = (uint32_t)(answer - report->variants[1].objectives.items)};
+}
+
+const char *result_summary_heading(const struct result_summary *summary)
+{
+    return strpbrk(summary->title, "._") ? summary->title : str_capital(summary->title);
+}
+
+const char *chart_metric_name(const struct comparison *c)
+{
+    bool is_key = plain_name(c) == c->runs->metrics[c->metric].name;
+    return is_key && c->tolerance.title ? c->tolerance.title : plain_name(c);
+}
+
+bool is_missed_objective_reported_first(const struct compare_report *report)
+{
+    const struct variant *variant = &report->variants[1];
+    return !compare_is_unsafe(report->runs) &&
+           objectives_verdict(&variant->objectives, VERDICT_PASS) <= change_gate(&variant->change);
+}
+
+struct result_summary summarise_main_result(const struct compare_report *report)
+{
+    const struct change_verdict *change = &report->variants[1].change;
+    const struct objective_answer *answer = first_unmet_objective(&report->variants[1].objectives);
+    if (answer && is_missed_objective_reported_first(report))
+        return summarise_objective(report, answer);
+    const struct objective_answers *answers = &report->variants[1].objectives;
+    for (uint32_t i = 0; change->reason == REASON_OBJECTIVE && i < answers->count; i++) {
+        answer = find_matching_objective(&report->variants[0].objectives, &answers->items[i]);
+        if (answer && answer->state != OBJECTIVE_UNDECIDED &&
+            answer->state != answers->items[i].state)
+            return summarise_objective(report, &answers->items[i]);
+    }
+    if (change->reason == REASON_TRADED_HARMS)
+        return summarise_harm(&change->harms, harms_first_in_table(change->avoided));
+    if (change->reason == REASON_COPIES)
+        return summarise_riskier_ack_runs(&change->harms);
+    if (change->reason == REASON_NEEDLESS && !change->too_short.count)
+        return summarise_needless_elections(change);
+    struct compare_finding first = findings_in_order(report).items[0];
+    uint32_t row = harms_headline_row(&change->harms);
+    if (first.kind == FOUND_HARMS && row != HARM_ROWS)
+        return summarise_harm(&change->harms, row);
+    return summarise_metric_change(first.comparison ? first.comparison : change->deciding);
+}

@@ -1,0 +1,37 @@
+/* Summarises one result of a comparison, such as a harm or a metric, as two numbers: one for A (the
+ * original scenario) and one for B (the changed one). Reports show the numbers in a summary box, a
+ * bar chart or a table row. */
+#ifndef SIM_STUDY_COMPARE_FIGURES_H
+#define SIM_STUDY_COMPARE_FIGURES_H
+
+#include "sim/study/compare/report.h"
+
+struct result_summary {
+    enum { SUMMARY_OF_TIMES, SUMMARY_OF_AMOUNT, SUMMARY_OF_OBJECTIVE } kind;
+    const char *title;
+    const char *unit; /* label for a chart axis */
+    bool is_time;
+    struct value values[2];
+    const char *texts[2];
+    const char *result; /* the verdict, such as "better" or "missed" */
+    uint32_t objective; /* index into the changed scenario's objectives, for SUMMARY_OF_OBJECTIVE */
+};
+
+struct result_summary summarise_harm(const struct harm_comparison *harms, uint32_t row);
+struct result_summary summarise_riskier_ack_runs(const struct harm_comparison *harms);
+/* Returns both scenarios' values of the statistic or rate that best shows how this metric
+ * changed. */
+struct result_summary summarise_metric_change(const struct comparison *c);
+/* Returns both scenarios' values of the objective, harm or metric that the report's opening verdict
+ * names first. */
+struct result_summary summarise_main_result(const struct compare_report *report);
+
+/* Returns the title with a capital letter, unless it is a metric's key. */
+const char *result_summary_heading(const struct result_summary *summary);
+/* Returns the name of the metric for use in charts. */
+const char *chart_metric_name(const struct comparison *c);
+/* Returns true if the report should begin with any objective or check that the changed scenario
+ * misses, ahead of the comparison with the original scenario. */
+bool is_missed_objective_reported_first(const struct compare_report *report);
+
+#endif

@@ -1,0 +1,265 @@
+/* This file orders and describes the findings of a comparison, worst first. A finding is about
+ * harms, about one metric, or about changed settings that no run tested. */
+#include "sim/study/compare/report.h"
+
+/* ---- their order ---- */
+
+enum rating compare_verdict(const struct compare_report *report)
+{
+    enum rating verdict = RATING_SAME;
+    for (uint32_t side = 1; side < report->runs->side_count; side++)
+        verdict = rating_worst(verdict, report->variants[side].change.rating);
+    return verdict;
+}
+
+enum verdict scenario_gate_verdict(const struct variant *variant)
+{
+    return objectives_verdict(&variant->objectives, change_gate(&variant->change));
+}
+
+enum light compare_side_light(const struct variant *variant)
+{
+    const struct change_verdict *change = &variant->change;
+    return light_of(scenario_gate_verdict(variant) == VERDICT_PASS &&
+                        change->rating != RATING_UNSAFE,
+                    change_has_caveat(change) || change->harms.excused || *variant->missed.name ||
+                        objectives_amber_reason(&variant->objectives));
+}
+
+enum light comparison_traffic_light(const struct compare_report *report)
+{
+    enum light worst = light_of(compare_worst_run(report->runs) == VERDICT_PASS, 0);
+    for (uint32_t side = 1; side < report->runs->side_count; side++)
+        if (compare_side_light(&report->variants[side]) > worst)
+            worst = compare_side_light(&report->variants[side]);
+    return worst;
+}
+
+/* Returns the rating by which a metric is sorted among the findings. All changed metrics get the
+ * same rating, so that the metric that decided the verdict stays ahead of the others. The rating is
+ * never worse than the overall one, so that a harm that decided the verdict comes first. */
+static enum rating metric_sort_rating(const struct change_verdict *change,
+                                      const struct comparison *c)
+{
+    enum rating rating =
+        c == change->deciding || c->verdict != RATING_SAME ? change->of_criteria : RATING_SAME;
+    return rating_rank(rating) < rating_rank(change->rating) ? change->rating : rating;
+}
+
+/* Returns the sort key of a finding; lower comes first. A harm of the changed scenario comes before
+ * all improvements, even if the original has that harm too. */
+static int finding_sort_key(const struct compare_report *report,
+                            const struct compare_finding *finding)
+{
+    const struct change_verdict *change = &report->variants[finding->side].change;
+    const struct harm_comparison *harms = &change->harms;
+    /* If a special reason, such as a missed objective, set the verdict, the deciding metric comes
+     * first: the sentence about that metric is the one that states the reason. */
+    if (change->reason)
+        return 2 * rating_rank(change->rating) - (finding->comparison == change->deciding);
+    if (finding->kind == FOUND_METRIC)
+        return 2 * rating_rank(metric_sort_rating(change, finding->comparison));
+    if (finding->kind == FOUND_UNEXERCISED)
+        return 2 * rating_rank(RATING_UNSURE);
+    bool only_checks = change->rating == RATING_BETTER && !harms->harms[1];
+    if (harms->verdict == RATING_SAME && (only_checks || !has_harm_after_change(harms)))
+        return 2 * rating_rank(RATING_SAME) + 1;
+    return 2 * rating_rank(rating_worst(harms->verdict, RATING_BETTER)) - 1;
+}
+
+static void insert_sorted(const struct compare_report *report, struct compare_findings *findings,
+                          struct compare_finding finding)
+{
+    findings->items = str_scope_grow(findings->items, findings->count, sizeof finding);
+    uint32_t at = findings->count++;
+    for (; at > 0 &&
+           finding_sort_key(report, &findings->items[at - 1]) > finding_sort_key(report, &finding);
+         at--)
+        findings->items[at] = findings->items[at - 1];
+    findings->items[at] = finding;
+}
+
+struct compare_findings findings_in_order(const struct compare_report *report)
+{
+    struct compare_findings findings = {0};
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        const struct variant *variant = &report->variants[side];
+        if (has_harm_after_change(&variant->change.harms) || variant->change.harms.harms[0] ||
+            variant->change.harms.rows[ROW_MISSED].runs[0])
+            insert_sorted(report, &findings, (struct compare_finding){FOUND_HARMS, side, NULL});
+        if (variant->change.unexercised.count)
+            insert_sorted(report, &findings,
+                          (struct compare_finding){FOUND_UNEXERCISED, side, NULL});
+        const struct comparison *deciding = variant->change.deciding;
+        insert_sorted(report, &findings, (struct compare_finding){FOUND_METRIC, side, deciding});
+        for (uint32_t i = 0; i < report->metric_count; i++) {
+            const struct comparison *c = report_comparison(report, side, i);
+            if (c != deciding)
+                insert_sorted(report, &findings, (struct compare_finding){FOUND_METRIC, side, c});
+        }
+    }
+    return findings;
+}
+
+/* Returns true if, for some changed scenario, this metric decided the rating or is the main one
+ * that moved the opposite way. */
+static bool affects_a_verdict(const struct compare_report *report, uint32_t criterion)
+{
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        const struct change_verdict *change = &report->variants[side].change;
+        const struct comparison *c = &change->comparisons[criterion];
+        if (c == change->deciding || c == change->against)
+            return true;
+    }
+    return false;
+}
+
+void judge_compared_scenarios(struct compare_report *report, double tolerance)
+{
+    const struct criteria *criteria = &report->criteria;
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        struct variant *variant = &report->variants[side];
+        variant->change = judge_change(
+            &(struct change_request){report->runs,
+                                     criteria,
+                                     0,
+                                     side,
+                                     tolerance,
+                                     report->is_part ? JUDGE_RISKS : JUDGE_SETTINGS,
+                                     {&report->variants[0].objectives, &variant->objectives}});
+        if (report->is_part) /* raftsim chose the client of the standard faults */
+            variant->change.harms.excused = 0;
+    }
+    for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
+        for (uint32_t i = 0; i < criteria->count; i++)
+            if (criteria->items[i].listed == place)
+                report->printed[report->metric_count++] = i;
+    for (uint32_t i = 0; i < criteria->count; i++)
+        if (!criteria->items[i].listed && affects_a_verdict(report, i))
+            report->printed[report->metric_count++] = i;
+}
+
+/* ---- in words ---- */
+
+const char *describe_risky_timeout(const struct compare_report *report, uint32_t side)
+{
+    return str("%s%s shortens a timeout, which may depose healthy leaders. %s",
+               report->axis_count ? "Setting " : "", side_name(report, side).text,
+               text_of(&report->variants[side].change.veto));
+}
+
+static bool has_failed_checks(const struct harm_comparison *harms)
+{
+    return harms->rows[ROW_MISSED].runs[0] || harms->rows[ROW_MISSED].runs[1];
+}
+
+/* Mentions failed checks, because better times do not mean that the checks pass. */
+static const char *failed_checks_text(const struct harm_comparison *harms)
+{
+    return IF(has_failed_checks(harms), "%s %s.", harms->rows[ROW_MISSED].runs[1] ? "But" : "Also,",
+              harm_change_text(harms, ROW_MISSED, "under A"));
+}
+
+/* Returns why the evidence is too weak to call the changed scenario worse, although it seems to
+ * have more of this harm. */
+static const char *why_unsure(const struct harm_change *change)
+{
+    if (change->unseen)
+        return "A's runs stopped too early for a comparison.";
+    if (change->runs[1] > change->runs[0] + change->against[1])
+        return str(
+            "Taking A's own problems into account, B did worse on only %s, which could be chance.",
+            str_counted(change->against[1], "seed"));
+    return "This could be chance, so run more seeds.";
+}
+
+/* Returns the sentences on harms: the main harm, then
+ * possibly a second harm and the failed checks. */
+static const char *describe_harms(const struct harm_comparison *harms)
+{
+    uint32_t row = harms_headline_row(harms);
+    if (row == HARM_ROWS)
+        return "harm occurred only under A, but that does not show that B is better.";
+    uint32_t other = harms_most_serious(harms->harms[1] & ~(1U << row), harms->outweighed);
+    bool comes_first = harms_most_serious(1U << other | 1U << row, harms->outweighed) == other;
+    bool is_better = harms->verdict == RATING_BETTER;
+    bool names_other = other != HARM_COUNT && (comes_first || is_better);
+    bool checks_contrast = is_better && !names_other && harms->rows[ROW_MISSED].runs[1];
+    return SENTENCES(str("%s.", harm_change_text(harms, row, "under A")),
+                     harms->verdict == RATING_UNSURE ? why_unsure(&harms->rows[row]) : "",
+                     IF(names_other, "%s, %s.", is_better ? "However" : "Also",
+                        harm_change_text(harms, other, "under A")),
+                     IF(row != ROW_MISSED && has_failed_checks(harms), "%s, %s.",
+                        checks_contrast ? "However" : "Also",
+                        harm_change_text(harms, ROW_MISSED, "under A")));
+}
+
+/* Returns a "However, ..." sentence about a time that got longer although the change is better
+ * overall. */
+static const char *outweighed_regression(const struct change_verdict *change)
+{
+    const struct comparison *loss =
+        change->deciding->verdict == RATING_BETTER ? change->against : change->deciding;
+    bool is_longer = loss && (loss->verdict == RATING_WORSE || loss->verdict == RATING_MIXED);
+    return IF(change->rating == RATING_BETTER && !change->reason && is_longer, "However, %s.",
+              compare_text(loss));
+}
+
+/* Returns what a metric's finding says about the scenario's checks. */
+static const char *effect_on_checks(const struct change_verdict *change, const struct comparison *c)
+{
+    bool may_fix = c == change->deciding && change->rating != RATING_WORSE;
+    return SENTENCES(c->verdict == RATING_BETTER ? failed_checks_text(&change->harms) : "",
+                     may_fix ? describe_vanished_symptom(&change->harms) : "");
+}
+
+const char *compare_finding_reason(const struct compare_report *report,
+                                   const struct compare_finding *finding)
+{
+    const struct change_verdict *change = &report->variants[finding->side].change;
+    if (finding->kind == FOUND_METRIC)
+        return SENTENCES(change_finding_text(change, finding->comparison),
+                         effect_on_checks(change, finding->comparison));
+    if (finding->kind == FOUND_HARMS)
+        return SENTENCES(describe_harms(&change->harms), outweighed_regression(change));
+    return describe_untested_settings(&change->unexercised);
+}
+
+const char *describe_comparison_finding(const struct compare_report *report,
+                                        const struct compare_finding *finding)
+{
+    const struct change_verdict *change = &report->variants[finding->side].change;
+    if (finding->kind != FOUND_METRIC)
+        return str("Also, %s", compare_finding_reason(report, finding));
+    return SENTENCES(change_sentence(change, finding->comparison),
+                     effect_on_checks(change, finding->comparison));
+}
+
+void add_harm_comparison_table(const struct compare_report *report, uint32_t side, struct doc *doc)
+{
+    struct grid grid = {.indent = 2,
+                        .headed = true,
+                        .columns = {{.title = "runs with harm"},
+                                    {"A", .right = true},
+                                    {"B", .right = true},
+                                    {.title = ""}}};
+    const struct harm_comparison *harms = &report->variants[side].change.harms;
+    for (uint32_t place = 0; place < HARM_ROWS; place++) {
+        uint32_t row = harms_row_by_seriousness(harms, place);
+        const struct harm_change *change = &harms->rows[row];
+        if (change->runs[0] || change->runs[1])
+            GRID_ROW(&grid, harm_row_title(row), str_count(change->runs[0]),
+                     str_count(change->runs[1]),
+                     change->rating == RATING_SAME ? "" : rating_name(change->rating));
+    }
+    doc_grid(doc, &grid);
+}
+
+const char *compare_harm_command(const struct compare_report *report, uint32_t side)
+{
+    const struct harm_comparison *harms = &report->variants[side].change.harms;
+    uint32_t row = harms_headline_row(harms);
+    if (row == HARM_ROWS || (!harms->rows[row].runs[1] && harms->verdict == RATING_BETTER))
+        return "";
+    return compare_seed_command(report, side, harms->rows[row].seed);
+}

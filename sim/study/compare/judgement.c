@@ -1,0 +1,121 @@
+/* Decides a comparison's exit status and first line. */
+#include "sim/base/interrupt.h"
+#include "sim/study/compare/report.h"
+
+enum verdict compare_exit_verdict(const struct compare_report *report)
+{
+    enum verdict worst = compare_worst_run(report->runs);
+    for (uint32_t side = 1; report->is_gate && side < report->side_count; side++)
+        if (scenario_gate_verdict(&report->variants[side]) < worst)
+            worst = scenario_gate_verdict(&report->variants[side]);
+    return worst;
+}
+
+enum judgement_word compare_side_word(const struct variant *variant)
+{
+    enum rating rating = variant->change.rating;
+    if (rating == RATING_BETTER && !variant->change.veto.count)
+        return JUDGED_BETTER;
+    return rating == RATING_WORSE  ? JUDGED_WORSE
+           : rating == RATING_SAME ? JUDGED_SAME
+                                   : JUDGED_UNDECIDED;
+}
+
+/* Returns what the side's first finding leaves unsaid about its rating. */
+static const char *lead_in(const struct change_verdict *change, const struct compare_finding *first)
+{
+    const struct harm_comparison *harms = &change->harms;
+    if (change->rating == RATING_UNSURE && change->undecided)
+        return str("%s ended undecided under B. Also,",
+                   format_runs_out_of_total(harms->undecided.runs[1], harms->seeds).text);
+    if (change_is_unsafe_and_slower(change))
+        return "times are longer, but";
+    if (change->rating == RATING_MIXED && !change->veto.count)
+        return "the results are mixed:";
+    if (first->kind == FOUND_HARMS && harms->verdict == RATING_SAME)
+        return change->rating == RATING_SAME ? "B is not significantly worse, but"
+                                             : str("%s, but", compare_text(change->deciding));
+    return IF(change->rating == RATING_DIFFERS, "neither side is better:");
+}
+
+static const char *first_finding_text(const struct compare_report *report, uint32_t side)
+{
+    const struct change_verdict *change = &report->variants[side].change;
+    const struct compare_finding *first = findings_in_order(report).items;
+    while (first->side != side)
+        first++;
+    return SENTENCES(lead_in(change, first), compare_finding_reason(report, first),
+                     report->is_gate ? change_tolerance_text(change) : "");
+}
+
+const char *compare_side_reason(const struct compare_report *report, uint32_t side)
+{
+    const struct variant *variant = &report->variants[side];
+    const struct change_verdict *change = &variant->change;
+    const struct objective_answers *objectives = &variant->objectives;
+    enum verdict of_objectives = objectives_verdict(objectives, VERDICT_PASS);
+    bool is_unmet = of_objectives != VERDICT_PASS;
+    bool is_finding = change->reason == REASON_OBJECTIVE && change->rating == RATING_WORSE;
+    bool leads = is_unmet && !is_finding && report->is_gate && of_objectives <= change_gate(change);
+    bool follows = !leads && !is_finding && (is_unmet || objectives_amber_reason(objectives));
+    bool fails_check = *variant->missed.name && of_objectives != VERDICT_EXPECTATION;
+    bool states_rate = change->reason == REASON_NEEDLESS && change->rating == RATING_WORSE;
+    return SENTENCES(
+        IF(leads, "%s. Apart from that,", objective_reason_text(deciding_objective(objectives))),
+        first_finding_text(report, side),
+        IF(follows, "Under B, %s.", objective_reason_text(deciding_objective(objectives))),
+        IF(fails_check, "B fails %s (%s).", variant->missed.name, variant->missed.value),
+        IF(change->harms.excused, "Under B, %s " EXCUSED_PREDICATE ".",
+           format_runs_out_of_total(change->harms.excused, change->harms.seeds).text),
+        change->veto.count && !states_rate ? describe_risky_timeout(report, side) : "");
+}
+
+bool compare_judge_unfinished(const struct runs *runs, struct judgement *judgement)
+{
+    if (!interrupt_signal() && !runs->lost)
+        return false;
+    *judgement = judgement_of(interrupt_signal() ? JUDGED_UNDECIDED : JUDGED_FAIL,
+                              describe_unfinished_runs(runs));
+    return true;
+}
+
+const char *compare_reason(const struct compare_report *report)
+{
+    enum verdict worst = compare_worst_run(report->runs);
+    /* The standard faults judge failed runs themselves: B may repair a failure of A. */
+    return worst == VERDICT_PASS || report->is_part ? compare_side_reason(report, 1)
+                                                    : failed_runs_text(report, worst);
+}
+
+void compare_explain_no_gate(const struct compare_report *report, struct judgement *judgement)
+{
+    if (judgement->word == JUDGED_UNDECIDED && compare_exit_verdict(report) == VERDICT_PASS &&
+        !report->is_part)
+        *judgement = judgement_of(
+            JUDGED_UNDECIDED, SENTENCES(judgement->reason, "This does not fail without --strict."));
+}
+
+struct judgement compare_judgement(const struct compare_report *report)
+{
+    struct judgement judgement = {0};
+    if (compare_judge_unfinished(report->runs, &judgement))
+        return judgement;
+    int status = verdict_status(compare_exit_verdict(report));
+    enum judgement_word word = report->is_gate || status
+                                   ? judgement_word_for(status, comparison_traffic_light(report))
+                                   : compare_side_word(&report->variants[1]);
+    judgement = judgement_of(word, compare_reason(report));
+    compare_explain_no_gate(report, &judgement);
+    return judgement;
+}
+
+void compare_print_judgement(const struct compare_report *report, struct doc *doc)
+{
+    struct judgement judgement = compare_judgement(report);
+    judgement_print(&judgement, doc);
+    bool is_finished = !interrupt_signal() && !report->runs->lost;
+    enum verdict stated = is_finished ? compare_worst_run(report->runs) : VERDICT_PASS;
+    compare_print_failures(report, stated, doc);
+    if (!is_finished || stated != VERDICT_PASS)
+        DOC_SAY(doc, str("From A to B: %s", compare_side_reason(report, 1)));
+}

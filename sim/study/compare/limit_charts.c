@@ -1,0 +1,102 @@
+#include "sim/study/compare/limit_charts.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/show/gnuplot/diagram.h"
+#include "sim/show/objectives.h"
+
+#define FILE_NAME "%s-objective-%u"
+
+const struct objective_answer *find_matching_objective(const struct objective_answers *answers,
+                                                       const struct objective_answer *wanted)
+{
+    for (uint32_t i = 0; i < answers->count; i++)
+        if (strcmp(answers->items[i].objective->text, wanted->objective->text) == 0 &&
+            strcmp(answers->items[i].limit->text, wanted->limit->text) == 0)
+            return &answers->items[i];
+    return NULL;
+}
+
+/* A configuration's name that is wider than this gets a line of its own in the chart. */
+enum { NAME_COLUMNS = 16 };
+
+void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
+             const char *words)
+{
+    if (value.known && isfinite(value.number)) {
+        series_add_row(diagram_add(diagram, SERIES_BOXES, colour, NULL),
+                       (double[]){0, value.number, top - .85, top - .5}, 4);
+        diagram->x.to = fmax(diagram->x.to, value.number);
+    }
+    series_add_label(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top - .26},
+                     words);
+}
+
+static void add_configuration_bar(struct diagram *diagram, const struct objective_answer *answer,
+                                  const char *name, double top)
+{
+    static const enum colour colours[] = {
+        [OBJECTIVE_MET] = GREEN, [OBJECTIVE_UNDECIDED] = ORANGE, [OBJECTIVE_MISSED] = VERMILION};
+    const char *words = str("%s, %s", answer->value_text, objective_state_name(answer->state));
+    if (text_width(name) > NAME_COLUMNS)
+        series_add_label(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top + .12},
+                         name);
+    else
+        words = str("%s: %s", name, words);
+    bar_add(diagram, top, answer->value, colours[answer->state], words);
+}
+
+static struct diagram build_objective_chart(const struct charted_configurations *configurations,
+                                            const struct objective_answer *wanted)
+{
+    enum { LANE_PIXELS = 46 };
+    const struct bound *limit = wanted->limit;
+    double lane = 1;
+    for (uint32_t i = 0; i < configurations->count; i++)
+        lane = text_width(configurations->names[i].text) > NAME_COLUMNS ? 1.4 : lane;
+    struct diagram diagram = {.x = {.label = "value", .time = limit->time, .to = limit->number},
+                              .y = {.label = "", .lanes = true, .to = configurations->count * lane},
+                              .height = (uint32_t)(configurations->count * lane * LANE_PIXELS)};
+    text_add(&diagram.title, "%s", objective_name_text(wanted));
+    text_add(&diagram.note, "%s per setting", str_counted(configurations->answers[0]->runs, "run"));
+    text_add(&diagram.y.ticks, "'' 0");
+    for (uint32_t i = 0; i < configurations->count; i++) {
+        const struct objective_answer *answer =
+            find_matching_objective(configurations->answers[i], wanted);
+        if (answer)
+            add_configuration_bar(&diagram, answer, configurations->names[i].text,
+                                  (configurations->count - i - 1) * lane + 1);
+    }
+    diagram.x.to = diagram.x.to > 0 ? diagram.x.to * 1.06 : 1;
+    diagram_mark(&diagram, (double[]){limit->number, diagram.y.to}, BLACK, "limit");
+    return diagram;
+}
+
+bool draw_objective_charts(const struct charted_configurations *configurations, const char *folder,
+                           const char *name, struct doc *page, struct error *error)
+{
+    if (!configurations->count || !configurations->answers[configurations->count - 1]->count)
+        return true;
+    const struct objective_answers *last = configurations->answers[configurations->count - 1];
+    bool drawn = true;
+    doc_print(page, "<div class=\"figures\">\n");
+    for (uint32_t place = 0; drawn && place < last->count; place++) {
+        uint32_t i = (configurations->first + place) % last->count;
+        struct diagram diagram = build_objective_chart(configurations, &last->items[i]);
+        const char *file = str(FILE_NAME, name, i + 1);
+        drawn = diagram_draw(&diagram, folder, file, error) != DRAWN_FAILED;
+        web_figure(page, &(struct web_figure){folder, file, text_of(&diagram.title),
+                                              "The vertical line is the objective's limit."});
+        diagram_close(&diagram);
+    }
+    doc_print(page, "</div>\n");
+    return drawn;
+}
+
+/* Registers the names of all files that draw_objective_charts may write into the output folder. */
+void declare_objective_chart_files(struct out_folder *folder, const char *name)
+{
+    for (uint32_t i = 1; i <= OBJECTIVES_MAX; i++)
+        draw_file_names(&folder->declared, FILE_NAME, name, i);
+}

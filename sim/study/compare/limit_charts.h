@@ -1,0 +1,33 @@
+/* Draws one chart per objective, which shows the objective's limit and the value that each compared
+ * configuration reached. */
+#ifndef SIM_STUDY_COMPARE_LIMIT_CHARTS_H
+#define SIM_STUDY_COMPARE_LIMIT_CHARTS_H
+
+#include "sim/show/gnuplot/diagram.h"
+#include "sim/show/gnuplot/web.h"
+#include "sim/study/batch/batch.h"
+
+/* The configurations to plot, such as the scenarios of `compare` or the candidate timeouts of
+ * `tune`. Each gets one bar per chart. The last configuration's objectives determine which charts
+ * are drawn. */
+struct charted_configurations {
+    struct short_text names[SIDES_MAX];
+    const struct objective_answers *answers[SIDES_MAX];
+    uint32_t count;
+    uint32_t first; /* the objective whose chart comes first */
+};
+
+/* Returns the result with the same objective and limit as `wanted`, or NULL. */
+const struct objective_answer *find_matching_objective(const struct objective_answers *answers,
+                                                       const struct objective_answer *wanted);
+/* Draws NAME-objective-1.svg and so on, and adds them to the page. Returns false if drawing
+ * failed. */
+bool draw_objective_charts(const struct charted_configurations *configurations, const char *folder,
+                           const char *name, struct doc *page, struct error *error);
+void declare_objective_chart_files(struct out_folder *folder, const char *name);
+/* Adds a labelled horizontal bar just below the y position `top`, and widens the x axis to fit it.
+ * An unknown or infinite value gets just the label. */
+void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
+             const char *words);
+
+#endif

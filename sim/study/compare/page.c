@@ -1,0 +1,598 @@
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/scenario/find.h"
+#include "sim/scenario/settings.h"
+#include "sim/scenario/time_scale.h"
+#include "sim/show/notes.h"
+#include "sim/show/system.h"
+#include "sim/show/terminal/page.h"
+#include "sim/show/transport.h"
+#include "sim/study/compare/figures.h"
+
+static bool is_brief(const struct compare_report *report, const struct doc *doc)
+{
+    return !report->verbose && doc->format == DOC_TEXT;
+}
+
+/* ---- who is compared ---- */
+
+static const char *side_text(const struct compare_report *report, uint32_t side, bool brief)
+{
+    const struct variant *variant = &report->variants[side];
+    const struct scenario *scenario = &variant->scenario;
+    bool has_own_file = side == 0 || strcmp(variant->file, report->variants[0].file) != 0;
+    struct strs words = {0};
+    if (has_own_file)
+        strs_add(&words, brief ? str_escaped(variant->file)
+                               : str("%s: %s", scenario->name, settings_words(scenario)));
+    for (uint32_t i = side ? report->both : 0; i < variant->settings.count; i++)
+        if (!is_config_file_setting(variant->items[i]))
+            strs_add(&words, str_shell(variant->items[i]));
+    return JOIN(
+        ", ", strs_join(words, " "),
+        IF((brief || !has_own_file) && scenario->deployed, "settings from %s", scenario->deployed));
+}
+
+/* A matrix may have many such sides: print the rule for the first, and name the others. */
+static const char *unstarted_text(const struct compare_report *report)
+{
+    const char *first = "", *others = "";
+    for (uint32_t i = 0; i < report->runs->side_count; i++) {
+        const char *why = system_start_warning(&report->variants[i].scenario);
+        if (*why && !*first)
+            first = str("Under %s, %s", side_name(report, i).text, why);
+        else if (*why)
+            others = JOIN(", ", others, side_name(report, i).text);
+    }
+    return SENTENCES(first, IF(*others, "It would also fail to start under %s.", others));
+}
+
+const char *describe_ignored_settings(const struct scenario *scenario, const char *subject)
+{
+    const char *lacks = "";
+    for (uint32_t id = 1; id <= scenario->node_count && !*lacks; id++)
+        lacks = ignored_settings(scenario, id);
+    const char *gaps = JOIN(" and ", IF(*lacks, "runs without %s", lacks),
+                            ignored_options_text(&scenario->ignored, "ignores "));
+    return SENTENCES(IF(*gaps, "%s %s.", subject, gaps), settings_declared_timeouts(scenario));
+}
+
+/* Returns the text with the sentence, unless it already has it. */
+static const char *with_once(const char *text, const char *sentence)
+{
+    return strstr(text, sentence) ? text : SENTENCES(text, sentence);
+}
+
+/* What the libraries of all sides leave out. */
+static const char *left_out_text(const struct compare_report *report)
+{
+    const char *text = "", *scale = time_scale_note(report->variants[0].scenario.description);
+    bool is_pair = report->runs->side_count == 2 && !report->axis_count;
+    for (uint32_t i = 0; i < report->runs->side_count; i++) {
+        const struct scenario *scenario = &report->variants[i].scenario;
+        const char *subject =
+            is_pair ? str("%s's library", side_id(report, i)) : "In at least one row, the library";
+        text = with_once(text, describe_ignored_settings(scenario, subject));
+        if (strcmp(time_scale_note(scenario->description), scale) != 0)
+            text = with_once(text, "Faults and latencies differ too, because \"" TIME_SCALE_KEY
+                                   "\" scales them to each election timeout.");
+        if (!is_pair && scenario->deployed) /* a pair lists its settings */
+            text = with_once(text, str("Using settings from %s.", scenario->deployed));
+    }
+    return text;
+}
+
+const char *compare_warnings(const struct compare_report *report)
+{
+    return SENTENCES(unstarted_text(report), left_out_text(report));
+}
+
+const char *compare_caveat(const struct compare_report *report)
+{
+    const char *transport = "", *flag = report->judged ? "--both" : "--set";
+    bool has_tcp = false;
+    for (uint32_t i = 0; i < report->runs->side_count; i++) {
+        has_tcp = has_tcp || report->variants[i].scenario.tcp;
+        if (!*transport)
+            transport = transport_warning(&report->variants[i].scenario, flag);
+    }
+    return SENTENCES(compare_warnings(report), early_stop_warning(&report->variants[0].scenario),
+                     has_tcp ? "" : transport);
+}
+
+void print_other_changes(const struct text *others, struct doc *doc)
+{
+    const char *also = IF(doc->format != DOC_TEXT, "Also ");
+    DOC_SAY(doc, IF(others->count, "%schanged, but not simulated: %s", also, text_of(others)),
+            .label = "Also", .indent = 12);
+}
+
+void compare_notes(const struct compare_report *report, struct doc *doc)
+{
+    const struct scenario *scenarios[SIDES_MAX];
+    struct short_text names[SIDES_MAX];
+    uint32_t count = 0, first = report->axis_count ? report->first_row : 0;
+    for (uint32_t side = first; side < report->side_count; side++) {
+        scenarios[count] = &report->variants[side].scenario;
+        names[count++] = side_name(report, side);
+    }
+    notes_print_all(scenarios, names, count, doc);
+    if (report->side_count != 2)
+        return;
+    struct text others = list_other_changes(report->variants[0].scenario.deployed_shape,
+                                            report->variants[1].scenario.deployed_shape);
+    print_other_changes(&others, doc);
+    text_close(&others);
+}
+
+void compare_settings(const struct compare_report *report, struct doc *doc)
+{
+    for (uint32_t i = 0; i < 2; i++) {
+        const char *name = side_id(report, i), *words = side_text(report, i, is_brief(report, doc));
+        DOC_SAY(doc, doc->format == DOC_TEXT ? words : str("%s: %s", name, words), .label = name,
+                .indent = 3);
+    }
+    DOC_SAY(doc, str(report->runs->added
+                         ? "Seeds were added to judge this change: A and B ran the same %s."
+                         : "A and B ran the same %s, so their runs are compared in pairs.",
+                     str_counted(report_comparison(report, 1, 0)->seeds, "seed")));
+    DOC_SAY(doc, compare_caveat(report));
+}
+
+/* ---- what was found ---- */
+
+static const char *compare_number(const struct comparison *c, struct value value)
+{
+    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
+    return value.known ? metric_number(metric, value.number) : "-";
+}
+
+static void add_change_row(struct grid *grid, const struct comparison *c,
+                           const struct change *change, const struct doc *doc)
+{
+    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
+    bool of_seeds = change == &c->changes[CHANGE_SEED];
+    if ((change == &c->changes[CHANGE_P999] && !change->bounded) ||
+        !(change->gap.known || change->a.known || change->b.known))
+        return;
+    const char *sign = IF(change->gap.known && change->gap.number > 0, "+");
+    const char *lack = c->unended[0] + c->unended[1] ? "too few finished" : "too few";
+    const char *interval = change->bounded ? metric_interval(metric, change->paired, doc) : lack;
+    bool unsafe = c->rates[RATE_BROKEN].sides[1].hits; /* such a run ends early: it is not faster */
+    GRID_ROW(grid, of_seeds ? "median paired difference" : change->name,
+             of_seeds ? "" : compare_number(c, change->a),
+             of_seeds ? "" : compare_number(c, change->b));
+    GRID_CELL(grid, str("%s%s", sign, compare_number(c, change->gap)),
+              .below = doc->format == DOC_HTML && change->bounded ? interval : NULL);
+    GRID_CELL(grid, interval);
+    if (change->bounded)
+        GRID_CELL(grid, unsafe || change->sure == RATING_SAME ? "" : rating_name(change->sure));
+    else
+        GRID_CELL(grid, doc->format == DOC_HTML ? lack : IF(doc_is_narrow(doc), "too few"));
+}
+
+/* What the pairs are worth. */
+static void print_apart(const struct comparison *c, struct doc *doc)
+{
+    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
+    const struct change *change = &c->changes[CHANGE_P50];
+    if (!change->bounded || doc_is_narrow(doc) || doc->format != DOC_TEXT)
+        return;
+    double paired = change->paired.high - change->paired.low;
+    double apart = change->apart.high - change->apart.low;
+    /* Where every seed moves alike, the paired interval is only rounding. */
+    const char *ratio = IF(apart > paired && apart < 1000 * paired, ", %s x as wide",
+                           str_number(apart / paired, 1));
+    doc_print(doc, "  p50 if the seeds were not paired  %s%s\n",
+              metric_interval(metric, change->apart, doc), ratio);
+}
+
+static void print_counts(const struct comparison *c, struct doc *doc)
+{
+    size_t a = c->samples[0].count, b = c->samples[1].count;
+    DOC_SAY(doc,
+            IF(a != b || c->unpaired, "A has %s samples and B has %s; %s could not be paired.",
+               str_count(a), str_count(b), str_count(c->unpaired)),
+            .indent = 2);
+    DOC_SAY(doc,
+            IF(c->unended[0] + c->unended[1],
+               "Unfinished samples (%s under A, %s under B) count as slower than all others.",
+               str_count(c->unended[0]), str_count(c->unended[1])),
+            .indent = 2);
+}
+
+/* Narrow tables leave out the intervals, which --format json has. */
+void compare_table(const struct comparison *c, const char *title, struct doc *doc)
+{
+    bool is_html = doc->format == DOC_HTML; /* an interval goes below its value, to fit a phone */
+    struct grid grid = {IF(is_html, "Change in %s, with its 95 %% interval", title), .indent = 2,
+                        .headed = true,
+                        .columns = {{.title = is_html ? "" : title},
+                                    {"A", .right = true},
+                                    {"B", .right = true},
+                                    {"B - A", .right = true},
+                                    {"95 % interval", .hidden = is_html || doc_is_narrow(doc)},
+                                    {.title = "at 99 %"}}};
+    for (int row = 0; row < CHANGES; row++)
+        add_change_row(&grid, c, &c->changes[row], doc);
+    /* Where each run has one failover, and only that, it would say the mean again. */
+    if (c->outage.name && c->outage.gap.number != c->changes[CHANGE_MEAN].gap.number)
+        add_change_row(&grid, c, &c->outage, doc);
+    doc_grid(doc, &grid);
+}
+
+void compare_legend(struct doc *doc)
+{
+    DOC_SAY(doc, "The last column marks changes that are significant at 99 % confidence.",
+            .indent = 2);
+}
+
+static const char *mean_change_text(const char *name, double sum_ms, uint64_t pairs)
+{
+    return str("%s %s%s", name, IF(sum_ms > 0, "+"), str_span_ms(sum_ms / (double)pairs));
+}
+
+static const char *phases_text(const struct comparison *c)
+{
+    const struct movers *all = &c->all;
+    struct strs phases = {0};
+    for (enum phase phase = 0; c->has_phases && phase < PHASE_COUNT; phase++)
+        if (all->phases[phase] != 0)
+            strs_add(&phases, mean_change_text(phase_words(phase), all->phases[phase], all->pairs));
+    return IF(phases.count, "Mean change by phase (%s that finished): %s, %s.",
+              str_counted(all->pairs, "pair"), strs_join(phases, ", "),
+              mean_change_text("total", all->sum, all->pairs));
+}
+
+/* ", most of it in prevote", ", 0.9 terms fewer" */
+static const char *reason_text(const struct comparison *c, const struct movers *movers)
+{
+    enum phase most = 0;
+    for (enum phase phase = 1; phase < PHASE_COUNT; phase++)
+        if (movers->phases[phase] * movers->sum > movers->phases[most] * movers->sum)
+            most = phase;
+    bool dominates = c->has_phases && movers->phases[most] / movers->sum >= 0.5;
+    double terms = c->has_terms ? movers->terms / (double)movers->pairs : 0;
+    const char *count = str_number(fabs(terms), 1);
+    return str("%s%s", IF(dominates, ", mostly in the %s phase", phase_words(most)),
+               IF(fabs(terms) >= 0.1, ", with %s %s %s", count, terms < 0 ? "fewer" : "more",
+                  strcmp(count, "1") == 0 ? "term" : "terms"));
+}
+
+/* In %, rounded so that this share and that of the `others`, printed before it, add up to theirs
+ * together. */
+static double share_of(const struct comparison *c, const struct movers *movers, uint64_t others)
+{
+    double tenths = 1000.0 / (double)c->pairs;
+    return (round((double)(movers->pairs + others) * tenths) - round((double)others * tenths)) / 10;
+}
+
+static const char *movers_text(const struct comparison *c, const struct movers *movers,
+                               uint64_t others)
+{
+    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
+    const char *direction = c->has_phases ? (movers->sum < 0 ? "faster" : "slower")
+                                          : (movers->sum < 0 ? "lower" : "higher");
+    return IF(movers->pairs, "B is %s in %s, by %s on average%s.", direction,
+              movers->pairs == c->pairs
+                  ? "every pair"
+                  : str("%s %% of the pairs", str_number(share_of(c, movers, others), 1)),
+              metric_amount(metric, fabs(movers->sum) / (double)movers->pairs),
+              reason_text(c, movers));
+}
+
+/* ---- rates ---- */
+
+static const char *percent(double hundredths)
+{
+    return str("%.*f", hundredths < 10000 ? 2 : 0, hundredths / 100);
+}
+
+static const char *share_text(const struct run_hits *side, const struct doc *doc)
+{
+    if (side->hits == 0)
+        return "0";
+    struct confidence bounds = hit_rate_interval(side);
+    return str("%s %%%s", percent((double)side->hits / (double)side->count * 10000),
+               IF(!doc_is_narrow(doc), " [%s, %s]", percent(floor(bounds.low * 10000)),
+                  percent(ceil(bounds.high * 10000))));
+}
+
+/* Three digits of a number that may be of any size. */
+static const char *short_rate(double number)
+{
+    if (number >= 100)
+        return str_count((uint64_t)(number + 0.5));
+    return str_number(number, number < 0.1 ? 4 : number < 10 ? 2 : 1);
+}
+
+/* Unplanned elections a day of simulated time; none seen: what they are below, in 95 of 100. */
+static const char *daily_text(const struct comparison *c, int which)
+{
+    uint64_t count = c->unplanned[which].hits;
+    double days = c->simulated_days[which];
+    struct confidence bounds = hit_total_interval(&c->unplanned[which]);
+    if (count == 0)
+        return str("0 (below %s)", short_rate(count_below(0) / days));
+    return str("%s [%s, %s]", short_rate((double)count / days), short_rate(bounds.low / days),
+               short_rate(bounds.high / days));
+}
+
+/* Only the first rate depends on the metric: the others are printed once, `with_runs`. */
+static void print_rates(const struct comparison *c, bool with_runs, struct doc *doc)
+{
+    struct grid grid = {.indent = 2,
+                        .headed = true,
+                        .columns = {{.title = ""}, {.title = "A"}, {.title = "B"}, {.title = ""}}};
+    for (int i = c->has_terms ? 0 : 1; i < (with_runs ? RATES : 1); i++) {
+        const struct rate *rate = &c->rates[i];
+        if (rate->sides[0].count && rate->sides[1].count)
+            GRID_ROW(&grid, rate_title(rate->name), share_text(&rate->sides[0], doc),
+                     share_text(&rate->sides[1], doc),
+                     rate->sure == RATING_SAME ? "" : rating_name(rate->sure));
+    }
+    if (with_runs && !c->until_failover)
+        GRID_ROW(&grid, "unplanned elections/day", daily_text(c, 0), daily_text(c, 1), "");
+    doc_grid(doc, &grid);
+}
+
+/* ---- where to look ---- */
+
+static double size_of(const struct extreme *extreme)
+{
+    return extreme->seed == UINT64_MAX              ? -1
+           : isinf(extreme->a) || isinf(extreme->b) ? (double)INFINITY
+                                                    : fabs(extreme->b - extreme->a);
+}
+
+static void print_extremes(const struct compare_report *report, const struct comparison *c,
+                           struct doc *doc)
+{
+    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
+    const struct extreme *most = size_of(&c->fell) >= size_of(&c->rose) ? &c->fell : &c->rose;
+    const struct extreme *both[] = {&c->fell, &c->rose};
+    if (most->seed == UINT64_MAX)
+        return;
+    bool brief = is_brief(report, doc);
+    const struct extreme *agreeing = both[c->verdict == rating_of_move(c, true)];
+    if (brief && (c->verdict == RATING_BETTER || c->verdict == RATING_WORSE) &&
+        agreeing->seed != UINT64_MAX)
+        most = agreeing;
+    doc_print(doc, "\n");
+    for (int i = 0; i < 2; i++)
+        if (brief ? both[i] == most : both[i]->seed != UINT64_MAX)
+            DOC_SAY(doc, str("Seed %" PRIu64 " has the largest %s, from %s to %s.", both[i]->seed,
+                             i ? "increase" : "decrease", metric_amount(metric, both[i]->a),
+                             metric_amount(metric, both[i]->b)));
+    for (int which = brief ? 1 : 0; which < 2; which++)
+        DOC_COMMAND(doc, compare_seed_command(report, c->sides[which], most->seed),
+                    .label = which ? "  under B" : "  under A", .indent = 11);
+}
+
+/* What a plan may leave out that a setting can break; the scenario that has it. */
+static const struct untested {
+    uint64_t effects;
+    const char *what, *file;
+} untested[] = {
+    {EFFECTS_SEPARATING, "rejoining nodes", "follower-isolated-rejoins.json"},
+    {EFFECTS_ON_SOME_LINKS, "partial partitions", "howard-abraham-s1.json"},
+    {EFFECTS_DELAYING_WRITES, "slow disks", "stalled-disk-leader.json"},
+    {EFFECT(PAUSES), "paused processes", "leader-paused.json"},
+    {EFFECT(LOSES_PACKETS) | EFFECT(DELAYS), "lost messages", "lossy-30-percent.json"},
+    {EFFECT(CHANGES_CLOCK), "clock skew", "fast-clock-follower.json"},
+};
+
+/* The little loss that most networks have tests nothing. */
+static bool is_tested(const struct scenario *plan, const struct untested *one)
+{
+    if (one->effects & EFFECT(LOSES_PACKETS) && probability_number(plan->classes[0].loss) > .005)
+        return true;
+    for (uint32_t item = 0; item < plan->item_count; item++)
+        if (action_does(plan->items[item].action, one->effects))
+            return true;
+    return false;
+}
+
+/* Can the changes of every side be made to this shipped scenario? */
+static bool takes_changes(const struct compare_report *report, const char *name)
+{
+    struct error ignored;
+    char *file;
+    bool takes = scenario_find(name, &file, &ignored);
+    for (uint32_t side = 1; takes && side < report->side_count; side++) {
+        const struct settings *all = &report->variants[side].settings;
+        struct settings own = {.items = all->items + report->both,
+                               .count = all->count - report->both};
+        struct scenario changed = {0};
+        takes = own.count && !settings_name_stream(&own) &&
+                variant_read(&changed, file, NULL, &own, &ignored) && !changed.deployed_is_empty;
+        scenario_close(&changed);
+    }
+    free(file);
+    return takes;
+}
+
+/* Returns the kinds of faults that the scenario lacks, and on request files that have them. */
+static const char *untested_text(const struct compare_report *report,
+                                 const struct scenario *scenario, bool with_files)
+{
+    struct strs faults = {0}, files = {0};
+    for (size_t i = 0; i < countof(untested); i++) {
+        if (is_tested(scenario, &untested[i]))
+            continue;
+        strs_add(&faults, untested[i].what);
+        if (with_files && files.count < 2 && takes_changes(report, untested[i].file))
+            strs_add(&files, str("scenarios/%s", untested[i].file));
+    }
+    return SENTENCES(IF(faults.count, "Not tested here: %s.", strs_join(faults, ", ")),
+                     IF(files.count, "Try the same change on %s.", strs_and(files)));
+}
+
+void compare_limits(const struct compare_report *report, struct doc *doc)
+{
+    const struct scenario *lossiest = &report->variants[0].scenario;
+    for (uint32_t side = 1; side < report->side_count; side++)
+        if (report->variants[side].scenario.classes[0].loss > lossiest->classes[0].loss)
+            lossiest = &report->variants[side].scenario;
+    DOC_SAY(doc, untested_text(report, lossiest, !is_brief(report, doc)), .gap = true);
+}
+
+static void print_comparison(const struct compare_report *report, const struct comparison *c,
+                             bool is_first, struct doc *doc)
+{
+    compare_table(c, c->runs->metrics[c->metric].name, doc);
+    print_apart(c, doc);
+    if (is_first)
+        compare_legend(doc);
+    print_counts(c, doc);
+    DOC_SAY(doc, phases_text(c), .gap = true);
+    if (!c->has_phases && c->gained.pairs + c->lost.pairs)
+        doc_print(doc, "\n");
+    DOC_SAY(doc, movers_text(c, &c->gained, 0), .indent = 2);
+    DOC_SAY(doc, movers_text(c, &c->lost, c->gained.pairs), .indent = 2);
+    print_rates(c, is_first, doc);
+    print_extremes(report, c, doc);
+}
+
+static enum paint paint_of(const struct compare_report *report,
+                           const struct compare_finding *finding)
+{
+    const struct harm_comparison *harms = &report->variants[finding->side].change.harms;
+    if (finding->kind == FOUND_METRIC)
+        return PAINT_NONE;
+    if (finding->kind == FOUND_UNEXERCISED || harms->verdict == RATING_WORSE ||
+        harms->verdict == RATING_UNSURE)
+        return PAINT_BAD;
+    return has_harm_after_change(harms) ? PAINT_WARN : PAINT_NONE;
+}
+
+static void print_harms(const struct compare_report *report, const struct compare_finding *finding,
+                        struct doc *doc)
+{
+    add_harm_comparison_table(report, finding->side, doc);
+    DOC_COMMAND(doc, compare_harm_command(report, finding->side), .label = "  under B",
+                .indent = 11);
+}
+
+void compare_objectives(const struct compare_report *report, struct doc *doc)
+{
+    const struct objective_answers *first = &report->variants[0].objectives;
+    struct objective_rows rows = {0};
+    if (!is_brief(report, doc) || first_unmet_objective(first))
+        objective_rows_add(&rows, first, "A");
+    objective_rows_add(&rows, &report->variants[1].objectives, "B");
+    objective_rows_print(&rows, doc);
+}
+
+void compare_details(const struct compare_report *report, struct doc *doc)
+{
+    struct compare_findings findings = findings_in_order(report);
+    for (uint32_t i = 0, metrics = 0; i < findings.count; i++) {
+        const struct compare_finding *finding = &findings.items[i];
+        if (i > 0)
+            DOC_SAY(doc, describe_comparison_finding(report, finding), .gap = true,
+                    .paint = paint_of(report, finding));
+        if (finding->kind == FOUND_METRIC)
+            print_comparison(report, finding->comparison, metrics++ == 0, doc);
+        if (finding->kind == FOUND_HARMS)
+            print_harms(report, finding, doc);
+    }
+}
+
+/* ---- the terminal without -v ---- */
+
+/* Is a metric's name enough to say what changed? Not if a rate or the outages gave its verdict. */
+static bool is_only_named(const struct change_verdict *change, const struct comparison *c)
+{
+    bool by_rate = c->by_outages;
+    for (int row = 0; row < RATES; row++)
+        by_rate |= row != RATE_BROKEN && c->rates[row].judged == RATING_WORSE;
+    return c != change->deciding && c->tolerance.title && (!by_rate || c->tolerance.without_churn);
+}
+
+static const char *other_metrics_text(const struct compare_report *report)
+{
+    static const char *const words[] = {[RATING_BETTER] = "B improves",
+                                        [RATING_WORSE] = "B worsens",
+                                        [RATING_MIXED] = "Results are mixed for",
+                                        [RATING_UNSURE] = "Results are inconclusive for"};
+    const struct change_verdict *change = &report->variants[1].change;
+    struct strs sentences = {0};
+    for (enum rating rating = 0; rating < countof(words); rating++) {
+        struct strs titles = {0};
+        for (uint32_t i = 0; words[rating] && i < report->metric_count; i++) {
+            const struct comparison *c = report_comparison(report, 1, i);
+            if (c->verdict == rating && is_only_named(change, c))
+                strs_add(&titles, c->tolerance.title);
+        }
+        strs_add(&sentences, IF(titles.count, "%s %s.", words[rating], strs_and(titles)));
+    }
+    return strs_join(sentences, " ");
+}
+
+/* The sentences of all findings that the headline lacks. Returns whether harms come first. */
+static bool print_other_findings(const struct compare_report *report, struct doc *doc)
+{
+    struct compare_findings findings = findings_in_order(report);
+    bool harms_lead = findings.items[0].kind == FOUND_HARMS;
+    bool gap = true;
+    for (uint32_t i = 1; i < findings.count; i++) {
+        const struct compare_finding *finding = &findings.items[i];
+        if (finding->comparison && is_only_named(&report->variants[1].change, finding->comparison))
+            continue;
+        DOC_SAY(doc, describe_comparison_finding(report, finding), .gap = gap,
+                .paint = paint_of(report, finding));
+        gap = false;
+    }
+    DOC_SAY(doc, other_metrics_text(report), .gap = gap);
+    return harms_lead;
+}
+
+/* The one table is of the harms if a sentence may not name them all, else of the deciding metric.
+ * Metrics that the user named always have theirs. */
+static void print_brief_details(const struct compare_report *report, struct doc *doc)
+{
+    const struct change_verdict *change = &report->variants[1].change;
+    bool harms_lead = print_other_findings(report, doc);
+    uint32_t harm_rows = 0;
+    for (uint32_t row = 0; row < HARM_ROWS; row++)
+        harm_rows += change->harms.rows[row].runs[0] || change->harms.rows[row].runs[1];
+    if (harm_rows > 1)
+        add_harm_comparison_table(report, 1, doc);
+    for (uint32_t i = 0; i < report->metric_count; i++) {
+        const struct comparison *c = report_comparison(report, 1, i);
+        if (c->tolerance.title &&
+            (c != change->deciding || harms_lead || harm_rows > 1 || !compare_has_changed(c)))
+            continue;
+        compare_table(c, c->runs->metrics[c->metric].name, doc);
+        if (c->unended[0] + c->unended[1])
+            print_counts(c, doc);
+    }
+    if (compare_worst_run(report->runs) != VERDICT_PASS)
+        return; /* the next command is below the verdict */
+    const char *command = harms_lead ? compare_harm_command(report, 1) : "";
+    DOC_COMMAND(doc, command, .label = "To see why:", .indent = 12, .gap = true);
+    if (!*command)
+        print_extremes(report, change->deciding, doc);
+}
+
+void compare_page(const struct compare_report *report, FILE *out)
+{
+    struct doc doc = doc_terminal();
+    doc.colour = report->colour;
+    compare_print_judgement(report, &doc);
+    compare_objectives(report, &doc);
+    compare_notes(report, &doc);
+    compare_print_results(report, &doc);
+    doc_print(&doc, "\n");
+    compare_settings(report, &doc);
+    (report->verbose ? compare_details : print_brief_details)(report, &doc);
+    compare_limits(report, &doc);
+    if (!report->verbose)
+        doc_print(&doc, "Add -v for the settings and a table for each metric.\n");
+    doc_write(&doc, out);
+}

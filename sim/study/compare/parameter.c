@@ -1,0 +1,233 @@
+#include "sim/study/compare/parameter.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/scenario/bind_size.h"
+
+/* A range without a step is divided into about this many steps. */
+enum { USUAL_STEPS = 8 };
+/* A relative tolerance, so that floating-point error does not drop a range's last value. */
+#define ROUNDING_MARGIN 1e-9
+
+/* Parses a plain number, a percentage or a time. The unit is AMOUNT_NONE for other text. */
+struct amount amount_read(const char *text, size_t size)
+{
+    struct text bare = {0};
+    struct amount amount = {AMOUNT_NONE, 0};
+    size_t quotes = size >= 2 && *text == '"' && text[size - 1] == '"';
+    bool time = false;
+    text_bytes(&bare, text + quotes, size - 2 * quotes);
+    bool percent = is_percent(text_of(&bare));
+    if (percent)
+        bare.data[strcspn(bare.data, " %")] = '\0';
+    if (measure_parse(text_of(&bare), &amount.number, &time))
+        amount.unit = percent ? AMOUNT_PERCENT : time ? AMOUNT_TIME : AMOUNT_PLAIN;
+    text_close(&bare);
+    return amount;
+}
+
+bool parameter_add_value(struct parameter *parameter, const char *value, size_t size)
+{
+    struct text setting = {0};
+    if (parameter->count == SIDES_MAX - 1)
+        return false;
+    text_add(&setting, "%s=%.*s", parameter->path, (int)size, value);
+    parameter->settings[parameter->count++] = setting.data;
+    return true;
+}
+
+const char *parameter_value(const struct parameter *parameter, uint32_t index)
+{
+    must(index < parameter->count);
+    return parameter->settings[index] + strlen(parameter->path) + 1;
+}
+
+void parameter_close(struct parameter *parameter)
+{
+    while (parameter->count)
+        free(parameter->settings[--parameter->count]);
+    free(parameter->path);
+    text_close(&parameter->title);
+}
+
+/* ---- ranges ---- */
+
+struct range {
+    struct amount from, to, step;
+    bool has_step, multiplies;
+    char suffix[16]; /* unit appended to each value except times, such as "%" or "KiB" */
+};
+
+/* Parses FROM, TO or STEP of a range "FROM..TO:STEP". A size or bandwidth is converted to the first
+ * unit that the range uses: in "512KiB..2MiB", TO becomes 2048 KiB. */
+static struct amount read_range_part(const char *text, size_t size, struct range *range)
+{
+    char part[40], one[sizeof range->suffix + 1];
+    snprintf(part, sizeof part, "%.*s", (int)size, text);
+    uint64_t (*bits)(const char *) =
+        parse_size_in_bits(part) ? parse_size_in_bits : parse_bandwidth_in_bits;
+    if (!bits(part))
+        return amount_read(text, size);
+    if (!*range->suffix)
+        snprintf(range->suffix, sizeof range->suffix, "%.15s",
+                 part + strspn(part, "0123456789.eE+- "));
+    snprintf(one, sizeof one, "1%s", range->suffix);
+    return (struct amount){bits == parse_size_in_bits ? AMOUNT_SIZE : AMOUNT_BANDWIDTH,
+                           (double)bits(part) / (double)max_u64(bits(one), 1)};
+}
+
+/* Parses a range. Returns false if the text is an ordinary value, such as a path. */
+static bool parse_range(const char *text, struct range *range)
+{
+    const char *dots = strstr(text, "..");
+    if (!dots)
+        return false;
+    const char *to = dots + 2;
+    const char *step = to + strcspn(to, ":");
+    *range = (struct range){.has_step = *step == ':'};
+    range->from = read_range_part(text, (size_t)(dots - text), range);
+    range->to = read_range_part(to, (size_t)(step - to), range);
+    if (range->to.unit == AMOUNT_PERCENT) {
+        *range->suffix = '%';
+        /* Read "10..30%" as starting at 10 %. Do not guess for "0.1..30%", where 0.1 could be a
+         * fraction. */
+        if (range->from.unit == AMOUNT_PLAIN && range->from.number >= 1 && range->to.number <= 100)
+            range->from.unit = AMOUNT_PERCENT;
+    }
+    if (range->has_step) {
+        range->multiplies = step[1] == 'x';
+        step += 1 + range->multiplies;
+        range->step = read_range_part(step, strlen(step), range);
+    }
+    return range->from.unit != AMOUNT_NONE;
+}
+
+/* Returns the step for a range that gives none: 1, 2 or 5 times a power of ten. Node and byte
+ * counts cannot be fractional. So the step is at least 1 if the ends are whole plain numbers or
+ * byte sizes, and the range goes above 1. */
+static double default_step(const struct range *range)
+{
+    double least = (range->to.number - range->from.number) / USUAL_STEPS;
+    double power = pow(10, floor(log10(least)));
+    double digit = least / power - ROUNDING_MARGIN;
+    double step = power * (digit > 5 ? 10 : digit > 2 ? 5 : digit > 1 ? 2 : 1);
+    bool whole = (range->to.unit == AMOUNT_PLAIN || *range->suffix == 'B') &&
+                 range->to.number > 1 && floor(range->from.number) == range->from.number &&
+                 floor(range->to.number) == range->to.number;
+    return whole ? fmax(step, 1) : step;
+}
+
+/* Returns an error message if the range is invalid, or NULL. */
+static const char *range_error(const struct range *range)
+{
+    if (range->to.unit == AMOUNT_NONE ||
+        (range->from.unit != range->to.unit && range->from.number != 0))
+        return "both ends of a range need the same kind of unit, as in 100ms..2s or 0..30%";
+    if (range->from.number < 0 || range->from.number >= range->to.number)
+        return "a range must go from low to high and cannot be negative";
+    if (range->multiplies)
+        return range->step.unit == AMOUNT_PLAIN && range->step.number > 1 && range->from.number > 0
+                   ? NULL
+                   : "a factor must be above 1 and the range must start above 0, as in "
+                     "1ms..64ms:x2";
+    if (range->has_step && (range->step.unit != range->to.unit || range->step.number <= 0))
+        return "a step must be above 0 and use the same kind of unit as the range, as in 0..30%:5%";
+    return NULL;
+}
+
+static bool add_amount_as_value(struct parameter *parameter, struct amount amount,
+                                const char *suffix)
+{
+    const char *value =
+        amount.unit == AMOUNT_TIME
+            ? str("%s", duration_write((uint64_t)(amount.number * NS_PER_MS + .5)).text)
+            : str("%.10g%s", amount.number, suffix);
+    return parameter_add_value(parameter, value, strlen(value));
+}
+
+/* Adds all values of a range to the parameter. If the range has no step, the values between its
+ * ends are multiples of the default step. Returns false if there are too many values. */
+static bool add_range(struct parameter *parameter, const struct range *range)
+{
+    double from = range->from.number;
+    double to = range->to.number;
+    double step = range->has_step ? range->step.number : default_step(range);
+    double base = range->has_step ? from : floor(from / step + ROUNDING_MARGIN) * step;
+    struct amount next = {range->to.unit, from};
+    for (int i = 1;
+         next.number <= to * (range->has_step ? 1 + ROUNDING_MARGIN : 1 - ROUNDING_MARGIN); i++) {
+        if (!add_amount_as_value(parameter, next, range->suffix))
+            return false;
+        next.number = range->multiplies ? next.number * step : base + i * step;
+    }
+    return range->has_step || add_amount_as_value(parameter, range->to, range->suffix);
+}
+
+/* ---- lists ---- */
+
+/* Returns the length of the text up to the first comma outside brackets and quotes. */
+static size_t list_item_length(const char *text)
+{
+    int depth = 0;
+    bool quoted = false;
+    size_t at = 0;
+    for (; text[at] && (quoted || depth > 0 || text[at] != ','); at++) {
+        if (text[at] == '"')
+            quoted = !quoted;
+        else if (!quoted)
+            depth += (text[at] == '[' || text[at] == '{') - (text[at] == ']' || text[at] == '}');
+    }
+    return at;
+}
+
+/* Returns false, with an error, if the values mix percentages and nonzero plain numbers. Such a mix
+ * is ambiguous: in "0,0.5,1%", the 0.5 would mean 50%. */
+static bool validate_percentages(const struct parameter *parameter, const char *text,
+                                 struct error *error)
+{
+    const char *plain = NULL;
+    bool has_percent = false;
+    for (uint32_t i = parameter->count; i-- > 0;) {
+        const char *value = parameter_value(parameter, i);
+        struct amount amount = amount_read(value, strlen(value));
+        has_percent |= amount.unit == AMOUNT_PERCENT;
+        if (amount.unit == AMOUNT_PLAIN && amount.number != 0)
+            plain = value;
+    }
+    return !has_percent || !plain ||
+           refuse(error,
+                  "--matrix %.200s: %.40s is ambiguous among percentages; write %% after every "
+                  "value or after none",
+                  text, plain);
+}
+
+bool parameter_read(struct parameter *parameter, const char *text, struct error *error)
+{
+    size_t head = strcspn(text, "=");
+    const char *value = text + head + 1;
+    must(text[head] == '=');
+    parameter->path = copy_text(text);
+    parameter->path[head] = '\0';
+    do {
+        struct text item = {0};
+        struct range range;
+        text_bytes(&item, value, list_item_length(value));
+        size_t size = item.count;
+        bool is_range = parse_range(text_of(&item), &range);
+        text_close(&item);
+        if (is_range && range_error(&range))
+            return refuse(error, "--matrix %.200s: %s", text, range_error(&range));
+        if (!size || !(is_range ? add_range(parameter, &range)
+                                : parameter_add_value(parameter, value, size)))
+            return refuse(error,
+                          "--matrix %.200s: expected values separated by commas, for at most %d "
+                          "combinations",
+                          text, SIDES_MAX - 1);
+        value += size;
+    } while (*value++ == ',');
+    return validate_percentages(parameter, text, error);
+}

@@ -1,0 +1,246 @@
+/* What `raftsim compare` prints: its sides by name, as a page or as JSON. */
+#ifndef SIM_STUDY_COMPARE_REPORT_H
+#define SIM_STUDY_COMPARE_REPORT_H
+
+#include <stdio.h>
+
+#include "sim/show/gnuplot/diagram.h"
+#include "sim/show/grid.h"
+#include "sim/show/judgement.h"
+#include "sim/show/objectives.h"
+#include "sim/study/change/change.h"
+#include "sim/study/compare/parameter.h"
+#include "sim/study/compare/sweep_checks.h"
+
+enum { AXES_MAX = 4, CHANGES_MAX = 64 };
+
+/* One side: a file and the changes made to it. */
+struct variant {
+    const char *file;
+    struct settings settings; /* `both` first */
+    const char *items[CHANGES_MAX];
+    const char *values[AXES_MAX]; /* of a matrix: where it stands on each axis */
+    struct scenario scenario;
+    struct change_verdict change; /* against A, after judge_compared_scenarios */
+    struct objective_answers objectives;
+    struct missed_limit missed; /* its first missed objective, or else check of sweep.expect */
+};
+
+struct compare_report {
+    const char *program;
+    bool judged;          /* the first side is A, and the others are judged against it */
+    bool is_gate;         /* and the exit status depends on that */
+    bool is_part;         /* it compares one of the standard faults (standard/compare.h) */
+    bool verbose, colour; /* of the terminal; other formats are always complete */
+    struct runs *runs;
+    struct variant *variants;
+    uint32_t side_count;
+    uint32_t both; /* changes that all sides have */
+    struct parameter axes[AXES_MAX];
+    uint32_t axis_count; /* 0: there are two sides; else it is a parameter study (matrix/) */
+    uint32_t first_row;  /* the side that is the study's first row */
+    struct criteria criteria;
+    uint32_t printed[CRITERIA_MAX]; /* [metric_count]: the criteria that have tables, in order */
+    uint32_t metric_count;
+};
+
+/* The comparison of a side with A in one of the printed metrics. */
+static inline const struct comparison *report_comparison(const struct compare_report *report,
+                                                         uint32_t side, uint32_t metric)
+{
+    return &report->variants[side].change.comparisons[report->printed[metric]];
+}
+
+/* ---- sides.c ---- */
+
+struct sides_request {
+    const char *file;
+    const struct settings *files;          /* of B, instead of that one */
+    const struct settings *both, *changes; /* of all sides, and of all but A */
+    const struct settings *deployed;       /* one setting for B, or one for A and one for B */
+    const struct settings *matrix;
+};
+/* Reads the parameters, and counts the sides. Set `judged` first; close_compared_scenarios in any
+ * case. */
+bool plan_compared_scenarios(struct compare_report *report, const struct sides_request *request,
+                             struct error *error);
+/* Reads all scenarios to compare, each with its own settings applied. Also sets the parameters'
+ * titles and units. Fails if the scenarios disagree on stopping after the failover. */
+bool read_all_compared_scenarios(struct compare_report *report, const struct sides_request *request,
+                                 struct error *error);
+/* Returns the scenario whose errors made read_all_compared_scenarios fail, or NULL. */
+const struct scenario *first_invalid_scenario(const struct compare_report *report);
+struct comparison_request {
+    uint64_t first, last;    /* seeds */
+    struct settings metrics; /* these replace the table of criteria */
+    double tolerance;
+    uint32_t jobs;
+    bool for_csv;
+    /* Seeds are added while this returns true for any changed side. NULL fixes their number. */
+    bool (*needs_seeds)(const struct change_request *request);
+};
+/* Runs the seeds, and judges each side by its own objectives and checks, and against A if `judged`.
+ */
+void run_compared_scenarios(struct compare_report *report,
+                            const struct comparison_request *request);
+/* How many seeds to run by default: enough for the objectives of every side. */
+uint64_t default_comparison_seed_count(const struct compare_report *report);
+void close_compared_scenarios(struct compare_report *report);
+/* Which value of a parameter a row of a study has. The last parameter changes fastest. */
+uint32_t parameter_value_index(const struct compare_report *report, uint32_t row, uint32_t axis);
+/* Returns a scenario's id for JSON and CSV: "A" or "B", or in a parameter study "A", "1", "2" and
+ * so on. */
+const char *side_id(const struct compare_report *report, uint32_t side);
+/* Returns a scenario's label for people: its parameter values in a study, otherwise "A" or "B". */
+struct short_text side_name(const struct compare_report *report, uint32_t side);
+/* The sides under which the system would not start; then the first transport_warning
+ * of a side, unless another side runs over TCP. */
+const char *compare_caveat(const struct compare_report *report);
+/* The part that a comment never folds: sides that would not start, and ignored options. */
+const char *compare_warnings(const struct compare_report *report);
+/* Prints the result of list_other_changes, unless it is empty. */
+void print_other_changes(const struct text *others, struct doc *doc);
+/* The notes of each side, and the other changes between two sides. */
+void compare_notes(const struct compare_report *report, struct doc *doc);
+/* Returns true if this KEY=VALUE setting only names a real cluster's configuration file, as
+ * --settings does. That file's settings are shown in full (scenario.deployed). */
+bool is_config_file_setting(const char *setting);
+/* Returns the command that explains a seed on one side. */
+const char *compare_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed);
+
+/* ---- failures.c ---- */
+
+struct side_failure {
+    uint64_t runs, seed; /* the least */
+};
+/* Counts the runs that have this verdict in one compared scenario, and picks an example seed.
+ * `side` is the scenario's index, 0 for the original. Broken safety counts even if the scenario
+ * expects it. */
+struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict);
+/* Did a run of any side break safety? */
+bool compare_is_unsafe(const struct runs *runs);
+/* Returns the worst violation of safety or liveness that no scenario expects, or VERDICT_PASS. */
+enum verdict compare_worst_run(const struct runs *runs);
+/* Returns what happened in unsafe runs, such as "a safety rule was violated". */
+const char *compare_unsafe_words(const struct runs *runs);
+/* Returns a sentence on the runs of each side that have this verdict. There must be some. */
+const char *failed_runs_text(const struct compare_report *report, enum verdict verdict);
+/* Returns how many seeds finished, and whether raftsim crashed or was interrupted. */
+const char *describe_unfinished_runs(const struct runs *runs);
+/* A paragraph for each way in which runs failed, most serious first, with a command that shows it.
+ * The verdict that the first line has `stated` gets only the command. */
+void compare_print_failures(const struct compare_report *report, enum verdict stated,
+                            struct doc *doc);
+
+/* ---- judgement.c ---- */
+
+/* Returns the verdict that gives a finished comparison its exit status. */
+enum verdict compare_exit_verdict(const struct compare_report *report);
+/* Returns a side's word outside a gate. A gain from a risky shorter timeout is undecided. */
+enum judgement_word compare_side_word(const struct variant *variant);
+/* Returns what decided the comparison of this side with A, and any warning. */
+const char *compare_side_reason(const struct compare_report *report, uint32_t side);
+/* If raftsim crashed or was interrupted, fills in the judgement and returns true. */
+bool compare_judge_unfinished(const struct runs *runs, struct judgement *judgement);
+/* Returns the reason for the verdict on two sides, without the verdict's word. */
+const char *compare_reason(const struct compare_report *report);
+struct judgement compare_judgement(const struct compare_report *report);
+/* Says so in the reason if an UNDECIDED comparison exits with 0. */
+void compare_explain_no_gate(const struct compare_report *report, struct judgement *judgement);
+/* Prints the judgement and any failed runs. */
+void compare_print_judgement(const struct compare_report *report, struct doc *doc);
+
+/* ---- findings.c ---- */
+
+/* Judges each side, and chooses the metrics to print. */
+void judge_compared_scenarios(struct compare_report *report, double tolerance);
+/* Returns whether a changed scenario passes, fails or is undecided when `compare` is used as a CI
+ * gate. Both its objectives and its comparison with the original scenario count. */
+enum verdict scenario_gate_verdict(const struct variant *variant);
+/* Returns the worst verdict of any scenario compared with the original. */
+enum rating compare_verdict(const struct compare_report *report);
+enum light compare_side_light(const struct variant *variant);
+enum light comparison_traffic_light(const struct compare_report *report);
+/* Returns the sentences that say why this scenario's shorter timeout may depose healthy leaders. */
+const char *describe_risky_timeout(const struct compare_report *report, uint32_t side);
+
+struct compare_finding {
+    enum { FOUND_HARMS, FOUND_UNEXERCISED, FOUND_METRIC } kind;
+    uint32_t side;
+    const struct comparison *comparison; /* of a metric */
+};
+
+struct compare_findings {
+    struct compare_finding *items;
+    uint32_t count;
+};
+
+/* Returns the findings about each changed scenario's harms, untested settings and metrics, worst
+ * first. They belong to the scope of str.h. */
+struct compare_findings findings_in_order(const struct compare_report *report);
+/* Returns one finding as the reason for a verdict, beginning in lower case. */
+const char *compare_finding_reason(const struct compare_report *report,
+                                   const struct compare_finding *finding);
+/* Returns one finding as a paragraph of its own, such as "Worse: failover rises ...". */
+const char *describe_comparison_finding(const struct compare_report *report,
+                                        const struct compare_finding *finding);
+/* How many runs of A and of this side have each harm. */
+void add_harm_comparison_table(const struct compare_report *report, uint32_t side, struct doc *doc);
+/* Returns the command that explains a run of this side with its leading harm, or "". */
+const char *compare_harm_command(const struct compare_report *report, uint32_t side);
+
+/* ---- page.c: the parts that the terminal and the HTML page share ---- */
+
+/* The objectives of A and B. Without -v, the terminal omits A's if all are met. */
+void compare_objectives(const struct compare_report *report, struct doc *doc);
+/* What A and B are, and the seeds. */
+void compare_settings(const struct compare_report *report, struct doc *doc);
+/* The tables behind the headline, then the other findings with theirs. */
+void compare_details(const struct compare_report *report, struct doc *doc);
+/* What the runs did not test. */
+void compare_limits(const struct compare_report *report, struct doc *doc);
+
+/* ---- the formats ---- */
+
+void compare_page(const struct compare_report *report, FILE *out);
+/* The caller owns it. */
+struct cJSON *compare_tree(const struct compare_report *report);
+/* Prints the comparison as Markdown for a comment on a pull request, with the details in a
+ * collapsed section. */
+void print_comparison_markdown(const struct compare_report *report, FILE *out);
+/* Asks for the metrics that only the CSV has. */
+void compare_csv_request_metrics(struct runs *runs);
+/* A row for each run. */
+void print_comparison_csv(const struct compare_report *report, FILE *out);
+/* Convergence, term churn and failover of all sides, in results.c: a part of every page. */
+void compare_print_results(const struct compare_report *report, struct doc *doc);
+#define CURVES_SUFFIX "-curves"
+#define BARS_SUFFIX "-verdict"
+/* Returns the comparison of the metric that decided the verdict, or of the first printed metric if
+ * the deciding one has no samples. */
+const struct comparison *comparison_to_chart(const struct compare_report *report);
+/* Draws that metric into the folder. NAME.svg has the tails of A and B, and NAME-curves.svg their
+ * whole curves. If a harm or another amount decides, NAME-verdict.svg has its two bars. */
+enum drawn draw_comparison_charts(const struct compare_report *report, const char *folder,
+                                  const char *name, struct error *error);
+/* Adds the charts of the sides' objectives to a page. False: drawing failed. */
+bool draw_comparison_objectives(const struct compare_report *report, const char *folder,
+                                const char *name, struct doc *page, struct error *error);
+/* Copies the finite values of a sorted sample. The caller frees `items`. */
+struct drawn_samples samples_to_draw(const struct sample *sample);
+/* Returns "B: cluster.raft.pre_vote=false", as in the key of a chart. */
+const char *scenario_legend_label(const struct compare_report *report, uint32_t side);
+/* The charts, and index.html, which is written even if there is nothing to draw.
+ * `report`: a struct compare_report. */
+enum drawn write_comparison_html(const void *report, const char *folder, const char *name,
+                                 struct error *error);
+void compare_declare_files(struct out_folder *folder, const char *name);
+/* The table of one comparison: its quantiles under A and B, and which changes are significant. */
+void compare_table(const struct comparison *c, const char *title, struct doc *doc);
+/* Says what its column "at 99 %" means. */
+void compare_legend(struct doc *doc);
+
+/* Returns a sentence such as "SUBJECT runs without pre-vote." if the user's library does. */
+const char *describe_ignored_settings(const struct scenario *scenario, const char *subject);
+
+#endif

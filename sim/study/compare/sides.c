@@ -1,0 +1,300 @@
+/* Builds and runs the scenarios of a comparison or a parameter study from the command-line
+ * arguments. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/scenario/settings.h"
+#include "sim/scenario/system_settings.h"
+#include "sim/study/compare/report.h"
+
+/* Adds a parameter whose values are the scenario files given with --with, so that several files are
+ * compared like the values of a --matrix. Without any --matrix, the original scenario's file is the
+ * first value. Returns false if there are too many files. */
+static bool add_files_parameter(struct compare_report *report, const struct sides_request *request)
+{
+    struct parameter *files = &report->axes[report->axis_count++];
+    bool fits = true;
+    *files = (struct parameter){.path = copy_text("scenario"), .of_files = true};
+    if (!request->matrix->count) {
+        report->first_row = 0;
+        parameter_add_value(files, request->file, strlen(request->file));
+    }
+    for (uint32_t i = 0; i < request->files->count; i++)
+        fits = fits && parameter_add_value(files, request->files->items[i],
+                                           strlen(request->files->items[i]));
+    return fits;
+}
+
+bool plan_compared_scenarios(struct compare_report *report, const struct sides_request *request,
+                             struct error *error)
+{
+    const struct settings *matrix = request->matrix;
+    uint32_t rows = 1;
+    report->both = request->both->count;
+    report->first_row = report->judged;
+    if (request->both->count + request->changes->count + AXES_MAX + 1 > CHANGES_MAX)
+        return refuse(error, "at most %d changes are allowed", CHANGES_MAX - AXES_MAX - 1);
+    if (request->files->count > 1 && !add_files_parameter(report, request))
+        return refuse(error, "--with can be given at most %d times", SIDES_MAX - 2);
+    if (report->axis_count + matrix->count > AXES_MAX)
+        return refuse(error, "--matrix can be given at most %u times",
+                      AXES_MAX - report->axis_count);
+    for (uint32_t i = 0; i < matrix->count; i++) {
+        struct parameter *axis = &report->axes[report->axis_count++];
+        if (!parameter_read(axis, matrix->items[i], error))
+            return false;
+        for (const struct parameter *other = report->axes; other < axis; other++)
+            if (setting_has_key(other->path, axis->path))
+                return refuse(error, "--matrix: %.200s is given twice", axis->path);
+    }
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        rows *= report->axes[i].count;
+    report->side_count = report->first_row + rows;
+    return rows < SIDES_MAX ||
+           refuse(error, "--matrix allows at most %d combinations", SIDES_MAX - 1);
+}
+
+uint32_t parameter_value_index(const struct compare_report *report, uint32_t row, uint32_t axis)
+{
+    for (uint32_t later = axis + 1; later < report->axis_count; later++)
+        row /= report->axes[later].count;
+    return row % report->axes[axis].count;
+}
+
+static void append_settings(struct variant *variant, const struct settings *settings)
+{
+    for (uint32_t i = 0; i < settings->count; i++)
+        variant->items[variant->settings.count++] = settings->items[i];
+}
+
+/* If a compared file has no objectives of its own, reads it again with those of the original
+ * scenario. */
+static bool inherit_objectives(struct variant *variant, const struct variant *first,
+                               struct error *error)
+{
+    const struct expectations *own = &variant->scenario.objectives;
+    bool inherits = strcmp(variant->file, first->file) != 0 && first->scenario.objectives.count;
+    for (uint32_t i = 0; i < own->count; i++)
+        inherits = inherits && !own->items[i].place.line;
+    if (!inherits)
+        return true;
+    const char *items[CHANGES_MAX + 1] = {objectives_as_setting(&first->scenario)};
+    memcpy(items + 1, variant->items, sizeof variant->items);
+    scenario_close(&variant->scenario);
+    return variant_read(&variant->scenario, variant->file, NULL,
+                        &(struct settings){variant->settings.count + 1, items}, error);
+}
+
+/* Reads scenario number `side` with its settings and parameter values applied. It may inherit the
+ * original scenario's objectives. Returns false if it is invalid. */
+static bool read_compared_scenario(struct compare_report *report,
+                                   const struct sides_request *request, uint32_t side,
+                                   struct error *error)
+{
+    struct variant *variant = &report->variants[side];
+    const struct settings *deployed = request->deployed;
+    bool is_b = side > 0;
+    variant->file = is_b && request->files->count ? request->files->items[0] : request->file;
+    variant->settings.items = variant->items;
+    append_settings(variant, request->both);
+    if (is_b)
+        append_settings(variant, request->changes);
+    if (deployed->count > !is_b)
+        variant->items[variant->settings.count++] = deployed->items[is_b ? deployed->count - 1 : 0];
+    for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
+        const struct parameter *axis = &report->axes[i];
+        uint32_t index = parameter_value_index(report, side - report->first_row, i);
+        variant->values[i] = parameter_value(axis, index);
+        if (axis->of_files)
+            variant->file = variant->values[i];
+        else
+            variant->items[variant->settings.count++] = axis->settings[index];
+    }
+    return variant_read(&variant->scenario, variant->file, NULL, &variant->settings, error) &&
+           inherit_objectives(variant, report->variants, error);
+}
+
+/* Returns true if the system setting reads plain numbers as milliseconds, as etcd's
+ * election-timeout does. */
+static bool is_millisecond_setting(const char *preset, const char *path)
+{
+    struct system_value second;
+    for (size_t at = 0; preset && at < system_setting_count(); at++)
+        if (system_setting_matches(preset, at, path, strlen(path)))
+            return system_value_parse(at, "1s", &second) && second.number == 1000;
+    return false;
+}
+
+static bool has_millisecond_values(const struct parameter *axis, const char *preset)
+{
+    for (uint32_t i = 0; i < axis->count; i++) {
+        const char *value = parameter_value(axis, i);
+        if (amount_read(value, strlen(value)).unit != AMOUNT_PLAIN)
+            return false;
+    }
+    return is_millisecond_setting(preset, axis->path) || ends_with(axis->path, ".ms");
+}
+
+const struct scenario *first_invalid_scenario(const struct compare_report *report)
+{
+    for (uint32_t side = 0; report->variants && side < report->side_count; side++)
+        if (report->variants[side].scenario.errors.count)
+            return &report->variants[side].scenario;
+    return NULL;
+}
+
+bool read_all_compared_scenarios(struct compare_report *report, const struct sides_request *request,
+                                 struct error *error)
+{
+    report->variants = allocate(report->side_count, sizeof *report->variants);
+    for (uint32_t side = 0; side < report->side_count; side++)
+        if (!read_compared_scenario(report, request, side, error))
+            return false;
+    for (uint32_t i = 0; i < report->axis_count; i++) {
+        parameter_set_title(&report->axes[i], &report->variants[report->first_row].scenario);
+        report->axes[i].in_ms =
+            has_millisecond_values(&report->axes[i], report->variants[0].scenario.preset);
+    }
+    for (uint32_t side = 1; side < report->side_count; side++)
+        if (report->variants[side].scenario.until_failover !=
+            report->variants[0].scenario.until_failover)
+            return refuse(error, "raftsim: only one side stops after its failover; use "
+                                 "--until-failover to stop every side there");
+    return true;
+}
+
+static struct runs *open_comparison_runs(struct compare_report *report, uint64_t first,
+                                         uint64_t last)
+{
+    struct runs *runs = allocate(1, sizeof *runs);
+    runs_open(runs, first, last);
+    for (uint32_t side = 0; side < report->side_count; side++)
+        runs_add_side(runs, &report->variants[side].scenario);
+    runs->with_results = true;
+    if (!report->judged || report->is_part)
+        runs->yardstick = NULL;
+    if (report->is_part)
+        runs->sides[1].repeats_first = runs->sides[0].plan->digest == runs->sides[1].plan->digest;
+    report->runs = runs;
+    return runs;
+}
+
+uint64_t default_comparison_seed_count(const struct compare_report *report)
+{
+    uint64_t runs = SWEEP_DEFAULT_SEEDS;
+    for (uint32_t side = 0; side < report->side_count; side++)
+        runs = objectives_default_runs(&report->variants[side].scenario, runs);
+    return runs;
+}
+
+/* A study has no original scenario, so its first row that loses a leader stands in for one. */
+static struct leading_causes leading_causes_in(const struct compare_report *report)
+{
+    struct leading_causes leading = leading_causes_of(report->runs->sides);
+    for (uint32_t side = 1;
+         !report->judged && side < report->side_count && !leading.raft && !leading.partitions;
+         side++)
+        leading = leading_causes_of(&report->runs->sides[side]);
+    return leading;
+}
+
+static bool any_side_needs_seeds(const struct compare_report *report,
+                                 const struct comparison_request *request)
+{
+    for (uint32_t side = 1; request->needs_seeds && side < report->side_count; side++)
+        if (request->needs_seeds(&(struct change_request){report->runs, &report->criteria, 0, side,
+                                                          .tolerance = request->tolerance}))
+            return true;
+    return false;
+}
+
+void run_compared_scenarios(struct compare_report *report, const struct comparison_request *request)
+{
+    struct runs *runs = open_comparison_runs(report, request->first, request->last);
+    struct missed_limit checks[SIDES_MAX] = {0};
+    if (!report->is_part)
+        objectives_warn_of_too_few_runs(runs->sides[runs->side_count - 1].plan,
+                                        runs->last - runs->first + 1);
+    report->criteria.ignores_start_times = report->is_part;
+    for (uint32_t i = 0; i < request->metrics.count; i++)
+        criteria_add_named(&report->criteria, runs, request->metrics.items[i]);
+    sweep_checks_execute(runs, request->jobs, checks);
+    if (!report->criteria.count)
+        criteria_add_defaults(&report->criteria, runs, leading_causes_in(report));
+    if (request->for_csv)
+        compare_csv_request_metrics(runs);
+    while (any_side_needs_seeds(report, request) && runs_add_seeds(runs))
+        continue;
+    for (uint32_t side = 0; side < report->side_count; side++) {
+        struct variant *variant = &report->variants[side];
+        variant->objectives = runs_objectives(runs, side);
+        for (uint32_t i = 0; report->is_gate && i < variant->objectives.count; i++)
+            /* An objective marked needs_sweep is left for `raftsim sweep` to decide, and changes no
+             * verdict. In a CI gate, an undecided objective must count, so clear the mark. */
+            variant->objectives.items[i].needs_sweep = false;
+        runs->sides[side].sweep.objectives = variant->objectives;
+        variant->missed = describe_first_missed_objective(&variant->objectives);
+        if (!*variant->missed.name)
+            variant->missed = checks[side];
+    }
+    if (report->judged)
+        judge_compared_scenarios(report, request->tolerance);
+}
+
+/* Frees the compared scenarios and their results. */
+void close_compared_scenarios(struct compare_report *report)
+{
+    for (uint32_t side = 0; report->variants && side < report->side_count; side++)
+        change_close(&report->variants[side].change);
+    if (report->runs)
+        runs_close(report->runs);
+    free(report->runs);
+    for (uint32_t side = 0; report->variants && side < report->side_count; side++)
+        scenario_close(&report->variants[side].scenario);
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        parameter_close(&report->axes[i]);
+    free(report->variants);
+}
+
+/* ---- in words ---- */
+
+const char *side_id(const struct compare_report *report, uint32_t side)
+{
+    return side == 0 ? "A" : report->axis_count ? str("%" PRIu32, side) : "B";
+}
+
+struct short_text side_name(const struct compare_report *report, uint32_t side)
+{
+    enum { NAME_COLUMNS = 36 };
+    struct strs labels = {0}, values = {0};
+    for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
+        strs_add(&labels, parameter_label_text(&report->axes[i], report->variants[side].values[i]));
+        strs_add(&values, parameter_plain_value_text(report->variants[side].values[i]));
+    }
+    const char *words = labels.count ? strs_join(labels, " / ") : side_id(report, side);
+    /* If the name is too long, omit the parameter names, because truncating it could drop a
+     * value. */
+    if (text_width(words) > NAME_COLUMNS)
+        words = str_escaped(strs_join(values, " / "));
+    struct short_text name;
+    size_t width = NAME_COLUMNS;
+    while (width > 3 && strlen(str_shortened(words, width)) >= sizeof name.text)
+        width--;
+    snprintf(name.text, sizeof name.text, "%s", str_shortened(words, width));
+    return name;
+}
+
+bool is_config_file_setting(const char *setting)
+{
+    return setting_has_key(setting, DEPLOYED_KEY);
+}
+
+const char *compare_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed)
+{
+    const struct variant *variant = &report->variants[side];
+    return str("%s --seed %" PRIu64,
+               settings_command(&variant->settings, report->program, "explain", variant->file),
+               seed);
+}

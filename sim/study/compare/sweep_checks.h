@@ -1,0 +1,21 @@
+/* Finds the checks in sweep.expect that a compared scenario fails because a value is worse than
+ * allowed. Some checks document a known problem, for example by requiring a long outage. If such a
+ * check fails because the problem is gone, it is not reported. */
+#ifndef SIM_STUDY_COMPARE_SWEEP_CHECKS_H
+#define SIM_STUDY_COMPARE_SWEEP_CHECKS_H
+
+#include "sim/study/sides/runs.h"
+
+struct missed_limit {
+    char name[200]; /* such as "the check client.wait_ms.p99 <= 5s"; empty if none was missed */
+    char value[48];
+};
+
+bool sweep_checks_exist(const struct scenario *scenario);
+/* Executes the runs, and fills `missed` with the first failed check of each scenario. The runs
+ * must have `with_results` set. */
+void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit *missed);
+/* Returns the first missed objective; its name is empty if there is none. */
+struct missed_limit describe_first_missed_objective(const struct objective_answers *answers);
+
+#endif

@@ -1,0 +1,146 @@
+/* Decides the first line of a parameter study: how many rows have its verdict, and why the worst
+ * of them does. */
+#include "sim/study/matrix/matrix.h"
+#include "sim/study/sweep/page.h"
+
+static enum verdict row_verdict(const struct matrix *matrix, uint32_t row)
+{
+    return objectives_verdict(&row_sweep(matrix, row)->objectives,
+                              sweep_worst_run(row_sweep(matrix, row)));
+}
+
+static enum judgement_word side_word(const struct compare_report *report, uint32_t side)
+{
+    const struct variant *variant = &report->variants[side];
+    return report->is_gate ? judgement_word_for(verdict_status(scenario_gate_verdict(variant)),
+                                                compare_side_light(variant))
+                           : compare_side_word(variant);
+}
+
+enum judgement_word matrix_row_word(const struct matrix *matrix, uint32_t row)
+{
+    const struct compare_report *report = matrix->report;
+    uint32_t side = report->first_row + row;
+    enum judgement_word own =
+        judgement_word_for(verdict_status(row_verdict(matrix, row)), matrix->table.rows[row].light);
+    if (!report->is_gate || runs_verdict(report->runs, side) != VERDICT_PASS)
+        return own;
+    enum judgement_word against_a = side ? side_word(report, side) : JUDGED_PASS;
+    return against_a == JUDGED_PASS && own != JUDGED_PASS ? JUDGED_WARN : against_a;
+}
+
+static uint32_t count_rows(const struct matrix *matrix, enum judgement_word word)
+{
+    uint32_t rows = 0;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        rows += matrix_row_word(matrix, row) == word;
+    return rows;
+}
+
+static uint32_t worst_row(const struct matrix *matrix)
+{
+    uint32_t worst = 0;
+    for (uint32_t row = 1; row < matrix->table.count; row++)
+        if (row_verdict(matrix, row) < row_verdict(matrix, worst) ||
+            matrix->table.rows[row].light > matrix->table.rows[worst].light)
+            worst = row;
+    return worst;
+}
+
+enum verdict matrix_verdict(const struct matrix *matrix)
+{
+    return row_verdict(matrix, worst_row(matrix));
+}
+
+static const char *describe_row_count(uint32_t rows, size_t all, enum judgement_word word)
+{
+    static const char *const predicates[][2] = {
+        [JUDGED_PASS] = {"passes", "pass"},
+        [JUDGED_WARN] = {"has a warning", "have a warning"},
+        [JUDGED_FAIL] = {"fails", "fail"},
+        [JUDGED_UNDECIDED] = {"is undecided", "are undecided"},
+        [JUDGED_BETTER] = {"is better than A", "are better than A"},
+        [JUDGED_SAME] = {"is similar to A", "are similar to A"},
+        [JUDGED_WORSE] = {"is worse than A", "are worse than A"}};
+    return str("%u of %s %s", rows, str_counted(all, "row"), predicates[word][rows != 1]);
+}
+
+/* Returns the reason that `sweep` gives, except that sweep.expect ranks last. */
+static const char *row_reason(const struct matrix *matrix, uint32_t row)
+{
+    const struct missed_limit *missed = &matrix_row_variant(matrix, row)->missed;
+    const struct judgement own =
+        sweep_judgement(&(struct sweep_report){.sweep = row_sweep(matrix, row)});
+    const char *reason = own.reason;
+    if (own.word == JUDGED_PASS && *missed->name)
+        return str("%s fails (%s).", missed->name, missed->value);
+    return ends_with(reason, ".") ? reason : str("%s.", reason);
+}
+
+static const char *describe_worst_rows(const struct matrix *matrix)
+{
+    uint32_t worst = worst_row(matrix);
+    enum judgement_word word = matrix_row_word(matrix, worst);
+    const char *rows = describe_row_count(count_rows(matrix, word), matrix->table.count, word);
+    if (word != JUDGED_PASS)
+        return str("%s. At %s, %s", rows, matrix_row_name(matrix, worst),
+                   row_reason(matrix, worst));
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        if (matrix_row_variant(matrix, row)->scenario.accept.count)
+            return str("%s: no run failed a check; accepted rules may have been violated.", rows);
+    return str("%s: no run had a harm or failed a check.", rows);
+}
+
+/* ---- each row against A ---- */
+
+static uint32_t worst_side(const struct compare_report *report)
+{
+    static const int seriousness[] = {
+        [JUDGED_FAIL] = 3,   [JUDGED_WORSE] = 3, [JUDGED_UNDECIDED] = 2, [JUDGED_WARN] = 1,
+        [JUDGED_BETTER] = 1, [JUDGED_PASS] = 0,  [JUDGED_SAME] = 0};
+    uint32_t worst = 1;
+    for (uint32_t side = 2; side < report->side_count; side++)
+        if (seriousness[side_word(report, side)] > seriousness[side_word(report, worst)])
+            worst = side;
+    return worst;
+}
+
+static struct judgement judge_against_original(const struct matrix *matrix)
+{
+    const struct compare_report *report = matrix->report;
+    uint32_t worst = worst_side(report), rows = 0;
+    enum judgement_word word = side_word(report, worst);
+    if (word == JUDGED_PASS || word == JUDGED_SAME) {
+        bool has_problem = matrix_row_word(matrix, worst_row(matrix)) != JUDGED_PASS;
+        return judgement_of(has_problem && report->is_gate ? JUDGED_WARN : word,
+                            str("no row is significantly %s than A%s",
+                                report->is_gate ? "worse" : "better or worse",
+                                has_problem ? str(", but %s", describe_worst_rows(matrix)) : "."));
+    }
+    for (uint32_t side = 1; side < report->side_count; side++)
+        rows += side_word(report, side) == word;
+    const char *count = describe_row_count(report->is_gate ? count_rows(matrix, word) : rows,
+                                           matrix->table.count, word);
+    struct judgement judgement =
+        judgement_of(word, str("%s. At %s (B), %s", count, side_name(report, worst).text,
+                               compare_side_reason(report, worst)));
+    compare_explain_no_gate(report, &judgement);
+    return judgement;
+}
+
+struct judgement matrix_judgement(const struct matrix *matrix)
+{
+    const struct compare_report *report = matrix->report;
+    struct judgement judgement = {0};
+    if (compare_judge_unfinished(report->runs, &judgement))
+        return judgement;
+    enum verdict verdict =
+        report->judged ? compare_worst_run(report->runs) : matrix_verdict(matrix);
+    if (report->judged && verdict == VERDICT_PASS)
+        return judge_against_original(matrix);
+    enum judgement_word word = judgement_word_for(verdict_status(verdict), matrix_light(matrix));
+    if (verdict == matrix_verdict(matrix))
+        return judgement_of(word, describe_worst_rows(matrix));
+    /* Only A failed in this way, and it has no row. */
+    return judgement_of(word, failed_runs_text(report, verdict));
+}

@@ -1,0 +1,346 @@
+/* Prints a parameter study as terminal text, Markdown, JSON or a web page. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/markdown.h"
+#include "sim/show/comment.h"
+#include "sim/show/gnuplot/web.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/terminal/page.h"
+#include "sim/study/compare/limit_charts.h"
+#include "sim/study/matrix/matrix.h"
+
+/* ---- sections that the formats share ---- */
+
+/* Joins the phrases of the first rows, and counts the others. */
+static const char *join_first_rows(struct strs rows)
+{
+    enum { ROWS_NAMED = 8 };
+    if (rows.count <= ROWS_NAMED)
+        return strs_join(rows, ", ");
+    return str("%s, and in %s", strs_join(strs_of(rows.items, ROWS_NAMED), ", "),
+               str_counted(rows.count - ROWS_NAMED, "more row"));
+}
+
+/* Returns a parameter combination's result for the same objective as `wanted`, if both have the
+ * same state (met, missed or undecided). Returns NULL otherwise. */
+static const struct objective_answer *
+matching_objective_result(const struct matrix *matrix, uint32_t row,
+                          const struct objective_answer *wanted)
+{
+    const struct objective_answer *own =
+        find_matching_objective(&matrix_row_variant(matrix, row)->objectives, wanted);
+    return own && own->state == wanted->state ? own : NULL;
+}
+
+/* `answer` is the state of one objective, such as "missed", in parameter combination `first`.
+ * Prints a line that lists all combinations with that state. To avoid duplicate lines, prints
+ * nothing if an earlier combination has that state too. */
+static void print_rows_with_objective_state(const struct matrix *matrix, uint32_t first,
+                                            const struct objective_answer *answer, struct doc *doc)
+{
+    for (uint32_t row = 0; row < first; row++)
+        if (matching_objective_result(matrix, row, answer))
+            return;
+    struct strs rows = {0};
+    bool has_value = false;
+    for (uint32_t row = first; row < matrix->table.count; row++) {
+        const struct objective_answer *own = matching_objective_result(matrix, row, answer);
+        strs_add(&rows, IF(own, "%s (%s)", matrix_row_name(matrix, row), own->value_text));
+        has_value |= own && own->value.known;
+    }
+    const char *where = answer->state == OBJECTIVE_MET && rows.count == matrix->table.count
+                            ? str("in every row%s", IF(!has_value, " (%s)", answer->value_text))
+                            : str("at %s", join_first_rows(rows));
+    DOC_SAY(doc,
+            str("%s is %s %s.", objective_name_text(answer), objective_state_name(answer->state),
+                JOIN(": ", where, answer->reason)),
+            .indent = 2, .paint = objective_result_colour(answer));
+}
+
+static void print_objectives(const struct matrix *matrix, struct doc *doc)
+{
+    for (uint32_t i = 0; i < OBJECTIVES_MAX; i++)
+        for (uint32_t row = 0; row < matrix->table.count; row++)
+            if (i < matrix_row_variant(matrix, row)->objectives.count)
+                print_rows_with_objective_state(
+                    matrix, row, &matrix_row_variant(matrix, row)->objectives.items[i], doc);
+}
+
+/* Prints the median failover (or convergence) of the reference scenario A, and its failed runs if
+ * it has no row. */
+static void print_original(const struct compare_report *report, struct doc *doc)
+{
+    if (!report->judged)
+        return;
+    const struct results *results = &report->runs->sides[0].sweep.results;
+    enum result_kind kind = results_main_failover(results) ? RESULT_FAILOVER : RESULT_CONVERGENCE;
+    DOC_SAY(doc, str("Rows are compared with A, %s, which has a median %s of %s.",
+                     report->first_row ? "the original scenario" : "the first row",
+                     kind == RESULT_FAILOVER ? "failover" : "convergence",
+                     results_main_value(results, kind).text));
+    if (report->first_row && (runs_verdict(report->runs, 0) != VERDICT_PASS ||
+                              side_failure(report->runs, 0, VERDICT_SAFETY).runs))
+        compare_print_failures(report, VERDICT_PASS, doc);
+}
+
+static void print_verdict_and_summary(const struct matrix *matrix, struct doc *doc)
+{
+    struct judgement judgement = matrix_judgement(matrix);
+    judgement_print(&judgement, doc);
+    DOC_SAY(doc, matrix_summary(matrix));
+}
+
+static void print_metric_table(const struct matrix *matrix, const struct metric_series *metric,
+                               struct doc *doc)
+{
+    struct grid grid = {.indent = 2,
+                        .headed = true,
+                        .columns = {{.title = metric->title},
+                                    {metric->names[STATISTIC_TYPICAL], .right = true},
+                                    {"p99", .right = true, .hidden = true}}};
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        GRID_ROW(&grid, matrix_row_name(matrix, row));
+        for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++)
+            grid_add_cell(
+                &grid, table_statistic_cell(metric->values[row][statistic], metric->is_time, doc));
+        grid.columns[2].hidden &= !metric->values[row][STATISTIC_TAIL].known;
+    }
+    doc_grid(doc, &grid);
+}
+
+/* For each harm, prints how many runs had it in each parameter combination. The results table has
+ * no column for this in the terminal. */
+static void print_harms(const struct matrix *matrix, struct doc *doc)
+{
+    if (matrix->harmed)
+        DOC_SAY(doc, "Runs with harm", .gap = true);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        struct strs rows = {0};
+        for (uint32_t row = 0; row < matrix->table.count; row++)
+            if (harms_have(row_harms(matrix, row), id))
+                strs_add(&rows, str("%s at %s", str_count(row_sweep(matrix, row)->harms[id].runs),
+                                    matrix_row_name(matrix, row)));
+        DOC_SAY(doc, IF(rows.count, "%s: %s", harm_at(id)->title, join_first_rows(rows)),
+                .indent = 2);
+    }
+}
+
+/* Prints an `explain` command for a run of the worst parameter combination: the one with the most
+ * serious failure or, in a tie, with the most harmed runs. */
+static void print_replay_command(const struct matrix *matrix, struct doc *doc)
+{
+    uint32_t worst = 0;
+    for (uint32_t row = 1; row < matrix->table.count; row++) {
+        const struct sweep *one = row_sweep(matrix, row), *other = row_sweep(matrix, worst);
+        if (!matrix->table.rows[worst].command.count ||
+            (sweep_worst_run(one) != sweep_worst_run(other)
+                 ? sweep_worst_run(one) < sweep_worst_run(other)
+                 : one->harmed > other->harmed))
+            worst = row;
+    }
+    const struct text *command = &matrix->table.rows[worst].command;
+    if (!command->count || doc->format == DOC_MARKDOWN)
+        return;
+    DOC_SAY(doc, str("To see what went wrong at %s:", matrix_row_name(matrix, worst)));
+    DOC_COMMAND(doc, text_of(command), .indent = 2);
+}
+
+/* Prints the results table with readable parameter values. A combination whose timeouts are too
+ * short is shown as "not advised"; JSON and CSV call it "vetoed". Edits a copy of the table,
+ * because those formats need the original text. */
+static void print_results_table(const struct matrix *matrix, struct doc *doc)
+{
+    struct results_table table = matrix->table;
+    struct text advice = {0}, undecided = {0};
+    text_add(&undecided, "undecided");
+    text_add(&advice, "not advised");
+    table.rows = allocate(table.count, sizeof *table.rows);
+    for (uint32_t row = 0; row < table.count; row++) {
+        table.rows[row] = matrix->table.rows[row];
+        table.rows[row].word =
+            table.rows[row].runs ? judgement_word_name(matrix_row_word(matrix, row)) : "skipped";
+        if (strcmp(text_of(&table.rows[row].change), "vetoed") == 0)
+            table.rows[row].change = advice;
+        else if (compare_side_word(matrix_row_variant(matrix, row)) == JUDGED_UNDECIDED)
+            table.rows[row].change = undecided;
+        for (uint32_t i = 0; i < table.key_count; i++) {
+            table.rows[row].keys[i] = (struct text){0};
+            text_add(&table.rows[row].keys[i], "%s",
+                     parameter_plain_value_text(matrix_row_variant(matrix, row)->values[i]));
+        }
+    }
+    table_print(&table, 0, table.count, doc);
+    for (uint32_t row = 0; row < table.count; row++)
+        for (uint32_t i = 0; i < table.key_count; i++)
+            text_close(&table.rows[row].keys[i]);
+    free(table.rows);
+    text_close(&advice);
+    text_close(&undecided);
+}
+
+/* Prints the results table, preceded by tables for important metrics that it lacks, and followed by
+ * the harms and a command that replays the worst combination. */
+static void print_results_section(const struct matrix *matrix, struct doc *doc)
+{
+    for (uint32_t i = 0; i < matrix->metric_count; i++) {
+        const struct metric_series *metric = &matrix->metrics[i];
+        if (metric->named || (metric == matrix->main_metric && !metric->in_table &&
+                              metric->source != JUDGED_BY_HARM))
+            print_metric_table(matrix, metric, doc);
+    }
+    print_results_table(matrix, doc);
+    if (doc->format == DOC_TEXT)
+        print_harms(matrix, doc);
+    print_replay_command(matrix, doc);
+}
+
+static void print_seeds_and_caveats(const struct matrix *matrix, struct doc *doc)
+{
+    const struct compare_report *report = matrix->report;
+    const struct runs *runs = report->runs;
+    DOC_SAY(doc, SENTENCES(
+                     str("Each row ran the same %s (%" PRIu64 "..%" PRIu64 ").",
+                         str_counted(runs->done, "seed"), runs->first, runs->last),
+                     IF(matrix->timeout_warning.count,
+                        "\"Not advised\" marks a short timeout, which may depose healthy leaders."),
+                     text_of(&matrix->timeout_warning)));
+    DOC_SAY(doc, compare_caveat(report));
+    if (report->judged)
+        compare_limits(report, doc);
+}
+
+/* Prints a parameter study's whole report: summary, objectives, results table and caveats. */
+void matrix_print(const struct matrix *matrix, struct doc *doc)
+{
+    print_verdict_and_summary(matrix, doc);
+    print_objectives(matrix, doc);
+    print_original(matrix->report, doc);
+    compare_notes(matrix->report, doc);
+    print_results_section(matrix, doc);
+    bool folds = doc->format == DOC_MARKDOWN;
+    if (folds) {
+        DOC_SAY(doc, compare_warnings(matrix->report));
+        pr_comment_begin_collapsed(doc, "Details");
+    }
+    table_legend(&matrix->table, doc);
+    print_seeds_and_caveats(matrix, doc);
+    if (folds)
+        pr_comment_end_collapsed(doc);
+}
+
+void matrix_print_markdown(const struct matrix *matrix, FILE *out)
+{
+    struct doc doc = {.format = DOC_MARKDOWN};
+    doc_print(&doc, "## raftsim: %s\n\n", str_markdown(matrix->report->variants[0].scenario.name));
+    matrix_print(matrix, &doc);
+    doc_write(&doc, out);
+}
+
+/* ---- JSON ---- */
+
+static cJSON *curve_to_json(const double *curve)
+{
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; curve && i < CURVE_POINTS; i++)
+        ADD_ITEM(list, curve[i]);
+    return list;
+}
+
+static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
+{
+    cJSON *object = table_row_to_json(&matrix->table, &matrix->table.rows[row]);
+    objectives_add_json(object, &matrix_row_variant(matrix, row)->objectives);
+    cJSON *harms = cJSON_AddObjectToObject(object, "harm_runs");
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (row_sweep(matrix, row)->harms[id].runs)
+            ADD_KEYS(harms, KEY(harm_at(id)->name, row_sweep(matrix, row)->harms[id].runs));
+    cJSON *metrics = cJSON_AddObjectToObject(object, "metrics");
+    for (const struct metric_series *metric = matrix->metrics;
+         metric < matrix->metrics + matrix->metric_count && metric->named; metric++) {
+        cJSON *one = cJSON_AddObjectToObject(metrics, metric->key);
+        for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++)
+            tree_add_statistic(one, metric->names[statistic], "", metric->values[row][statistic]);
+    }
+    double longest[CURVE_POINTS];
+    return ADD_KEYS(object, KEY("percentiles_ms", curve_to_json(matrix->curves[row])),
+                    KEY_IF(!matrix->of_cold_starts, "failover_ms_percentiles",
+                           curve_to_json(matrix_failover_curve(matrix, row, longest))));
+}
+
+cJSON *matrix_to_json(const struct matrix *matrix)
+{
+    struct judgement judgement = matrix_judgement(matrix);
+    uint64_t worst = matrix->extremes.worst;
+    enum harm_id harm = HARM_COUNT;
+    uint32_t first_harm = matrix_first_harmed_row(matrix, &harm);
+    cJSON *rows = cJSON_CreateArray();
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        ADD_ITEM(rows, study_row_to_json(matrix, row));
+    return OBJECT(
+        KEY("schema", "raftsim-study/1"), KEY("headline", judgement_line(&judgement)),
+        KEY("judgement", tree_of_judgement(judgement)), KEY("summary", matrix_summary(matrix)),
+        KEY("light", light_name(matrix_light(matrix))),
+        KEY("main_result", matrix->main_metric ? matrix->main_metric->key : ""),
+        KEY_OR_NULL(matrix->extremes.best, "best", matrix_best_row(matrix)),
+        KEY_OR_NULL(worst, "worst", first_row_in_set(worst)),
+        KEY_OR_NULL(first_harm < matrix->table.count, "first_harm", first_harm), KEY("rows", rows));
+}
+
+/* ---- the HTML page ---- */
+
+static void add_largest_change_tile(const struct matrix *matrix, const struct metric_delta *delta,
+                                    uint32_t axis, struct doc *doc)
+{
+    struct web_tile tile = {.title = delta->metric->title,
+                            .note = str("%s; the largest change with %s", delta->statistic,
+                                        text_of(&matrix->report->axes[axis].title))};
+    for (int end = 0; end < 2; end++) {
+        uint64_t harmed = row_sweep(matrix, delta->rows[end])->harmed;
+        tile.numbers[end] = (struct web_number){
+            str("%s", table_format_statistic(delta->values[end], delta->metric->is_time).text),
+            JOIN(" ", matrix_row_name(matrix, delta->rows[end]),
+                 IF(harmed, "(harm in %s)", str_counted(harmed, "run")))};
+    }
+    web_tile(doc, &tile);
+}
+
+static void add_largest_change_tiles(const struct matrix *matrix, struct doc *doc)
+{
+    doc_print(doc, "<div class=\"tiles\">\n");
+    for (uint32_t i = 0; i < matrix->metric_count; i++)
+        for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
+            if (matrix->trends[axis].delta &&
+                matrix->trends[axis].delta->metric == &matrix->metrics[i])
+                add_largest_change_tile(matrix, matrix->trends[axis].delta, axis, doc);
+    doc_print(doc, "</div>\n");
+}
+
+enum drawn matrix_write_html_report(const void *of, const char *folder, const char *name,
+                                    struct error *error)
+{
+    const struct matrix *matrix = of;
+    const struct compare_report *report = matrix->report;
+    const struct scenario *scenario = &report->variants[0].scenario;
+    struct doc doc = {.format = DOC_HTML};
+    print_verdict_and_summary(matrix, &doc);
+    add_largest_change_tiles(matrix, &doc);
+    print_objectives(matrix, &doc);
+    print_original(report, &doc);
+    compare_notes(report, &doc);
+    enum drawn drawn = matrix_draw(matrix, folder, name, &doc, error);
+    DOC_SECTION(&doc, "Results", .anchor = "results");
+    print_results_section(matrix, &doc);
+    table_legend(&matrix->table, &doc);
+    web_table_links(&doc);
+    DOC_SECTION(&doc, "What was simulated", .anchor = "sides");
+    DOC_SAY(&doc, str("%s%s: %s", IF(!report->first_row, "At "), side_name(report, 0).text,
+                      settings_words(scenario)));
+    print_seeds_and_caveats(matrix, &doc);
+    const char *path = str("%s/index.html", folder);
+    struct web_page page = {path, "study", scenario->name, scenario->description};
+    bool written = web_write(&page, &doc, error) &&
+                   web_write_table(folder, &matrix->table, matrix_to_json(matrix), error);
+    return written ? drawn : DRAWN_FAILED;
+}

@@ -1,0 +1,54 @@
+/* Evaluates a scenario's objective on the rate of needless elections, which replace a healthy
+ * leader. */
+#include <math.h>
+#include <stdio.h>
+
+#include "sim/study/needless/needless.h"
+#include "sim/study/needless/quiet.h"
+#include "sim/study/needless/shorter.h"
+
+/* Returns why an estimate of this scenario's needless elections may be too low, or NULL. */
+static const char *why_unprovable(const struct scenario *scenario)
+{
+    if (fault_omitted_from_estimate(scenario))
+        return "the estimate leaves out a recurring or lasting fault";
+    return delays_are_placeholders(scenario) ? "the scenario's delays were not measured" : NULL;
+}
+
+double needless_limit(const struct scenario *scenario)
+{
+    double limit = objectives_election_rate_limit(scenario);
+    return limit > 0 ? limit / DAYS_A_MONTH : NEEDLESS_PER_DAY;
+}
+
+bool mark_rate_unknown_if_unprovable(struct needless *found, const struct scenario *scenario)
+{
+    const char *reason =
+        objectives_election_rate_limit(scenario) > 0 ? why_unprovable(scenario) : NULL;
+    if (!reason)
+        return false;
+    found->method = NEEDLESS_UNKNOWN;
+    found->bounds.high = INFINITY;
+    found->obstacle = reason;
+    return true;
+}
+
+void needless_evaluate_objective(struct objective_answers *answers, const struct scenario *scenario,
+                                 uint32_t jobs)
+{
+    if (objectives_election_rate_limit(scenario) == 0)
+        return;
+    struct needless found = needless_estimate(
+        &(struct needless_request){scenario, scenario->elector != NULL, needless_limit(scenario),
+                                   .events = NEEDLESS_EVENTS, .seed = 1, .jobs = jobs});
+    const char *reason = mark_rate_unknown_if_unprovable(&found, scenario) ? found.obstacle : NULL;
+    objectives_judge_election_rate(
+        answers, (struct value){needless_is_measured(&found), found.rate * DAYS_A_MONTH},
+        (struct confidence){found.bounds.low * DAYS_A_MONTH, found.bounds.high * DAYS_A_MONTH},
+        needless_rate_text(&found));
+    for (uint32_t i = 0; reason && i < answers->count; i++) {
+        struct objective_answer *answer = &answers->items[i];
+        if (objective_is_needless(answer->objective) && answer->state == OBJECTIVE_UNDECIDED)
+            snprintf(answer->reason, sizeof answer->reason, "%s", reason);
+    }
+}

@@ -1,0 +1,152 @@
+#include "sim/study/report/chart.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/statistics.h"
+
+enum { NAME_COLUMNS = 36 };
+
+#define ROW(name) &chart_##name,
+static const struct chart *const charts[] = {
+#include "sim/study/report/charts.def"
+};
+#undef ROW
+
+size_t chart_count(void)
+{
+    return countof(charts);
+}
+
+const struct chart *chart_at(size_t index)
+{
+    must(index < countof(charts));
+    return charts[index];
+}
+
+void chart_note(const struct study *study, struct diagram *diagram)
+{
+    draw_clipped(study->own.scenario.name, NAME_COLUMNS, &diagram->note);
+    text_add(&diagram->note, ", seeds %" PRIu64 "..%" PRIu64, study->own.range.first,
+             study->own.range.last);
+}
+
+struct axis time_axis(const char *label, double least, double usual, double most)
+{
+    enum { SQUEEZED = 12 };
+    struct axis axis = {.label = label, .time = true};
+    if (least > 0 && most > usual * SQUEEZED) {
+        axis.log = true;
+        axis.from = least / 1.3;
+        axis.to = most * 1.3;
+        return axis;
+    }
+    double margin = most > 0 ? fmax(most - least, most / 10) / 25 : 1;
+    axis.from = least < most / 5 ? 0 : least - margin;
+    axis.to = most + margin;
+    return axis;
+}
+
+/* Faults that overlap, or are closer than one can see, are one band. They are in order. */
+void chart_faults(const struct study *study, struct diagram *diagram)
+{
+    enum { GRAINS = 250 };
+    const struct run *run = study->worst;
+    const struct span *spans;
+    size_t count = strip_spans(study->strip, &spans);
+    double grain = diagram->x.to / GRAINS, top = diagram->y.to;
+    struct series *bands = count ? diagram_add(diagram, SERIES_AREA, ORANGE, "fault") : NULL;
+    for (size_t i = 0; i < count;) {
+        double from = value_ms(spans[i].begin_ns).number, to = from + grain;
+        for (; i < count && value_ms(spans[i].begin_ns).number <= to; i++)
+            if (run->cluster->deeds[spans[i].number].action->ends_by)
+                to = fmax(to, value_ms(min_u64(spans[i].end_ns, run->simulated_ns)).number);
+        const double corners[][2] = {{from, 0}, {from, top}, {to, top}, {to, 0}};
+        for (size_t k = 0; k < countof(corners); k++)
+            series_add_row(bands, corners[k], 2);
+    }
+}
+
+/* ---- latency ---- */
+
+struct drawn_samples chart_samples(const struct sweep *sweep, const char *metric)
+{
+    const struct metric_ref ref = metric_named(metric);
+    struct pooled samples = pool_samples(sweep->pool, &ref);
+    if (samples.ended)
+        return (struct drawn_samples){samples.items, samples.ended, samples.all,
+                                      (size_t)pool_independent(sweep->pool, &ref, samples)};
+    free(samples.items);
+    return (struct drawn_samples){.all = samples.all};
+}
+
+struct drawn_samples failover_samples(const struct study *study, const char *cause, bool partitions)
+{
+    return chart_samples(
+        &study->sweep,
+        str(partitions ? "partition[%s].failover_ms" : "failover[%s].outage_ms", cause));
+}
+
+double sample_at(const struct drawn_samples *samples, uint64_t percent)
+{
+    uint64_t rank = quantile_rank(samples->all, percent, 100);
+    return rank <= samples->count ? samples->items[rank - 1] : (double)NAN;
+}
+
+struct latency chart_latency(const struct study *study)
+{
+    const struct results *results = &study->sweep.results;
+    const struct result_cause *cause = results_main_failover(results);
+    bool partitions = cause == results->partitions.failover;
+    struct latency latency = {.title = "First election", .name = {"cold start"}};
+    if (cause) {
+        latency.title = partitions            ? "Partition failover"
+                        : results->controller ? "Controller failover"
+                                              : "Failover time";
+        snprintf(latency.name.text, sizeof latency.name.text, "%s: %s",
+                 partitions ? "partitions" : "cause", cause->name);
+    }
+    latency.samples = cause ? failover_samples(study, cause->name, partitions)
+                            : chart_samples(&study->sweep, "startup.total_ms");
+    const double *items = latency.samples.items;
+    size_t count = latency.samples.count;
+    if (count)
+        latency.axis = time_axis("time without a working leader", items[0], items[count / 2],
+                                 items[count - 1]);
+    return latency;
+}
+
+/* ---- curves ---- */
+
+/* With the settings that differ, if the key has room for them. */
+static void add_name(const struct study *study, const struct source *source, struct text *name)
+{
+    const char *difference = plan_difference(&study->own.scenario, &source->scenario);
+    draw_clipped(text_of(&source->name), NAME_COLUMNS, name);
+    if (source != &study->own && study->other_count == 1 && strlen(difference) <= NAME_COLUMNS)
+        text_add(name, " (%s)", difference);
+}
+
+void curves_open(struct curves *curves, const struct study *study)
+{
+    *curves = (struct curves){.count = 0};
+    for (uint32_t i = 0; study->compared.text[0] && i <= study->other_count; i++) {
+        const struct source *source = i ? &study->others[i - 1] : &study->own;
+        struct drawn_samples samples =
+            chart_samples(i ? &source->sweep : &study->sweep, study->compared.text);
+        if (!samples.count)
+            continue;
+        add_name(study, source, &curves->names[curves->count]);
+        curves->samples[curves->count++] = samples;
+    }
+}
+
+void curves_close(struct curves *curves)
+{
+    for (uint32_t i = 0; i < curves->count; i++) {
+        free(curves->samples[i].items);
+        text_close(&curves->names[i]);
+    }
+}

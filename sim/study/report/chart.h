@@ -1,0 +1,86 @@
+/* The table of a report's charts: one file in charts/ and one row of charts.def each. */
+#ifndef SIM_STUDY_REPORT_CHART_H
+#define SIM_STUDY_REPORT_CHART_H
+
+#include "sim/study/report/study.h"
+
+enum chart_place {
+    PLACE_LEAD,
+    PLACE_TIMES,
+    PLACE_COMPARED,
+    PLACE_TERMS,
+    PLACE_SCATTER,
+    PLACE_WORST
+};
+
+struct chart {
+    const char *name;    /* of its files */
+    const char *caption; /* how to read it: one or two sentences */
+    enum chart_place place;
+    /* Fills the diagram; adds no series where the study has nothing to show. */
+    void (*fill)(const struct study *study, struct diagram *diagram);
+    /* Instead of that, for what is no diagram: draws it, and says in `words` what it shows. */
+    enum drawn (*draw)(const struct study *study, const char *folder, struct text *words,
+                       struct error *error);
+};
+
+#define ROW(name) extern const struct chart chart_##name;
+#include "sim/study/report/charts.def"
+#undef ROW
+
+size_t chart_count(void);
+const struct chart *chart_at(size_t index);
+
+/* ---- what several of them need ---- */
+
+/* Adds "leader-crash, seeds 1..10000" to the diagram's note. */
+void chart_note(const struct study *study, struct diagram *diagram);
+/* An axis that holds all times from `least` to `most` ms. It is logarithmic if the longest would
+ * squeeze the usual ones into a corner. */
+struct axis time_axis(const char *label, double least, double usual, double most);
+/* Shades the times in which the worst run had a fault, over the whole y axis. */
+void chart_faults(const struct study *study, struct diagram *diagram);
+
+/* The times that the report is about: those of the Failover tile, or without any the cold start. */
+struct latency {
+    struct drawn_samples samples; /* the caller frees the items */
+    const char *title;
+    struct short_text name; /* in a key: "cause: crash" */
+    struct axis axis;
+};
+struct latency chart_latency(const struct study *study);
+/* Returns the samples of a metric, by its full name. The caller frees `items`. */
+struct drawn_samples chart_samples(const struct sweep *sweep, const char *metric);
+
+/* All failovers of one cause, as sim/show/results.h counts them. */
+struct drawn_samples failover_samples(const struct study *study, const char *cause,
+                                      bool partitions);
+/* The sample at that percentile; NaN if it has not ended. */
+double sample_at(const struct drawn_samples *samples, uint64_t percent);
+
+/* The main group of the study, and that of each store it is compared with. */
+struct curves {
+    struct drawn_samples samples[OTHERS_MAX + 1];
+    struct text names[OTHERS_MAX + 1];
+    uint32_t count;
+};
+void curves_open(struct curves *curves, const struct study *study);
+void curves_close(struct curves *curves);
+
+/* ---- scatter.c: a dot for each run ---- */
+
+struct scatter {
+    struct dot {
+        uint64_t seed;
+        double ms;
+        bool failed, kept; /* kept: it has a picture */
+    } * dots;
+    size_t count, room;
+    uint64_t hidden; /* runs of a large sweep that are left out, because a dot covers them */
+    struct axis x, y;
+};
+/* Loads one dot per run from the results file. If there are more than DOTS_MAX, overlapping dots
+ * are dropped. The caller frees the dots. */
+struct scatter load_scatter_plot_dots(const struct study *study);
+
+#endif

@@ -1,0 +1,59 @@
+/* Charts how many partitions each broker led during the worst run, with one lane per broker. */
+#include <inttypes.h>
+
+#include "sim/show/plot/led.h"
+#include "sim/study/report/chart.h"
+
+enum { NAME_COLUMNS = 5, LANES_MAX = 10 };
+
+static void add_broker_lanes(const struct study *study, const struct led *led,
+                             struct diagram *diagram)
+{
+    struct series *boxes = diagram_add(diagram, SERIES_BOXES, SKY, "leads partitions");
+    struct text counts = {0};
+    for (size_t i = 0; i < led->count; i++) {
+        const struct led_stretch *stretch = &led->stretches[i];
+        double from = value_ms(stretch->from_ns).number,
+               bottom = led->lane_count - stretch->lane - 1;
+        series_add_row(boxes,
+                       (double[]){from, value_ms(stretch->to_ns).number, bottom,
+                                  bottom + .85 * stretch->partitions / led->most},
+                       4);
+        if (stretch->labelled)
+            text_add(&counts, "%.10g %.2f \"%u\"\n", from, bottom + .45, stretch->partitions);
+    }
+    if (counts.count)
+        diagram_add(diagram, SERIES_WORDS, BLACK, NULL)->data = counts;
+    for (uint32_t i = 0; i < led->lane_count; i++) {
+        const char *name = study->own.scenario.nodes[led->brokers[i]].name;
+        text_add(&diagram->y.ticks, "%s%s %.2f", i ? ", " : "",
+                 draw_quoted(short_name(name, NAME_COLUMNS).text), led->lane_count - i - .55);
+    }
+}
+
+static void fill_partitions_per_broker_chart(const struct study *study, struct diagram *diagram)
+{
+    struct led led = compute_led_partitions(study->worst, study->strip, LANES_MAX);
+    if (led.count) {
+        text_add(&diagram->title, "Partitions led by each broker");
+        text_add(&diagram->note, "%s, seed %" PRIu64, study->worst_name, study->worst->seed);
+        if (led.omitted)
+            text_add(&diagram->note, "; %u with fewer changes omitted", led.omitted);
+        diagram->x = (struct axis){.label = "simulated time",
+                                   .time = true,
+                                   .to = value_ms(study->worst->simulated_ns).number};
+        diagram->y = (struct axis){
+            .label = "partitions led by each broker (count)", .lanes = true, .to = led.lane_count};
+        chart_faults(study, diagram);
+        add_broker_lanes(study, &led, diagram);
+    }
+    free_led_partitions(&led);
+}
+
+const struct chart chart_brokers = {
+    .name = "brokers",
+    .caption = "The height of a bar is the number of partitions that the broker leads. A broker "
+               "that restarts leads no partitions until leadership is moved back to it.",
+    .place = PLACE_TIMES,
+    .fill = fill_partitions_per_broker_chart,
+};

@@ -1,0 +1,86 @@
+/* Charts the highest term over time for many runs at once. The results file has no such history, so
+ * the first seeds are run again. */
+#include <inttypes.h>
+#include <math.h>
+
+#include "sim/study/report/chart.h"
+
+/* The work is bounded by a count of events, because a time limit would make the page differ between
+ * machines. */
+enum { RUNS_MAX = 40, EVENTS_MAX = 2000000, GRAINS = 300 };
+
+/* Plots one run's term over time. If several terms begin too close together to see, only the last
+ * is plotted. Extends the axes to fit. */
+static void plot_terms_of_run(struct diagram *diagram, struct series *series, const struct run *run,
+                              const struct strip *strip)
+{
+    const struct term_change *terms;
+    size_t count = strip_terms(strip, &terms);
+    uint64_t grain_ns = run->simulated_ns / GRAINS + 1;
+    double end = value_ms(run->simulated_ns).number;
+    double last = count ? (double)terms[count - 1].term : 0;
+    series_add_row(series, (double[]){0, 0}, 2);
+    for (size_t i = 0; i < count; i++)
+        if (i + 1 == count || terms[i + 1].at_ns / grain_ns > terms[i].at_ns / grain_ns)
+            series_add_row(series,
+                           (double[]){value_ms(terms[i].at_ns).number, (double)terms[i].term}, 2);
+    series_add_row(series, (double[]){end, last}, 2);
+    diagram->x.to = fmax(diagram->x.to, end);
+    diagram->y.to = fmax(diagram->y.to, last * 1.05);
+}
+
+/* Plots the terms of up to RUNS_MAX runs, and stops early after EVENTS_MAX events. Returns the
+ * number of runs plotted. */
+static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct diagram *diagram)
+{
+    const struct source *own = &study->own;
+    struct run *run = run_new();
+    struct strip *strip = strip_new();
+    uint32_t count = 0;
+    sqlite3_stmt *row =
+        store_prepare(own->store,
+                      "SELECT seed FROM run WHERE seed BETWEEN %" PRIu64 " AND %" PRIu64
+                      " AND verdict <> 'died' ORDER BY seed LIMIT %d",
+                      own->range.first, own->range.last, RUNS_MAX);
+    for (uint64_t events = study->worst->events; events < EVENTS_MAX && store_step(own->store, row);
+         events += run->events) {
+        run_execute(run, &own->scenario, (uint64_t)sqlite3_column_int64(row, 0),
+                    &(struct run_options){.subscribe = strip_open, .context = strip});
+        plot_terms_of_run(diagram,
+                          diagram_add(diagram, SERIES_TRACE, BLUE, count++ ? NULL : "one run"), run,
+                          strip);
+    }
+    sqlite3_finalize(row);
+    strip_free(strip);
+    run_free(run);
+    return count;
+}
+
+static void fill_terms_over_time_chart(const struct study *study, struct diagram *diagram)
+{
+    bool epochs = study->sweep.results.epochs;
+    struct text name = {0};
+    diagram->x = (struct axis){.label = "simulated time", .time = true, .to = 1};
+    diagram->y = (struct axis){.label = epochs ? "highest epoch (number)" : "highest term (number)",
+                               .whole = true,
+                               .to = 2.1};
+    uint32_t count = rerun_and_plot_first_seeds(study, diagram);
+    text_add(&name, "%s, seed %" PRIu64, study->worst_name, study->worst->seed);
+    plot_terms_of_run(diagram, diagram_add(diagram, SERIES_STEPS, VERMILION, text_of(&name)),
+                      study->worst, study->strip);
+    chart_faults(study, diagram);
+    text_add(&diagram->title, "%s over time", epochs ? "Epoch" : "Term");
+    chart_note(study, diagram);
+    if (count && count < study->sweep.runs)
+        text_add(&diagram->note, ": the first %u", count);
+    text_close(&name);
+}
+
+const struct chart chart_terms = {
+    .name = "terms",
+    .caption =
+        "Each step is an election. A flat line is a stable cluster and a staircase is churn. Lines "
+        "are darker where runs overlap. The faults of the highlighted run are shaded.",
+    .place = PLACE_TERMS,
+    .fill = fill_terms_over_time_chart,
+};

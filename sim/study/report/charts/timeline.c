@@ -1,0 +1,26 @@
+#include <inttypes.h>
+
+#include "sim/show/plot/plot.h"
+#include "sim/study/report/chart.h"
+
+static enum drawn draw_worst(const struct study *study, const char *folder, struct text *words,
+                             struct error *error)
+{
+    static const struct settings none = {0, NULL};
+    const struct sweep_report *about = &study->report;
+    struct report report = {.run = study->worst,
+                            .strip = study->strip,
+                            .program = about->program,
+                            .settings = about->settings ? about->settings : &none,
+                            .flags = ""};
+    text_add(words, "The %s, seed %" PRIu64 ": the roles of the nodes over time", study->worst_name,
+             study->worst->seed);
+    return plot_draw(&report, folder, chart_timeline.name, error);
+}
+
+const struct chart chart_timeline = {
+    .name = "timeline",
+    .caption = "The same run over time: the role of each node, the faults and the highest term.",
+    .place = PLACE_WORST,
+    .draw = draw_worst,
+};

@@ -1,0 +1,45 @@
+/* The runs of other stores beside those of this one. */
+#include "sim/study/report/parts.h"
+
+static void add_source(const struct study *study, const struct source *source,
+                       const struct doc *doc, struct grid *grid)
+{
+    enum { TOLD = 3 }; /* p50, p90, p99 */
+    const struct sweep *sweep = source == &study->own ? &study->sweep : &source->sweep;
+    const struct summary *summary = sweep_find(sweep, study->compared.text);
+    must(summary != NULL);
+    const char *failure =
+        sweep_only_library_failed(sweep) ? "your code failed" : sweep_failure_words(VERDICT_SAFETY);
+    const char *unsafe = IF(sweep->unsafe, "%s in %s", failure, str_counted(sweep->unsafe, "run"));
+    GRID_ROW(grid, JOIN(": ", text_of(&source->name), unsafe),
+             str_count(summary->count + summary->unended));
+    for (size_t i = 0; i < TOLD; i++)
+        grid_add_cell(grid, sweep_grid_cell(sweep_quantile(summary, i), doc));
+    GRID_CELL(grid, source == &study->own
+                        ? "this scenario"
+                        : plan_difference(&study->own.scenario, &source->scenario));
+    bool harmless = !sweep_harms(sweep) && !sweep->harms_unknown;
+    GRID_CELL(grid, harmless ? "none" : sweep_harms_text(sweep),
+              .paint = harmless ? PAINT_GOOD : PAINT_WARN);
+}
+
+void part_compared(const struct report_page *report_page, struct doc *doc)
+{
+    const struct study *study = report_page->study;
+    if (!study->compared.text[0])
+        return;
+    struct grid grid = {.caption = str("Compared: %s", study->compared_words),
+                        .columns = {{.title = "ms"},
+                                    {"n", .right = true},
+                                    {"p50", .right = true},
+                                    {"p90", .right = true},
+                                    {"p99", .right = true},
+                                    {.title = "settings that differ"},
+                                    {.title = "harms"}}};
+    add_source(study, &study->own, doc, &grid);
+    for (uint32_t i = 0; i < study->other_count; i++)
+        add_source(study, &study->others[i], doc, &grid);
+    DOC_SECTION(doc, "Compared with other runs", .anchor = "compared");
+    doc_grid(doc, &grid);
+    add_pictures(report_page, PLACE_COMPARED, doc);
+}

@@ -1,0 +1,130 @@
+/* A plan as its settings, each as --set takes it, and how two plans differ. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/json.h"
+#include "sim/show/gnuplot/draw.h"
+#include "sim/study/report/study.h"
+
+/* Told elsewhere, or no matter of how the cluster behaves. */
+static bool is_setting(const char *name)
+{
+    static const char *const others[] = {"name",  "description", "seed",        "expect",
+                                         "sweep", "windows",     OBJECTIVES_KEY};
+    for (size_t i = 0; i < countof(others); i++)
+        if (strcmp(name, others[i]) == 0)
+            return false;
+    return true;
+}
+
+/* "cluster.raft", "timeline[0]" */
+static const char *path_of(const char *path, const cJSON *member, int position)
+{
+    return member->string ? JOIN(".", path, member->string) : str("%s[%d]", path, position);
+}
+
+/* The value as --set takes it: a text without its quotes. Samples by the thousand are cut short. */
+static const char *words_of(const cJSON *value)
+{
+    enum { COLUMNS = 1000 };
+    struct text words = {0};
+    char *whole = cJSON_IsString(value) ? copy_text(value->valuestring) : json_text(value);
+    draw_clipped(whole, COLUMNS, &words);
+    free(whole);
+    return str_take(&words);
+}
+
+static cJSON *tree_of(const struct scenario *scenario, struct json *json)
+{
+    struct error error;
+    bool ok = json_open(json, scenario->name, scenario->text, strlen(scenario->text), &error);
+    must(ok);
+    return json->root;
+}
+
+/* ---- one plan ---- */
+
+/* A law with its numbers, {"uniform": ["1ms", "5ms"]}, is one value; so is an item of a list. */
+static bool is_value(const char *path, const cJSON *value)
+{
+    if (cJSON_IsArray(value))
+        return !cJSON_IsObject(value->child);
+    return !cJSON_IsObject(value) || path[strlen(path) - 1] == ']' ||
+           (value->child && !value->child->next && cJSON_IsArray(value->child));
+}
+
+static void list(struct grid *grid, const char *path, const cJSON *value)
+{
+    int position = 0;
+    if (*path && is_value(path, value)) {
+        GRID_ROW(grid, path, words_of(value));
+        return;
+    }
+    for (const cJSON *member = value->child; member; member = member->next, position++)
+        if (*path || is_setting(member->string))
+            list(grid, path_of(path, member, position), member);
+}
+
+struct grid plan_settings(const struct scenario *scenario)
+{
+    struct json json;
+    struct grid grid = {.columns = {{.title = "key"}, {.title = "value"}}};
+    list(&grid, "", tree_of(scenario, &json));
+    json_close(&json);
+    return grid;
+}
+
+/* ---- two plans ---- */
+
+static void add_change(struct strs *changes, const char *path, const cJSON *value)
+{
+    strs_add(changes, str("%s=%s", path, value ? words_of(value) : "(not given)"));
+}
+
+static void compare(const cJSON *first, const cJSON *second, const char *path,
+                    struct strs *changes);
+
+static void compare_members(const cJSON *first, const cJSON *second, const char *path,
+                            struct strs *changes)
+{
+    int position = 0;
+    for (const cJSON *member = first->child; member; member = member->next) {
+        const cJSON *other = member->string ? json_member(second, member->string)
+                                            : cJSON_GetArrayItem(second, position);
+        const char *name = path_of(path, member, position++);
+        if (*path || is_setting(member->string))
+            compare(member, other, name, changes);
+    }
+    for (const cJSON *member = second->child; member; member = member->next) {
+        if (!member->string || json_member(first, member->string))
+            continue;
+        const char *name = path_of(path, member, 0);
+        if (*path || is_setting(member->string))
+            add_change(changes, name, member);
+    }
+}
+
+static void compare(const cJSON *first, const cJSON *second, const char *path, struct strs *changes)
+{
+    bool both = second && cJSON_IsObject(first) && cJSON_IsObject(second);
+    both = both || (second && cJSON_IsArray(first) && cJSON_IsArray(second) &&
+                    cJSON_GetArraySize(first) == cJSON_GetArraySize(second));
+    char *one = json_text(first), *other = second ? json_text(second) : NULL;
+    bool same = other && strcmp(one, other) == 0;
+    free(one);
+    free(other);
+    if (!same && both)
+        compare_members(first, second, path, changes);
+    else if (!same)
+        add_change(changes, path, second);
+}
+
+const char *plan_difference(const struct scenario *first, const struct scenario *second)
+{
+    struct json one, other;
+    struct strs changes = {0};
+    compare(tree_of(first, &one), tree_of(second, &other), "", &changes);
+    json_close(&one);
+    json_close(&other);
+    return changes.count ? strs_join(changes, ", ") : "the same settings";
+}

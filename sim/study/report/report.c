@@ -1,0 +1,80 @@
+#include "sim/study/report/report.h"
+
+#include "sim/study/report/parts.h"
+
+/* The functions that write the report's HTML page, in page order. */
+static const struct part {
+    void (*add)(const struct report_page *report_page, struct doc *doc);
+    const char *id, *title; /* the page section that this entry begins, or NULL */
+} parts[] = {
+    {.add = part_cluster},
+    {.add = part_verdict},
+    {.add = part_tiles},
+    {.add = part_lead},
+    {.add = part_limit},
+    {.add = part_harms},
+    {.add = part_failures},
+    {part_expected, "expected", "Checks"},
+    {part_times, "times", "Failover in detail"},
+    {.add = part_compared},
+    {part_terms, "terms", "Term churn in detail"},
+    {part_runs, "worst", "Individual runs"},
+    {part_plan, "plan", "The scenario"},
+    {part_again, "again", "How to reproduce this page"},
+};
+
+static bool write_page(const struct report_page *report_page, struct error *error)
+{
+    const struct scenario *scenario = &report_page->study->own.scenario;
+    struct doc doc = {.format = DOC_HTML};
+    for (size_t i = 0; i < countof(parts); i++) {
+        if (parts[i].id)
+            DOC_SECTION(&doc, parts[i].title, .anchor = parts[i].id);
+        parts[i].add(report_page, &doc);
+    }
+    const char *path = str("%s/index.html", report_page->pictures->folder);
+    struct web_page page = {path, "report", scenario->name, scenario->description};
+    return web_write(&page, &doc, error);
+}
+
+/* Returns false and sets `error` if a query on any results file failed. */
+static bool check_store_errors(const struct study *study, struct error *error)
+{
+    const char *why = store_error(study->own.store);
+    for (uint32_t i = 0; i < study->other_count && !*why; i++)
+        why = store_error(study->others[i].store);
+    return !*why || refuse(error, "%s", why);
+}
+
+/* Registers the names of the report's files with `folder`, so that clashes with existing files are
+ * found before the runs. Also lists as `retired` the charts that only older versions wrote, so that
+ * they are deleted. */
+void report_declare_files(struct out_folder *folder, const struct scenario *scenario)
+{
+    struct text name = {0};
+    text_file_name(&name, scenario->given_name);
+    out_folder_declare(folder, "index.html");
+    out_folder_declare(folder, "runs/%s-seed[0-9]*.html", str_take(&name));
+    for (size_t i = 0; i < chart_count(); i++)
+        draw_file_names(&folder->declared, "%s", chart_at(i)->name);
+    draw_file_names(&folder->retired, "tail");
+    draw_file_names(&folder->retired, "recovery");
+}
+
+enum drawn report_write(const void *of, const char *folder, const char *name, struct error *error)
+{
+    (void)name; /* The charts of a report have fixed names. */
+    const struct study *study = of;
+    struct pictures pictures = {.folder = folder};
+    struct run_pages runs = {.count = 0};
+    enum drawn drawn = pictures_draw(&pictures, study, error);
+    if (drawn != DRAWN_FAILED &&
+        (!run_pages_write(&runs, study, folder, error) ||
+         !write_page(&(struct report_page){study, &pictures, &runs}, error)))
+        drawn = DRAWN_FAILED;
+    if (drawn != DRAWN_FAILED && !check_store_errors(study, error))
+        drawn = DRAWN_FAILED;
+    pictures_close(&pictures);
+    run_pages_close(&runs);
+    return drawn;
+}

@@ -1,0 +1,118 @@
+/* Writes the report's section on individual runs: the timelines of selected runs, and the scatter
+ * plot of all runs. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/base/file.h"
+#include "sim/explain/page/picture/run.h"
+#include "sim/study/report/parts.h"
+
+static const struct run_page *find_page(const struct run_pages *pages, uint64_t seed)
+{
+    for (uint32_t i = 0; i < pages->count; i++)
+        if (pages->items[i].seed == seed)
+            return &pages->items[i];
+    return NULL;
+}
+
+bool run_pages_write(struct run_pages *pages, const struct study *study, const char *parent,
+                     struct error *error)
+{
+    const char *folder = str("%s/runs", parent);
+    bool ok = directories_make(folder, error);
+    while (ok && pages->count < study->kept_count) {
+        struct run_page *page = &pages->items[pages->count];
+        page->seed = study->kept[pages->count++];
+        struct picture_plan plan = {.scenario = &study->own.scenario,
+                                    .seed = page->seed,
+                                    .program = study->report.program,
+                                    .settings = study->report.settings,
+                                    .folder = folder,
+                                    .name = study->own.scenario.given_name};
+        struct str_scope scope = str_scope_begin();
+        ok = picture_write(&plan, &page->name, error);
+        str_scope_end(scope);
+    }
+    return ok;
+}
+
+void run_pages_close(struct run_pages *pages)
+{
+    for (uint32_t i = 0; i < pages->count; i++)
+        text_close(&pages->items[i].name);
+}
+
+void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *doc)
+{
+    const struct run_page *page = find_page(report_page->runs, seed);
+    if (page)
+        doc_print(doc, "<a href=\"runs/%s\">seed %" PRIu64 "</a>", text_of(&page->name), seed);
+    else
+        doc_print(doc, "seed %" PRIu64, seed);
+}
+
+/* ---- the scatter plot ---- */
+
+/* Appends the JSON that sim/show/pages/report/page.js needs to locate the dots. */
+static void add_scatter_json(const struct scatter *scatter, struct text *html)
+{
+    text_add(html, "{\"panels\":[");
+    for (int narrow = 0; narrow < 2; narrow++) {
+        struct panel panel = diagram_panel(narrow);
+        text_add(html, "%s[%u,%u,%u,%u]", narrow ? "," : "", panel.left, panel.width, panel.foot,
+                 panel.height);
+    }
+    text_add(html, "],\"x\":[%.17g,%.17g],\"y\":[%.7g,%.7g],\"log\":%d,\"runs\":[", scatter->x.from,
+             scatter->x.to, scatter->y.from, scatter->y.to, scatter->y.log);
+    for (size_t i = 0; i < scatter->count; i++)
+        text_add(html, "%s[\"%" PRIu64 "\",%.7g]", i ? "," : "", scatter->dots[i].seed,
+                 scatter->dots[i].ms);
+    text_add(html, "]}");
+}
+
+/* Adds the clickable scatter plot of all runs, and a command that plots a seed. Leaves two <div>
+ * elements open for the caller to close. */
+static void add_run_picker(const struct report_page *report_page, const struct scatter *scatter,
+                           struct doc *doc)
+{
+    doc_print(doc, "<div class=\"scatter\" data-chart='");
+    add_scatter_json(scatter, doc_text(doc));
+    doc_print(doc, "'>\n");
+    add_figures(report_page, PLACE_SCATTER, doc);
+    doc_print(doc, "<div class=\"cursor\" hidden></div>\n<div>\n"
+                   "<p role=\"status\">This command plots any seed:</p>\n");
+    DOC_COMMAND(doc, sweep_seed_command(&report_page->study->report, "plot",
+                                        report_page->study->worst->seed));
+}
+
+static void add_outage_length(const struct worst *worst, struct doc *doc)
+{
+    doc_print(doc, ": %s without %s",
+              result_time_text((struct result_time){true, worst->open, .ms = worst->ms}).text,
+              worst->of_partition ? "an acknowledgement" : "a working leader");
+}
+
+/* Writes the report's section on individual runs: the scatter plot, links to the runs that have a
+ * timeline, and a command that explains the worst run. */
+void part_runs(const struct report_page *report_page, struct doc *doc)
+{
+    const struct study *study = report_page->study;
+    struct scatter scatter = load_scatter_plot_dots(study);
+    bool drawn = report_page->pictures->drawn && scatter.count;
+    if (drawn)
+        add_run_picker(report_page, &scatter, doc);
+    doc_print(doc, "<h3>Runs with a timeline</h3>\n<ul>\n");
+    for (uint32_t i = 0; i < study->kept_count; i++) {
+        doc_print(doc, "<li>");
+        add_seed(report_page, study->kept[i], doc);
+        for (uint32_t k = 0; k < study->sweep.worst_count; k++)
+            if (study->sweep.worst[k].seed == study->kept[i])
+                add_outage_length(&study->sweep.worst[k], doc);
+        doc_print(doc, "</li>\n");
+    }
+    doc_print(doc, "</ul>\n<p>This command explains the %s:</p>\n", study->worst_name);
+    DOC_COMMAND(doc, sweep_seed_command(&study->report, "explain", study->worst->seed));
+    doc_print(doc, "%s", drawn ? "</div>\n</div>\n" : "");
+    add_pictures(report_page, PLACE_WORST, doc);
+    free(scatter.dots);
+}

@@ -1,0 +1,90 @@
+#include <cjson/cJSON.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/base/statistics.h"
+#include "sim/study/report/study.h"
+
+const char *shown_path(const char *path)
+{
+    return *path == '/' ? path_basename(path) : path;
+}
+
+/* What the store keeps of the scenario is as it was given; from then on it is shown. */
+static void hide_folder(struct scenario *scenario)
+{
+    char *shown = copy_text(shown_path(scenario->file));
+    free(scenario->file);
+    scenario->file = shown;
+}
+
+/* Before 0.5, a Kafka preset without "elector.rules" ran with the rules "fixed". The scenario is
+ * read as it was run, and keeps the digest by which its store knows it. */
+static bool restore_elector(struct source *source, struct error *error)
+{
+    const struct store_plan *plan = &source->plan;
+    if (!source->scenario.elector || !store_plan_predates(plan, 0, 5))
+        return true;
+    cJSON *tree = cJSON_Parse(plan->plan);
+    cJSON *elector = cJSON_GetObjectItemCaseSensitive(tree, "elector");
+    bool ok = true;
+    if (tree && !cJSON_GetObjectItemCaseSensitive(elector, "rules")) {
+        uint64_t digest = source->scenario.digest;
+        cJSON_AddStringToObject(elector ? elector : cJSON_AddObjectToObject(tree, "elector"),
+                                "rules", "fixed");
+        char *text = cJSON_PrintUnformatted(tree);
+        scenario_close(&source->scenario);
+        ok = scenario_parse(&source->scenario, plan->file, text, strlen(text), error);
+        source->scenario.digest = digest;
+        cJSON_free(text);
+    }
+    cJSON_Delete(tree);
+    return ok;
+}
+
+enum store_end source_open(struct source *source, const char *path, struct error *error)
+{
+    const struct store_plan *plan = &source->plan;
+    const char *name = path_basename(path), *end = strstr(name, ".db");
+    text_bytes(&source->name, name, end ? (size_t)(end - name) : strlen(name));
+    if (!store_plan_read(&source->plan, path, error) ||
+        !scenario_parse(&source->scenario, plan->file, plan->plan, strlen(plan->plan), error) ||
+        !restore_elector(source, error) || !expectations_check(&source->scenario, error))
+        return STORE_REFUSED;
+    source->range = (struct seed_range){plan->first, plan->last, 0, 1};
+    source->path = path;
+    columns_open(&source->columns, &source->scenario);
+    hide_folder(&source->scenario);
+    return store_open_to_read(&source->store, path, &source->columns, &plan->settings, error);
+}
+
+enum store_end source_make(struct source *source, const char *path, struct run_cache *cache,
+                           const struct settings *settings, struct error *error)
+{
+    text_add(&source->name, "%s", source->scenario.name);
+    source->path = path;
+    columns_open(&source->columns, &source->scenario);
+    enum store_end end =
+        cache ? run_cache_open(cache, &source->store, &source->columns, settings, error)
+              : store_open(&source->store, path, &source->columns, settings, error);
+    if (end == STORE_OPEN && cache && cache->is_own)
+        store_omit_starts(source->store); /* no page shows them */
+    hide_folder(&source->scenario);
+    return end;
+}
+
+bool source_close(struct source *source, struct error *error)
+{
+    bool ok = !source->store || store_close(source->store, error);
+    if (source->sweep.scenario)
+        sweep_close(&source->sweep);
+    columns_close(&source->columns);
+    scenario_close(&source->scenario);
+    store_plan_close(&source->plan);
+    text_close(&source->name);
+    return ok;
+}

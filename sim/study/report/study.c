@@ -1,0 +1,228 @@
+#include "sim/study/report/study.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/show/ending.h"
+
+/* ---- groups ---- */
+
+static const struct {
+    bool loss;
+    const char *words;
+} of_partitions[PARTITION_CAUSE_COUNT] = {
+    [PARTITION_LOST_START] = {true, "at the start"},
+    [PARTITION_LOST_CRASH] = {true, "after the leader's broker crashed"},
+    [PARTITION_LOST_PAUSE] = {true, "after the leader's broker was paused"},
+    [PARTITION_LOST_ISOLATE] = {true, "after the leader was cut off"},
+    [PARTITION_LOST_SESSION] = {true, "after the leader's session ended"},
+    [PARTITION_LOST_SPURIOUS] = {false, "although the leader was healthy"},
+    [PARTITION_LOST_PREFERRED] = {false, "when the preferred replica took over"},
+    [PARTITION_LOST_UNCLEAN] = {false, "when an out-of-sync replica took over"},
+    [PARTITION_LOST_MANUAL] = {false, "after a manual election"},
+    [PARTITION_LOST_UNPLANNED] = {true, "after the leader stepped down"},
+    [PARTITION_LOST_STOP] = {false, "after the leader's broker was stopped"},
+    [PARTITION_LOST_STUCK] = {true, "after the leader got stuck"},
+};
+
+static bool comes_before(const struct group *group, const struct group *other)
+{
+    return group->partitions == other->partitions && group->slowness_us > other->slowness_us;
+}
+
+static void add_group(struct study *study, const char *kind, const char *cause, struct group group)
+{
+    snprintf(group.name, sizeof group.name, *cause ? "%s[%s]" : "%s", kind, cause);
+    const struct elector_rules *rules = study->own.scenario.elector;
+    group.what = group.partitions             ? "Partition failover"
+                 : rules && rules->controller ? "Time without a controller"
+                                              : "Time without a leader";
+    group.total = sweep_find(&study->sweep, str("%s.total_ms", group.name));
+    group.count = group.total ? group.total->count + group.total->unended : 0;
+    uint32_t at = study->group_count;
+    if (group.count == 0)
+        return;
+    const struct results *results = &study->sweep.results;
+    const struct leader_results *leaders = group.partitions ? &results->partitions : &results->raft;
+    for (uint32_t i = 0; i < leaders->cause_count; i++)
+        if (strcmp(leaders->failover[i].name, cause) == 0)
+            group.slowness_us = leaders->failover[i].slowness_us;
+    for (; at > 0 && comes_before(&group, &study->groups[at - 1]); at--)
+        study->groups[at] = study->groups[at - 1];
+    study->groups[at] = group;
+    study->group_count++;
+}
+
+/* The cause "crash" is every end of a process. `crash_words` fit only a real crash. */
+static const char *ending_words_of(const struct study *study, bool partitions,
+                                   const char *crash_words)
+{
+    uint32_t endings = ways_leader_process_can_end(&study->own.scenario, partitions);
+    if (endings == 1U << ENDING_CRASH)
+        return crash_words;
+    return str("after the leader%s %s", IF(partitions, "'s broker"),
+               describe_how_processes_ended(endings));
+}
+
+/* A sweep without any loss is about the start. */
+static void find_groups(struct study *study)
+{
+    for (uint32_t i = PARTITION_LOST_START + 1; i < PARTITION_CAUSE_COUNT; i++)
+        add_group(study, "partition", partition_cause_name((enum partition_cause)i),
+                  (struct group){.words = i == PARTITION_LOST_CRASH
+                                              ? ending_words_of(study, true, of_partitions[i].words)
+                                              : of_partitions[i].words,
+                                 .loss = of_partitions[i].loss,
+                                 .partitions = true});
+    for (enum cause cause = CAUSE_START + 1; cause < CAUSE_COUNT; cause++)
+        add_group(
+            study, "failover", cause_name(cause),
+            (struct group){.words = cause == CAUSE_CRASH
+                                        ? ending_words_of(study, false, cause_info(cause)->when)
+                                        : cause_info(cause)->when,
+                           .loss = true});
+    if (study->group_count == 0)
+        add_group(study, "startup", "",
+                  (struct group){.words = cause_info(CAUSE_START)->when, .loss = true});
+}
+
+const struct group *study_group(const struct study *study, bool partitions)
+{
+    for (uint32_t i = 0; i < study->group_count; i++)
+        if (study->groups[i].partitions == partitions && study->groups[i].loss)
+            return &study->groups[i];
+    return NULL;
+}
+
+const struct group *study_main_group(const struct study *study)
+{
+    const struct group *partitions = study_group(study, true), *raft = study_group(study, false);
+    return partitions && (!raft || partitions->slowness_us >= raft->slowness_us) ? partitions
+                                                                                 : raft;
+}
+
+/* The first of the others that the metric says nothing about; NULL: all have it. */
+static const struct source *without(const struct study *study)
+{
+    for (uint32_t i = 0; i < study->other_count; i++) {
+        const struct summary *summary = sweep_find(&study->others[i].sweep, study->compared.text);
+        if (!summary || !summary->count)
+            return &study->others[i];
+    }
+    return NULL;
+}
+
+bool study_compare(struct study *study, struct error *error)
+{
+    const struct group *group = study_main_group(study);
+    char *metric = study->compared.text;
+    if (!group || !study->other_count)
+        return true;
+    /* report_write finds a store that has failed. */
+    for (struct source *other = study->others; other < study->others + study->other_count; other++)
+        sweep_read(&other->sweep, &other->columns, other->store, &other->range);
+    snprintf(metric, sizeof study->compared.text, "%s.total_ms", group->name);
+    study->compared_words = group->words;
+    if (!without(study))
+        return true;
+    snprintf(metric, sizeof study->compared.text, "%s.total_ms",
+             study_group(study, true) ? "partition" : "failover");
+    study->compared_words = "all outages";
+    const struct source *none = without(study);
+    return !none || refuse(error, "%s has no %s to compare with", none->path, metric);
+}
+
+/* ---- the whole ---- */
+
+bool study_read(struct study *study)
+{
+    struct source *own = &study->own;
+    struct sweep_report *report = &study->report;
+    bool summed = study->sweep.scenario != NULL;
+    if (!summed && !sweep_read(&study->sweep, &own->columns, own->store, &own->range))
+        return false;
+    study->findings = allocate(own->scenario.sweep_expect.count * 4 + 1, sizeof *study->findings);
+    report->sweep = &study->sweep;
+    report->finding_count = sweep_findings(&study->sweep, study->findings);
+    report->findings = study->findings;
+    find_groups(study);
+    return true;
+}
+
+static uint64_t slowest_start(const struct study *study)
+{
+    const struct sweep *sweep = &study->sweep;
+    sqlite3_stmt *row = store_prepare(study->own.store,
+                                      "SELECT seed FROM episode WHERE seed BETWEEN %" PRIu64
+                                      " AND %" PRIu64 " ORDER BY total_ms DESC, seed LIMIT 1",
+                                      sweep->range.first, sweep->range.last);
+    uint64_t seed = store_step(study->own.store, row) ? (uint64_t)sqlite3_column_int64(row, 0)
+                                                      : sweep->range.first;
+    sqlite3_finalize(row);
+    return seed;
+}
+
+static uint64_t worst_seed(const struct study *study, const char **name)
+{
+    const struct sweep *sweep = &study->sweep;
+    const struct failure_group *gravest = NULL;
+    for (size_t i = 0; i < sweep->group_count; i++) {
+        const struct failure_group *group = &sweep->groups[i];
+        if (group->verdict != VERDICT_DIED && (!gravest || group->verdict < gravest->verdict))
+            gravest = group;
+    }
+    const struct objective_answer *missed = objectives_find(&sweep->objectives, OBJECTIVE_MISSED);
+    if (!gravest && missed && missed->has_seed) {
+        *name = "worst run";
+        return missed->seed;
+    }
+    *name = gravest ? "failed run" : sweep->worst_count ? "longest outage" : "slowest start";
+    if (gravest)
+        return gravest->seed;
+    return sweep->worst_count ? sweep->worst[0].seed : slowest_start(study);
+}
+
+bool study_keeps(const struct study *study, uint64_t seed)
+{
+    for (uint32_t i = 0; i < study->kept_count; i++)
+        if (study->kept[i] == seed)
+            return true;
+    return false;
+}
+
+static void keep(struct study *study, uint64_t seed)
+{
+    if (study->kept_count < KEPT_MAX && !study_keeps(study, seed))
+        study->kept[study->kept_count++] = seed;
+}
+
+void study_choose_runs(struct study *study)
+{
+    const struct sweep *sweep = &study->sweep;
+    study->worst = run_new();
+    study->strip = strip_new();
+    run_execute(study->worst, &study->own.scenario, worst_seed(study, &study->worst_name),
+                &(struct run_options){.subscribe = strip_open, .context = study->strip});
+    keep(study, study->worst->seed);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (sweep->news[id].runs)
+            keep(study, sweep->news[id].seed);
+    for (size_t i = 0; i < sweep->group_count; i++)
+        if (sweep->groups[i].verdict != VERDICT_DIED) /* raftsim would crash again */
+            keep(study, sweep->groups[i].seed);
+    for (uint32_t i = 0; i < sweep->worst_count; i++)
+        keep(study, sweep->worst[i].seed);
+}
+
+void study_close(struct study *study)
+{
+    if (study->worst) {
+        strip_free(study->strip);
+        run_free(study->worst);
+    }
+    if (study->sweep.scenario)
+        sweep_close(&study->sweep);
+    free(study->findings);
+}

@@ -1,0 +1,92 @@
+/* What a report is about: the runs of one store, and of others that they are compared with. */
+#ifndef SIM_STUDY_REPORT_STUDY_H
+#define SIM_STUDY_REPORT_STUDY_H
+
+#include "sim/observe/timeline/strip.h"
+#include "sim/show/gnuplot/diagram.h"
+#include "sim/show/grid.h"
+#include "sim/study/report/cache.h"
+#include "sim/study/sweep/page.h"
+
+/* A store with the plan of its runs. It must not be moved while it is open. */
+struct source {
+    const char *path; /* as it was given */
+    struct text name; /* in keys and tables */
+    struct store_plan plan;
+    struct scenario scenario;
+    struct columns columns;
+    struct store *store;
+    struct seed_range range;
+    struct sweep sweep; /* of one of the others, after study_compare */
+};
+
+/* Opens what `raftsim sweep --store` made. STORE_OPEN or not, the caller closes it. */
+enum store_end source_open(struct source *source, const char *path, struct error *error);
+/* Prepares a source whose scenario was read, and opens or creates its store. With a `cache`, that
+ * is the cache's store, else the one at `path`. */
+enum store_end source_make(struct source *source, const char *path, struct run_cache *cache,
+                           const struct settings *settings, struct error *error);
+/* False: what was written since could not be saved. */
+bool source_close(struct source *source, struct error *error);
+
+/* A path as a page may show it: an absolute one says more of a machine than its last name. */
+const char *shown_path(const char *path);
+
+/* Times without a leader that are told of together: "failover[crash]", "partition[crash]". */
+struct group {
+    char name[40];
+    const char *what, *words; /* "Without a leader", "after a crash" */
+    bool partitions;          /* of partitions, not of the cluster */
+    bool loss;                /* else a leader that served was replaced */
+    uint64_t count;           /* of episodes, those that have not ended too */
+    uint64_t slowness_us;     /* as in struct result_cause */
+    const struct summary *total;
+};
+enum { GROUPS_MAX = (int)CAUSE_COUNT + PARTITION_CAUSE_COUNT };
+
+enum { OTHERS_MAX = 5, KEPT_MAX = HARM_COUNT + 10 };
+
+struct study {
+    struct source own;
+    struct source others[OTHERS_MAX]; /* --with */
+    uint32_t other_count;
+    struct sweep sweep;
+    struct sweep_report report;
+    struct expectation_result *findings; /* of the report */
+    struct group groups[GROUPS_MAX];     /* of partitions, then of the cluster; the slowest first */
+    uint32_t group_count;
+    struct short_text compared; /* the metric that `others` are compared by; "": none */
+    const char *compared_words; /* "after a crash" */
+    struct run *worst;          /* the least seed of the gravest failure, else the longest outage */
+    const char *worst_name;     /* why it is the worst: "longest outage" */
+    struct strip *strip;        /* of that run */
+    uint64_t kept[KEPT_MAX];    /* the seeds that get a picture */
+    uint32_t kept_count;
+    const char *again; /* "--seeds 1..100 --with b.db": what the command had besides */
+};
+
+/* Reads the sweep of `own`, unless `sweep` is filled already, and finds the groups. False:
+ * store_error. */
+bool study_read(struct study *study);
+void study_close(struct study *study);
+
+/* Returns the slowest group of lost leaders, of Raft or of partitions, or NULL. */
+const struct group *study_group(const struct study *study, bool partitions);
+/* Returns the slower of these two groups. */
+const struct group *study_main_group(const struct study *study);
+/* Chooses what the others are compared by: outages of the main group, or all if some store has none
+ * of that cause. False: a store has no outages at all. */
+bool study_compare(struct study *study, struct error *error);
+/* Runs the worst seed again, and chooses the runs that get a picture: one with each harm, one of
+ * each kind of failure, and those with the longest outages. The sweep must have runs. */
+void study_choose_runs(struct study *study);
+bool study_keeps(const struct study *study, uint64_t seed);
+
+/* ---- plan.c ---- */
+
+/* Returns a table of the plan's settings, as --set takes them: path and value. */
+struct grid plan_settings(const struct scenario *scenario);
+/* Returns how the second plan differs from the first: "cluster.raft.pre_vote=false, ..". */
+const char *plan_difference(const struct scenario *first, const struct scenario *second);
+
+#endif

@@ -1,0 +1,80 @@
+/* Implements `compare --preset`: tests two clusters against the standard faults on the same seeds,
+ * and judges the difference. */
+#ifndef SIM_STUDY_STANDARD_COMPARE_H
+#define SIM_STUDY_STANDARD_COMPARE_H
+
+#include "sim/base/paths.h"
+#include "sim/show/judgement.h"
+#include "sim/study/change/faults.h"
+#include "sim/study/standard/standard.h"
+
+/* One of B's faults. */
+struct compared_fault {
+    struct standard_row *a, *b;   /* `a` is NULL unless the fault is tested on both clusters */
+    struct compare_report report; /* `runs` is NULL unless it was run on both */
+    struct fault_rating result;
+};
+
+struct fault_comparison {
+    /* The caller sets this first group of fields. */
+    const struct cluster_spec *clusters[2];
+    const struct system_setup *filed[2]; /* without the flags that override the files' timers */
+    /* The cluster size and replicas that each file describes. */
+    const struct cluster_shape *shapes[2];
+    struct standard_request request;
+    const struct settings *overrides_of_a; /* unlike the request's, without code for B alone */
+    double tolerance;
+    bool verbose;
+
+    struct standard tests[2], *a, *b; /* `a` is `b` if the clusters are simulated alike */
+    struct compared_fault faults[CLUSTER_FAULTS_MAX], *end;
+    struct text edits;   /* a line for each changed setting other than cluster size and replicas */
+    struct paths edited; /* the names of these settings */
+    struct differences unexercised; /* changes that no fault tested */
+    /* A warning if the new cluster tolerates fewer failures than the old one, else empty. */
+    const char *lost_reserve;
+    const char *unjudged; /* sentences on all that prevents a pass outside the rows */
+    struct text others;   /* changed settings that are neither simulated nor dangerous */
+    /* The fault with the most serious result, which the report names first, or NULL. */
+    const struct compared_fault *leading;
+    enum rating rating;
+    enum verdict gate;
+    bool lacks_old_size; /* B states a size that A leaves assumed */
+    bool complete, crashed;
+};
+
+/* Generates and parses the scenarios of both clusters for every fault. Call fault_comparison_close
+ * even on failure. */
+bool fault_comparison_prepare(struct fault_comparison *all, struct error *error);
+void fault_comparison_run(struct fault_comparison *all);
+void fault_comparison_close(struct fault_comparison *all);
+
+/* ---- doubt.c ---- */
+
+/* Adds the sizes that only A leaves assumed to B's doubt. */
+void add_doubt_about_old_sizes(struct fault_comparison *all);
+
+/* ---- exposure.c ---- */
+
+/* For a variant of a fault that B fails, returns true if A was better off. What is new in B counts
+ * only if A survived the ordinary fault: a single broker fails with any topic. */
+bool is_newly_exposed(const struct fault_comparison *all, const struct compared_fault *compared);
+/* Returns true if a topic's replicas are known in A, but not in B. */
+bool loses_sight_of_topic(const struct fault_comparison *all);
+
+/* ---- compare_print.c ---- */
+
+const char *fault_result_label(const struct compared_fault *fault);
+/* Returns the reason for one fault's result. */
+const char *describe_fault_result(const struct compared_fault *fault);
+struct judgement fault_comparison_judgement(const struct fault_comparison *all);
+/* Prints what changed, and what was assumed or not tested. */
+void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc);
+/* Prints B's table as `test` does. Below each row that differs comes A's. */
+void fault_comparison_print_table(const struct fault_comparison *all, struct doc *doc);
+/* Prints the whole report as text or Markdown. */
+void fault_comparison_print(const struct fault_comparison *all, struct doc *doc);
+/* Returns the comparison as JSON. The caller owns the result. */
+struct cJSON *fault_comparison_to_json(const struct fault_comparison *all);
+
+#endif

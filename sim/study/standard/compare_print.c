@@ -1,0 +1,313 @@
+/* Prints the comparison of all standard faults as text, Markdown and JSON. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/show/comment.h"
+#include "sim/show/json/tree.h"
+#include "sim/study/standard/compare.h"
+#include "sim/study/standard/parts.h"
+#include "sim/study/standard/print.h"
+
+/* ---- one fault ---- */
+
+const char *fault_result_label(const struct compared_fault *fault)
+{
+    if (fault->result.gate == VERDICT_SAFETY)
+        return "unsafe";
+    if (fault->result.gate == VERDICT_EXPECTATION)
+        return fault->result.rating == RATING_WORSE ? "worse" : "missed";
+    if (fault->result.gate == VERDICT_UNDECIDED)
+        return fault->result.rating == RATING_MIXED ? "mixed" : "unsure";
+    if (!fault->report.runs)
+        return fault->b->outcome.sweep.unexpected_news ? "weakness" : "not tested";
+    if (fault->result.outweighed)
+        return "cost";
+    if (fault->result.rating != RATING_SAME)
+        return rating_name(fault->result.rating);
+    if (fault->b->verdict < STANDARD_SURVIVED)
+        return "weakness";
+    return fault->report.variants[1].change.rating == RATING_SAME ? "same" : "similar";
+}
+
+static enum light traffic_light_of_fault(const struct compared_fault *fault)
+{
+    const struct change_verdict *change =
+        fault->result.has_times ? &fault->report.variants[1].change : NULL;
+    return light_of(fault->result.gate == VERDICT_PASS, fault->b->verdict < STANDARD_SURVIVED ||
+                                                            fault->result.outweighed ||
+                                                            (change && change_has_caveat(change)));
+}
+
+/* Returns the command that explains why B did not survive, or else the run that got slower most. */
+static const char *explain_command(const struct fault_comparison *all,
+                                   const struct compared_fault *fault)
+{
+    uint64_t seed = fault->report.runs && fault->b->verdict == STANDARD_SURVIVED
+                        ? fault->report.variants[1].change.deciding->rose.seed
+                        : UINT64_MAX;
+    return explain_pipeline(all->b, fault->b, seed == UINT64_MAX ? fault->b->seed : seed);
+}
+
+/* ---- the verdict ---- */
+
+static size_t count_faults_with_result(const struct fault_comparison *all, const char *result)
+{
+    size_t count = 0;
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        count += strcmp(fault_result_label(fault), result) == 0;
+    return count;
+}
+
+static enum light fault_comparison_light(const struct fault_comparison *all)
+{
+    bool caveat = standard_faults_traffic_light(all->b) != LIGHT_GREEN;
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        caveat |= traffic_light_of_fault(fault) != LIGHT_GREEN;
+    return light_of(all->gate == VERDICT_PASS, caveat);
+}
+
+const char *describe_fault_result(const struct compared_fault *fault)
+{
+    const char *reason;
+    if (fault->result.gate == VERDICT_SAFETY || !fault->report.runs)
+        reason = fault->b->reason;
+    else if (!fault->result.by_verdict)
+        reason = compare_reason(&fault->report);
+    else if (fault->result.rating == RATING_BETTER)
+        reason = "B survives this fault, and A did not.";
+    else
+        reason =
+            SENTENCES(IF(fault->result.rating == RATING_WORSE, "B is worse."), fault->b->reason);
+    return ends_with(reason, ".") ? reason : str("%s.", reason);
+}
+
+/* Returns the fault that a passing verdict names: the first whose difference calls for a warning,
+ * or else the leading one. May return NULL. */
+static const struct compared_fault *fault_to_mention(const struct fault_comparison *all)
+{
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        if (fault->b->verdict == STANDARD_SURVIVED && traffic_light_of_fault(fault) == LIGHT_AMBER)
+            return fault;
+    return all->leading;
+}
+
+static const char *describe_pass(const struct fault_comparison *all)
+{
+    const struct compared_fault *fault = fault_to_mention(all);
+    uint32_t failed = count_faults_with_verdict(all->b, STANDARD_FAILED);
+    const char *difference =
+        str("B %s under %s.",
+            count_faults_with_result(all, "cost") ? "is slower, but has no new harm"
+                                                  : "is not significantly worse",
+            str_counted(count_tested_faults(all->b), "fault"));
+    return SENTENCES(
+        all->a == all->b && !all->lacks_old_size ? "no simulated setting has changed." : difference,
+        IF(fault, "%s: %s", str_capital(fault->b->fault.title), describe_fault_result(fault)),
+        IF(failed, "B still fails under %s.", str_counted(failed, "fault")),
+        IF(!failed && deciding_row(all->b), "Not all its rows pass."),
+        describe_why_not_green(all->b));
+}
+
+struct judgement fault_comparison_judgement(const struct fault_comparison *all)
+{
+    if (!all->complete)
+        return judge_incomplete_test(all->crashed);
+    const struct compared_fault *fault = all->leading;
+    return judgement_of(judgement_word_for(verdict_status(all->gate), fault_comparison_light(all)),
+                        all->gate == VERDICT_PASS ? describe_pass(all)
+                        : fault ? str("%s: %s", fault->b->fault.title, describe_fault_result(fault))
+                                : all->unjudged);
+}
+
+/* ---- the two clusters ---- */
+
+static const char *describe_topics(const struct cluster_spec *cluster)
+{
+    struct strs topics = {0};
+    for (const struct spec_topic *topic = cluster->topics;
+         topic < cluster->topics + cluster->topic_count; topic++)
+        strs_add(&topics, str("%" PRIu64 " with RF %" PRIu64 " and min ISR %" PRIu64, topic->count,
+                              topic->replicas, topic->min_isr));
+    return topics.count ? strs_join(topics, ", ") : "none";
+}
+
+/* Lists each simulated property or setting in which the two clusters differ, in the form
+ * "NAME: OLD → NEW". */
+static struct strs list_cluster_differences(const struct fault_comparison *all)
+{
+    struct strs list = {0};
+    struct spec_value a[SPEC_PROPERTIES], b[SPEC_PROPERTIES];
+    list_spec_properties(all->clusters[0], a);
+    for (size_t i = 0, count = list_spec_properties(all->clusters[1], b); i < count; i++)
+        if (b[i].property != SPEC_TIMERS && strcmp(a[i].value, b[i].value) != 0)
+            strs_add(&list, str("%s: %s%s → %s%s", b[i].name, a[i].value,
+                                IF(a[i].origin.kind == SPEC_ASSUMED, " (assumed)"), b[i].value,
+                                IF(b[i].origin.kind == SPEC_ASSUMED, " (assumed)")));
+    if (all->clusters[0]->combined != all->clusters[1]->combined)
+        strs_add(&list, all->clusters[1]->combined ? "controllers: dedicated → combined"
+                                                   : "controllers: combined → dedicated");
+    const char *topics[] = {describe_topics(all->clusters[0]), describe_topics(all->clusters[1])};
+    strs_add(&list, IF(strcmp(topics[0], topics[1]) != 0, "topics: %s → %s", topics[0], topics[1]));
+    for (const char *line = text_of(&all->edits); *line; line = strchr(line, '\n') + 1)
+        strs_add(&list, str("%.*s", (int)strcspn(line, "\n"), line));
+    return list;
+}
+
+/* Prints the files of A and B, and the simulated settings in which they differ. */
+static void print_changes(const struct fault_comparison *all, struct doc *doc)
+{
+    const struct strs changes = list_cluster_differences(all);
+    const char *a = all->clusters[0]->file, *b = all->clusters[1]->file;
+    if (a)
+        DOC_SAY(doc,
+                SENTENCES(str_escaped(str("A is %s, and B is %s.", a, b)),
+                          IF(!changes.count, "No setting that raftsim simulates has changed.")),
+                .gap = true);
+    if (doc->format == DOC_MARKDOWN && changes.count) {
+        struct text lines = {0};
+        text_add(&lines, "%s\n", strs_join(changes, "\n"));
+        pr_comment_add_list(doc, "Changed from A to B", &lines);
+        text_close(&lines);
+    } else {
+        print_labelled(doc, "Changed", strs_join(changes, "; "));
+    }
+    print_other_changes(&all->others, doc);
+    print_labelled(doc, "Both use", strs_join(all->b->change_flags, " "));
+}
+
+static void print_assumed_settings(const struct fault_comparison *all, struct doc *doc)
+{
+    struct spec_value properties[SPEC_PROPERTIES];
+    struct strs assumed = {0};
+    for (size_t i = 0, count = list_spec_properties(all->clusters[1], properties); i < count; i++)
+        if (properties[i].origin.kind == SPEC_ASSUMED && properties[i].property != SPEC_TIMERS)
+            strs_add(&assumed, str("%s: %s", properties[i].name, properties[i].value));
+    print_labelled(doc, "Assumed", strs_join(assumed, "; "));
+}
+
+/* ---- text and Markdown ---- */
+
+void fault_comparison_print_table(const struct fault_comparison *all, struct doc *doc)
+{
+    doc_print(doc, "\n");
+    struct grid grid = fault_table(all->b, doc);
+    struct strs only_b = {0};
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++) {
+        if (!is_tested(fault->b))
+            continue;
+        fault_table_add_row(&grid, all->b, fault->b);
+        if (!fault->a)
+            strs_add(&only_b, fault->b->fault.title);
+        if (!fault->report.runs ||
+            (fault->result.rating == RATING_SAME && fault->a->verdict == fault->b->verdict))
+            continue;
+        struct grid_cell *title = fault_table_add_row(&grid, all->a, fault->a);
+        title->words = str("%s %sA had", doc->format == DOC_TEXT ? " " : "↳",
+                           fault->result.gate == VERDICT_UNDECIDED ? "undecided; "
+                           : fault->result.rating == RATING_WORSE  ? "B is worse; "
+                           : fault->result.rating == RATING_BETTER ? "B is better; "
+                                                                   : "");
+        title->paint = light_paint(traffic_light_of_fault(fault));
+    }
+    doc_grid(doc, &grid);
+    fault_table_legend(all->b, doc);
+    DOC_SAY(doc,
+            SENTENCES("The rows are B's; A's follow where they differ.",
+                      IF(count_faults_with_result(all, "cost"),
+                         "Slower rows pass, because B repairs another or differs only in size.")));
+    DOC_SAY(doc, IF(only_b.count, "Tested only on B: %s", strs_join(only_b, ", ")));
+}
+
+/* Prints where each cluster's settings come from, and each tested fault's own verdict with a
+ * command to replay one run. */
+static void print_details(const struct fault_comparison *all, struct doc *doc)
+{
+    for (int side = 0; side < 2 && all->clusters[side]->file; side++)
+        DOC_SAY(doc,
+                str("%s uses settings from %s.", side ? "B" : "A",
+                    all->clusters[side]->settings_summary),
+                .gap = true);
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++) {
+        if (!fault->report.runs ||
+            (!fault->result.has_times && fault->result.rating == RATING_SAME))
+            continue;
+        DOC_SAY(doc,
+                str("%s, judged alone on %s. %s", str_capital(fault->b->fault.title),
+                    str_counted(fault->report.runs->done, "seed"), describe_fault_result(fault)),
+                .gap = true);
+        DOC_COMMAND(doc, explain_command(all, fault), .indent = 2);
+    }
+}
+
+void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc)
+{
+    if (all->leading)
+        print_labelled(doc, "Not judged", all->unjudged);
+    const struct compared_fault *first = all->faults;
+    while (first < all->end && !first->report.runs)
+        first++;
+    if (first < all->end)
+        DOC_SAY(doc, compare_warnings(&first->report));
+    standard_faults_print_preset(all->b, doc);
+    if (!all->b->doubt.forbids_pass)
+        standard_faults_print_doubt(all->b, all->gate == VERDICT_PASS && !deciding_row(all->b),
+                                    doc);
+    print_changes(all, doc);
+    print_assumed_settings(all, doc);
+    standard_faults_print_untested(all->b, doc);
+}
+
+void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
+{
+    struct judgement judgement = fault_comparison_judgement(all);
+    if (doc->format == DOC_MARKDOWN)
+        pr_comment_add_headline(doc, all->clusters[0]->preset->name, &judgement);
+    else
+        judgement_print(&judgement, doc);
+    fault_comparison_print_findings(all, doc);
+    fault_comparison_print_table(all, doc);
+    if (all->leading && all->gate != VERDICT_PASS)
+        DOC_COMMAND(doc, explain_command(all, all->leading), .label = "To see why:", .indent = 12);
+    if (doc->format == DOC_MARKDOWN) {
+        pr_comment_begin_collapsed(doc, "Details");
+        print_details(all, doc);
+        pr_comment_end_collapsed(doc);
+    } else if (all->verbose) {
+        print_details(all, doc);
+    }
+}
+
+/* ---- JSON ---- */
+
+static cJSON *fault_to_json(const struct fault_comparison *all, const struct compared_fault *fault)
+{
+    const char *why_not = !is_tested(fault->b) ? fault->b->cause
+                          : fault->a           ? NULL
+                                               : "does not apply to A";
+    bool compared = fault->report.runs;
+    return OBJECT(KEY("fault", fault->b->fault.name), KEY("title", fault->b->fault.title),
+                  KEY("result", fault_result_label(fault)), KEY("why_not", why_not),
+                  KEY_OR_NULL(fault->a, "a", standard_row_to_json(all->a, fault->a)),
+                  KEY("b", standard_row_to_json(all->b, fault->b)),
+                  KEY_IF(compared, "light", light_name(traffic_light_of_fault(fault))),
+                  KEY_IF(compared, "why", explain_command(all, fault)),
+                  KEY_IF(compared, "comparison", compare_tree(&fault->report)));
+}
+
+cJSON *fault_comparison_to_json(const struct fault_comparison *all)
+{
+    const struct judgement judgement = fault_comparison_judgement(all);
+    cJSON *faults = cJSON_CreateArray();
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        ADD_ITEM(faults, fault_to_json(all, fault));
+    cJSON *object = OBJECT(
+        KEY("schema", "raftsim-compare-faults/1"), KEYS_OF(tested_cluster_to_json(all->b)),
+        KEY("verdict", rating_name(all->rating)),
+        KEY("light", light_name(fault_comparison_light(all))),
+        KEY("headline", judgement_line(&judgement)), KEY("judgement", tree_of_judgement(judgement)),
+        KEY("complete", all->complete), KEY("changes", list_cluster_differences(all)));
+    add_untested_settings_json(object, &all->unexercised, NULL);
+    return ADD_KEYS(object, KEY_OR_NULL(*all->lost_reserve, "lost_reserve", all->lost_reserve),
+                    KEY_OR_NULL(*all->unjudged, "why_not_judged", all->unjudged),
+                    KEY("other_changes", all->others.data), KEY("faults", faults));
+}

@@ -1,0 +1,51 @@
+#include "sim/study/standard/outcome.h"
+
+#include <stdlib.h>
+
+#include "sim/base/interrupt.h"
+
+static struct value mean_of_metric(const struct pool *pool, const char *name)
+{
+    const struct metric_ref ref = metric_named(name);
+    struct pooled pooled = pool_samples(pool, &ref);
+    const struct samples samples = {.count = (uint32_t)pooled.ended, .items = pooled.items};
+    struct value mean = sample_statistic(&samples, "mean");
+    free(pooled.items);
+    return mean;
+}
+
+struct fault_outcome fault_outcome_of(const struct runs *runs, uint32_t side)
+{
+    const struct side *own = &runs->sides[side];
+    struct fault_outcome outcome = {.sweep = sweep_without_lists(&own->sweep),
+                                    .complete = runs->done > runs->last - runs->first,
+                                    .crashes = {runs->lost, runs->lost_seed}};
+    if (!outcome.complete) {
+        outcome.sweep.results = (struct results){0};
+        return outcome;
+    }
+    outcome.failed_shares = summary_of_metric(own->pool, "client.failed_share");
+    outcome.recoveries = summary_of_metric(own->pool, "fault.recovery_ms");
+    outcome.waits_for_snapshots = mean_of_metric(own->pool, "snapshots.catch_up_ms").number > 0;
+    outcome.new_terms = mean_of_metric(own->pool, "fault.new_terms");
+    return outcome;
+}
+
+struct fault_outcome run_fault_scenario(const struct scenario *scenario, struct seeds_request seeds)
+{
+    if (interrupt_signal())
+        return (struct fault_outcome){.sweep.range.first = seeds.first};
+    struct runs *runs = allocate(1, sizeof *runs);
+    runs_open(runs, seeds.first, seeds.first + seeds.count - 1);
+    runs_add_side(runs, scenario);
+    runs->with_results = true;
+    runs->yardstick = NULL;
+    runs_execute(runs, seeds.jobs, str("seeds of %s", scenario->file));
+    while (!seeds.fixed && runs_objectives_need_seeds(runs, 0) && runs_add_seeds(runs))
+        continue;
+    runs_objectives(runs, 0);
+    struct fault_outcome outcome = fault_outcome_of(runs, 0);
+    runs_close(runs);
+    free(runs);
+    return outcome;
+}

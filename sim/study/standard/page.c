@@ -1,0 +1,152 @@
+/* Writes the overview page of the standard faults. */
+#include "sim/base/file.h"
+#include "sim/base/html.h"
+#include "sim/base/interrupt.h"
+#include "sim/explain/page/picture/run.h"
+#include "sim/show/gnuplot/web.h"
+#include "sim/study/batch/batch.h"
+#include "sim/study/standard/files.h"
+#include "sim/study/standard/parts.h"
+#include "sim/study/standard/print.h"
+
+struct faults_page {
+    struct standard *standard;
+    const char *final_folder; /* where the files go when they leave the staging folder */
+    const struct fault_comparison *comparison; /* NULL unless `standard` is its side B */
+    const char *command;
+};
+
+void standard_faults_declare_files(struct out_folder *folder)
+{
+    out_folder_declare(folder, "index.html");
+    out_folder_declare(folder, "runs/fault-*.json");
+    out_folder_declare(folder, "runs/fault-*-seed[0-9]*.html");
+    web_declare_table(folder);
+    declare_fault_chart_files(folder);
+}
+
+static bool write_scenario(const struct standard_row *row, const char *folder, const char *name,
+                           struct error *error)
+{
+    struct file_out file = {0};
+    const char *path = str("%s/%s.json", folder, name);
+    bool ok = file_out_open(&file, path, error);
+    if (ok) {
+        fputs(text_of(&row->text), file.stream);
+        ok = file_out_keep(&file, error);
+    }
+    return ok;
+}
+
+/* Writes one fault's scenario file and the animation of its run. The scenario is parsed again
+ * under its saved path, so that the commands shown in the animation name that file. */
+static bool write_scenario_and_animation(const struct faults_page *page, uint32_t fault_index,
+                                         const char *folder, struct error *error)
+{
+    struct standard *standard = page->standard;
+    const struct standard_row *row = &standard->rows[fault_index];
+    struct scenario scenario = {0};
+    struct text name = {0};
+    struct text file = {0};
+    text_add(&name, "fault-");
+    text_file_name(&name, row->fault.name);
+    const char *saved = str("%s/runs/%s.json", page->final_folder, text_of(&name));
+    const struct picture_plan plan = {&scenario,     row->seed, standard->request.program,
+                                      &row->changes, folder,    text_of(&name)};
+    bool ok = write_scenario(row, folder, text_of(&name), error) &&
+              variant_read(&scenario, saved, text_of(&row->text), &row->changes, error) &&
+              picture_write(&plan, &file, error);
+    if (ok)
+        text_add(&standard->table.rows[fault_index].link, "runs/%s", text_of(&file));
+    scenario_close(&scenario);
+    text_close(&name);
+    text_close(&file);
+    return ok;
+}
+
+static bool write_scenarios_and_animations(const struct faults_page *page, const char *folder,
+                                           struct error *error)
+{
+    const char *runs = str("%s/runs", folder);
+    bool ok = directories_make(runs, error);
+    for (uint32_t i = 0; ok && i < page->standard->table.count && !interrupt_signal(); i++) {
+        const struct standard_row *row = &page->standard->rows[i];
+        /* Skip a fault that crashed raftsim, because rerunning its seed would crash again. */
+        if (is_tested(row) && !row->outcome.crashes.runs)
+            ok = write_scenario_and_animation(page, i, runs, error);
+    }
+    return ok;
+}
+
+static void add_verdict_and_table(const struct faults_page *page, struct doc *doc)
+{
+    struct judgement judgement = page->comparison ? fault_comparison_judgement(page->comparison)
+                                                  : standard_faults_judgement(page->standard);
+    judgement_print(&judgement, doc);
+    if (page->comparison) {
+        fault_comparison_print_findings(page->comparison, doc);
+        doc_print(doc, "<div class=\"results\">\n");
+        fault_comparison_print_table(page->comparison, doc);
+    } else {
+        standard_faults_print_findings(page->standard, doc);
+        doc_print(doc, "<div class=\"results\">\n");
+        standard_faults_print_table(page->standard, doc);
+    }
+    doc_print(doc, "</div>\n<p>Click a verdict to play a run of that fault.</p>\n");
+}
+
+static void add_details_section(const struct standard *standard, struct doc *doc)
+{
+    DOC_SECTION(doc, "Details", .anchor = "details");
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        if (!is_tested(row))
+            continue;
+        doc_print(doc, "<details><summary>%s: %s</summary>\n", str_html(row->fault.title),
+                  standard_row_label(row));
+        standard_faults_print_details(row, doc);
+        doc_print(doc, "</details>\n");
+    }
+}
+
+/* Writes the HTML report on the standard faults into `folder`: index.html, the charts, the results
+ * table, and each fault's scenario and animation. `of` points to a struct faults_page. */
+static enum drawn write_report_folder(const void *of, const char *folder, const char *name,
+                                      struct error *error)
+{
+    const struct faults_page *page = of;
+    const struct standard *standard = page->standard;
+    struct doc doc = {.format = DOC_HTML};
+    if (!write_scenarios_and_animations(page, folder, error))
+        return DRAWN_FAILED;
+    add_verdict_and_table(page, &doc);
+    web_table_links(&doc);
+    enum drawn drawn = draw_fault_charts(standard, folder, &doc, error);
+    DOC_SECTION(&doc, "The cluster", .anchor = "cluster");
+    standard_faults_print_cluster(standard, &doc);
+    add_details_section(standard, &doc);
+    const char *path = str("%s/index.html", folder);
+    const struct web_page head = {path, page->command, name, "raftsim " RAFTSIM_VERSION};
+    bool ok = web_write(&head, &doc, error) &&
+              web_write_table(folder, &standard->table,
+                              page->comparison ? fault_comparison_to_json(page->comparison)
+                                               : standard_faults_results_json(standard),
+                              error);
+    return ok ? drawn : DRAWN_FAILED;
+}
+
+static bool write_page(struct faults_page page, struct out_folder *folder)
+{
+    const char *title = str("Standard faults: %s", page.standard->cluster->preset->name);
+    return draw_wanted(
+        &(struct drawing_wanted){page.command, folder, title, &page, write_report_folder});
+}
+
+bool standard_faults_write_page(struct standard *standard, struct out_folder *folder)
+{
+    return write_page((struct faults_page){standard, folder->path, NULL, "test"}, folder);
+}
+
+bool fault_comparison_write_page(const struct fault_comparison *all, struct out_folder *folder)
+{
+    return write_page((struct faults_page){all->b, folder->path, all, "compare"}, folder);
+}

@@ -1,0 +1,90 @@
+/* Declares the helpers that the files of this folder share. */
+#ifndef SIM_STUDY_STANDARD_PARTS_H
+#define SIM_STUDY_STANDARD_PARTS_H
+
+#include "sim/show/gnuplot/draw.h"
+#include "sim/show/grid.h"
+#include "sim/study/standard/standard.h"
+
+/* ---- run.c ---- */
+
+/* Generates and parses one fault's scenario for another cluster. `changes` may be NULL. The caller
+ * closes `scenario` even on failure. */
+bool read_fault_scenario(struct scenario *scenario, const struct cluster_spec *cluster,
+                         const struct cluster_fault *fault, const struct settings *changes);
+struct seeds_request seeds_for_row(const struct standard *standard, const struct standard_row *row);
+/* Returns the shell command that explains one run of the row. */
+const char *explain_pipeline(const struct standard *standard, const struct standard_row *row,
+                             uint64_t seed);
+/* Judges all rows by their outcomes, and fills in the table. */
+void standard_faults_judge(struct standard *standard);
+
+/* ---- doubt.c ---- */
+
+/* A contradiction that no flag overrides forbids a pass. Other doubts do so only if `strict`. */
+struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool strict);
+
+/* ---- judge.c ---- */
+
+/* Decides objectives that a row has too few samples for, or that the preset cannot support. */
+void review_objectives(struct standard *standard);
+/* Decides whether the cluster survived this fault. A fault that causes harms may also be run on a
+ * cluster with default settings, to see whether the user's settings are to blame. */
+enum standard_verdict judge_standard_fault(const struct standard *standard,
+                                           const struct standard_row *row);
+
+/* ---- untested.c ---- */
+
+/* A search for the changed settings whose effect no fault shows. Start with {0}. */
+struct untested_search {
+    struct paths exercised;
+    struct differences left;
+    bool done; /* none is left */
+};
+/* Takes the settings that these runs of two sides exercise out of the search. Unless the row
+ * `judges_times`, a setting counts only if the two sides differ in their harms. */
+void untested_search_add(struct untested_search *search, struct runs *runs, bool judges_times);
+/* Ends the search. The caller closes the result. */
+struct differences untested_search_end(struct untested_search *search);
+/* Returns the settings of this cluster that differ from the defaults, but change no tested row. */
+struct differences find_settings_without_row(const struct standard *standard);
+
+/* ---- print.c ---- */
+
+/* Plain text shows the label in its own column; Markdown and HTML begin with "LABEL: ". Prints
+ * nothing if there are no words. */
+void print_labelled(struct doc *doc, const char *label, const char *words);
+
+/* ---- table.c ---- */
+
+/* Returns the table without rows. */
+struct grid fault_table(const struct standard *standard, const struct doc *doc);
+/* Adds a row, and returns its first cell, which has the fault's title. */
+struct grid_cell *fault_table_add_row(struct grid *grid, const struct standard *standard,
+                                      const struct standard_row *row);
+void fault_table_legend(const struct standard *standard, struct doc *doc);
+enum data_fate { DATA_UNKNOWN, DATA_KEPT, DATA_LOST };
+enum data_fate fate_of_data(const struct standard_row *row);
+
+/* ---- json.c ---- */
+
+struct cJSON *standard_row_to_json(const struct standard *standard, const struct standard_row *row);
+/* Returns the preset's name, evidence and notes, and the cluster's properties. */
+struct cJSON *tested_cluster_to_json(const struct standard *standard);
+
+/* ---- reason.c ---- */
+
+/* Fills in why a fault got its verdict, and a seed that shows it. May run that seed again. */
+void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard_row *row);
+/* If the cluster failed under any fault, returns a sentence for each flaw in its configuration,
+ * such as having only two voters. */
+const char *describe_cluster_flaws(const struct standard *standard);
+
+/* ---- charts.c ---- */
+
+void declare_fault_chart_files(struct out_folder *folder);
+/* Draws the charts into the folder, and adds them to the page. */
+enum drawn draw_fault_charts(const struct standard *standard, const char *folder, struct doc *page,
+                             struct error *error);
+
+#endif

@@ -1,0 +1,235 @@
+#include "sim/study/standard/print.h"
+
+#include <string.h>
+
+#include "sim/scenario/settings.h"
+#include "sim/show/default_limit.h"
+#include "sim/show/evidence.h"
+#include "sim/show/notes.h"
+#include "sim/show/objectives.h"
+#include "sim/study/standard/parts.h"
+
+enum { LABEL_COLUMNS = 12 };
+
+const char *standard_row_label(const struct standard_row *row)
+{
+    return judgement_word_name(standard_verdict_word(row->verdict));
+}
+
+void print_labelled(struct doc *doc, const char *label, const char *words)
+{
+    bool lacks_margin = doc->format == DOC_MARKDOWN || doc->format == DOC_HTML;
+    if (words && *words)
+        DOC_SAY(doc, lacks_margin ? str("%s: %s", label, words) : words, .label = label,
+                .indent = LABEL_COLUMNS);
+}
+
+/* ---- the findings ---- */
+
+static bool have_same_cause(const struct standard_row *a, const struct standard_row *b)
+{
+    if (is_tested(a) && (a->fault.variant_of || b->fault.variant_of))
+        return a == b; /* its reason names a line of the deployment */
+    return a->verdict == b->verdict && a->cause && b->cause && strcmp(a->cause, b->cause) == 0 &&
+           waited_for_repair(&a->outcome) == waited_for_repair(&b->outcome);
+}
+
+static uint32_t count_same_cause(const struct standard_row *row, const struct standard_row *from,
+                                 const struct standard_row *end)
+{
+    uint32_t count = 0;
+    for (; from < end; from++)
+        count += have_same_cause(row, from);
+    return count;
+}
+
+/* Prints why one fault got its verdict. `others` is how many more faults have the same cause. */
+static void print_reason(const struct standard_row *row, uint32_t others, struct doc *doc)
+{
+    print_labelled(doc, standard_row_label(row),
+                   str("%s%s: %s", row->fault.title,
+                       IF(others, " (and %s)", str_counted(others, "more fault")), row->reason));
+}
+
+/* Prints the reasons for this verdict, except the one that the first line gave. Faults with the
+ * same cause share a paragraph. */
+static void print_reasons(const struct standard *standard, enum standard_verdict verdict,
+                          struct doc *doc)
+{
+    const struct standard_row *end = standard->end, *first = deciding_row(standard);
+    for (const struct standard_row *row = standard->rows; row < end; row++)
+        if (row->verdict == verdict && row != first && !count_same_cause(row, standard->rows, row))
+            print_reason(row, count_same_cause(row, row + 1, end), doc);
+}
+
+static void print_objectives(const struct standard *standard, struct doc *doc)
+{
+    const struct objective_answers *first = standard_faults_objectives(standard);
+    for (uint32_t i = 0; i < first->count; i++) {
+        uint32_t judged = 0, met = 0, close = 0;
+        const struct objective_answer *cautioned = NULL;
+        for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+            const struct objective_answer *answer = row_answer(row, &first->items[i]);
+            if (!answer)
+                continue;
+            cautioned = answer->caution ? answer : cautioned;
+            judged++;
+            close += answer->too_close;
+            met += answer->state == OBJECTIVE_MET;
+        }
+        print_labelled(
+            doc, "Objective",
+            SENTENCES(
+                str("%s is met under %u of %s.", objective_name_text(&first->items[i]), met,
+                    str_counted(judged, "fault")),
+                IF(close, "It is too close to call under %s.", str_counted(close, "fault")),
+                IF(cautioned, "It %s; use %s.", cautioned->caution, cautioned->suggested_metric)));
+    }
+}
+
+void standard_faults_print_doubt(const struct standard *standard, bool is_in_verdict,
+                                 struct doc *doc)
+{
+    if (!is_in_verdict)
+        print_labelled(doc, "Check", standard->doubt.reason);
+    if (standard->cluster->origins[SPEC_ZONES].unclear)
+        print_labelled(
+            doc, "Check",
+            "The settings file does not give zones that raftsim can simulate (--zones).");
+}
+
+void standard_faults_print_preset(const struct standard *standard, struct doc *doc)
+{
+    const char *preset = standard->cluster->preset->name;
+    if (settings_elector(&standard->changes))
+        DOC_SAY(
+            doc,
+            str("Your elector ran with the brokers and clients of %s, and a session timeout of %s.",
+                preset, str_span(standard->rows->scenario.elector_options.timeout_ns)));
+    else if (settings_have_backend(&standard->changes))
+        DOC_SAY(doc, str("Your library ran with the settings and the client of %s.", preset));
+    else
+        DOC_SAY(doc, preset_describe_evidence(standard->cluster->preset));
+    notes_print(scenario_for_notes(standard), NULL, doc);
+}
+
+void standard_faults_print_findings(const struct standard *standard, struct doc *doc)
+{
+    DOC_SAY(doc, describe_cluster_flaws(standard));
+    standard_faults_print_preset(standard, doc);
+    DOC_SAY(doc, describe_ignored_settings(scenario_for_notes(standard), "The library"));
+    standard_faults_print_doubt(standard, !deciding_row(standard), doc);
+    for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
+        print_reasons(standard, verdict, doc);
+    uint32_t stranded = 0;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        stranded += strands_client(row);
+    print_labelled(
+        doc, "Client",
+        IF(stranded,
+           "Under %s, the cluster worked, but the client got no service because it stayed "
+           "with the faulty node.",
+           str_counted(stranded, "fault")));
+    print_objectives(standard, doc);
+}
+
+/* ---- the cluster ---- */
+
+static const char *properties_with_origin(const struct standard *standard, unsigned kind)
+{
+    struct spec_value properties[SPEC_PROPERTIES];
+    size_t count = list_tested_properties(standard, properties);
+    struct strs list = {0};
+    for (const struct spec_value *one = properties; one < properties + count; one++) {
+        /* Skip values from the settings file, because its summary already lists them. */
+        bool is_measurable = one->property == SPEC_RTT || one->property == SPEC_DISK;
+        if (one->origin.kind == kind && (kind != SPEC_FROM_FILE || is_measurable))
+            strs_add(&list,
+                     str("%s: %s%s", one->name, one->value,
+                         IF(kind == SPEC_FROM_FILE, " (%s)", spec_origin_text(&one->origin))));
+    }
+    return strs_join(list, "; ");
+}
+
+void standard_faults_print_untested(const struct standard *standard, struct doc *doc)
+{
+    for (const struct standard_row *first = standard->rows; first < standard->end; first++) {
+        if (is_tested(first) || count_same_cause(first, standard->rows, first))
+            continue;
+        struct strs faults = {0};
+        for (const struct standard_row *row = first; row < standard->end; row++)
+            if (have_same_cause(first, row))
+                strs_add(&faults, row->skipped ? row->fault.name : row->fault.title);
+        print_labelled(doc, first->skipped ? "Skipped" : "Not tested",
+                       str("%s: %s", strs_join(faults, ", "), first->cause));
+    }
+    if (standard->untested.count)
+        print_labelled(doc, "Not tested", describe_settings_no_fault_tests(&standard->untested));
+}
+
+void standard_faults_print_cluster(const struct standard *standard, struct doc *doc)
+{
+
+    print_labelled(doc, "Read", standard->cluster->settings_summary);
+    print_labelled(doc, "Measured", properties_with_origin(standard, SPEC_FROM_FILE));
+    print_labelled(doc, "Given", properties_with_origin(standard, SPEC_FROM_FLAG));
+    print_labelled(doc, "Assumed", properties_with_origin(standard, SPEC_ASSUMED));
+    print_labelled(doc, "Changed by", strs_join(standard->change_flags, " "));
+    standard_faults_print_untested(standard, doc);
+}
+
+/* ---- the screen ---- */
+
+/* Prints the default failover limit, which is derived from the timeouts and applies when there
+ * is no objective. Also suggests an objective that this cluster meets, which requires skipping the
+ * rows that meet no limit. */
+static void print_default_failover_limit(const struct standard *standard, struct doc *doc)
+{
+    struct default_limits limits = {0};
+    struct strs skip = {0};
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        const struct results *results = &row->outcome.sweep.results;
+        if (!is_tested(row) || row->fault.exceeds_redundancy)
+            continue;
+        if (results->waits.longest.at_least || results_longest_failover(results).at_least)
+            strs_add(&skip, row->fault.name);
+        else
+            default_limits_add(&limits, &row->scenario, results);
+    }
+    limits.more_flags = skip.count ? str(" --skip %s", strs_join(skip, ",")) : NULL;
+    default_limits_print(limits, doc);
+}
+
+static void print_explain_command(const struct standard_row *row, struct doc *doc)
+{
+    DOC_COMMAND(doc, row->command, .label = "Explain", .indent = LABEL_COLUMNS);
+}
+
+void standard_faults_print_details(const struct standard_row *row, struct doc *doc)
+{
+    print_labelled(doc, standard_row_label(row), JOIN(": ", row->fault.title, row->reason));
+    objectives_write(&row->outcome.sweep.objectives, NULL, doc);
+    doc_print(doc, "%s", doc->format == DOC_MARKDOWN ? "\n" : "");
+    print_explain_command(row, doc);
+}
+
+void standard_faults_print(const struct standard *standard, bool verbose, struct doc *doc)
+{
+    struct judgement judgement = standard_faults_judgement(standard);
+    judgement_print(&judgement, doc);
+    standard_faults_print_findings(standard, doc);
+    doc_print(doc, "\n");
+    standard_faults_print_cluster(standard, doc);
+    doc_print(doc, "\n");
+    standard_faults_print_table(standard, doc);
+    if (verbose && standard_faults_traffic_light(standard) != LIGHT_RED)
+        print_default_failover_limit(standard, doc);
+    if (!verbose && deciding_row(standard))
+        print_explain_command(deciding_row(standard), doc);
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        if (!verbose || !is_tested(row))
+            continue;
+        doc_print(doc, "\n");
+        standard_faults_print_details(row, doc);
+    }
+}

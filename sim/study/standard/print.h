@@ -1,0 +1,45 @@
+/* Prints the results of the standard faults. Functions that take a `doc` support all its
+ * formats. */
+#ifndef SIM_STUDY_STANDARD_PRINT_H
+#define SIM_STUDY_STANDARD_PRINT_H
+
+#include "sim/show/judgement.h"
+#include "sim/study/standard/standard.h"
+
+/* ---- verdict.c ---- */
+
+struct judgement standard_faults_judgement(const struct standard *standard);
+struct judgement judge_incomplete_test(bool crashed);
+/* The fault must have been tested. */
+enum judgement_word standard_verdict_word(enum standard_verdict verdict);
+/* Returns the most serious row that did not pass, or NULL if no such row decides the verdict. */
+const struct standard_row *deciding_row(const struct standard *standard);
+/* Returns sentences on the most serious finding, or "". */
+const char *describe_why_not_green(const struct standard *standard);
+
+/* ---- the rest of the report ---- */
+
+const char *standard_row_label(const struct standard_row *row);
+/* Prints whether the preset was measured, and its notes. */
+void standard_faults_print_preset(const struct standard *standard, struct doc *doc);
+/* Prints a contradiction in the files, or the sizes that they leave open. */
+void standard_faults_print_doubt(const struct standard *standard, bool is_in_verdict,
+                                 struct doc *doc);
+/* Prints the faults and settings that were skipped or not tested. */
+void standard_faults_print_untested(const struct standard *standard, struct doc *doc);
+/* Prints the preset's evidence, and the reason for each verdict of "failed", "undecided" or
+ * "weakness". Then prints under how many faults each objective was met. */
+void standard_faults_print_findings(const struct standard *standard, struct doc *doc);
+/* Prints which properties of the cluster were read, given or assumed, and what was not tested. */
+void standard_faults_print_cluster(const struct standard *standard, struct doc *doc);
+/* Prints a table of the tested faults, and its legend. In HTML, each verdict links to an
+ * animation of a run. */
+void standard_faults_print_table(const struct standard *standard, struct doc *doc);
+/* Prints the verdict's reason, the objectives and the replay command for one tested fault. */
+void standard_faults_print_details(const struct standard_row *row, struct doc *doc);
+/* Prints the whole report for the terminal. */
+void standard_faults_print(const struct standard *standard, bool verbose, struct doc *doc);
+/* Returns the results as JSON, which the caller owns. */
+struct cJSON *standard_faults_results_json(const struct standard *standard);
+
+#endif

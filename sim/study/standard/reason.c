@@ -1,0 +1,217 @@
+/* Explains in sentences why a cluster did not survive a fault. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/base/interrupt.h"
+#include "sim/observe/measure/outage.h"
+#include "sim/observe/run/run.h"
+#include "sim/scenario/settings.h"
+#include "sim/show/objectives.h"
+#include "sim/study/standard/parts.h"
+#include "sim/study/starter/client.h"
+
+static void add_to_reason(struct standard_row *row, const char *sentence)
+{
+    row->reason = SENTENCES(row->reason, sentence);
+}
+
+/* Runs row->seed again and adds a sentence on what happened in that run. The rerun is needed
+ * because a sweep keeps only the names of harms. Returns true if an outage lasted until the repair.
+ */
+static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
+{
+    if (interrupt_signal())
+        return false;
+    struct run *run = run_new();
+    run_execute(run, &row->scenario, row->seed, NULL);
+    const char *words = harms_have(run->account.harms, id)
+                            ? account_harm_text(run, id)
+                            : str("%s", run->liveness_absent ? run_liveness(run).text : run->why);
+    if (id == HARM_safety && harms_have(run->account.harms, id))
+        words = str("%s: %s", words, run->cluster->stream->judge.sentence);
+    /* Leave out the general description of the harm, which the previous sentence already
+     * gave. */
+    const char *repeated = id < HARM_COUNT ? strstr(words, harm_at(id)->predicate) : NULL;
+    const char *rest = repeated ? strstr(repeated, ": ") : NULL;
+    if (*words)
+        add_to_reason(
+            row, str("On seed %" PRIu64 ", %s.", row->seed, rest ? rest + strlen(": ") : words));
+    bool repaired =
+        !(run->account.open & run->account.harms) &&
+        outage_next_until_repaired(run->measures, OUTAGES_OF_SERVICE, &(struct outage){0});
+    run_free(run);
+    return repaired;
+}
+
+/* Explains the fault's verdict by the most serious of `harms`. Runs a seed with that harm again, to
+ * describe an example. */
+static void explain_worst_harm(struct standard_row *row, uint32_t harms)
+{
+    const struct fault_outcome *outcome = &row->outcome;
+    enum harm_id id = harms_most_serious(harms, outcome->sweep.outweighed);
+    row->cause = harm_at(id)->name;
+    row->seed = outcome->sweep.harms[id].seed;
+    bool of_code = id == HARM_safety && settings_load_code(&row->changes);
+    add_to_reason(row,
+                  str("In %s of %s, %s %s.", str_count(outcome->sweep.harms[id].unexpected),
+                      str_counted(outcome->sweep.runs, "run"),
+                      of_code ? "your code failed or" : "the cluster", harm_at(id)->predicate));
+    if (rerun_seed_and_describe(row, id) && !row->fault.exceeds_redundancy)
+        add_to_reason(row, "It recovered only after the repair.");
+}
+
+/* Appends a sentence on the missed or undecided objective to row->reason. If the row has no cause
+ * yet, the objective becomes its cause and supplies the example seed, if it has one. */
+static void explain_unmet_objective(struct standard_row *row, const struct objective_answer *answer)
+{
+    if (!row->cause) {
+        row->cause = answer->objective->text;
+        row->seed = answer->has_seed ? answer->seed : row->seed;
+    }
+    add_to_reason(row, str("%s.", objective_reason_text(answer)));
+}
+
+static struct side_failure runs_with_verdict(const struct sweep *sweep, enum verdict verdict)
+{
+    return (struct side_failure){sweep->verdicts[verdict], sweep->first_seeds[verdict]};
+}
+
+/* Explains the fault's verdict by the runs with this result, if there are any. */
+static void explain_result(struct standard_row *row, struct side_failure runs, const char *result)
+{
+    if (!runs.runs)
+        return;
+    row->cause = result;
+    row->seed = runs.seed;
+    add_to_reason(row, str("The result of %s is \"%s\".", str_counted(runs.runs, "run"), result));
+    /* Do not rerun a seed that crashed raftsim: it would crash this process too. */
+    if (!row->outcome.crashes.runs)
+        rerun_seed_and_describe(row, HARM_COUNT);
+}
+
+/* Returns a sentence on what in the deployment calls for this fault. */
+static const char *describe_deployment_flaw(const struct cluster_spec *cluster,
+                                            const struct cluster_fault *fault)
+{
+    const struct spec_topic *topic = fault->topic;
+    if (topic)
+        return str("Topic %s (%s) %s %s and min ISR %" PRIu64 ".", str_escaped(topic->name),
+                   spec_origin_text(&topic->origin),
+                   topic->count > 1 ? str("and %" PRIu64 " more have", topic->count - 1) : "has",
+                   str_counted(topic->replicas, "replica"), topic->min_isr);
+    struct spec_value properties[SPEC_PROPERTIES], *cause = properties;
+    const struct spec_value *last = properties + list_spec_properties(cluster, properties) - 1;
+    while (cause < last && cause->property != fault->called_for_by)
+        cause++;
+    return str(cause->property == SPEC_STORAGE ? "Disks are %s (%s)."
+                                               : "%s can go down at once (%s).",
+               cause->value, spec_origin_text(&cause->origin));
+}
+
+void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard_row *row)
+{
+    const struct fault_outcome *outcome = &row->outcome;
+    const struct objective_answer *answer = first_unmet_objective(&outcome->sweep.objectives)
+                                                ? deciding_objective(&outcome->sweep.objectives)
+                                                : NULL;
+    bool undecided = row->verdict == STANDARD_UNDECIDED;
+    uint32_t harms =
+        undecided ? outcome->sweep.unexpected_news & HARMS_OF_SCENARIO : harms_of_cluster(outcome);
+    row->seed = outcome->sweep.range.first;
+    if (row->verdict == STANDARD_SURVIVED)
+        return;
+    bool objective_decides = answer && answer->state == OBJECTIVE_MISSED &&
+                             standard_row_gate(row) == VERDICT_EXPECTATION;
+    if (objective_decides)
+        explain_unmet_objective(row, answer);
+    if (outcome->crashes.runs)
+        explain_result(row, outcome->crashes, "fault of raftsim");
+    else if (harms)
+        explain_worst_harm(row, harms);
+    else if (undecided)
+        explain_result(row, runs_with_verdict(&outcome->sweep, VERDICT_UNDECIDED), "undecided");
+    else
+        explain_result(row, runs_with_verdict(&outcome->sweep, VERDICT_LIVENESS),
+                       "liveness absent");
+    if (answer && !objective_decides && (!row->cause || answer->state == OBJECTIVE_MISSED))
+        explain_unmet_objective(row, answer);
+    if (!row->cause) {
+        row->cause = "stopped";
+        add_to_reason(row, "The test stopped before this fault was judged.");
+    }
+    if (row->fault.variant_of)
+        add_to_reason(row, describe_deployment_flaw(cluster, &row->fault));
+}
+
+/* ---- flaws of the cluster ---- */
+
+/* Returns a sentence if there are fewer than 3 voters, or if one zone holds at least half of
+ * them. */
+static const char *describe_quorum_flaw(const struct cluster_spec *cluster)
+{
+    const char *voter = cluster->brokers ? "controller" : "voter";
+    uint64_t in_zone = count_voters_in_zone(cluster, 0);
+    if (cluster->nodes < 3)
+        return str("With %s, no quorum is left when one fails: run at least 3.",
+                   str_counted(cluster->nodes, voter));
+    return IF(2 * in_zone >= cluster->nodes,
+              "Zone %s holds %" PRIu64 " of %s, so no quorum is left without it.",
+              cluster->zones.names[0], in_zone, str_counted(cluster->nodes, voter));
+}
+
+static const char *describe_replica_flaws(const struct cluster_spec *cluster)
+{
+    const struct spec_origin *origin = &cluster->origins[SPEC_REPLICAS];
+    bool is_default = origin->kind == SPEC_FROM_FILE && !origin->line;
+    bool lacks_spare = cluster->replicas <= cluster->min_isr;
+    bool offsets_lack_spare = cluster->offsets_replicas <= cluster->min_isr &&
+                              cluster->origins[SPEC_OFFSETS_REPLICAS].kind != SPEC_ASSUMED;
+    return SENTENCES(
+        IF(lacks_spare,
+           "With replication factor %" PRIu64 " and min ISR %" PRIu64
+           ", writes stop when one replica is down.",
+           cluster->replicas, cluster->min_isr),
+        IF(lacks_spare && cluster->brokers > 1 && is_default,
+           "That factor is Kafka's default; if your topics have another, set --replicas."),
+        IF(cluster->min_isr == 1 && cluster->replicas > 1,
+           "With min ISR 1%s, a leader may acknowledge records that no follower has.",
+           cluster->origins[SPEC_MIN_ISR].line ? "" : ", Kafka's default"),
+        IF(cJSON_IsTrue(json_member(cluster->topic, "unclean_leader_election")),
+           "An unclean election may choose a leader that lacks records."),
+        IF(offsets_lack_spare,
+           "The offsets topic has %s, so consumers cannot commit when one is down.",
+           str_counted(cluster->offsets_replicas, "replica")));
+}
+
+/* Returns a sentence if the election timeout is no longer than the longest round trip. */
+static const char *describe_timeout_flaw(const struct cluster_spec *cluster)
+{
+    const struct raft_options *options = &cluster->setup.options.raft;
+    uint64_t timeout_ns = options->election_base * timer_unit_ns(options);
+    return IF(timeout_ns <= cluster->zones.longest_ns,
+              "The election timeout (%s) is not above the round trip (%s), so nodes time out "
+              "before replies arrive.",
+              str_duration(timeout_ns), str_duration(cluster->zones.longest_ns));
+}
+
+/* The client of etcd or of HashiCorp's servers relies on followers to forward its writes. */
+static const char *describe_unsuited_client(const struct standard *standard)
+{
+    uint32_t harms = 0;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        harms |= row->outcome.sweep.unexpected_news;
+    bool may_refuse = harms_have(harms, HARM_requests_failed) &&
+                      settings_have_backend(&standard->changes) &&
+                      client_routing_of(standard->cluster) != ROUTING_LEADER;
+    return IF(may_refuse, "If your followers refuse writes, add --client leader.");
+}
+
+const char *describe_cluster_flaws(const struct standard *standard)
+{
+    if (!count_faults_with_verdict(standard, STANDARD_FAILED))
+        return "";
+    const struct cluster_spec *cluster = standard->cluster;
+    return SENTENCES(describe_quorum_flaw(cluster),
+                     cluster->brokers ? describe_replica_flaws(cluster) : "",
+                     describe_timeout_flaw(cluster), describe_unsuited_client(standard));
+}

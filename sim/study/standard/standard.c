@@ -1,0 +1,131 @@
+#include "sim/study/standard/standard.h"
+
+#include <string.h>
+
+const char *standard_verdict_name(enum standard_verdict verdict)
+{
+    static const char *const names[STANDARD_VERDICTS] = {"failed", "undecided", "weakness",
+                                                         "survived", "not tested"};
+    return names[verdict];
+}
+
+uint32_t count_faults_with_verdict(const struct standard *standard, enum standard_verdict verdict)
+{
+    uint32_t count = 0;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        count += row->verdict == verdict;
+    return count;
+}
+
+uint32_t count_tested_faults(const struct standard *standard)
+{
+    return (uint32_t)(standard->end - standard->rows) -
+           count_faults_with_verdict(standard, STANDARD_NOT_TESTED);
+}
+
+static bool is_outcome_unknown(const struct standard_row *row)
+{
+    return !is_tested(row) && !row->skipped && !row->fault.why_not;
+}
+
+const struct standard_row *find_row_with_caveat(const struct standard *standard)
+{
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (strands_client(row) || is_outcome_unknown(row) ||
+            objectives_find_caution(&row->outcome.sweep.objectives) ||
+            objectives_are_too_close(&row->outcome.sweep.objectives))
+            return row;
+    return NULL;
+}
+
+enum light standard_faults_traffic_light(const struct standard *standard)
+{
+    bool cautioned = *standard->doubt.reason ||
+                     count_faults_with_verdict(standard, STANDARD_WEAKNESS) ||
+                     find_row_with_caveat(standard);
+    return light_of(standard_faults_gate(standard) == VERDICT_PASS, cautioned);
+}
+
+enum verdict standard_row_gate(const struct standard_row *row)
+{
+    if (row->verdict != STANDARD_FAILED)
+        return row->verdict == STANDARD_UNDECIDED ? VERDICT_UNDECIDED : VERDICT_PASS;
+    enum verdict verdict = 0;
+    while (verdict < VERDICT_EXPECTATION && !row->outcome.sweep.verdicts[verdict])
+        verdict++;
+    return verdict;
+}
+
+enum verdict standard_faults_gate(const struct standard *standard)
+{
+    enum verdict worst = standard->doubt.forbids_pass ? VERDICT_UNDECIDED : VERDICT_PASS;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (standard_row_gate(row) < worst)
+            worst = standard_row_gate(row);
+    return worst;
+}
+
+bool standard_faults_crashed(const struct standard *standard)
+{
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (row->outcome.crashes.runs)
+            return true;
+    return false;
+}
+
+const struct objective_answer *row_answer(const struct standard_row *row,
+                                          const struct objective_answer *other)
+{
+    const struct objective_answers *own = &row->outcome.sweep.objectives;
+    for (uint32_t i = 0; i < own->count; i++)
+        if (strcmp(own->items[i].objective->text, other->objective->text) == 0)
+            return &own->items[i];
+    return NULL;
+}
+
+const struct objective_answers *standard_faults_objectives(const struct standard *standard)
+{
+    const struct objective_answers *most = &standard->rows->outcome.sweep.objectives;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (row->outcome.sweep.objectives.count > most->count)
+            most = &row->outcome.sweep.objectives;
+    return most;
+}
+
+const struct scenario *scenario_for_notes(const struct standard *standard)
+{
+    const struct standard_row *row = standard->rows;
+    must(count_tested_faults(standard) > 0);
+    while (!is_tested(row))
+        row++;
+    return &row->scenario;
+}
+
+const char *describe_tested_code(const struct standard *standard)
+{
+    const struct scenario *scenario = &standard->rows->scenario;
+    bool has_library = scenario->nodes[1].backend.build;
+    bool has_elector = scenario->elector && scenario->elector->build;
+    return JOIN(" and ",
+                IF(has_library, "the library %s", str_escaped(scenario->nodes[1].backend.name)),
+                IF(has_elector, "the elector %s", str_escaped(scenario->elector->name)));
+}
+
+size_t list_tested_properties(const struct standard *standard,
+                              struct spec_value properties[SPEC_PROPERTIES])
+{
+    const struct scenario *scenario = &standard->rows->scenario;
+    size_t count = list_spec_properties(standard->cluster, properties);
+    for (struct spec_value *one = properties; one < properties + count; one++) {
+        if (one->property != SPEC_TIMERS)
+            continue;
+        if (scenario->nodes[1].backend.declared.heartbeat_ns)
+            *one = (struct spec_value){SPEC_TIMERS,
+                                       one->name,
+                                       "as the library declares",
+                                       {SPEC_FROM_FLAG, .source = "--backend"}};
+        if (scenario->elector && scenario->elector->build)
+            one->name = "Raft timers";
+    }
+    return count;
+}

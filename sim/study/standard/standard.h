@@ -1,0 +1,104 @@
+/* Holds the results of the standard faults on one cluster: a row with a verdict for each fault. */
+#ifndef SIM_STUDY_STANDARD_STANDARD_H
+#define SIM_STUDY_STANDARD_STANDARD_H
+
+#include "sim/base/selection.h"
+#include "sim/show/table.h"
+#include "sim/study/standard/outcome.h"
+#include "sim/study/starter/starter.h"
+
+/* Verdicts are ordered from the most serious to the least. */
+enum standard_verdict {
+    STANDARD_FAILED,
+    STANDARD_UNDECIDED, /* also if an interrupt stopped the runs */
+    STANDARD_WEAKNESS,  /* the harms also occur with default settings and enough nodes */
+    STANDARD_SURVIVED,
+    STANDARD_NOT_TESTED,
+    STANDARD_VERDICTS
+};
+
+struct standard_row {
+    struct cluster_fault fault;
+    struct text text;        /* the generated scenario; empty if the fault does not apply */
+    struct settings changes; /* the overrides that apply to it */
+    const char **change_items;
+    struct scenario scenario; /* the text with these overrides */
+    struct fault_outcome outcome;
+    uint64_t work_ns;
+    enum standard_verdict verdict; /* undecided until the row is judged, unless it is not tested */
+    bool skipped;                  /* it is not tested because of --only or --skip */
+    /* The harm, objective or failure behind the verdict, or why the fault is not tested. NULL if
+     * the cluster survived. */
+    const char *cause;
+    const char *reason;  /* whole sentences; empty if the cluster survived */
+    uint64_t seed;       /* a seed that shows `reason`, or else the first seed */
+    const char *command; /* the `explain` command for that seed; empty if not tested */
+};
+
+static inline bool is_tested(const struct standard_row *row)
+{
+    return row->verdict != STANDARD_NOT_TESTED;
+}
+
+/* Returns true if the cluster survived, but the client stayed with the faulty node. */
+static inline bool strands_client(const struct standard_row *row)
+{
+    return row->verdict == STANDARD_SURVIVED && !row->fault.exceeds_redundancy &&
+           row->outcome.sweep.results.waits.unended;
+}
+
+/* What the user asked for, apart from the cluster. */
+struct standard_request {
+    const char *program;
+    const struct settings *settings; /* --set, --objective and --strict */
+    const struct selection *selection;
+    uint64_t first_seed, runs; /* if `runs` is 0, each row has its own number */
+    uint32_t jobs;
+    bool needs_sizes; /* an assumed size forbids a pass, even if `settings` lack --strict */
+};
+
+/* Why the simulated cluster may not be the one that the user's files deploy. */
+struct cluster_doubt {
+    const char *reason; /* whole sentences; empty if there is no doubt */
+    bool forbids_pass;  /* otherwise it is a warning */
+};
+
+/* A test of one cluster against all standard faults. */
+struct standard {
+    const struct cluster_spec *cluster;
+    struct standard_request request;
+    struct standard_row *rows, *end; /* in the order of the table of faults */
+    struct results_table table;      /* one table row per fault, with statistics and colour */
+    struct differences untested;     /* the cluster's settings whose effect no row shows */
+    struct cluster_doubt doubt;
+    bool strict;             /* a weakness fails too */
+    struct settings changes; /* overrides such as --set */
+    const char **change_items;
+    struct strs change_flags; /* `changes` as shell flags, without --objective */
+};
+
+/* Returns "survived", "weakness", "failed", "undecided" or "not tested". */
+const char *standard_verdict_name(enum standard_verdict verdict);
+uint32_t count_faults_with_verdict(const struct standard *standard, enum standard_verdict verdict);
+uint32_t count_tested_faults(const struct standard *standard);
+/* Returns the first row that calls for a warning although it has no harm, or NULL. */
+const struct standard_row *find_row_with_caveat(const struct standard *standard);
+enum light standard_faults_traffic_light(const struct standard *standard);
+/* These return the verdict that gives the exit status, unless raftsim crashed. */
+enum verdict standard_row_gate(const struct standard_row *row);
+enum verdict standard_faults_gate(const struct standard *standard);
+bool standard_faults_crashed(const struct standard *standard);
+/* Returns the first tested row's scenario, whose notes are about the whole cluster. */
+const struct scenario *scenario_for_notes(const struct standard *standard);
+/* Returns the names of the user's library and elector, or "" if neither is tested. */
+const char *describe_tested_code(const struct standard *standard);
+/* Like list_spec_properties, but shows if the user's code brings its own timers. */
+size_t list_tested_properties(const struct standard *standard,
+                              struct spec_value properties[SPEC_PROPERTIES]);
+/* Returns the row's answer to the objective that another row answered, or NULL if it has none. */
+const struct objective_answer *row_answer(const struct standard_row *row,
+                                          const struct objective_answer *other);
+/* Returns the answers of the first row that judged all objectives. */
+const struct objective_answers *standard_faults_objectives(const struct standard *standard);
+
+#endif

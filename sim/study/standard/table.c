@@ -1,0 +1,115 @@
+/* Prints the table of standard faults, for `test --preset` and `compare --preset`. */
+#include <math.h>
+
+#include "sim/scenario/behaviour.h"
+#include "sim/study/standard/parts.h"
+#include "sim/study/standard/print.h"
+#include "sim/study/starter/client.h"
+
+enum data_fate fate_of_data(const struct standard_row *row)
+{
+    if (row->outcome.sweep.harms[HARM_data_lost].unexpected)
+        return DATA_LOST;
+    bool unknown = scenario_depends_on(&row->scenario, BEHAVIOUR_DURABILITY) &&
+                   scenario_why_unknown(&row->scenario, BEHAVIOUR_DURABILITY);
+    /* A run stops at a violation of safety, before the damage shows. */
+    return unknown || !row->outcome.complete || row->outcome.sweep.harms[HARM_safety].unexpected
+               ? DATA_UNKNOWN
+               : DATA_KEPT;
+}
+
+struct grid fault_table(const struct standard *standard, const struct doc *doc)
+{
+    /* At the usual width, only convergence gives way to cells that say "until repaired". */
+    bool narrow = doc_is_narrow(doc);
+    return (struct grid){.columns = {{.title = "fault"},
+                                     {.title = "verdict"},
+                                     {"failover", .right = true, .optional = narrow},
+                                     {"converge", .right = true, .optional = true},
+                                     {standard->cluster->brokers ? "new\nepochs" : "new\nterms",
+                                      .right = true, .optional = narrow},
+                                     {"max wait", .right = true},
+                                     {"failed", .right = true, .optional = narrow},
+                                     {"data", .right = true}}};
+}
+
+static const char *time_words(struct table_statistic time)
+{
+    return time.until_repaired ? UNTIL_REPAIRED_TEXT
+                               : str("%s", table_format_statistic(time, true).text);
+}
+
+static const char *wait_words(const struct standard_row *row)
+{
+    struct result_time wait = row->outcome.sweep.results.waits.longest;
+    bool after_repair = row->fault.exceeds_redundancy && wait.until_repaired;
+    if (after_repair)
+        wait = row->outcome.recoveries.longest;
+    struct table_statistic time = {wait.known,
+                                   wait.at_least || preset_why_waits_unknown(row->scenario.preset),
+                                   wait.ms, .until_repaired = wait.until_repaired};
+    return after_repair ? str("%s*", table_format_statistic(time, true).text) : time_words(time);
+}
+
+static const char *share_words(struct result_time share)
+{
+    double percent = 100 * share.ms;
+    if (!share.known || percent <= 0)
+        return share.known ? "0" : "-";
+    return percent < 1 ? "<1 %" : str("%.0f %%", round(percent));
+}
+
+struct grid_cell *fault_table_add_row(struct grid *grid, const struct standard *standard,
+                                      const struct standard_row *row)
+{
+    static const char *const fates[] = {
+        [DATA_UNKNOWN] = "-", [DATA_KEPT] = "kept", [DATA_LOST] = "LOST"};
+    static const struct table_row unjudged;
+    const struct table_row *line = &standard->table.rows[row - standard->rows];
+    const struct table_row *times = row->fault.exceeds_redundancy ? &unjudged : line;
+    struct value terms = row->outcome.new_terms;
+    struct grid_cell *cells = GRID_ROW(
+        grid, row->fault.title, standard_row_label(row),
+        time_words(table_shown_figures(times, QUANTITY_FAILOVER)[STATISTIC_TYPICAL]),
+        time_words(table_shown_figures(times, QUANTITY_CONVERGENCE)[STATISTIC_TYPICAL]),
+        terms.known ? str_number(terms.number, terms.number < 1 ? 2 : terms.number < 10) : "-",
+        wait_words(row),
+        row->fault.exceeds_redundancy ? "-" : share_words(row->outcome.failed_shares.longest),
+        fates[fate_of_data(row)]);
+    cells[1].paint = light_paint(line->light);
+    cells[1].link = line->link.data;
+    return cells;
+}
+
+void fault_table_legend(const struct standard *standard, struct doc *doc)
+{
+    uint64_t least = UINT64_MAX, most = 0;
+    bool any_exceeds = false;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        least = is_tested(row) ? min_u64(least, row->outcome.sweep.runs) : least;
+        most = max_u64(most, row->outcome.sweep.runs);
+        any_exceeds |= is_tested(row) && row->fault.exceeds_redundancy;
+    }
+    const struct cluster_spec *cluster = standard->cluster;
+    const char *legend = SENTENCES(
+        str("A fault lasts %s, a restart %s, and a slow sync " STANDARD_SLOW_SYNC_MS " ms.",
+            str_span(STANDARD_FAULT_NS), str_span(STANDARD_RESTART_NS)),
+        str("Elections are medians of %s%s, and new %s are a mean per run.",
+            IF(least < most, "%s to ", str_count(least)), str_counted(most, "run"),
+            cluster->brokers ? "leader epochs" : "terms"),
+        "The wait and the failed requests are from the worst run.",
+        IF(!cluster->brokers && client_routing_of(cluster) == ROUTING_ROTATE,
+           "Requests to the faulty node are expected to fail."),
+        IF(any_exceeds, "*After the repair; only lost data and the recovery are judged."));
+    DOC_SAY(doc, legend, .gap = true);
+}
+
+void standard_faults_print_table(const struct standard *standard, struct doc *doc)
+{
+    struct grid grid = fault_table(standard, doc);
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (is_tested(row))
+            fault_table_add_row(&grid, standard, row);
+    doc_grid(doc, &grid);
+    fault_table_legend(standard, doc);
+}

@@ -1,0 +1,118 @@
+/* Gives the verdict on all standard faults, and the reason that decided it. */
+
+#include "sim/base/interrupt.h"
+#include "sim/show/objectives.h"
+#include "sim/study/standard/parts.h"
+#include "sim/study/standard/print.h"
+
+enum judgement_word standard_verdict_word(enum standard_verdict verdict)
+{
+    static const enum judgement_word words[] = {[STANDARD_FAILED] = JUDGED_FAIL,
+                                                [STANDARD_UNDECIDED] = JUDGED_UNDECIDED,
+                                                [STANDARD_WEAKNESS] = JUDGED_WARN,
+                                                [STANDARD_SURVIVED] = JUDGED_PASS};
+    must(verdict < countof(words));
+    return words[verdict];
+}
+
+static bool is_more_serious(const struct standard_row *row, const struct standard_row *other)
+{
+    if (row->verdict != other->verdict)
+        return row->verdict < other->verdict;
+    if (standard_row_gate(row) != standard_row_gate(other))
+        return standard_row_gate(row) < standard_row_gate(other);
+    return row->outcome.sweep.harms[HARM_data_lost].unexpected &&
+           !other->outcome.sweep.harms[HARM_data_lost].unexpected;
+}
+
+const struct standard_row *deciding_row(const struct standard *standard)
+{
+    const struct standard_row *worst = standard->rows;
+    for (const struct standard_row *row = worst; row < standard->end; row++)
+        if (is_more_serious(row, worst))
+            worst = row;
+    bool doubt_decides = *standard->doubt.reason && worst->verdict == STANDARD_WEAKNESS;
+    return worst->verdict < STANDARD_SURVIVED && !doubt_decides ? worst : NULL;
+}
+
+static const char *describe_row_caveat(const struct standard_row *row)
+{
+    if (!is_tested(row))
+        return str("not tested, because %s", row->cause);
+    if (strands_client(row))
+        return "the client got no service, because it stayed with the faulty node";
+    return objective_reason_text(deciding_objective(&row->outcome.sweep.objectives));
+}
+
+const char *describe_why_not_green(const struct standard *standard)
+{
+    const struct standard_row *row = deciding_row(standard);
+    if (row)
+        return SENTENCES(str("%s: %s", str_capital(row->fault.title), row->reason),
+                         IF(row->verdict == STANDARD_WEAKNESS, "A default cluster does as badly."));
+    if (*standard->doubt.reason)
+        return SENTENCES("That may not be your cluster.", standard->doubt.reason);
+    row = find_row_with_caveat(standard);
+    return IF(row, "%s: %s.", str_capital(row->fault.title), describe_row_caveat(row));
+}
+
+/* Returns a phrase such as "3 voters", or "3 assumed voters" if `origin` says so. */
+static const char *count_with_noun(uint64_t count, const char *noun, struct spec_origin origin)
+{
+    return str_counted(count, origin.kind == SPEC_ASSUMED ? str("assumed %s", noun) : noun);
+}
+
+static const char *describe_cluster_size(const struct cluster_spec *cluster)
+{
+    const struct spec_origin *origins = cluster->origins;
+    if (!cluster->brokers)
+        return count_with_noun(cluster->nodes, "voter", origins[SPEC_VOTERS]);
+    return str("%s, %s and %s%s",
+               count_with_noun(cluster->brokers, "broker", origins[SPEC_BROKERS]),
+               count_with_noun(cluster->replicas, "replica", origins[SPEC_REPLICAS]),
+               count_with_noun(cluster->nodes, "controller", origins[SPEC_VOTERS]),
+               IF(cluster->combined, " on the brokers"));
+}
+
+static const char *describe_counts_of_faults(const struct standard *standard)
+{
+    uint32_t tested = count_tested_faults(standard), left_out = 0;
+    uint32_t failed = count_faults_with_verdict(standard, STANDARD_FAILED);
+    uint32_t undecided = count_faults_with_verdict(standard, STANDARD_UNDECIDED);
+    uint32_t weak = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        left_out += !is_tested(row) && !row->fault.why_not;
+    const char *code = describe_tested_code(standard);
+    const char *fared = failed      ? str("failed under %u of", failed)
+                        : undecided ? str("is undecided under %u of", undecided)
+                        : weak      ? str("has a weakness under %u of", weak)
+                        : left_out  ? "survived"
+                                    : "survived all";
+    return str("%s with %s %s %s%s.", *code ? code : standard->cluster->preset->name,
+               describe_cluster_size(standard->cluster), fared, str_counted(tested, "fault"),
+               IF(left_out, "; %u more %s not tested", left_out, left_out == 1 ? "was" : "were"));
+}
+
+struct judgement judge_incomplete_test(bool crashed)
+{
+    if (crashed && !interrupt_signal())
+        return judgement_of(JUDGED_FAIL, "raftsim crashed before all faults were judged.");
+    return judgement_of(JUDGED_UNDECIDED, "raftsim was interrupted before all faults were judged.");
+}
+
+struct judgement standard_faults_judgement(const struct standard *standard)
+{
+    const char *finding = describe_why_not_green(standard);
+    if (interrupt_signal() || standard_faults_crashed(standard)) {
+        const struct judgement stopped = judge_incomplete_test(standard_faults_crashed(standard));
+        return judgement_of(stopped.word, SENTENCES(stopped.reason, finding));
+    }
+    enum judgement_word word = judgement_word_for(verdict_status(standard_faults_gate(standard)),
+                                                  standard_faults_traffic_light(standard));
+    const struct objective_answers *objectives = standard_faults_objectives(standard);
+    struct strs met = {0};
+    for (uint32_t i = 0; word == JUDGED_PASS && i < objectives->count; i++)
+        strs_add(&met, objective_name_text(&objectives->items[i]));
+    return judgement_of(word, SENTENCES(describe_counts_of_faults(standard), finding,
+                                        IF(met.count, "It met %s.", strs_join(met, ", "))));
+}

@@ -1,0 +1,168 @@
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "sim/scenario/bind.h"
+#include "sim/study/starter/client.h"
+#include "sim/study/starter/starter.h"
+
+uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone)
+{
+    uint64_t zones = given->zones.count;
+    return zones ? (given->nodes + zones - 1 - zone) / zones : 0;
+}
+
+struct cluster_spec reference_cluster_for(const struct cluster_spec *given)
+{
+    struct cluster_spec reference = {
+        .preset = given->preset,
+        .nodes = max_u64(given->nodes, 3),
+        .zones = {.shortest_ns = SPEC_DEFAULT_RTT_NS, .longest_ns = SPEC_DEFAULT_RTT_NS},
+        .setup.options = preset_options(given->preset),
+        .flags = "",
+    };
+    if (given->zones.count)
+        zones_set_count(&reference.zones, max_u64(given->zones.count, 3));
+    while (2 * count_voters_in_zone(&reference, 0) >= reference.nodes)
+        reference.nodes++;
+    if (given->brokers) {
+        reference.brokers = max_u64(given->brokers, 3);
+        reference.replicas = reference.offsets_replicas = 3;
+        reference.min_isr = 2;
+        reference.combined = given->combined;
+    }
+    return reference;
+}
+
+bool cluster_lacks_redundancy(const struct cluster_spec *given)
+{
+    const struct cluster_spec reference = reference_cluster_for(given);
+    return given->nodes < reference.nodes || given->brokers < reference.brokers ||
+           given->replicas < reference.replicas ||
+           given->offsets_replicas < reference.offsets_replicas;
+}
+
+struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
+                                          const struct cluster_spec *shape)
+{
+    struct cluster_spec reshaped = *given;
+    reshaped.nodes = shape->nodes;
+    reshaped.brokers = shape->brokers;
+    reshaped.replicas = shape->replicas;
+    reshaped.min_isr = shape->min_isr;
+    reshaped.offsets_replicas = shape->offsets_replicas;
+    reshaped.topic_count = 0;
+    return reshaped;
+}
+
+struct cluster_spec cluster_with_topic(const struct cluster_spec *given,
+                                       const struct spec_topic *topic)
+{
+    struct cluster_spec changed = *given;
+    if (topic) {
+        changed.replicas = topic->replicas;
+        changed.min_isr = topic->min_isr;
+        /* Without a line, the scenario states both values, even if it follows the file. */
+        changed.origins[SPEC_REPLICAS].line = changed.origins[SPEC_MIN_ISR].line = 0;
+    }
+    return changed;
+}
+
+struct cluster_spec cluster_with_settings_of(const struct cluster_spec *given,
+                                             const struct cluster_spec *other)
+{
+    struct cluster_spec changed = *given;
+    changed.setup = other->setup;
+    changed.topic = other->topic;
+    changed.elector = other->elector;
+    return changed;
+}
+
+static const char *describe_zones(const struct zones *zones)
+{
+    struct strs names = {0};
+    for (uint64_t zone = 0; zone < zones->count; zone++)
+        strs_add(&names, zones->names[zone]);
+    return names.count ? strs_join(names, ", ") : "none";
+}
+
+static const char *describe_round_trip(const struct cluster_spec *given)
+{
+    const struct zones *zones = &given->zones;
+    return str(
+        "%s%s",
+        IF(zones->shortest_ns < zones->longest_ns, "%s to ", str_duration(zones->shortest_ns)),
+        given->rtt ? "as measured" : str_duration(zones->longest_ns));
+}
+
+/* Returns how the timers differ from the preset's, or "the defaults of PRESET". */
+static const char *describe_timers(const struct cluster_spec *given)
+{
+    const char *changes =
+        given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED
+            ? ""
+            : system_describe_changes(given->preset->name, NULL, &given->setup.options);
+    return *changes ? changes : str("the defaults of %s", given->preset->name);
+}
+
+static const char *storage_text(const struct cluster_spec *given)
+{
+    if (!given->voters_lose_disks)
+        return given->brokers_lose_disks ? "ephemeral on brokers" : "persistent";
+    return given->brokers && !given->brokers_lose_disks ? "ephemeral on controllers" : "ephemeral";
+}
+
+static const char *describe_shared_failures(const struct cluster_spec *given)
+{
+    uint64_t voters = given->voters_together, brokers = given->brokers_together;
+    const char *together = JOIN(" or ", voters > 1 ? str_counted(voters, "voter") : "",
+                                brokers > 1 ? str_counted(brokers, "broker") : "");
+    return *together ? together : "1";
+}
+
+size_t list_spec_properties(const struct cluster_spec *given,
+                            struct spec_value properties[SPEC_PROPERTIES])
+{
+    struct {
+        const char *name, *value;
+        uint64_t number;
+    } all[SPEC_PROPERTIES] = {
+        [SPEC_VOTERS] = {given->brokers ? "controllers" : "voters", .number = given->nodes},
+        [SPEC_BROKERS] = {"brokers", .number = given->brokers},
+        [SPEC_REPLICAS] = {"replicas", .number = given->replicas},
+        [SPEC_MIN_ISR] = {"min ISR", .number = given->min_isr},
+        [SPEC_OFFSETS_REPLICAS] = {"offsets replicas", .number = given->offsets_replicas},
+        [SPEC_ZONES] = {"zones", .value = describe_zones(&given->zones)},
+        [SPEC_STORAGE] = {"disks", .value = storage_text(given)},
+        [SPEC_TOGETHER] = {"down at once", .value = describe_shared_failures(given)},
+        [SPEC_RTT] = {"round trip", .value = describe_round_trip(given)},
+        [SPEC_DISK] = {"disk sync", .value = given->fsync ? "as measured" : "1 to 4 ms"},
+        [SPEC_TIMERS] = {"timers", .value = describe_timers(given)},
+        [SPEC_CLIENT] = {"client", .value = describe_client(given)},
+    };
+    if (given->elector && given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED)
+        all[SPEC_TIMERS].name = "other timers";
+    if (given->combined)
+        all[SPEC_VOTERS].name = "combined controllers";
+    size_t count = 0;
+    for (enum spec_property i = 0; i < SPEC_PROPERTIES; i++) {
+        const char *value = all[i].number ? str("%" PRIu64, all[i].number) : all[i].value;
+        if (!value)
+            continue;
+        struct spec_value *fact = &properties[count++];
+        *fact = (struct spec_value){i, all[i].name, .origin = given->origins[i]};
+        snprintf(fact->value, sizeof fact->value, "%s", value);
+    }
+    return count;
+}
+
+const char *spec_origin_text(const struct spec_origin *origin)
+{
+    const struct shape_count *fact = origin->unclear;
+    const char *place = str("%s%s", origin->kind == SPEC_ASSUMED ? "assumed" : origin->source,
+                            IF(origin->line, ":%u", origin->line));
+    if (!fact)
+        return str_escaped(place);
+    return str_escaped(str("%s: %s (%s%s%u) %s", place, fact->key, fact->file,
+                           *fact->file ? ":" : "line ", fact->line,
+                           fact->state == SHAPE_AT_LEAST ? "gives only a lower bound" : fact->why));
+}

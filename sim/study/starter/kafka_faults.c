@@ -1,0 +1,503 @@
+/* Plans the standard faults of a Kafka cluster. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/scenario/groups.h"
+#include "sim/scenario/placer.h"
+#include "sim/study/starter/parts.h"
+
+#define REQUEST_NS (30 * NS_PER_S) /* request.timeout.ms of Kafka's producer */
+#define JOIN_NS (3 * NS_PER_S)     /* group.initial.rebalance.delay.ms */
+
+/* Appends `member` and the following members of its JSON object, each as `, "key": value`. Skips
+ * the replication factor and min ISR. */
+static void append_extra_json_members(struct text *text, const cJSON *member)
+{
+    for (; member; member = member->next) {
+        if (strcmp(member->string, "replication_factor") == 0 ||
+            strcmp(member->string, "min_insync_replicas") == 0)
+            continue; /* begin_topic_json writes these two keys itself */
+        char *value = json_text(member);
+        text_add(text, ", \"%s\": %s", member->string, value);
+        free(value);
+    }
+}
+
+struct kafka_times {
+    /* The time allowed for a partition's failover, and the same if the active controller fails
+     * too. */
+    uint64_t failover_ns, with_controller_ns;
+    /* The producer's longest acceptable wait. silent_ns applies if a broker stops working without
+     * resetting its connections, as after a power loss. calm_ns applies to milder faults. */
+    uint64_t silent_ns, calm_ns;
+    uint64_t rejoin_ns; /* the time allowed for a broker to rejoin the ISR */
+};
+
+static struct kafka_times compute_scenario_times(const struct fault_plan *plan)
+{
+    struct kafka_times at = {0};
+    uint64_t trips_ns = 5 * plan->given->zones.longest_ns;
+    at.failover_ns =
+        round_up_to_seconds(plan->timing.session_ns + plan->timing.broker_heartbeat_ns + trips_ns);
+    /* A failover in which the controller fails too must first wait for a controller election. The
+     * new controller then restarts every broker's session timeout. */
+    at.with_controller_ns = at.failover_ns + 5 * plan->timing.slowest_ns;
+    if (plan->given->combined)
+        at.failover_ns = round_up_to_seconds(at.with_controller_ns);
+    /* Allow for two request timeouts. The producer gives up on an unresponsive broker only when its
+     * request times out, and may then try that broker once more before new metadata arrives. */
+    at.silent_ns = max_u64(REQUEST_NS, at.with_controller_ns) + REQUEST_NS + trips_ns + NS_PER_S;
+    at.calm_ns = plan->timing.session_ns + trips_ns;
+    at.rejoin_ns = round_up_to_seconds(4 * plan->timing.broker_heartbeat_ns + 2 * trips_ns);
+    return at;
+}
+
+/* ---- topics and clients ---- */
+
+/* The first broker leads this partition, and also coordinates the consumer's group. */
+#define BROKER "\"partition-leader:orders/0\""
+
+enum topic_position { ORDERS_POSITION, OFFSETS_POSITION };
+
+/* The first partition of a topic that the first broker leads. */
+struct led_by_b1 {
+    uint32_t partition;
+    uint16_t replicas[RAFT_NODES_MAX];
+};
+
+static struct led_by_b1 find_partition_led_by_b1(const struct cluster_spec *given,
+                                                 enum topic_position topic)
+{
+    uint64_t factor = topic == ORDERS_POSITION ? given->replicas : given->offsets_replicas;
+    struct scenario cluster = {.elector = &elector_kraft,
+                               .zone_count = (uint32_t)given->zones.count,
+                               .nodes = allocate(given->brokers + 1, sizeof *cluster.nodes)};
+    for (uint32_t id = 1; id <= given->brokers; id++) {
+        raft_set_add(&cluster.brokers, id);
+        cluster.nodes[id].zone = cluster.zone_count ? 1 + (id - 1) % cluster.zone_count : 0;
+    }
+    struct placer placer;
+    struct led_by_b1 found = {0};
+    uint32_t placed = 0;
+    placer_open(&placer, &cluster, &cluster.brokers, topic);
+    for (; found.replicas[0] != 1; placed++)
+        placer_next(&placer, (uint32_t)min_u64(max_u64(factor, 1), given->brokers), found.replicas);
+    placer_close(&placer);
+    free(cluster.nodes);
+    found.partition = placed - 1;
+    return found;
+}
+
+/* Returns the name of a group whose offsets are stored in this partition. */
+static struct short_text group_name_for_partition(uint32_t partition, uint64_t partitions)
+{
+    struct short_text name = {"billing"};
+    for (uint32_t number = 1; group_hash(name.text) % partitions != partition; number++)
+        snprintf(name.text, sizeof name.text, "billing-%u", number);
+    return name;
+}
+
+/* Appends a topic's JSON object to plan->keys, without the closing brace. `replicas` says which of
+ * the cluster's replication factors applies. */
+static void begin_topic_json(struct fault_plan *plan, const char *name, uint64_t partitions,
+                             enum spec_property replicas)
+{
+    const struct cluster_spec *given = plan->given;
+    struct text *text = &plan->keys;
+    text_add(text, "    {\"name\": \"%s\", \"partitions\": %" PRIu64, name, partitions);
+    if (must_inline_value(given, replicas))
+        text_add(text, ", \"replication_factor\": %" PRIu64,
+                 replicas == SPEC_REPLICAS ? given->replicas : given->offsets_replicas);
+    if (must_inline_value(given, SPEC_MIN_ISR))
+        text_add(text, ", \"min_insync_replicas\": %" PRIu64, given->min_isr);
+    if (given->topic && !given->follows)
+        append_extra_json_members(text, given->topic->child->next); /* skip "name" */
+}
+
+/* Closes the list of topics, and writes the elector and the producer. */
+static void add_elector_and_producer(struct fault_plan *plan, uint64_t from_ns)
+{
+    const struct cluster_spec *given = plan->given;
+    struct text *text = &plan->keys;
+    text_add(text, "}\n  ],\n");
+    if (given->elector && !given->follows) {
+        text_add(text, "  \"elector\": {\"rules\": \"kraft\"");
+        append_extra_json_members(text, given->elector->child);
+        text_add(text, "},\n");
+    }
+    text_add(text,
+             "  \"clients\": [\n"
+             "    {\"produce\": {\"topic\": \"orders\", \"every\": \"100ms\", \"from\": \"%s\"}}",
+             duration_write(from_ns).text);
+}
+
+/* Writes the topics, the clients and the start of the "timeline" array. The offsets topic has about
+ * one partition per broker, because Kafka's 50 would only slow the run down. `consumer_keys` is
+ * extra JSON for the consumer. */
+static void add_workload_and_open_timeline(struct fault_plan *plan, uint64_t from_ns,
+                                           const char *consumer_keys)
+{
+    const struct cluster_spec *given = plan->given;
+    struct text *text = &plan->keys;
+    uint32_t coordinated = find_partition_led_by_b1(given, OFFSETS_POSITION).partition;
+    uint64_t offsets_partitions = max_u64(given->brokers, coordinated + 1);
+    text_add(text, "  \"topics\": [\n");
+    begin_topic_json(plan, "orders", given->brokers, SPEC_REPLICAS);
+    text_add(text, "},\n");
+    begin_topic_json(plan, OFFSETS_TOPIC, offsets_partitions, SPEC_OFFSETS_REPLICAS);
+    add_elector_and_producer(plan, from_ns);
+    text_add(text,
+             ",\n"
+             "    {\"consume\": {\"topic\": \"orders\", \"group\": \"%s\", \"from\": \"%s\"}%s}\n"
+             "  ],\n"
+             "  \"timeline\": [\n",
+             group_name_for_partition(coordinated, offsets_partitions).text,
+             duration_write(from_ns - JOIN_NS).text, consumer_keys);
+}
+
+/* ---- one fault ---- */
+
+static void begin_fault_plan(struct fault_plan *plan, const char *consumer_keys)
+{
+    add_workload_and_open_timeline(plan, plan->warm_ns, consumer_keys);
+    plan_begin_standard_entry(plan);
+}
+
+static void finish_fault_plan(struct fault_plan *plan, enum fault_force force)
+{
+    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, force);
+    plan_end_timeline(plan, STANDARD_FAULT_NS);
+}
+
+/* ---- faults of a broker ---- */
+
+#define THE_BROKER "a broker that leads a partition and coordinates a group "
+
+/* The limit on waits is short: a crash resets the clients' connections, so they need no timeout to
+ * notice it. */
+static void suggest_limits_for_crash(struct fault_plan *plan)
+{
+    uint64_t failover_ns = compute_scenario_times(plan).failover_ns;
+    plan->limits = (struct suggested_limits){failover_ns + NS_PER_S, failover_ns + 3 * NS_PER_S};
+}
+
+/* Plans the first scenario of a system. The broker returns soon after the failover, which keeps
+ * sweeps quick. */
+static void plan_brief_crash(struct fault_plan *plan)
+{
+    const struct kafka_times at = compute_scenario_times(plan);
+    uint64_t up_ns = max_u64(round_up_to_seconds(5 * plan->timing.slowest_ns), 10 * NS_PER_S);
+    uint64_t begin_ns = up_ns + plan->timing.broker_heartbeat_ns;
+    uint64_t for_ns = at.failover_ns + NS_PER_S;
+    text_add(&plan->description, THE_BROKER "crashes");
+    add_workload_and_open_timeline(plan, up_ns, "");
+    plan_begin_timeline_entry(&plan->keys, begin_ns, plan->timing.broker_heartbeat_ns);
+    text_add(&plan->keys, "\"do\": \"crash\", \"node\": " BROKER ", \"for\": \"%s\"}\n  ],\n",
+             duration_write(for_ns).text);
+    suggest_limits_for_crash(plan);
+    plan->end_ns = begin_ns + for_ns + at.rejoin_ns;
+    /* Run longer if brokers are also controllers, because the crash may then break the controller
+     * quorum. The crashed broker's session can expire only once the quorum is back, so the broker
+     * rejoins later. */
+    if (plan->given->combined)
+        plan->end_ns += at.failover_ns;
+}
+
+const struct fault_definition kafka_brief_crash = {"crash", .plan = plan_brief_crash};
+
+static void plan_broker_fault(struct fault_plan *plan, const char *words, const char *action,
+                              const char *consumer_keys)
+{
+    begin_fault_plan(plan, consumer_keys);
+    text_add(&plan->description, THE_BROKER "%s", words);
+    text_add(&plan->keys, "\"do\": %s", action);
+    finish_fault_plan(plan, FAULT_STOPS);
+}
+
+/* For a broker that stops working without resetting its connections. */
+static void suggest_limits_for_silence(struct fault_plan *plan)
+{
+    const struct kafka_times at = compute_scenario_times(plan);
+    plan->limits = (struct suggested_limits){at.failover_ns + NS_PER_S, at.silent_ns};
+}
+
+static void plan_crash(struct fault_plan *plan)
+{
+    plan_broker_fault(plan, "crashes", "\"crash\", \"node\": " BROKER, "");
+    suggest_limits_for_crash(plan);
+}
+
+static void plan_power_loss(struct fault_plan *plan)
+{
+    plan_broker_fault(plan, "loses power", "\"crash\", \"node\": " BROKER ", \"power\": true", "");
+    suggest_limits_for_silence(plan);
+}
+
+static void plan_pause(struct fault_plan *plan)
+{
+    plan_broker_fault(plan, "pauses", "\"pause\", \"node\": " BROKER, "");
+    suggest_limits_for_silence(plan);
+}
+
+/* Plans a network partition of the first broker. The consumer is placed on b2, so that it is cut
+ * off from the first broker too. */
+static void plan_network_partition(struct fault_plan *plan)
+{
+    plan_broker_fault(plan, "is cut off from all other nodes",
+                      "\"partition\", \"sides\": [[" BROKER "], [\"others\"]]",
+                      plan->given->brokers > 1 ? ", \"at\": \"b2\"" : "");
+    suggest_limits_for_silence(plan);
+    plan->churns = plan->given->combined && !plan->given->setup.options.raft.pre_vote;
+}
+
+static void plan_one_way_cut(struct fault_plan *plan)
+{
+    plan_broker_fault(plan, "receives nothing from other nodes, but still answers clients",
+                      "\"cut\", \"from\": \"others\", \"to\": " BROKER, "");
+}
+
+static void plan_hung_disk(struct fault_plan *plan)
+{
+    plan_broker_fault(plan, "has a hung disk", "\"disk-stall\", \"node\": " BROKER, "");
+}
+
+/* ---- faults of one partition's replicas ---- */
+
+/* Begins a scenario in which `action` hits a replica; the first is the leader. It has a single
+ * partition and no offsets topic, so that this broker has no other role. */
+static void begin_replica_fault(struct fault_plan *plan, const char *action, uint32_t replica)
+{
+    text_add(&plan->keys, "  \"topics\": [\n");
+    begin_topic_json(plan, "orders", 1, SPEC_REPLICAS);
+    add_elector_and_producer(plan, plan->warm_ns);
+    text_add(&plan->keys, "\n  ],\n  \"timeline\": [\n");
+    plan_begin_standard_entry(plan);
+    text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"b%u\"", action,
+             find_partition_led_by_b1(plan->given, ORDERS_POSITION).replicas[replica]);
+}
+
+static void plan_topic_crash(struct fault_plan *plan)
+{
+    text_add(&plan->description, "the broker that leads a partition crashes");
+    begin_replica_fault(plan, "crash", 0);
+    finish_fault_plan(plan, FAULT_STOPS);
+    suggest_limits_for_crash(plan);
+}
+
+static void plan_follower_hung_disk(struct fault_plan *plan)
+{
+    text_add(&plan->description, "a broker that only follows a partition has a hung disk");
+    begin_replica_fault(plan, "disk-stall", 1);
+    finish_fault_plan(plan, FAULT_STOPS);
+}
+
+/* Plans the failure that min ISR and clean elections guard against. The leader is left as the only
+ * replica in sync, and then loses power, while the first follower returns with a stale log. The
+ * followers are shut down, so that they leave the ISR whatever the timeouts are. */
+static void plan_second_failure(struct fault_plan *plan)
+{
+    /* The leader needs up to 60 s to flush what it acknowledged together with a follower. */
+    const uint64_t second_ns = 20 * NS_PER_S, power_ns = 85 * NS_PER_S, down_ns = 90 * NS_PER_S;
+    const struct led_by_b1 orders = find_partition_led_by_b1(plan->given, ORDERS_POSITION);
+    text_add(&plan->description,
+             "a partition's followers go down in turn, and then its leader loses power");
+    begin_replica_fault(plan, "stop", 1);
+    plan_end_timeline_entry(plan, down_ns, FAULT_STOPS);
+    for (uint64_t i = 2; i < plan->given->replicas; i++) {
+        text_add(&plan->keys, ",\n    {\"at\": \"%s\", \"do\": \"stop\", \"node\": \"b%u\"",
+                 duration_write(plan->warm_ns + second_ns).text, orders.replicas[i]);
+        plan_end_timeline_entry(plan, down_ns, FAULT_STOPS);
+    }
+    text_add(&plan->keys,
+             ",\n    {\"at\": \"%s\", \"do\": \"crash\", \"node\": \"b1\", \"power\": true",
+             duration_write(plan->warm_ns + power_ns).text);
+    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
+    plan_end_timeline(plan, power_ns + STANDARD_FAULT_NS);
+}
+
+/* ---- faults of the active controller ---- */
+
+/* Plans the scenario in which `action`, such as "crash", hits the active controller. `words`
+ * completes the description. */
+static void plan_controller_fault(struct fault_plan *plan, const char *words, const char *action)
+{
+    begin_fault_plan(plan, "");
+    text_add(&plan->description, "the active controller %s", words);
+    text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"controller\"", action);
+    finish_fault_plan(plan, FAULT_STOPS);
+    /* A separate controller leads no partition, so only its own election takes time. */
+    if (!plan->given->combined)
+        plan->limits =
+            (struct suggested_limits){plan->timing.failover_ns, plan->timing.failover_ns};
+}
+
+static void plan_controller_crash(struct fault_plan *plan)
+{
+    plan_controller_fault(plan, "crashes", "crash");
+}
+
+static void plan_controller_isolation(struct fault_plan *plan)
+{
+    plan_controller_fault(plan, "is cut off from all other nodes", "isolate");
+    plan->churns = !plan->given->setup.options.raft.pre_vote;
+}
+
+static void plan_controller_hung_disk(struct fault_plan *plan)
+{
+    plan_controller_fault(plan, "has a hung disk", "disk-stall");
+}
+
+static void plan_slow_disk(struct fault_plan *plan)
+{
+    begin_fault_plan(plan, "");
+    text_add(&plan->description,
+             "each sync of the active controller takes " STANDARD_SLOW_SYNC_MS " ms");
+    text_add(&plan->keys,
+             "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"" STANDARD_SLOW_SYNC_MS
+             "ms\"");
+    finish_fault_plan(plan, FAULT_SLOWS);
+}
+
+/* ---- faults of the whole cluster ---- */
+
+static void plan_packet_loss(struct fault_plan *plan)
+{
+    begin_fault_plan(plan, "");
+    text_add(&plan->description, "all links lose 5 %% of their packets");
+    text_add(&plan->keys, "\"do\": \"loss\", \"probability\": 0.05");
+    finish_fault_plan(plan, FAULT_SLOWS);
+    plan->limits.wait_ns = compute_scenario_times(plan).calm_ns;
+}
+
+static void plan_zone_failure(struct fault_plan *plan)
+{
+    const struct kafka_times at = compute_scenario_times(plan);
+    const char *zone = plan->given->zones.names[plan->row->instance];
+    begin_fault_plan(plan, "");
+    text_add(&plan->description, "zone %s loses power", zone);
+    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
+    finish_fault_plan(plan, FAULT_STOPS);
+    plan->limits = (struct suggested_limits){at.with_controller_ns, at.silent_ns};
+}
+
+static uint64_t node_count(const struct cluster_spec *given)
+{
+    return given->combined ? max_u64(given->brokers, given->nodes) : given->brokers + given->nodes;
+}
+
+static void plan_rolling_restart(struct fault_plan *plan)
+{
+    const struct cluster_spec *given = plan->given;
+    begin_fault_plan(plan, "");
+    plan_end_rolling_restart(plan, node_count(given),
+                             plan->row->loses_quorum || given->replicas <= given->min_isr);
+    plan->limits.wait_ns = compute_scenario_times(plan).calm_ns;
+}
+
+static void plan_full_restart(struct fault_plan *plan)
+{
+    begin_fault_plan(plan, "");
+    plan_end_full_restart(plan);
+}
+
+/* ---- faults that the deployment calls for ---- */
+
+static void plan_voters_together(struct fault_plan *plan)
+{
+    begin_fault_plan(plan, "");
+    plan_end_voters_together(plan);
+}
+
+static bool brokers_fail_together(const struct cluster_spec *given)
+{
+    return min_u64(given->brokers_together, given->brokers) > 1;
+}
+
+/* With many partitions, some have their replicas on any given brokers. So these are chosen. */
+static void plan_brokers_together(struct fault_plan *plan)
+{
+    const struct cluster_spec *given = plan->given;
+    const struct led_by_b1 orders = find_partition_led_by_b1(given, ORDERS_POSITION);
+    text_add(&plan->description, "brokers that share a partition go down together");
+    begin_fault_plan(plan, "");
+    text_add(&plan->keys, "\"do\": \"crash\", \"node\": [\"b1\"");
+    for (uint64_t i = 1; i < min_u64(given->brokers_together, given->replicas); i++)
+        text_add(&plan->keys, ", \"b%u\"", orders.replicas[i]);
+    text_add(&plan->keys, "]");
+    finish_fault_plan(plan, FAULT_STOPS);
+}
+
+static void plan_lost_disks(struct fault_plan *plan)
+{
+    const struct cluster_spec *given = plan->given;
+    struct text nodes = {0};
+    for (uint64_t id = 1; id <= max_u64(given->brokers, given->nodes); id++) {
+        bool is_broker = id <= given->brokers, has_both_roles = is_broker && given->combined;
+        bool loses_voter = given->voters_lose_disks && id <= given->nodes;
+        if ((is_broker && given->brokers_lose_disks) || (loses_voter && has_both_roles))
+            text_add(&nodes, "%s\"b%" PRIu64 "\"", nodes.count ? ", " : "[", id);
+        if (loses_voter && !has_both_roles)
+            text_add(&nodes, "%s\"c%" PRIu64 "\"", nodes.count ? ", " : "[", id);
+    }
+    text_add(&nodes, "]");
+    begin_fault_plan(plan, "");
+    plan_end_lost_disks(plan, text_of(&nodes));
+    text_close(&nodes);
+}
+
+/* ---- the table ---- */
+
+static const char *skip_reason_if_single_node(const struct cluster_spec *given)
+{
+    return node_count(given) > 1 ? NULL : "needs a second node";
+}
+
+static const char *skip_reason_if_single_replica(const struct cluster_spec *given)
+{
+    return given->replicas > 1 && given->brokers > 1 ? NULL : "needs a second replica";
+}
+
+const struct fault_definition kafka_faults[] = {
+    {"crash", "broker crashes", .plan = plan_crash},
+    {"power", "broker loses power", .plan = plan_power_loss},
+    {"pause", "broker pauses", .plan = plan_pause},
+    {"partition", "broker is cut off", plan_network_partition,
+     .why_not = skip_reason_if_single_node},
+    {"one-way", "broker cut off one way", plan_one_way_cut, .why_not = skip_reason_if_single_node},
+    {"hung-disk", "broker's disk hangs", plan_hung_disk, .quiet = true},
+    {"follower-hung-disk", "follower's disk hangs", plan_follower_hung_disk,
+     skip_reason_if_single_replica, .lacks_consumer = true, .quiet = true},
+    {"controller-crash", "controller crashes", plan_controller_crash, .stops = STOPS_VOTER},
+    {"controller-partition", "controller is cut off", plan_controller_isolation,
+     skip_reason_if_single_node, .stops = STOPS_VOTER},
+    {"slow-disk", "controller's slow disk", plan_slow_disk, .quiet = true},
+    {"controller-hung-disk", "controller's hung disk", plan_controller_hung_disk,
+     .stops = STOPS_VOTER},
+    {"loss", "5 % packet loss", plan_packet_loss, skip_reason_if_single_node, .quiet = true},
+    {"zone", .plan = plan_zone_failure, .stops = STOPS_ZONE},
+    {"zone", "fails", plan_zone_failure, .per_zone = true, .stops = STOPS_ZONE},
+    {"rolling-restart", "rolling restart", plan_rolling_restart, .stops = STOPS_VOTER,
+     .quiet = true},
+    {"second-failure", "a second broker fails", plan_second_failure, skip_reason_if_single_replica,
+     .lacks_consumer = true, .exceeds_redundancy = true, .quiet = true},
+    {"full-restart", "all nodes restart", plan_full_restart, .stops = STOPS_ALL,
+     .exceeds_redundancy = true, .quiet = true},
+    {"together", "voters fail together", plan_voters_together,
+     .is_called_for = voters_fail_together, .called_for_by = SPEC_TOGETHER,
+     .variant_of = "controller-crash", .stops = STOPS_TOGETHER},
+    {"lost-disks", "pods lose their disks", plan_lost_disks, .is_called_for = pods_lose_disks,
+     .called_for_by = SPEC_STORAGE, .variant_of = "full-restart", .stops = STOPS_ALL,
+     .quiet = true},
+    {"brokers-together", "brokers fail together", plan_brokers_together,
+     .is_called_for = brokers_fail_together, .called_for_by = SPEC_TOGETHER, .variant_of = "crash",
+     .quiet = true},
+    {"topic-crash", "crash", plan_topic_crash, .per_topic = true, .variant_of = "crash",
+     .lacks_consumer = true, .quiet = true},
+    {"topic-second-failure", "two fail", plan_second_failure, skip_reason_if_single_replica,
+     .per_topic = true, .variant_of = "second-failure", .lacks_consumer = true,
+     .exceeds_redundancy = true, .quiet = true},
+    {0},
+};

@@ -1,0 +1,134 @@
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/base/suggest.h"
+#include "sim/study/starter/parts.h"
+
+/* A comparison needs 20 seeds for the interval of a time, and 10 to call a harm significant. */
+enum { FAILOVER_SEEDS = 25, QUIET_SEEDS = 12 };
+
+static uint64_t count_stopped_voters(const struct cluster_spec *given,
+                                     const struct cluster_fault *row)
+{
+    if (row->fault->stops == STOPS_ZONE)
+        return count_voters_in_zone(given, row->instance);
+    if (row->fault->stops == STOPS_TOGETHER)
+        return given->voters_together;
+    return row->fault->stops == STOPS_ALL ? given->nodes : row->fault->stops == STOPS_VOTER;
+}
+
+static void name_fault(const struct cluster_spec *given, struct cluster_fault *row)
+{
+    const struct fault_definition *fault = row->fault;
+    const char *title = fault->title ? fault->title : "";
+    if (row->topic) {
+        uint64_t replicas = row->topic->replicas, min_isr = row->topic->min_isr;
+        snprintf(row->name, sizeof row->name, "%s:%" PRIu64 "-%" PRIu64, fault->name, replicas,
+                 min_isr);
+        snprintf(row->title, sizeof row->title, "RF %" PRIu64 ", ISR %" PRIu64 ", %s", replicas,
+                 min_isr, title);
+    } else if (fault->per_zone && given->zones.count) {
+        const char *zone = given->zones.names[row->instance];
+        snprintf(row->name, sizeof row->name, "%s:%s", fault->name, zone);
+        snprintf(row->title, sizeof row->title, "zone %s %s", zone, title);
+    } else {
+        snprintf(row->name, sizeof row->name, "%s", fault->name);
+        snprintf(row->title, sizeof row->title, "%s%s", fault->per_zone ? "a zone " : "", title);
+    }
+}
+
+struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given,
+                                                const struct fault_definition *fault,
+                                                uint64_t instance)
+{
+    struct cluster_fault row = {.fault = fault,
+                                .instance = instance,
+                                .variant_of = fault->variant_of,
+                                .called_for_by = fault->called_for_by,
+                                .exceeds_redundancy = fault->exceeds_redundancy,
+                                .lacks_consumer = fault->lacks_consumer};
+    if (fault->per_topic && instance < given->topic_count)
+        row.topic = &given->topics[instance];
+    row.seeds = fault->quiet ? QUIET_SEEDS : FAILOVER_SEEDS;
+    row.loses_quorum = 2 * count_stopped_voters(given, &row) >= given->nodes;
+    name_fault(given, &row);
+    const struct cluster_spec tested = cluster_with_topic(given, row.topic);
+    if (fault->per_zone && !given->zones.count)
+        row.why_not = "needs --zones";
+    else if (fault->why_not)
+        row.why_not = fault->why_not(&tested);
+    return row;
+}
+
+bool fault_takes_objective(const struct cluster_fault *row, const char *objective)
+{
+    return !row->exceeds_redundancy || strstr(objective, "fault.recovery_ms");
+}
+
+static uint64_t count_instances(const struct cluster_spec *given,
+                                const struct fault_definition *fault)
+{
+    if (fault->per_zone)
+        return max_u64(given->zones.count, 1);
+    if (fault->per_topic)
+        return given->topic_count;
+    return !fault->is_called_for || fault->is_called_for(given);
+}
+
+/* Fills `rows` with the faults for this cluster, and returns their number. `untitled_too` includes
+ * the faults that only `raftsim new` offers. */
+static size_t list_cluster_faults(const struct cluster_spec *given, bool untitled_too,
+                                  struct cluster_fault *rows)
+{
+    size_t count = 0;
+    for (const struct fault_definition *fault = given->brokers ? kafka_faults : raft_faults;
+         fault->name; fault++) {
+        uint64_t instances = fault->title || untitled_too ? count_instances(given, fault) : 0;
+        for (uint64_t i = 0; i < instances; i++) {
+            must(count < CLUSTER_FAULTS_MAX);
+            rows[count++] = describe_fault_for_cluster(given, fault, i);
+        }
+    }
+    return count;
+}
+
+size_t list_standard_faults(const struct cluster_spec *given,
+                            struct cluster_fault rows[CLUSTER_FAULTS_MAX])
+{
+    return list_cluster_faults(given, false, rows);
+}
+
+void add_names_of_variants(const struct cluster_spec *given, struct paths *names)
+{
+    for (const struct fault_definition *fault = given->brokers ? kafka_faults : raft_faults;
+         fault->name; fault++)
+        if (fault->variant_of && !count_instances(given, fault))
+            paths_add(names, fault->name);
+}
+
+bool find_standard_fault(const struct cluster_spec *given, const char *name,
+                         struct cluster_fault *row, struct error *error)
+{
+    if (!name) {
+        *row = describe_fault_for_cluster(
+            given, given->brokers ? &kafka_brief_crash : &raft_brief_crash, 0);
+        return true;
+    }
+    struct cluster_fault rows[CLUSTER_FAULTS_MAX];
+    struct suggestion nearest = {.word = name};
+    for (size_t i = 0, count = list_cluster_faults(given, true, rows); i < count; i++) {
+        *row = rows[i];
+        if (strcmp(name, row->name) == 0)
+            return !row->why_not || refuse(error, "--fault %s: %s", name, row->why_not);
+        suggest_try(&nearest, rows[i].name);
+    }
+    return refuse(error, "--fault: expected a fault of this cluster (see --help), got '%.60s'%s",
+                  name, suggest_hint(&nearest).text);
+}
+
+const char *raftsim_new_command(const char *program, const struct cluster_spec *given,
+                                const struct cluster_fault *row)
+{
+    return str("%s new%s --fault %s", str_shell(program), given->flags, row->name);
+}

@@ -1,0 +1,196 @@
+/* Generates a scenario for each standard fault. The user describes the cluster with command-line
+ * options and a settings file. `raftsim new` prints one of these scenarios; `test --preset` and
+ * `compare --preset` run all of them. */
+#ifndef SIM_STUDY_STARTER_STARTER_H
+#define SIM_STUDY_STARTER_STARTER_H
+
+#include "sim/base/json.h"
+#include "sim/base/paths.h"
+#include "sim/config/lookup/shape.h"
+#include "sim/scenario/leader_changes.h"
+#include "sim/scenario/system_settings.h"
+#include "sim/scenario/usual_client.h"
+#include "sim/study/starter/zones.h"
+
+/* ---- the cluster (cluster.c) ---- */
+
+enum spec_property {
+    SPEC_VOTERS,
+    SPEC_BROKERS,
+    SPEC_REPLICAS,
+    SPEC_MIN_ISR,
+    SPEC_OFFSETS_REPLICAS,
+    SPEC_ZONES,
+    SPEC_STORAGE,
+    SPEC_TOGETHER,
+    SPEC_RTT,
+    SPEC_DISK,
+    SPEC_TIMERS,
+    SPEC_CLIENT,
+    SPEC_PROPERTIES
+};
+
+struct spec_origin {
+    enum { SPEC_ASSUMED, SPEC_FROM_FLAG, SPEC_FROM_FILE } kind;
+    const char *source; /* the flag or the unescaped path; NULL if assumed */
+    uint32_t line;      /* 0 if the value has no single line */
+    /* Set if the value is assumed because the settings file gave only a bound or an unreadable
+     * value. Otherwise NULL. */
+    const struct shape_count *unclear;
+};
+
+#define SPEC_DEFAULT_RTT_NS (2 * NS_PER_MS)
+
+/* The declared topics that have the same replicas and min ISR. */
+struct spec_topic {
+    char name[64]; /* of the first of them, unescaped */
+    uint64_t count, replicas, min_isr;
+    uint32_t kinds; /* a bit for each of the shape's topics that it stands for */
+    struct spec_origin origin;
+};
+
+/* Describes the cluster for which scenarios are generated. The struct owns no memory, so it can
+ * be copied. */
+struct cluster_spec {
+    const struct preset *preset;
+    uint64_t nodes, brokers; /* brokers: 0 unless the preset is Kafka's */
+    bool combined;           /* the first brokers are also the controllers */
+    uint64_t replicas, min_isr, offsets_replicas;
+    struct spec_topic topics[SHAPE_TOPICS_MAX];
+    uint32_t topic_count;
+    const char
+        *unread_topic; /* a topic that is left out because its replicas are unknown, or NULL */
+    /* SPEC_STORAGE: a replaced pod starts with an empty disk. */
+    bool voters_lose_disks, brokers_lose_disks;
+    bool flag_overrides_contradiction; /* a flag such as --nodes settles `contradiction` */
+    /* SPEC_TOGETHER: how many share a host, or may be evicted at once. 0 counts as 1. */
+    uint64_t voters_together, brokers_together;
+    const struct cluster_shape *shape; /* what the files say, or NULL */
+    const char *contradiction; /* a sentence on how the files contradict themselves, or NULL */
+    struct zones zones;
+    const char *rtt, *fsync;   /* histogram buckets from --metrics, or NULL */
+    struct system_setup setup; /* the preset's options, with the user's settings */
+    /* For Kafka: the topic and elector options from --settings, as JSON objects. May be NULL. */
+    const cJSON *topic, *elector;
+    const cJSON *objectives;    /* from --objective, or NULL */
+    enum client_routing client; /* from --client */
+    uint64_t client_timeout_ns; /* from --client-timeout, or 0 */
+    struct spec_origin origins[SPEC_PROPERTIES];
+    const char *file;             /* the argument of --settings, or NULL */
+    const char *settings_summary; /* what was read from --settings, escaped; or NULL */
+    const char *flags; /* the `raftsim new` options for this cluster, quoted for a shell */
+
+    /* Only `raftsim new` sets these. */
+    bool follows;     /* the scenario refers to `file` instead of copying its values */
+    const char *name; /* if NULL, it is named after preset and fault */
+    /* Leader changes from a real cluster's --metrics. If there are any, the scenario is a long run
+     * without faults, which tests whether the measured disks and network alone cause as many. */
+    struct leader_changes changes;
+};
+
+/* One property of the cluster, formatted for display. */
+struct spec_value {
+    enum spec_property property;
+    const char *name; /* for example "voters" */
+    char value[200];  /* for example "3" */
+    struct spec_origin origin;
+};
+/* Lists the cluster's properties, such as voters and zones, with their values and origins.
+ * Returns their number. */
+size_t list_spec_properties(const struct cluster_spec *given,
+                            struct spec_value properties[SPEC_PROPERTIES]);
+/* Adds where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". If the settings
+ * file gave an unusable value, also adds why. */
+const char *spec_origin_text(const struct spec_origin *origin);
+
+/* Returns a cluster of the same system with default settings and the default network. It has enough
+ * voters, brokers and replicas to survive the loss of one node or zone. Every fault that applies to
+ * `given` applies to the result too. The result has the usual client; its `objectives` and `flags`
+ * are empty. */
+struct cluster_spec reference_cluster_for(const struct cluster_spec *given);
+/* Returns true if the cluster has fewer than three voters, brokers or replicas, or too few
+ * voters to survive the loss of one of three or more zones. */
+bool cluster_lacks_redundancy(const struct cluster_spec *given);
+/* Returns `given` with the numbers of voters, brokers and replicas, and the min ISR, that `shape`
+ * has. */
+struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
+                                          const struct cluster_spec *shape);
+/* Returns `given` with all other settings of `other`. */
+struct cluster_spec cluster_with_settings_of(const struct cluster_spec *given,
+                                             const struct cluster_spec *other);
+/* Returns `given` with the replicas and min ISR of these topics, or unchanged for NULL. */
+struct cluster_spec cluster_with_topic(const struct cluster_spec *given,
+                                       const struct spec_topic *topic);
+/* Returns the number of voters in a zone. The first zone is the largest. */
+uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone);
+
+/* ---- the standard faults (rows.c) ---- */
+
+/* Every system gets the same faults, whatever its settings. A fault outlasts two request timeouts
+ * of Kafka's clients and the deadline of Vault's, so that its end does not cut these waits short.
+ */
+#define STANDARD_FAULT_NS (70 * NS_PER_S)
+#define STANDARD_RESTART_NS (3 * NS_PER_S) /* from the signal to the next start */
+#define STANDARD_SLOW_SYNC_MS "200"
+
+/* One standard fault, as it applies to a particular cluster. */
+struct cluster_fault {
+    char name[48];       /* the argument for --fault, such as "crash" or "zone:eu" */
+    char title[64];      /* for example "leader crashes" */
+    const char *why_not; /* why the fault cannot be tested on this cluster; NULL if it can */
+    const struct fault_definition *fault;
+    uint64_t instance; /* the index of the zone or topic, if the fault is tested once for each */
+    /* A fault that only some deployments call for is a variant of this ordinary one. Else NULL. */
+    const char *variant_of;
+    enum spec_property called_for_by; /* for a variant without a topic */
+    const struct spec_topic *topic;   /* the declared topics that it tests, or NULL */
+    uint64_t seeds;                   /* the default for commands that run all standard faults */
+    bool loses_quorum;                /* it takes out at least half of this cluster's voters */
+    /* No cluster can stay available under it. Only lost data and the recovery are judged. */
+    bool exceeds_redundancy;
+    bool lacks_consumer; /* unlike Kafka's other faults, it has no second client */
+};
+
+/* Returns true if the fault is judged by this objective, given as its key or as a flag. */
+bool fault_takes_objective(const struct cluster_fault *row, const char *objective);
+
+/* Returns one standard fault as it applies to this cluster.  */
+struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given,
+                                                const struct fault_definition *fault,
+                                                uint64_t instance);
+
+enum { CLUSTER_FAULTS_MAX = 24 + ZONES_MAX + 2 * SHAPE_TOPICS_MAX };
+/* Lists the standard faults, including those that cannot be tested on this cluster. Returns
+ * their number. */
+size_t list_standard_faults(const struct cluster_spec *given,
+                            struct cluster_fault rows[CLUSTER_FAULTS_MAX]);
+/* Adds the names of the faults that only other deployments call for, which --skip may name. */
+void add_names_of_variants(const struct cluster_spec *given, struct paths *names);
+/* Finds the fault that --fault names; for NULL, a crash that is just long enough for a failover.
+ * Fails if it is unknown or cannot be tested on this cluster. */
+bool find_standard_fault(const struct cluster_spec *given, const char *name,
+                         struct cluster_fault *row, struct error *error);
+/* Returns "PROGRAM new --preset ... --fault NAME", quoted for a shell. */
+const char *raftsim_new_command(const char *program, const struct cluster_spec *given,
+                                const struct cluster_fault *row);
+
+/* ---- the scenario of one fault (write.c) ---- */
+
+/* What the generated scenario is for. */
+enum scenario_use {
+    SCENARIO_TO_TEST, /* the scenario gets only the user's objectives */
+    SCENARIO_TO_EDIT, /* the scenario gets suggested objectives if the user gave none */
+};
+/* Adds the scenario's text. Returns false if the cluster's values make no valid scenario. */
+bool write_fault_scenario(struct text *text, const struct cluster_spec *given,
+                          const struct cluster_fault *row, enum scenario_use use,
+                          struct error *error);
+/* Returns the time limit for each failover that `raftsim new` suggests as an objective. Returns 0
+ * if the user gave objectives, or if the fault has no such limit. */
+uint64_t suggested_failover_limit_ns(const struct cluster_spec *given,
+                                     const struct cluster_fault *row);
+/* Returns true if the system lacks pre-vote, so that a node which this fault cuts off begins a term
+ * at every timeout. The number of terms then follows from the fault's length. */
+bool fault_must_cause_churn(const struct cluster_spec *given, const struct cluster_fault *row);
+
+#endif

@@ -1,0 +1,339 @@
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/observe/run/objective.h"
+#include "sim/scenario/bind.h"
+#include "sim/study/batch/batch.h"
+#include "sim/study/starter/parts.h"
+
+/* Appends a quoted name such as "b1" to an open JSON list, after a comma unless it is the first. */
+static void append_node_name(struct text *text, char letter, uint64_t id)
+{
+    text_add(text, "%s\"%c%" PRIu64 "\"", text->data[text->count - 1] == '[' ? "" : ", ", letter,
+             id);
+}
+
+static bool is_controller_also_broker(const struct cluster_spec *given, uint64_t controller)
+{
+    return given->combined && controller <= given->brokers;
+}
+
+/* Adds a JSON list of Kafka node names: the brokers, then the separate controllers. From each of
+ * the two groups, takes the ids `first`, `first + step`, and so on. */
+static void append_kafka_node_list(struct text *text, const struct cluster_spec *given,
+                                   uint64_t first, uint64_t step)
+{
+    text_add(text, "[");
+    for (uint64_t id = first; id <= given->brokers; id += step)
+        append_node_name(text, 'b', id);
+    for (uint64_t id = first; id <= given->nodes; id += step)
+        if (!is_controller_also_broker(given, id))
+            append_node_name(text, 'c', id);
+    text_add(text, "]");
+}
+
+/* Writes the cluster's "nodes" key, and for Kafka also "controllers" and, if needed, "brokers".
+ * Writes nothing if the scenario reads the number of Raft voters from the settings file. */
+static void add_node_keys(struct text *text, const struct cluster_spec *given)
+{
+    if (!given->brokers) {
+        if (must_inline_value(given, SPEC_VOTERS))
+            text_add(text, "    \"nodes\": %" PRIu64 ",\n", given->nodes);
+        return;
+    }
+    text_add(text, "    \"nodes\": ");
+    append_kafka_node_list(text, given, 1, 1);
+    text_add(text, ",\n    \"controllers\": [");
+    for (uint64_t id = 1; id <= given->nodes; id++)
+        append_node_name(text, is_controller_also_broker(given, id) ? 'b' : 'c', id);
+    if (given->combined)
+        text_add(text, "],\n    \"brokers\": [");
+    for (uint64_t id = 1; given->combined && id <= given->brokers; id++)
+        append_node_name(text, 'b', id);
+    text_add(text, "],\n");
+}
+
+static void add_zones(struct text *text, const struct cluster_spec *given)
+{
+    const struct zones *zones = &given->zones;
+    if (!zones->count)
+        return;
+    /* Raft gets a plain list of zone names, which suits any number of nodes. Kafka lists the
+     * nodes of each zone, so that brokers and controllers are each spread evenly. */
+    text_add(text, "    \"zones\": %s", given->brokers ? "{" : "[");
+    for (uint64_t zone = 0; zone < zones->count; zone++) {
+        text_add(text, "%s\"%s\"%s", zone ? ", " : "", zones->names[zone],
+                 given->brokers ? ": " : "");
+        if (given->brokers)
+            append_kafka_node_list(text, given, zone + 1, zones->count);
+    }
+    text_add(text, "%s,\n", given->brokers ? "}" : "]");
+}
+
+/* Adds a latency with a tail, as on any real network: 1 % of messages take about 1.6 times the
+ * median. Without a tail or loss, every timeout above the round trip would be safe. */
+static void add_latency(struct text *text, uint64_t rtt_ns)
+{
+    text_add(text, "\"latency\": {\"lognormal\": [\"%s\", 0.2]}", duration_write(rtt_ns / 2).text);
+}
+
+/* Adds the histogram, with as many buckets per line as fit. */
+static void add_histogram(struct text *text, const char *buckets)
+{
+    enum { LINE_MAX_SIZE = 90 };
+    size_t column = 0;
+    text_add(text, "{\"histogram\":\n    ");
+    for (const char *at = buckets; *at;) {
+        size_t size = strcspn(at, ",") + 1;
+        size = size > strlen(at) ? strlen(at) : size;
+        if (column + size > LINE_MAX_SIZE) {
+            text_add(text, "\n    ");
+            column = 0;
+            at += *at == ' ';
+            size = size > strlen(at) ? strlen(at) : size;
+        }
+        text_bytes(text, at, size);
+        column += size;
+        at += size;
+    }
+    text_add(text, "}");
+}
+
+/* Appends one entry of "links", with the latency between two zones or within one zone. */
+static void add_link(struct text *links, const struct zones *zones, uint64_t from, uint64_t to,
+                     uint64_t rtt_ns)
+{
+    text_add(links, "%s{\"from\": \"zone:%s\", \"to\": \"zone:%s\", ",
+             links->count ? ",\n                        " : "", zones->names[from],
+             zones->names[to]);
+    if (from != to)
+        text_add(links, "\"both\": true,\n                         ");
+    add_latency(links, rtt_ns);
+    text_add(links, "}");
+}
+
+/* Adds the latencies between zones and within each zone. The latency within a zone is a tenth of
+ * that between the two nearest zones. In a Raft cluster, even a zone with one node gets an internal
+ * latency, in case the user adds nodes. */
+static void add_links(struct text *text, const struct cluster_spec *given)
+{
+    const struct zones *zones = &given->zones;
+    struct text links = {0};
+    for (uint64_t zone = 0; zone < zones->count; zone++)
+        for (uint64_t other = zone + 1; other < zones->count; other++)
+            if (zones->rtt_ns[zone][other])
+                add_link(&links, zones, zone, other, zones->rtt_ns[zone][other]);
+    for (uint64_t zone = 0; zone < zones->count; zone++)
+        if (!given->brokers || zone + zones->count < given->nodes || zone < given->brokers)
+            add_link(&links, zones, zone, zone, zones->shortest_ns / 20 * 2);
+    if (links.count)
+        text_add(text, ",\n              \"links\": [%s]", text_of(&links));
+    text_close(&links);
+}
+
+static void add_network(struct text *text, const struct cluster_spec *given)
+{
+    text_add(text, "  \"network\": {%s, ",
+             starter_uses_tcp(given) ? "\"transport\": \"tcp\"" : "\"order\": \"fifo\"");
+    if (given->rtt) {
+        text_add(text, "\"rtt\": ");
+        add_histogram(text, given->rtt);
+    } else {
+        add_latency(text, given->zones.longest_ns);
+    }
+    /* Assume 0.1 % packet loss, unless the scenario tries to reproduce the leader changes of a real
+     * cluster (`changes`). Made-up loss would distort that comparison. */
+    if (!given->changes.count)
+        text_add(text, ", \"loss\": 0.001");
+    if (!given->rtt)
+        add_links(text, given);
+    text_add(text, "},\n");
+}
+
+static void add_disk(struct text *text, const struct cluster_spec *given)
+{
+    text_add(text, "  \"disk\": {\"fsync\": ");
+    if (given->fsync)
+        add_histogram(text, given->fsync);
+    else
+        text_add(text, "{\"uniform\": [\"1ms\", \"4ms\"]}");
+    text_add(text, "},\n");
+}
+
+static void append_json_string(struct text *text, const char *words)
+{
+    cJSON *string = cJSON_CreateString(words);
+    char *quoted = json_text(string);
+    text_add(text, "%s", quoted);
+    free(quoted);
+    cJSON_Delete(string);
+}
+
+/* Adds the "raft" key, with the preset and either the settings file or the options themselves. */
+static void add_raft_options(struct text *text, const struct cluster_spec *given)
+{
+    const struct option_text *options = given->setup.texts;
+    text_add(text, "\"raft\": {\"preset\": \"%s\"", given->preset->name);
+    if (given->follows) {
+        text_add(text, ", \"settings\": ");
+        append_json_string(text, given->file);
+    }
+    struct text snapshot = {0};
+    for (uint32_t i = 0, written = 0; !given->follows && i < given->setup.count; i++) {
+        const char *dot = strchr(options[i].key, '.');
+        if (dot)
+            text_add(&snapshot, "%s\"%s\": %s", snapshot.count ? ", " : "", dot + 1,
+                     options[i].value.text);
+        else
+            text_add(text, "%s\"%s\": %s", written++ % 3 ? ", " : ",\n             ",
+                     options[i].key, options[i].value.text);
+    }
+    if (snapshot.count)
+        text_add(text, ",\n             \"snapshot\": {%s}", text_of(&snapshot));
+    text_close(&snapshot);
+    text_add(text, "}");
+}
+
+/* Adds the "cluster" key, on one line if it has only a size and a preset. */
+static void add_cluster(struct text *text, const struct fault_plan *plan)
+{
+    const struct cluster_spec *given = plan->given;
+    bool brief = !given->brokers && !given->zones.count && !given->setup.count && !given->follows &&
+                 !plan->has_spare;
+    text_add(text, "  \"cluster\": {%s", brief ? "" : "\n");
+    if (brief)
+        text_add(text, "\"nodes\": %" PRIu64 ", ", given->nodes);
+    else if (plan->has_spare)
+        text_add(text,
+                 "    \"nodes\": %" PRIu64 ", \"voters\": %" PRIu64 ", \"overrides\": {\"n%" PRIu64
+                 "\": {\"start\": \"never\"}},\n",
+                 given->nodes + 1, given->nodes, given->nodes + 1);
+    else
+        add_node_keys(text, given);
+    add_zones(text, given);
+    text_add(text, "%s", brief ? "" : "    ");
+    add_raft_options(text, given);
+    text_add(text, ",%s\"backend_jitter\": \"100ms\"%s},\n", brief ? " " : "\n    ",
+             brief ? "" : "\n  ");
+}
+
+static void add_given_objectives(struct text *text, const struct fault_plan *plan)
+{
+    size_t added = 0;
+    for (const cJSON *limit = plan->given->objectives->child; limit; limit = limit->next) {
+        if (!fault_takes_objective(plan->row, limit->string))
+            continue;
+        char *value = json_text(limit);
+        text_add(text, "%s", added++ ? ", " : "  \"objectives\": {");
+        append_json_string(text, limit->string);
+        text_add(text, ": %s", value);
+        free(value);
+    }
+    text_add(text, "%s", added ? "},\n" : "");
+}
+
+/* Adds the suggested limits as objectives. They use no percentile, so even a small sweep can
+ * decide them. */
+static void add_suggested_objectives(struct text *text, struct suggested_limits limits)
+{
+    text_add(text, "  \"objectives\": {");
+    if (limits.failover_ns)
+        text_add(text, "\"failover_ms\": \"<= %s\", ",
+                 duration_write(round_up_to_seconds(limits.failover_ns)).text);
+    text_add(text, "\"client.wait_ms\": \"<= %s\"},\n",
+             duration_write(round_up_to_plain_time(limits.wait_ns)).text);
+}
+
+/* Adds what the runs are judged by. Safety and liveness are always checked, and "strict" makes any
+ * harm a failure, such as lost data or a lost quorum. */
+static void add_checks(struct text *text, const struct fault_plan *plan, enum scenario_use use)
+{
+    const struct cluster_spec *given = plan->given;
+    if (use == SCENARIO_TO_EDIT && plan->churns)
+        text_add(text, "  \"expected_harms\": [\"term-churn\"],\n");
+    if (plan->row->exceeds_redundancy)
+        text_add(text, "  \"expected_harms\": [\"not-survived\", \"requests-failed\", \"backlog\", "
+                       "\"term-churn\"],\n");
+    if (given->objectives)
+        add_given_objectives(text, plan);
+    else if (use == SCENARIO_TO_EDIT && plan->limits.wait_ns)
+        add_suggested_objectives(text, plan->limits);
+    text_add(text, "  \"strict\": true");
+}
+
+static void add_scenario_name(struct text *text, const struct cluster_spec *given,
+                              const struct cluster_fault *row)
+{
+    text_add(text, "  \"name\": \"");
+    if (given->name)
+        text_add(text, "%s", given->name);
+    else
+        text_add(text, "%s-%s", given->preset->name,
+                 given->changes.count ? "no-fault" : row->fault->name);
+    if (!given->name && row->fault->per_zone)
+        text_add(text, "-%s", given->zones.names[row->instance]);
+    text_add(text, "\",\n");
+}
+
+/* Validates the scenario text written so far, and raises `seeds` to the number that its
+ * objectives need. */
+static bool validate_partial_scenario(const char *keys, uint64_t *seeds, struct error *error)
+{
+    struct scenario scenario;
+    struct error why;
+
+    bool valid = variant_read(&scenario, "new", str("%s}", keys), &(struct settings){0}, &why);
+    if (valid)
+        *seeds = objectives_default_runs(&scenario, *seeds);
+    scenario_close(&scenario);
+    if (valid)
+        return true;
+    /* Skip "file:line:column: $.path: ", because the user never saw that file. */
+    const char *path = strstr(why.text, "$"), *reason = path ? strstr(path, ": ") : NULL;
+    return refuse(error, "%s: %s",
+                  strstr(why.text, "$.objectives") ? "--objective"
+                                                   : "cannot simulate these settings",
+                  reason ? reason + 2 : why.text);
+}
+
+bool write_fault_scenario(struct text *text, const struct cluster_spec *given,
+                          const struct cluster_fault *row, enum scenario_use use,
+                          struct error *error)
+{
+    const struct cluster_spec tested = cluster_with_topic(given, row->topic);
+    struct fault_plan plan = plan_standard_fault(&tested, row);
+    size_t begin = text->count;
+    text_add(text, "{\n");
+    add_scenario_name(text, given, row);
+    text_add(text, "  \"description\": \"%s\",\n", text_of(&plan.description));
+    text_add(text, "  \"duration\": \"%s\",\n", duration_write(plan.end_ns).text);
+    add_cluster(text, &plan);
+    add_network(text, given);
+    add_disk(text, given);
+    text_add(text, "%s", text_of(&plan.keys));
+    add_checks(text, &plan, use);
+    uint64_t seeds = plan.seeds;
+    bool ok = validate_partial_scenario(text_of(text) + begin, &seeds, error);
+    if (seeds > plan.seeds && row->fault->per_zone && !given->brokers)
+        seeds *= 2; /* in some runs the leader is in another zone, so there is no failover */
+    text_add(text, ",\n  \"sweep\": {\"seeds\": \"1..%" PRIu64 "\"}\n}\n", seeds);
+    fault_plan_close(&plan);
+    return ok;
+}
+
+uint64_t suggested_failover_limit_ns(const struct cluster_spec *given,
+                                     const struct cluster_fault *row)
+{
+    struct fault_plan plan = plan_standard_fault(given, row);
+    fault_plan_close(&plan);
+    return given->objectives ? 0 : round_up_to_seconds(plan.limits.failover_ns);
+}
+
+bool fault_must_cause_churn(const struct cluster_spec *given, const struct cluster_fault *row)
+{
+    struct fault_plan plan = plan_standard_fault(given, row);
+    fault_plan_close(&plan);
+    return plan.churns;
+}

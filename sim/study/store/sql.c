@@ -1,0 +1,137 @@
+#include "sim/study/store/sql.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/study/store/parts.h"
+
+const char *store_error(const struct store *store)
+{
+    return store->error.text;
+}
+
+/* Prefixes a relative path with "./", so that SQLite does not read "file:x.db" as a URI or
+ * ":memory:" as an in-memory database. */
+static char *literal_path(const char *path)
+{
+    char *literal = sqlite3_mprintf("%s%s", *path == '/' ? "" : "./", path);
+    must(literal != NULL);
+    return literal;
+}
+
+/* Opens the SQLite database at `path`, or a temporary one if `path` is NULL. The connection waits
+ * up to STORE_WAIT_S seconds for a lock. */
+bool store_connect(sqlite3 **handle, const char *path, int flags)
+{
+    char *literal = path ? literal_path(path) : NULL;
+    /* Only one thread uses the connection, so it needs no mutex. */
+    int code = sqlite3_open_v2(literal ? literal : "", handle, flags | SQLITE_OPEN_NOMUTEX, NULL);
+    sqlite3_free(literal);
+    return code == SQLITE_OK && sqlite3_busy_timeout(*handle, STORE_WAIT_S * 1000) == SQLITE_OK;
+}
+
+bool store_attach(struct store *store, const char *path)
+{
+    char *literal = literal_path(path), *sql = sqlite3_mprintf("ATTACH %Q AS part", literal);
+    sqlite3_free(literal);
+    must(sql != NULL);
+    bool ok = store_exec(store, "%s", sql);
+    sqlite3_free(sql);
+    return ok;
+}
+
+bool store_refuse(sqlite3 *handle, const char *path, struct error *error)
+{
+    int code = sqlite3_extended_errcode(handle);
+    if (code == SQLITE_READONLY_ROLLBACK)
+        return refuse(
+            error, "%s: an interrupted write cannot be rolled back because the file is read-only",
+            path);
+    switch (code & 0xff) {
+    case SQLITE_FULL:
+        return refuse(error,
+                      "%s: the disk is full. Saved runs are kept; free some space and repeat the "
+                      "command to resume",
+                      path);
+    case SQLITE_BUSY:
+        return refuse(error,
+                      "%s is still locked after %d s: another raftsim is using it, or "
+                      "another program has a transaction open",
+                      path, STORE_WAIT_S);
+    case SQLITE_READONLY:
+        return refuse(error, "cannot write %s: the file or its folder is read-only", path);
+    case SQLITE_CANTOPEN:
+        return refuse(error, "cannot open %s: %s", path, strerror(sqlite3_system_errno(handle)));
+    default:
+        return refuse(error, "%s: %s", path, sqlite3_errmsg(handle));
+    }
+}
+
+bool store_fail(struct store *store)
+{
+    if (!store->failed)
+        store_refuse(store->handle, store->path ? store->path : "temporary store", &store->error);
+    store->failed = true;
+    return false;
+}
+
+static char *format_sql(const char *format, va_list arguments)
+{
+    va_list again;
+    va_copy(again, arguments);
+    int size = vsnprintf(NULL, 0, format, again);
+    va_end(again);
+    must(size >= 0);
+    char *sql = allocate((size_t)size + 1, 1);
+    vsnprintf(sql, (size_t)size + 1, format, arguments);
+    return sql;
+}
+
+bool store_exec(struct store *store, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    char *sql = format_sql(format, arguments);
+    va_end(arguments);
+    int code = sqlite3_exec(store->handle, sql, NULL, NULL, NULL);
+    free(sql);
+    return code == SQLITE_OK || store_fail(store);
+}
+
+sqlite3_stmt *store_prepare(struct store *store, const char *format, ...)
+{
+    sqlite3_stmt *statement = NULL;
+    va_list arguments;
+    va_start(arguments, format);
+    char *sql = format_sql(format, arguments);
+    va_end(arguments);
+    if (sqlite3_prepare_v2(store->handle, sql, -1, &statement, NULL) != SQLITE_OK)
+        store_fail(store);
+    free(sql);
+    return statement;
+}
+
+bool store_step(struct store *store, sqlite3_stmt *statement)
+{
+    int code = statement ? sqlite3_step(statement) : SQLITE_ERROR;
+    if (code != SQLITE_ROW && code != SQLITE_DONE)
+        store_fail(store);
+    return code == SQLITE_ROW;
+}
+
+const char *store_text(sqlite3_stmt *statement, int column)
+{
+    const unsigned char *text = sqlite3_column_text(statement, column);
+    return text ? (const char *)text : "";
+}
+
+bool store_save(struct store *store)
+{
+    if (store->failed)
+        return false;
+    if (!store->open)
+        return true;
+    store->open = false;
+    return store_exec(store, "COMMIT");
+}

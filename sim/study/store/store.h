@@ -1,0 +1,74 @@
+/* The results of a sweep in an SQLite file: tables sweep, run, episode and asked, and the view
+ * partition_episode (store_schema says what each holds). What was saved outlives any end of the
+ * program.
+ *
+ * Every function but store_open returns false once something failed; store_error says what. */
+#ifndef SIM_STUDY_STORE_STORE_H
+#define SIM_STUDY_STORE_STORE_H
+
+#include "sim/base/str.h"
+#include "sim/observe/pool/columns.h"
+#include "sim/study/store/sql.h"
+
+/* How an attempt ended: a file that is none of ours is the user's mistake (exit 2), a disk that
+ * does not take it is not (exit 74). */
+enum store_end { STORE_OPEN, STORE_REFUSED, STORE_FAILED };
+
+/* Opens or makes the store of a plan; path NULL: one that nobody else sees and that vanishes. It
+ * is this process's alone until it is closed. `columns` must outlive it. */
+enum store_end store_open(struct store **store, const char *path, const struct columns *columns,
+                          const struct settings *settings, struct error *error);
+/* The same for a file that exists and is only read: other processes may read it too. */
+enum store_end store_open_to_read(struct store **store, const char *path,
+                                  const struct columns *columns, const struct settings *settings,
+                                  struct error *error);
+/* Was it made by another version of raftsim? Its results can be reported, but not added to: two
+ * versions may run the same seed differently. */
+bool store_is_older(const struct store *store);
+/* Saves what is left; the file is then complete in itself. */
+bool store_close(struct store *store, struct error *error);
+
+/* The seeds that the report is about. */
+bool store_ask(struct store *store, uint64_t first, uint64_t last);
+/* Calls `each` with every seed of first..last that has a result, ascending. */
+bool store_each_seed(struct store *store, uint64_t first, uint64_t last,
+                     void (*each)(void *context, uint64_t seed), void *context);
+/* Calls `each` with the runs that `where` (SQL about `seed`) selects, in the order of seeds. Only
+ * their `events` are not stored. Each call is a scope of str.h. */
+bool store_each_run(struct store *store, const char *where,
+                    void (*each)(void *context, const struct result *run), void *context);
+/* Runs that are added from now on lack the successful first elections of partitions, unless
+ * columns_need_starts. In a large cluster these are nearly all episodes. */
+void store_omit_starts(struct store *store);
+/* Adds one run, as columns_pack packed it. */
+bool store_add(struct store *store, const struct bytes *packed);
+
+/* "pass" .. "nondeterministic", or "died". */
+const char *store_verdict(uint32_t verdict);
+
+/* ---- merge.c ---- */
+
+/* What a store says of its plan. */
+struct store_plan {
+    char *file, *plan; /* the scenario's name as given, its text with all changes made */
+    char *kind;        /* scenario and version: only stores of one kind can be joined */
+    struct settings settings;
+    char **items; /* what `settings` points to */
+    uint64_t first, last;
+};
+/* Reads it; false: `error` names the file. The caller closes it, whatever came of it. */
+bool store_plan_read(struct store_plan *plan, const char *path, struct error *error);
+/* Was the store written by a version before major.minor? */
+bool store_plan_predates(const struct store_plan *plan, unsigned long major, unsigned long minor);
+void store_plan_close(struct store_plan *plan);
+/* Takes over what another store holds. Seeds that both have must agree in their hash: else false,
+ * with `two_runs` set. */
+bool store_absorb(struct store *store, const char *path, bool *two_runs, struct error *error);
+
+/* Whether the path is a readable SQLite file. */
+bool store_file_exists(const char *path);
+/* Returns the combined hash of the runs that were last asked for, as reports up to 0.5.0 print it.
+ * The hash does not depend on the order of the runs. Returns 0 if the file cannot be read. */
+uint64_t hash_of_stored_runs(const char *path);
+
+#endif

@@ -1,0 +1,132 @@
+/* A baseline check or an objective may need extra seeds. This file reports the missed objectives,
+ * failed checks and harms on those seeds. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/show/light.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/batch/checks.h"
+#include "sim/study/compare/report.h"
+#include "sim/study/suite/parts.h"
+
+struct added_runs {
+    const struct suite *suite;
+    struct suite_case *one;
+    const struct runs *runs;
+    const struct side *side;
+};
+
+/* Records a failure found on the added seeds, with a command that repeats
+ * the sweep. Does nothing if the test case already has a failure of this kind. */
+static void add_failure_once_per_kind(const struct added_runs *added, enum suite_kind kind,
+                                      const char *key, uint64_t seed)
+{
+    const struct runs *runs = added->runs;
+    struct suite_case *one = added->one;
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (one->failures[i].kind == kind)
+            return;
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    const char *sweep = suite_command(added->suite, one, "sweep");
+    DOC_SAY(&doc, str("Found after seeds were added: %s", str_escaped(key)), .indent = 4);
+    suite_command_line(
+        "again", str("%s --seeds %" PRIu64 "..%" PRIu64, sweep, runs->first, runs->last), &doc);
+    struct suite_failure *failure =
+        suite_add_failure(one, kind, runs->sides->plan ? SUITE_OF_SWEEP : SUITE_OF_BASELINE, key);
+    failure->runs = runs->done;
+    failure->seed = seed;
+    failure->detail = doc_take(&doc);
+}
+
+/* If the baseline check's runs miss an objective and the test case's own runs miss none, replaces
+ * the test case's objective results with the check's and records a failure. */
+static void report_missed_objective(const struct added_runs *added)
+{
+    struct suite_case *one = added->one;
+    const struct objective_answers *answers = &one->baseline->objectives;
+    const struct objective_answer *missed = objectives_find(answers, OBJECTIVE_MISSED);
+    if (!missed || missed->too_close || objectives_find(&one->objectives, OBJECTIVE_MISSED))
+        return;
+    one->objectives = *answers;
+    add_failure_once_per_kind(added, SUITE_OBJECTIVE, missed->objective->text,
+                              missed->has_seed ? missed->seed : UINT64_MAX);
+}
+
+/* Records a harm that the scenario does not expect, found on `seed`. The harm fails the test case
+ * only if the scenario is strict and has a sweep. */
+static void report_unexpected_harm(const struct added_runs *added, enum harm_id id, uint64_t seed)
+{
+    struct suite_case *one = added->one;
+    suite_set_harm(one, id, str("an added run %s", harm_at(id)->predicate), seed);
+    one->unexpected |= 1U << id;
+    if (one->scenario.strict && one->seeds)
+        add_failure_once_per_kind(added, SUITE_HARM, harm_at(id)->name, seed);
+}
+
+/* Returns the checks that the baseline's scenario has too, a bit each. */
+static uint64_t saved_checks(const struct added_runs *added)
+{
+    const struct expectations *now = &added->side->plan->expect,
+                              *saved = &added->one->baseline->saved.expect;
+    uint64_t checks = 0;
+    for (uint32_t i = 0; i < now->count; i++)
+        for (uint32_t j = 0; j < saved->count; j++)
+            checks |= (uint64_t)same_expectation(&now->items[i], &saved->items[j]) << missed_bit(i);
+    return checks;
+}
+
+/* Reports the failed checks and new harms of one added seed. A scenario without a sweep promises
+ * its checks only for its own "seed", so its failed checks are ignored here. */
+static void report_added_seed(const struct added_runs *added, uint64_t seed)
+{
+    const struct suite_case *one = added->one;
+    const struct run_account *now = &added->side->facts[seed - added->runs->first].account;
+    uint64_t excused = one->baseline ? now->gone & saved_checks(added) : 0; /* see gone.c */
+    uint64_t failed = now->missed & ~excused;
+    if (failed && one->seeds)
+        add_failure_once_per_kind(added, SUITE_EXPECTATION,
+                                  added->side->plan->expect.items[__builtin_ctzll(failed)].text,
+                                  seed);
+    uint32_t harms = now->harms & ~(now->expected | harms_implied(now->harms) | one->unexpected);
+    while (harms)
+        report_unexpected_harm(added, harms_pop_most_serious(&harms, now->outweighed), seed);
+}
+
+static void report_added_seeds(const struct added_runs *added)
+{
+    const struct runs *runs = added->runs;
+    added->one->added_seeds = max_u64(added->one->added_seeds, runs->added);
+    for (uint64_t left = runs->added; left > 0; left--)
+        report_added_seed(added, runs->last + 1 - left);
+}
+
+void suite_added_seeds_finish(const struct suite *suite, struct suite_case *one)
+{
+    const struct runs *runs = one->baseline->runs;
+    const struct added_runs added = {suite, one, runs, &runs->sides[NOW]};
+    if (runs->added)
+        report_missed_objective(&added);
+    report_added_seeds(&added);
+}
+
+void suite_add_seeds_for_objectives(const struct suite *suite, struct suite_case *one,
+                                    uint32_t workers)
+{
+    uint64_t first = suite_seed_of(one, one->first_job + 1);
+    struct runs *runs = allocate(1, sizeof *runs);
+    const struct added_runs added = {suite, one, runs, runs->sides};
+    runs_open(runs, first, first + one->seeds - 1);
+    runs_add_side(runs, &one->scenario);
+    runs_decide_objectives(runs, workers);
+    if (runs->done > runs->last - runs->first)
+        one->objectives = objectives_judge(&runs->sides->pool->objectives);
+    report_added_seeds(&added);
+    enum verdict verdict = runs_verdict(runs, 0);
+    if (verdict != VERDICT_PASS)
+        add_failure_once_per_kind(&added, suite_kind_of(verdict), verdict_name(verdict),
+                                  side_failure(runs, 0, verdict).seed);
+    if (runs->lost)
+        add_failure_once_per_kind(&added, SUITE_FAULT, runs->lost_why, runs->lost_seed);
+    runs_close(runs);
+    free(runs);
+}

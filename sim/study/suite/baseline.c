@@ -1,0 +1,171 @@
+/* Checks one scenario of a test suite against the baseline file next to it. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/batch/batch.h"
+#include "sim/study/suite/parts.h"
+#include "sim/study/sweep/page.h"
+
+/* Finds the seeds that both the sweep and the baseline check need, so that they run only once. */
+static void find_shared_seeds(struct suite_case *one)
+{
+    const struct runs *runs = one->baseline->runs;
+    if (!one->seeds)
+        return;
+    uint64_t first = max_u64(runs->first, suite_seed_of(one, one->first_job + 1));
+    uint64_t last = min_u64(runs->last, suite_seed_of(one, one->first_job + one->seeds));
+    one->first_shared = first;
+    one->shared = first <= last ? last - first + 1 : 0;
+}
+
+void suite_baseline_open(struct suite *suite, struct suite_case *one)
+{
+    /* The check ignores --strict: that flag would make the scenario differ from the saved one, and
+     * turn old harms into new failures. */
+    struct error error;
+    if (suite->quick || one->swarm || !baseline_exists(one->scenario.file))
+        return;
+    one->has_baseline = true;
+    one->baseline = allocate(1, sizeof *one->baseline);
+    one->gated = allocate(1, sizeof *one->gated);
+    one->baseline->now = one->gated;
+    one->baseline->settings = &suite->lenient;
+    one->baseline->may_add_seeds = !suite->runs;
+    one->baseline->exercised = &suite->exercised;
+    if (variant_read(one->gated, one->scenario.file, NULL, &suite->lenient, &error) &&
+        baseline_check_open(one->baseline, &error)) {
+        runs_prepare(one->baseline->runs);
+        find_shared_seeds(one);
+        return;
+    }
+    suite_add_failure(one, SUITE_REFUSED, SUITE_OF_BASELINE, error.text)->detail =
+        copy_text(str("    %s\n", error.text));
+    suite_baseline_close(one);
+}
+
+void suite_baseline_close(struct suite_case *one)
+{
+    if (!one->baseline)
+        return;
+    baseline_check_close(one->baseline);
+    free(one->baseline);
+    one->baseline = NULL;
+}
+
+/* Returns the seed that best shows the regression, or UINT64_MAX if no run became worse. */
+static uint64_t worst_seed(const struct baseline_check *check)
+{
+    const struct harm_comparison *harms = &check->change.harms;
+    const struct runs *runs = check->runs;
+    if (check->verdict == VERDICT_SAFETY || check->verdict == VERDICT_LIVENESS) {
+        uint64_t seed = runs->first;
+        while (runs->sides[1].facts[seed - runs->first].verdict != (uint32_t)check->verdict)
+            seed++;
+        return seed;
+    }
+    if (harms->verdict == RATING_WORSE || harms->verdict == RATING_UNSURE)
+        return harms->rows[harms_headline_row(harms)].seed;
+    const struct comparison *deciding = check->change.deciding;
+    return deciding->worse == WORSE_LOWER ? deciding->fell.seed : deciding->rose.seed;
+}
+
+/* Sets one->change to a one-word rating against the baseline. Unless the runs are identical or
+ * unsafe, also describes what changed in one->change_words. */
+static void describe_change_from_baseline(struct suite_case *one)
+{
+    const struct baseline_check *check = one->baseline;
+    const struct change_verdict *change = &check->change;
+    bool identical = check->same_runs && check->verdict == VERDICT_PASS;
+    bool is_open = check->verdict == VERDICT_UNDECIDED && change->rating != RATING_MIXED;
+    one->change = identical ? "identical" : rating_name(is_open ? RATING_UNSURE : change->rating);
+    if (identical || change->rating == RATING_UNSAFE)
+        return;
+    const struct harm_comparison *harms = &change->harms;
+    const char *words = change->reason ? change_reason_text(change, "in the baseline")
+                        : harms->verdict != RATING_SAME
+                            ? harm_change_text(harms, harms_headline_row(harms), "in the baseline")
+                            : compare_text(change->deciding);
+    bool gone = harms->gone && check->verdict == VERDICT_PASS;
+    one->change_words =
+        copy_text(JOIN("; ", words, IF(gone, "a symptom that the scenario checks for is gone")));
+}
+
+/* Prints a safety or liveness failure that the baseline check found, with its seed and a replay
+ * command. The scenario's own sweep may not include that seed. */
+static void print_safety_or_liveness_failure(const struct suite *suite,
+                                             const struct suite_case *one, struct doc *doc)
+{
+    uint64_t seed = worst_seed(one->baseline);
+    doc_print(doc, "    %s at seed %" PRIu64 " of the baseline\n",
+              sweep_failure_words(one->baseline->verdict), seed);
+    suite_command_line("again", suite_seed_command(suite, one, seed), doc);
+}
+
+/* Returns the details of a failed baseline check, with commands to run next. The caller frees
+ * it. */
+static char *describe_failure(const struct suite *suite, const struct suite_case *one)
+{
+    enum verdict verdict = one->baseline->verdict;
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    if (verdict == VERDICT_SAFETY || verdict == VERDICT_LIVENESS) {
+        print_safety_or_liveness_failure(suite, one, &doc);
+    } else {
+        if (one->baseline->why)
+            doc_print(&doc, "    %s\n", one->baseline->why);
+        baseline_write_changes(one->baseline, &doc);
+        const char *save = suite_command(suite, one, "baseline save");
+        suite_command_line("again", suite_command(suite, one, "baseline check"), &doc);
+        suite_command_line("accept", str("%s%s", save, baseline_save_flags(one->baseline)), &doc);
+    }
+    return doc_take(&doc);
+}
+
+/* Returns a short name for the failure: why the check is undecided, or else what became worse. */
+static const char *failure_key(const struct baseline_check *check)
+{
+    if (check->why)
+        return check->why;
+    return check->verdict == VERDICT_EXPECTATION ? baseline_worst_regression_text(check) : "";
+}
+
+static char *copy_unless_empty(const char *words)
+{
+    return words && *words ? copy_text(words) : NULL;
+}
+
+bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one)
+{
+    struct baseline_check *check = one->baseline;
+    /* The check is incomplete if a worker died, which is already recorded as a failure. */
+    if (!check || check->runs->done <= check->runs->last - check->runs->first) {
+        suite_baseline_close(one);
+        return true;
+    }
+    runs_finish(check->runs);
+    baseline_check_judge(check, suite->tolerance);
+    return !check->change.unexercised.count;
+}
+
+void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
+{
+    struct baseline_check *check = one->baseline;
+    if (!check)
+        return;
+    baseline_check_retry_undecided(check);
+    suite_added_seeds_finish(suite, one);
+    describe_change_from_baseline(one);
+    one->veto = copy_unless_empty(baseline_veto_text(check));
+    one->upgrade = copy_unless_empty(text_of(&check->upgrade));
+    if (check->verdict != VERDICT_PASS) {
+        enum suite_kind kind =
+            check->verdict == VERDICT_EXPECTATION ? SUITE_WORSE : suite_kind_of(check->verdict);
+        struct suite_failure *failure =
+            suite_add_failure(one, kind, SUITE_OF_BASELINE, failure_key(check));
+        failure->detail = describe_failure(suite, one);
+        failure->reason = copy_unless_empty(baseline_reason(check));
+        failure->runs = check->runs->done;
+        failure->seed = worst_seed(check);
+    }
+    suite_baseline_close(one);
+}

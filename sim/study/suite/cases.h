@@ -1,0 +1,210 @@
+/* Defines a test suite. A test case is one scenario, with its jobs (runs), failures and results. */
+#ifndef SIM_STUDY_SUITE_CASES_H
+#define SIM_STUDY_SUITE_CASES_H
+
+#include "sim/base/paths.h"
+#include "sim/observe/measure/silent_node.h"
+#include "sim/show/results.h"
+#include "sim/study/sweep/sweep.h"
+
+/* Lists the outcomes of a test case, most serious first, as id, name, exit status and JUnit
+ * outcome. ERROR means that the scenario could not be judged. */
+#define SUITE_KINDS(X)                                                                             \
+    X(REFUSED, "scenario error", 2, ERROR)                                                         \
+    X(FAULT, "fault of raftsim", 70, ERROR)                                                        \
+    X(NONDETERMINISTIC, "two runs from one seed", 5, ERROR)                                        \
+    X(SAFETY, "safety broken", 3, FAILURE)                                                         \
+    X(LIBRARY, "library failed", 3, FAILURE)                                                       \
+    X(LIVENESS, "liveness absent", 4, FAILURE)                                                     \
+    X(OBJECTIVE, "objective missed", 1, FAILURE)                                                   \
+    X(HARM, "unexpected harm", 1, FAILURE)                                                         \
+    X(EXPECTATION, "expectation missed", 1, FAILURE)                                               \
+    X(WORSE, "worse than baseline", 1, FAILURE)                                                    \
+    X(CHANGED, "behaviour changed", 1, FAILURE)                                                    \
+    X(UNDECIDED, "undecided", 6, ERROR)                                                            \
+    X(AMBER, "passed, but with a harm", 0, PASSED)                                                 \
+    X(UNCONFIRMED, "passed, objective open", 0, PASSED)                                            \
+    X(VETOED, "passed, but not advised", 0, PASSED)                                                \
+    X(UPGRADED, "passed, baseline outdated", 0, PASSED)                                            \
+    X(AS_EXPECTED, "fails as expected", 0, PASSED)                                                 \
+    X(EXCUSED, "passed, client affected", 0, PASSED)                                               \
+    X(PASSED, "passed", 0, PASSED)                                                                 \
+    X(SKIPPED, "skipped", 0, SKIPPED)                                                              \
+    X(NOT_RUN, "not run", 0, SKIPPED)
+
+#define X(id, name, status, junit) SUITE_##id,
+enum suite_kind { SUITE_KINDS(X) SUITE_KIND_COUNT };
+#undef X
+
+const char *suite_kind_name(enum suite_kind kind);
+int suite_kind_status(enum suite_kind kind);
+enum suite_kind suite_kind_of(enum verdict verdict);
+
+static inline bool suite_kind_fails(enum suite_kind kind)
+{
+    return kind < SUITE_AMBER;
+}
+static inline bool suite_kind_passes(enum suite_kind kind)
+{
+    return kind >= SUITE_AMBER && kind <= SUITE_PASSED;
+}
+
+struct baseline_check;
+
+/* Says where a failure was found: in single runs, in the sweep as a whole, or in the baseline
+ * check. */
+enum suite_source { SUITE_OF_RUNS, SUITE_OF_SWEEP, SUITE_OF_BASELINE };
+
+enum { SUITE_SEEDS_KEPT = 3 };
+
+/* One failure of a scenario: either a group of runs that failed in the same way, or a problem
+ * with the sweep as a whole or with the baseline. */
+struct suite_failure {
+    enum suite_kind kind;
+    enum suite_source source;
+    char *key;    /* the rule, harm, check, timeline entry or metric that failed */
+    char *reason; /* for the verdict; NULL if the kind and the key say it all */
+    /* The failure's description and a replay command. For a group of runs, it describes
+     * `seed`. */
+    char *detail;
+    uint32_t line; /* the relevant line of the scenario's file, or 0 */
+    /* The seed to replay. For a group of runs, this is the scenario's own seed if that fails, and
+     * otherwise the lowest failing seed. For a sweep or baseline, it is the worst seed. UINT64_MAX
+     * means that no single seed shows the failure. */
+    uint64_t seed;
+    /* For a group of runs, how many runs of the sweep failed. For a failure of the whole sweep
+     * or of the baseline check, how many runs that had in total. */
+    uint64_t runs;
+    uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest failing seeds, in order */
+    bool own;                         /* the scenario's own seed has this failure */
+    /* If too few runs left the check undecided, a text such as "needs 368 runs". Otherwise
+     * NULL. */
+    char *needs;
+    uint64_t runs_needed;
+    bool loses; /* committed data was lost, and `key` is the rule that shows it */
+};
+
+/* One harm of a test case, with a description and an example seed. They come from the sweep, or
+ * else from the single run with the scenario's "seed". */
+struct suite_harm {
+    char *words;
+    uint64_t seed; /* the seed of a run with this harm */
+};
+
+struct suite_case {
+    struct scenario scenario; /* if it was refused, only `file` is valid */
+    bool swarm;               /* each seed is a random scenario; `scenario` is the first */
+    bool for_user_code;       /* in the folder of scenarios for the library or elector under test */
+    bool deselected;          /* skipped because of --only or --skip */
+    bool left_out;            /* a file that is reported but not run, such as an unused baseline */
+    char *qualified;          /* "NAME (FILE)" if another case has the same name; else NULL */
+    bool has_baseline, over;
+    /* A long sweep and the baseline check were skipped, because the run with the scenario's own
+     * seed failed without ever electing a leader. */
+    bool sweep_dropped;
+    enum suite_kind kind;
+    char *refusal; /* why it was refused or skipped, or NULL */
+    char *errors;  /* one line per error in the file, or NULL */
+    /* Jobs run in this order: the scenario's own seed, the sweep, the baseline. */
+    uint64_t first_job, jobs, ended;
+    uint64_t seeds; /* the number of seeds in the sweep, or 0 */
+    /* The first of the sweep's seeds that the baseline check also uses, and how many there are. */
+    uint64_t first_shared, shared;
+    char *upgrade;        /* see baseline_check.upgrade */
+    uint64_t added_seeds; /* seeds that were added to decide a baseline check or an objective */
+    struct baseline_check *baseline; /* NULL without a baseline, or after its check */
+    /* A copy of the scenario for the baseline check, parsed without --strict. */
+    struct scenario *gated;
+    char *veto; /* A warning about a timeout that is shorter than the baseline's, or NULL. */
+    struct columns columns;         /* the sweep's columns, while it runs */
+    struct totals *totals;          /* the sweep's results, while it runs */
+    struct suite_failure *failures; /* sorted most serious first when the case ends */
+    uint32_t failure_count;
+    size_t failure_room;
+    /* Bit sets of harms: all harms, and the unexpected harms. Both leave out a harm that is only a
+     * consequence of a more serious harm. `outweighed` holds the harms that normally rank above
+     * long-outage, but rank below it here because the outage cost more time. */
+    uint32_t harms, unexpected, outweighed;
+    bool excused; /* some run has a harm in account.excused */
+    struct suite_harm harm[HARM_COUNT];
+    /* A warning about a node of the user's Raft library that never sends, replies or campaigns, or
+     * that campaigns too early. Only the run with the scenario's own seed is checked. */
+    struct silent_node silence;
+    struct results results;              /* from the sweep, or else from the scenario's own seed */
+    struct objective_answers objectives; /* from the same runs as `results` */
+    const char *change;                  /* one word for the change from the baseline, or NULL */
+    char *change_words;                  /* what changed; or NULL */
+    uint64_t work_ns;                    /* the time spent on all its runs */
+    uint64_t weight;                     /* the estimated cost of one run */
+};
+
+/* Counts the violations of a safety rule in scenarios that accept them. */
+struct suite_accepted {
+    const char *rule;
+    uint64_t runs;
+    /* The index of the first job (run) of the suite that violated the rule. */
+    uint64_t job;
+};
+
+struct suite {
+    const char *program; /* the name by which raftsim was started */
+    const struct settings *settings;
+    struct settings lenient;    /* `settings` without --strict */
+    const char **lenient_items; /* storage for the items of `lenient` */
+    double tolerance;           /* the tolerance of baseline checks */
+    bool quick;                 /* each scenario's own seed only: no sweep, no baseline */
+    /* The seeds for every scenario. If `runs` is 0, each uses its own sweep.seeds. */
+    uint64_t first_seed, runs;
+    bool can_shrink, can_explain; /* whether output may suggest these commands */
+    /* The files and folders that were found for command-line arguments that are names, such as
+     * "library", instead of paths. */
+    struct paths found_by_name;
+    struct paths exercised; /* settings that differ from a baseline and affected some run */
+    struct suite_case *cases;
+    uint32_t count;
+    size_t room;
+    struct suite_accepted *accepted; /* the violated rules that scenarios accept, sorted by name */
+    size_t accepted_count, accepted_room;
+    uint64_t jobs, ended; /* how many runs there are, and how many have finished */
+    uint32_t first_open;  /* the index of the first case that is not over */
+    struct unpacking unpacking;
+};
+
+/* Returns the index of the test case that a job (one run) belongs to. */
+uint32_t suite_case_of(const struct suite *suite, uint64_t job);
+/* Returns the seed that a job runs. A test case's jobs run the scenario's own seed, then the
+ * sweep's seeds, then the baseline's remaining seeds. With random scenarios, the first job also
+ * uses the sweep's first seed. */
+uint64_t suite_seed_of(const struct suite_case *one, uint64_t job);
+/* Returns the index of the first job (run) that only compares the scenario with its baseline. */
+uint64_t suite_first_baseline_job(const struct suite_case *one);
+/* Returns true if this run of the sweep also counts for the baseline check, because the baseline
+ * has the same seed. */
+bool suite_job_counts_for_baseline(const struct suite_case *one, uint64_t job);
+/* Adds a failure for the caller to fill in. `key` names the rule, harm or check that failed. The
+ * pointer is valid until the next failure is added. */
+struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
+                                        enum suite_source source, const char *key);
+/* Returns the failure with this kind and key, adding it if there is none. Considers only failures
+ * of individual runs, not those of the whole sweep or of the baseline check. */
+struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum suite_kind kind,
+                                                const char *key);
+/* Records a harm of the test case, replacing any earlier description of that harm. */
+void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed);
+
+uint32_t suite_count(const struct suite *suite, enum suite_kind kind);
+/* Counts the test cases that finished and did not pass. */
+uint32_t suite_count_failed(const struct suite *suite);
+/* Counts the test cases that have this harm and do not expect it. */
+uint32_t suite_count_harm(const struct suite *suite, enum harm_id id);
+/* Counts the test cases that passed, with or without harms. */
+uint32_t suite_count_passed(const struct suite *suite);
+/* Returns true if a run of the test case lost committed data. */
+bool suite_case_lost_data(const struct suite_case *one);
+/* Returns the indexes of all test cases, sorted with data loss first, then by outcome, then by most
+ * serious harm. The caller frees the array. */
+uint32_t *suite_most_serious_first(const struct suite *suite);
+/* Returns the most serious outcome among the failed test cases, or SUITE_PASSED if none failed. */
+enum suite_kind suite_most_serious(const struct suite *suite);
+
+#endif

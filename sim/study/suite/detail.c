@@ -1,0 +1,255 @@
+/* Words about one run that failed: where in the plan it says what it should have been, what it was,
+ * and the commands that show it again. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/observe/measure/metric.h"
+#include "sim/show/notes.h"
+#include "sim/show/terminal/page.h"
+#include "sim/study/suite/parts.h"
+
+enum { COLUMNS = 80, MISSED_SHOWN = 3 };
+
+struct report suite_report(const struct suite *suite, const struct run *run,
+                           const struct evidence *evidence)
+{
+    return (struct report){.run = run,
+                           .evidence = evidence,
+                           .program = suite->program,
+                           .settings = suite->settings,
+                           .flags = "",
+                           .columns = COLUMNS};
+}
+
+void suite_command_line(const char *label, const char *command, struct doc *doc)
+{
+    DOC_COMMAND(doc, command, .label = str("    %s", label), .indent = 11);
+}
+
+const char *suite_place(const struct scenario *scenario, const struct place *place)
+{
+    return place->line ? str("%s:%u:%u", str_escaped(scenario->file), place->line, place->column)
+                       : "--set";
+}
+
+/* ---- an expectation ---- */
+
+static bool is_missed(const struct expectation_result *finding)
+{
+    return !finding->held && !finding->unchecked;
+}
+
+void suite_write_finding(const struct expectation_result *finding, struct doc *doc)
+{
+    const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
+    const char *outcome =
+        finding->runs_needed
+            ? str("needs %s to check %s", str_counted(finding->runs_needed, "run"), wanted)
+            : str("wanted %s, got %s", wanted, finding->got_text);
+    doc_print(doc, "    %s", finding->expectation->text);
+    doc_item(doc, 8, 3, outcome);
+    doc_print(doc, "\n");
+    suggest_objectives_if_no_failover(finding, 1, doc);
+}
+
+/* A schedule of the swarm has no file to point to. */
+static void write_missed(const struct suite_case *one, const struct expectation_result *finding,
+                         struct doc *doc)
+{
+    if (!one->swarm)
+        doc_print(doc, "    %s  $.expect\n",
+                  suite_place(&one->scenario, &finding->expectation->place));
+    suite_write_finding(finding, doc);
+}
+
+/* The slowest of the episodes that the metric is about. */
+static const struct episode *slowest(const struct run *run, const struct metric_ref *ref)
+{
+    const struct episode *episodes, *found = NULL;
+    uint32_t count = measures_episodes(run->measures, &episodes);
+    for (uint32_t i = 0; i < count; i++)
+        if (metric_covers_cause(ref, episodes[i].cause) &&
+            (!found || episode_length(&episodes[i]) > episode_length(found)))
+            found = &episodes[i];
+    return found;
+}
+
+static const char *describe_phases(const struct episode *episode)
+{
+    struct strs phases = {0};
+    for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
+        uint64_t from_ns = phase_begins_ns(episode, phase),
+                 to_ns = phase_begins_ns(episode, phase + 1);
+        bool occurred = phase != PHASE_NO_QUORUM || episode->quorum_ns > episode->begin_ns;
+        if (occurred && to_ns != UINT64_MAX && to_ns >= from_ns)
+            strs_add(&phases, str("%s %s", phase_words(phase), str_span(to_ns - from_ns)));
+    }
+    return IF(phases.count, "Time per phase: %s.", strs_join(phases, ", "));
+}
+
+/* Where the time went, when it is about a time without a leader. */
+static void write_slowest(const struct page *page, const struct expectation_result *finding)
+{
+    struct metric_ref ref;
+    const char *statistic;
+    bool known = finding->bound && expectation_resolve(finding->expectation, &ref, &statistic);
+    if (!known || ref.metric->kind != METRIC_EPISODE || ref.metric->unit != UNIT_MS)
+        return;
+    const struct episode *episode = slowest(page->report->run, &ref);
+    if (!episode)
+        return;
+    const char *words =
+        SENTENCES(str("The slowest outage began at %s (cause: %s).", str_at(episode->begin_ns),
+                      cause_name(episode->cause)),
+                  describe_phases(episode),
+                  IF(episode->outcome == OUTCOME_OPEN, "It had not ended when the run did."));
+    DOC_SAY(page->doc, words, .indent = 4);
+}
+
+static void write_all_missed(const struct suite_case *one, const struct page *page)
+{
+    const struct run *run = page->report->run;
+    const struct expectation_result *first = NULL;
+    uint32_t shown = 0;
+    for (uint32_t i = 0; i < run->finding_count && shown < MISSED_SHOWN; i++)
+        if (is_missed(&run->findings[i])) {
+            write_missed(one, &run->findings[i], page->doc);
+            first = first ? first : &run->findings[i];
+            shown++;
+        }
+    if (run->missed_count > shown)
+        doc_print(page->doc, "    and %u more\n", run->missed_count - shown);
+    if (first)
+        write_slowest(page, first);
+}
+
+/* ---- a harm under "strict" ---- */
+
+/* Prints each clause of the run's account on its own line. */
+static void write_account(const struct page *page)
+{
+    struct text account = {0};
+    account_text(page->report->run, &account);
+    doc_print(page->doc, "    On seed %" PRIu64 ":\n", page->report->run->seed);
+    for (const char *at = text_of(&account), *end; *at; at = *end ? end + 2 : end) {
+        end = strstr(at, "; ") ? strstr(at, "; ") : strchr(at, '\0');
+        DOC_SAY(page->doc, str("%.*s", (int)(end - at), at), .label = "    -", .indent = 6);
+    }
+    text_close(&account);
+}
+
+static void write_harms(const struct page *page)
+{
+    const struct account *account = &page->report->run->account;
+    uint32_t unexpected = account->harms & account_unexpected(account);
+    struct strs names = {0};
+    for (uint32_t left = unexpected & ~harms_implied(unexpected); left;)
+        strs_add(&names, harm_at(harms_pop_most_serious(&left, account->outweighed))->name);
+    write_account(page);
+    DOC_SAY(page->doc,
+            str("If that is intended, add \"%s\" to the scenario's \"expected_harms\".",
+                strs_join(names, "\", \"")),
+            .indent = 4);
+}
+
+/* ---- an item that hit nothing, or a limit ---- */
+
+/* Who had which role when the run ended. */
+static const char *describe_roles(const struct page *page)
+{
+    const struct cluster_state *cluster = page->report->run->cluster;
+    struct raft_set leaders = {{0}}, candidates = {{0}}, stopped = {{0}};
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        enum raft_role role = cluster->nodes[id]->role;
+        if (!node_runs(cluster, id))
+            raft_set_add(&stopped, id);
+        else if (role == RAFT_LEADER)
+            raft_set_add(&leaders, id);
+        else if (role == RAFT_CANDIDATE || role == RAFT_PRE_CANDIDATE)
+            raft_set_add(&candidates, id);
+    }
+    return SENTENCES(
+        str("At that time, %s was leader.",
+            raft_set_count(&leaders) ? page_set(page, &leaders, 30) : "no node"),
+        IF(raft_set_count(&candidates), "Candidates: %s.", page_set(page, &candidates, 30)),
+        IF(raft_set_count(&stopped), "Down or blocked: %s.", page_set(page, &stopped, 30)));
+}
+
+static void write_undecided(const struct page *page)
+{
+    const struct run *run = page->report->run;
+    const char *why = run->why;
+    if (run->end == RUN_MISSED_TARGET) {
+        const struct place *place = &run->scenario->items[run->cluster->missed_item - 1].place;
+        doc_print(page->doc, "    %s\n", suite_place(run->scenario, place));
+        why = str("%s. %s", why, describe_roles(page));
+    }
+    DOC_SAY(page->doc, why, .indent = 4);
+}
+
+/* ---- the commands ---- */
+
+static const char *shrink_command(const struct page *page)
+{
+    const struct stream *stream = page->report->run->cluster->stream;
+    const struct judge *loss = stream_find_loss(stream);
+    return str("%s%s --out min.json", page_seed_command(page, "shrink"),
+               IF(loss && loss != &stream->judge, " --rule %s", loss->rule));
+}
+
+static void write_commands(const struct suite *suite, const struct suite_case *one,
+                           const struct page *page)
+{
+    const struct run *run = page->report->run;
+    bool varies = run->verdict == VERDICT_NONDETERMINISTIC;
+    const char *again = one->swarm ? suite_seed_command(suite, one, run->seed)
+                                   : JOIN(" ", report_replay(page->report), IF(varies, "--verify"));
+    /* A schedule of the swarm has no file until that command writes it. */
+    const char *save = IF(one->swarm, "%s >/dev/null", again);
+    struct report lenient = *page->report; /* explain judges nothing */
+    lenient.settings = &suite->lenient;
+    const char *explain = str("%s --seed %" PRIu64, report_command(&lenient, "explain"), run->seed);
+    suite_command_line("again", again, page->doc);
+    if (run->verdict == VERDICT_SAFETY && suite->can_shrink)
+        suite_command_line("shrink", JOIN("; ", save, shrink_command(page)), page->doc);
+    if (suite->can_explain && !varies)
+        suite_command_line("why", JOIN("; ", save, explain), page->doc);
+}
+
+void suite_write_failure(const struct suite *suite, const struct suite_case *one,
+                         const struct report *report, struct doc *doc)
+{
+    const struct run *run = report->run;
+    const struct page page = {report, run->scenario, doc, .name_width = PAGE_NAME_WIDTH_MAX};
+    const struct judge *loss = stream_find_loss(run->cluster->stream);
+    print_node_behaviour_warning(silent_node_find(run->silence, run->cluster), doc);
+    if (one->swarm)
+        DOC_SAY(doc, run->scenario->description, .indent = 4);
+    switch (run->verdict) {
+    case VERDICT_SAFETY:
+        if (loss)
+            DOC_SAY(doc, str("Data was lost: see rule %s below.", loss->rule), .indent = 4);
+        page_broken_rules(&page);
+        break;
+    case VERDICT_EXPECTATION:
+        if (run_failure(run).harm < HARM_COUNT)
+            write_harms(&page);
+        else
+            write_all_missed(one, &page);
+        break;
+    case VERDICT_UNDECIDED:
+        write_undecided(&page);
+        break;
+    case VERDICT_LIVENESS:
+        DOC_SAY(doc, run_liveness(run).text, .indent = 4);
+        break;
+    case VERDICT_NONDETERMINISTIC:
+        DOC_SAY(doc, run->why, .indent = 4);
+        break;
+    case VERDICT_PASS:
+    case VERDICT_COUNT:
+        break;
+    }
+    page_user_log(&page);
+    write_commands(suite, one, &page);
+}

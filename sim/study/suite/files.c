@@ -1,0 +1,117 @@
+#include "sim/study/suite/files.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/input.h"
+#include "sim/scenario/bind.h"
+#include "sim/scenario/find.h"
+#include "sim/scenario/folder.h"
+#include "sim/study/baseline/baseline.h"
+
+/* Returns true if the file is a raftsim baseline. Checks its content too, because other tools also
+ * use the extension ".baseline". */
+static bool is_baseline(const char *path)
+{
+    return ends_with(path, ".baseline") && path_is_regular(path) && baseline_file_exists(path);
+}
+
+/* Adds the path of each scenario file's baseline to `baselines`, if that baseline exists. */
+static void add_baselines_of(struct paths *baselines, const struct paths *scenarios)
+{
+    for (size_t i = 0; i < scenarios->count; i++) {
+        char *baseline = baseline_path(scenarios->items[i]);
+        if (is_baseline(baseline) && !path_is_folder(scenarios->items[i]))
+            paths_add(baselines, baseline);
+        free(baseline);
+    }
+}
+
+/* Lists in files->orphans the baselines that have no scenario. Searches below files->path if that
+ * is a folder, and otherwise in the folder that contains it. */
+static void find_orphan_baselines(struct suite_files *files)
+{
+    struct paths all = {0}, used = {0};
+    struct error ignored;
+    size_t prefix = 0;
+    if (files->is_folder) {
+        paths_add_recursively(&all, files->path, is_baseline, &ignored);
+        add_baselines_of(&used, &files->scenarios);
+        add_baselines_of(&used, &files->misnamed);
+    } else if (!input_is_stream(files->path)) {
+        char *folder = path_beside(files->path, "");
+        paths_add_entries(&all, *folder ? folder : ".", &ignored);
+        prefix = *folder ? 0 : strlen("./");
+        add_baselines_of(&used, &all);
+        free(folder);
+    }
+    for (size_t i = 0; i < all.count; i++)
+        if (is_baseline(all.items[i]) && !paths_contain(&used, all.items[i]))
+            paths_add(&files->orphans, all.items[i] + prefix);
+    paths_close(&all);
+    paths_close(&used);
+}
+
+/* Fails if a baseline exists for a scenario called `name`. The user's own scenario is then missing,
+ * and another scenario with the same name must not be tested in its place. */
+static bool check_no_orphan_baseline(const char *name, struct error *error)
+{
+    static const char *const folders[] = {"", "scenarios/"}, *const endings[] = {"",
+                                                                                 ".scenario.yaml"};
+    struct text path = {0};
+    bool ok = true;
+    for (size_t i = 0; i < countof(folders); i++)
+        for (size_t k = 0; ok && k < countof(endings); k++) {
+            text_clear(&path);
+            text_add(&path, "%s%s%s.baseline", folders[i], name, endings[k]);
+            if (is_baseline(text_of(&path)))
+                ok = refuse(error, "%s", suite_orphan_advice(text_of(&path)).text);
+        }
+    text_close(&path);
+    return ok;
+}
+
+static bool refuse_empty_folder(const struct suite_files *files, struct error *error)
+{
+    struct error why = files->misnamed.count  ? scenario_rename_hint(files->misnamed.items[0])
+                       : files->orphans.count ? suite_orphan_advice(files->orphans.items[0])
+                                              : (struct error){""};
+    return refuse(error, "%.300s: no scenario (*.json, *.scenario.yaml) in this folder%s%s",
+                  files->path, *why.text ? "; " : "", why.text);
+}
+
+bool suite_files_open(struct suite_files *files, struct error *error)
+{
+    files->path = files->by_name ? NULL : scenario_find_by_path(files->operand);
+    files->by_name = !files->path;
+    if (files->by_name &&
+        (!scenario_find_by_name(files->operand, &files->path, error) ||
+         (!baseline_exists(files->path) && !check_no_orphan_baseline(files->operand, error))))
+        return false;
+    files->is_folder = path_is_folder(files->path);
+    if (!files->is_folder)
+        paths_add(&files->scenarios, files->path);
+    else if (!list_folder_scenarios(files->path, files->settings, &files->scenarios,
+                                    &files->misnamed, error))
+        return false;
+    find_orphan_baselines(files);
+    return files->scenarios.count > 0 || refuse_empty_folder(files, error);
+}
+
+void suite_files_close(struct suite_files *files)
+{
+    free(files->path);
+    paths_close(&files->scenarios);
+    paths_close(&files->misnamed);
+    paths_close(&files->orphans);
+}
+
+struct error suite_orphan_advice(const char *baseline)
+{
+    struct error sentence;
+    refuse(&sentence,
+           "the baseline %.200s has no scenario; restore the scenario, rename the baseline to "
+           "match it (NAME.baseline or NAME.scenario.yaml.baseline), or delete the baseline",
+           baseline);
+    return sentence;
+}

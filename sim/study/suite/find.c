@@ -1,0 +1,246 @@
+/* Which scenarios a suite has. */
+#define _XOPEN_SOURCE 700 /* for realpath */
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/backends/library.h"
+#include "sim/base/embedded.h"
+#include "sim/scenario/deployed.h"
+#include "sim/scenario/folder.h"
+#include "sim/scenario/settings.h"
+#include "sim/study/sides/runs.h"
+#include "sim/study/suite/files.h"
+#include "sim/study/suite/suite.h"
+#include "sim/study/suite/swarm.h"
+
+static struct suite_case *case_of(const struct suite *suite, const char *path)
+{
+    for (uint32_t i = 0; i < suite->count; i++)
+        if (strcmp(suite->cases[i].scenario.file, path) == 0)
+            return &suite->cases[i];
+    return NULL;
+}
+
+/* What a run of it may cost, in arbitrary units: nodes and brokers for a time. */
+static uint64_t weigh(const struct scenario *scenario)
+{
+    uint64_t ms = scenario->duration_given ? scenario->duration_ns / NS_PER_MS : 3600000;
+    return 1 + ms * scenario->node_count * (scenario->layout.partition_count ? 2 : 1);
+}
+
+static struct suite_case *add_case(struct suite *suite)
+{
+    suite->cases = make_room(suite->cases, &suite->room, suite->count + 1, sizeof *suite->cases);
+    struct suite_case *one = &suite->cases[suite->count++];
+    *one = (struct suite_case){.kind = SUITE_NOT_RUN};
+    return one;
+}
+
+static void set_aside(struct suite_case *one, const char *path, enum suite_kind kind,
+                      const char *why)
+{
+    one->refusal = copy_text(why);
+    one->kind = kind;
+    one->over = true;
+    scenario_close(&one->scenario);
+    one->scenario.file = copy_text(path);
+}
+
+static void add_swarm(struct suite *suite, bool may_skip)
+{
+    struct error error;
+    if (case_of(suite, SUITE_SWARM))
+        return;
+    struct suite_case *one = add_case(suite);
+    uint64_t first = suite->runs ? suite->first_seed : 1;
+    if (first == 0) {
+        set_aside(one, SUITE_SWARM, SUITE_REFUSED, "--seeds: random scenarios are numbered from 1");
+        return;
+    }
+    if (!suite_generate_random_scenario(suite->settings, first, false, &one->scenario, &error)) {
+        set_aside(one, SUITE_SWARM, may_skip ? SUITE_SKIPPED : SUITE_REFUSED, error.text);
+        return;
+    }
+    free(one->scenario.file);
+    one->scenario.file = copy_text(SUITE_SWARM);
+    one->swarm = true;
+    one->scenario.sweep_first = first;
+    one->seeds = suite->quick  ? 0
+                 : suite->runs ? suite->runs
+                               : suite_random_scenario_count(suite->settings);
+    one->weight = weigh(&one->scenario);
+}
+
+static bool is_in_folder(const char *file, const char *folder)
+{
+    if (embedded_text(file))
+        return starts_with(file + strlen(EMBEDDED_ROOT), folder + strlen("/"));
+    char *whole = realpath(file, NULL);
+    bool inside = whole && strstr(whole, folder);
+    free(whole);
+    return inside;
+}
+
+/* For `test library`: the swarm makes better use of a library's time than many seeds of one
+ * scenario do. Seeds that were given by --set are all run. */
+static void limit_seeds(const struct settings *settings, struct scenario *scenario)
+{
+    enum { LIBRARY_SEEDS = 50, PROGRAM_SEEDS = 4 };
+    const struct raft_backend *backend = &scenario->nodes[1].backend;
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (setting_affects(settings->items[i], "sweep.seeds"))
+            return;
+    if (!backend->build && !settings_elector(settings))
+        return;
+    uint64_t most = library_shares_process(backend) && !settings_elector(settings) ? LIBRARY_SEEDS
+                                                                                   : PROGRAM_SEEDS;
+    scenario->sweep_last = min_u64(scenario->sweep_last, scenario->sweep_first + most - 1);
+}
+
+static void add_file(struct suite *suite, const char *path, bool may_skip, bool few_seeds)
+{
+    struct error error;
+    struct suite_case *one = case_of(suite, path);
+    if (one && !one->left_out)
+        return;
+    if (one) { /* its folder did not yield it, but now it is named itself */
+        free(one->refusal);
+        scenario_close(&one->scenario);
+        *one = (struct suite_case){.kind = SUITE_NOT_RUN};
+    } else {
+        one = add_case(suite);
+    }
+    struct scenario *scenario = &one->scenario;
+    if (!variant_read(scenario, path, NULL, suite->settings, &error) ||
+        !check_settings_file_not_empty(scenario, &error)) {
+        bool skips = may_skip && scenario->unsupported[0];
+        struct text errors = {0};
+        if (!skips)
+            scenario_errors(scenario, &error, &errors);
+        one->errors = errors.data;
+        set_aside(one, path, skips ? SUITE_SKIPPED : SUITE_REFUSED,
+                  skips ? scenario->unsupported : error.text);
+        return;
+    }
+    if (suite->runs > 0) {
+        scenario->seeds_given = true;
+        scenario->sweep_first = suite->first_seed;
+        scenario->sweep_last = suite->first_seed + suite->runs - 1;
+    } else if (few_seeds) {
+        limit_seeds(suite->settings, scenario);
+    }
+    if (!suite->quick && scenario->seeds_given &&
+        !runs_can_hold(scenario->sweep_first, scenario->sweep_last, &error)) {
+        set_aside(one, path, SUITE_REFUSED, error.text);
+        return;
+    }
+    if (suite->quick)
+        one->seeds = 0;
+    else if (scenario->seeds_given)
+        one->seeds = scenario->sweep_last - scenario->sweep_first + 1;
+    else if (scenario->sweep_expect.count > 0 || scenario->objectives.count > 0)
+        one->seeds = objectives_default_runs(scenario, SWEEP_DEFAULT_SEEDS);
+    one->weight = weigh(scenario);
+}
+
+static void add_left_out(struct suite *suite, const struct paths *paths, enum suite_kind kind,
+                         struct error (*why)(const char *path))
+{
+    for (size_t i = 0; i < paths->count; i++) {
+        if (case_of(suite, paths->items[i]))
+            continue;
+        struct suite_case *one = add_case(suite);
+        set_aside(one, paths->items[i], kind, why(paths->items[i]).text);
+        one->left_out = true;
+    }
+}
+
+static void add_files(struct suite *suite, const struct suite_files *files)
+{
+    const char *swarm_folder = suite_folder_for_user_code(suite->settings);
+    bool swarms = files->is_folder;
+    bool few_seeds =
+        strcmp(files->operand, "library") == 0 || strcmp(files->operand, "elector") == 0;
+    for (size_t i = 0; i < files->scenarios.count; i++) {
+        bool inside = swarm_folder && is_in_folder(files->scenarios.items[i], swarm_folder);
+        swarms = swarms && inside;
+        uint32_t added = suite->count;
+        add_file(suite, files->scenarios.items[i], files->is_folder,
+                 files->is_folder && few_seeds && inside);
+        if (added < suite->count)
+            suite->cases[added].for_user_code = inside;
+    }
+    if (swarms)
+        add_swarm(suite, true);
+    enum suite_kind kind = settings_are_strict(suite->settings) ? SUITE_REFUSED : SUITE_SKIPPED;
+    add_left_out(suite, &files->misnamed, kind, scenario_rename_hint);
+    add_left_out(suite, &files->orphans, kind, suite_orphan_advice);
+    if (files->by_name)
+        paths_add(&suite->found_by_name, files->path);
+}
+
+static bool add_operand(struct suite *suite, const char *operand, bool by_name, struct error *error)
+{
+    struct suite_files files = {
+        .operand = operand, .settings = suite->settings, .by_name = by_name};
+    bool found = suite_files_open(&files, error);
+    if (found)
+        add_files(suite, &files);
+    suite_files_close(&files);
+    return found;
+}
+
+bool suite_add(struct suite *suite, const char *path, struct error *error)
+{
+    if (strcmp(path, SUITE_SWARM) != 0 || access(path, F_OK) == 0)
+        return add_operand(suite, path, false, error);
+    add_swarm(suite, false);
+    return true;
+}
+
+bool suite_add_default(struct suite *suite, struct error *error)
+{
+    if (settings_elector(suite->settings))
+        return add_operand(suite, "elector", true, error);
+    if (access("scenarios", F_OK) == 0)
+        return add_operand(suite, "scenarios", false, error);
+    if (settings_have_backend(suite->settings))
+        return add_operand(suite, "library", true, error);
+    return refuse(error, "there is no scenarios/ folder here; name a file or folder to test");
+}
+
+/* Adds the two names of a test case: its scenario's, and its file's without folder and extension.
+ */
+static void add_names(const struct suite_case *one, struct paths *names)
+{
+    const char *file = path_basename(one->scenario.file);
+    paths_add(names, one->refusal || one->swarm ? file : one->scenario.name);
+    paths_add(names, file);
+    char *dot = strrchr(names->items[names->count - 1], '.');
+    if (dot)
+        *dot = '\0';
+}
+
+bool suite_select(struct suite *suite, const struct selection *selection, struct error *error)
+{
+    struct paths names = {0};
+    for (uint32_t i = 0; i < suite->count; i++)
+        add_names(&suite->cases[i], &names);
+    bool known = selection_check(selection, &names, "scenario", error);
+    for (size_t i = 0; known && i < suite->count; i++) {
+        struct suite_case *one = &suite->cases[i];
+        const char *why =
+            selection_why_skipped(selection, names.items[2 * i], names.items[2 * i + 1]);
+        if (!why)
+            continue;
+        char *path = copy_text(one->scenario.file);
+        free(one->refusal);
+        free(one->errors);
+        *one = (struct suite_case){.scenario = one->scenario, .deselected = true};
+        set_aside(one, path, SUITE_SKIPPED, why);
+        free(path);
+    }
+    paths_close(&names);
+    return known;
+}

@@ -1,0 +1,156 @@
+#include "sim/study/suite/judgement.h"
+
+#include <stdlib.h>
+
+#include "sim/scenario/settings.h"
+#include "sim/show/objectives.h"
+#include "sim/show/run_judgement.h"
+#include "sim/study/suite/words.h"
+
+/* ---- one case ---- */
+
+/* The expected harms of a library's scenarios come from their faults, so they are no warning. */
+static enum judgement_word word_of(const struct suite *suite, const struct suite_case *one)
+{
+    if (one->kind == SUITE_NOT_RUN)
+        return JUDGED_UNDECIDED;
+    bool is_library_test =
+        settings_have_backend(suite->settings) && (one->swarm || one->for_user_code);
+    bool warns = one->kind < SUITE_AS_EXPECTED || (one->left_out && !one->deselected) ||
+                 (one->kind < SUITE_PASSED && !is_library_test);
+    return judgement_word_for(suite_kind_status(one->kind), light_of(true, warns));
+}
+
+const char *suite_case_word(const struct suite *suite, const struct suite_case *one)
+{
+    return one->kind == SUITE_SKIPPED ? "skipped" : judgement_word_name(word_of(suite, one));
+}
+
+static const char *failure_reason(const struct suite_case *one)
+{
+    const struct suite_failure *failure = one->failures;
+    if (failure->reason)
+        return failure->reason;
+    if (failure->kind == SUITE_OBJECTIVE)
+        return objective_reason_text(deciding_objective(&one->objectives));
+    return JOIN(": ", suite_kind_name(failure->kind), failure->key);
+}
+
+static const char *outcome_reason(const struct suite_case *one)
+{
+    if (one->failure_count)
+        return failure_reason(one);
+    if (one->kind == SUITE_AMBER)
+        return one->harm[harms_most_serious(one->unexpected, one->outweighed)].words;
+    if (one->kind == SUITE_AS_EXPECTED)
+        return str("as expected, %s",
+                   one->harm[harms_most_serious(one->harms, one->outweighed)].words);
+    if (one->kind == SUITE_EXCUSED)
+        return "it " EXCUSED_PREDICATE;
+    if (one->kind == SUITE_VETOED)
+        return "a timeout is shorter than in the baseline, which is not advised";
+    if (one->kind == SUITE_UPGRADED)
+        return "the upgrade of raftsim changed the results, so the baseline is outdated";
+    if (objectives_find(&one->objectives, OBJECTIVE_MET) ||
+        objectives_amber_reason(&one->objectives))
+        return objective_reason_text(deciding_objective(&one->objectives));
+    return one->swarm ? "no check failed" : "no check failed, and no harm was found";
+}
+
+static const char *case_reason(const struct suite_case *one)
+{
+    const char *name = str_escaped(suite_name(one));
+    if (one->refusal && starts_with(one->refusal, suite_name(one)))
+        return one->refusal;
+    if (one->refusal || !one->over)
+        return str("%s: %s", name,
+                   one->refusal ? one->refusal : "the test stopped before it finished");
+    return str("%s (%s): %s%s", name, suite_describe_seeds(one), outcome_reason(one),
+               one->kind == SUITE_PASSED ? unjudged_objective_text(&one->objectives) : "");
+}
+
+struct judgement suite_case_judgement(const struct suite *suite, const struct suite_case *one)
+{
+    return judgement_of(word_of(suite, one), case_reason(one));
+}
+
+const char *suite_case_line(const struct suite *suite, const struct suite_case *one)
+{
+    const struct judgement judgement = suite_case_judgement(suite, one);
+    return judgement_line(&judgement);
+}
+
+/* ---- the whole suite ---- */
+
+const struct suite_case *suite_deciding_case(const struct suite *suite)
+{
+    uint32_t *order = suite_most_serious_first(suite);
+    const struct suite_case *found = NULL;
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[order[i]];
+        if (one->kind != SUITE_NOT_RUN && word_of(suite, one) != JUDGED_PASS &&
+            (!found || one->kind < found->kind))
+            found = one;
+    }
+    free(order);
+    return found;
+}
+
+static uint32_t count_cases(const struct suite *suite, enum judgement_word word)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < suite->count; i++)
+        count += word_of(suite, &suite->cases[i]) == word;
+    return count;
+}
+
+/* Says how many cases have the same verdict as `deciding`, and how many more would fail CI. */
+static const char *describe_count(const struct suite *suite, const struct suite_case *deciding)
+{
+    enum judgement_word word = word_of(suite, deciding);
+    uint32_t count = count_cases(suite, word), undecided = count_cases(suite, JUDGED_UNDECIDED);
+    const char *these = str("%u of %u scenarios", count, suite->count);
+    if (word == JUDGED_FAIL)
+        return str(
+            "%s failed%s", these,
+            IF(undecided, ", and %u more %s undecided", undecided, undecided == 1 ? "is" : "are"));
+    if (word == JUDGED_WARN)
+        return str("%s %s a warning", these, count == 1 ? "has" : "have");
+    return str("%s %s undecided", these, count == 1 ? "is" : "are");
+}
+
+static const char *pass_reason(const struct suite *suite)
+{
+    uint32_t skipped = suite_count(suite, SUITE_SKIPPED);
+    bool deselected = false;
+    for (uint32_t i = 0; i < suite->count; i++)
+        deselected |= suite->cases[i].deselected;
+    if (suite->accepted_count)
+        return str("no check failed, but the accepted rule %s was violated in %s",
+                   suite->accepted->rule, str_counted(suite->accepted->runs, "run"));
+    if (suite->count == 1)
+        return case_reason(suite->cases);
+    if (settings_have_backend(suite->settings) && !deselected)
+        return str("your library passed every scenario%s", IF(skipped, " that it supports"));
+    if (skipped)
+        return str("%u of %u scenarios passed, and %u %s skipped", suite_count_passed(suite),
+                   suite->count, skipped, skipped == 1 ? "was" : "were");
+    return str("all %u scenarios passed their checks, and no harm was found", suite->count);
+}
+
+struct judgement suite_judgement(const struct suite *suite, int status)
+{
+    const struct suite_case *deciding = suite_deciding_case(suite);
+    enum judgement_word word = judgement_word_for(status, light_of(true, deciding != NULL));
+    const char *stopped = "", *unjudged = "";
+    if (status != suite_kind_status(suite_most_serious(suite)))
+        stopped = word == JUDGED_UNDECIDED ? "the test was interrupted"
+                                           : "raftsim could not write its results";
+    if (deciding)
+        return judgement_of(word, JOIN("; ", stopped,
+                                       suite->count > 1 ? describe_count(suite, deciding) : "",
+                                       case_reason(deciding)));
+    for (uint32_t i = 0; suite->count > 1 && i < suite->count && !*unjudged; i++)
+        unjudged = unjudged_objective_text(&suite->cases[i].objectives);
+    return judgement_of(word, *stopped ? stopped : str("%s%s", pass_reason(suite), unjudged));
+}

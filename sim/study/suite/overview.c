@@ -1,0 +1,263 @@
+#include "sim/study/suite/overview.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/file.h"
+#include "sim/base/html.h"
+#include "sim/base/interrupt.h"
+#include "sim/explain/page/picture/run.h"
+#include "sim/show/gnuplot/web.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
+#include "sim/study/suite/parts.h"
+#include "sim/study/suite/words.h"
+
+/* Draw at most this many failing runs. Each picture takes about 100 kB, and 50 are enough to
+ * show the cause. */
+enum { PICTURES_MAX = 50 };
+
+/* ---- rows ---- */
+
+/* Returns the traffic-light colour of an outcome. A scenario that did not run is amber. */
+static enum light outcome_traffic_light(enum suite_kind kind)
+{
+    return light_of(!suite_kind_fails(kind), kind != SUITE_PASSED);
+}
+
+/* Returns true if the scenario is undecided only because its sweep has too few runs. */
+static bool needs_more_runs(const struct suite_case *one)
+{
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (!one->failures[i].needs)
+            return false;
+    return one->failure_count > 0;
+}
+
+/* Says how many runs each check needs. A check with two bounds appears twice in one->failures, but
+ * is listed only once. */
+static const char *describe_runs_needed(const struct suite_case *one)
+{
+    struct strs checks = {0};
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (i == 0 || strcmp(one->failures[i].key, one->failures[i - 1].key) != 0)
+            strs_add(&checks, str("%s %s", one->failures[i].key, one->failures[i].needs));
+    return strs_join(checks, " and ");
+}
+
+static const char *row_details(const struct suite_case *one)
+{
+    const char *outcome = one->refusal ? one->refusal : one->over ? suite_describe_seeds(one) : "";
+    if (needs_more_runs(one))
+        outcome = str("%s, but %s", outcome, describe_runs_needed(one));
+    else if (one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
+        outcome = JOIN(": ", outcome, suite_failure_key(one));
+    return JOIN("; ", outcome, one->change_words, suite_describe_harms(one));
+}
+
+static void add_case_row(struct overview *overview, const struct suite_case *one)
+{
+    const struct results *results = one->over ? &one->results : &(struct results){.runs = 0};
+    struct table_row *row = table_add(&overview->table, results, results_main_failover(results));
+    text_add(&row->keys[0], "%s", suite_name(one));
+    row->word = suite_case_word(overview->suite, one);
+    row->light = outcome_traffic_light(one->kind);
+    text_add(&row->verdict, "%s%s", suite_outcome_name(one),
+             suite_case_lost_data(one) ? ", data lost" : "");
+    text_add(&row->change, "%s", one->change ? one->change : "");
+    text_add(&row->details, "%s", row_details(one));
+    if (one->kind < SUITE_PASSED)
+        text_add(&row->command, "%s", suite_replay_command(overview->suite, one));
+}
+
+struct overview overview_open(const struct suite *suite, int status)
+{
+    struct overview overview = {
+        .suite = suite,
+        .judgement = suite_judgement(suite, status),
+        .order = suite_most_serious_first(suite),
+        .table = {.keys = {"scenario"}, .key_count = 1, .change_title = "baseline"}};
+    for (uint32_t i = 0; i < suite->count; i++) {
+        add_case_row(&overview, &suite->cases[overview.order[i]]);
+        if (suite->cases[overview.order[i]].kind <= SUITE_UPGRADED)
+            overview.noted = i + 1;
+    }
+    return overview;
+}
+
+void overview_close(struct overview *overview)
+{
+    table_close(&overview->table);
+    free(overview->order);
+}
+
+/* ---- the whole suite ---- */
+
+/* Returns the traffic-light colour of the whole suite: red if a scenario failed or did not run,
+ * green if all passed without remarks, and otherwise amber. */
+static enum light suite_traffic_light(const struct suite *suite)
+{
+    return light_of(!suite_count_failed(suite) && !suite_count(suite, SUITE_NOT_RUN),
+                    suite_count(suite, SUITE_PASSED) < suite->count);
+}
+
+const char *overview_caveats(const struct suite *suite)
+{
+    uint32_t not_run = suite_count(suite, SUITE_NOT_RUN), baselines = 0, unsupported = 0;
+    for (uint32_t i = 0; i < suite->count; i++) {
+        baselines += suite->cases[i].has_baseline;
+        unsupported += suite->cases[i].kind == SUITE_SKIPPED && !suite->cases[i].left_out &&
+                       !suite->cases[i].deselected;
+    }
+    return SENTENCES(
+        IF(not_run, "The test stopped early, so %s %s not completed.",
+           str_counted(not_run, "scenario"), not_run == 1 ? "was" : "were"),
+        IF(unsupported, "Skipped because your code lacks a required feature: %u.", unsupported),
+        suite_describe_ignored(suite), suite_describe_scope(suite),
+        strs_join(suite_describe_accepted(suite), " "),
+        IF(baselines, "Baselines checked: %u.", baselines));
+}
+
+static cJSON *row_to_json(const struct overview *overview, uint32_t index)
+{
+    struct str_scope scope = str_scope_begin();
+    const struct suite_case *one = &overview->suite->cases[overview->order[index]];
+    cJSON *row = ADD_KEYS(table_row_to_json(&overview->table, &overview->table.rows[index]),
+                          KEY_IF(one->kind != SUITE_SKIPPED, "judgement",
+                                 tree_of_judgement(suite_case_judgement(overview->suite, one))),
+                          KEY("file", one->scenario.file),
+                          KEY("exit_status", (int64_t)suite_kind_status(one->kind)));
+    objectives_add_json(row, &one->objectives);
+    cJSON *harms = cJSON_AddArrayToObject(row, "harms");
+    for (uint32_t left = one->harms; left;) {
+        enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
+        ADD_ITEM(harms, tree_of_harm(id, !harms_have(one->unexpected, id)));
+    }
+    if (suite_scenario_with_notes(one))
+        notes_add_json(row, suite_scenario_with_notes(one));
+    add_node_behaviour_warning_json(row, one->silence);
+    str_scope_end(scope);
+    return row;
+}
+
+cJSON *overview_to_json(const struct overview *overview)
+{
+    const struct suite *suite = overview->suite;
+    const char *line = judgement_line(&overview->judgement);
+    const char *headline =
+        SENTENCES(ends_with(line, ".") ? line : str("%s.", line), overview_caveats(suite));
+    cJSON *rows = cJSON_CreateArray();
+    for (uint32_t i = 0; i < suite->count; i++)
+        ADD_ITEM(rows, row_to_json(overview, i));
+    return OBJECT(KEY("schema", "raftsim-test/1"), KEY("headline", headline),
+                  KEY("judgement", tree_of_judgement(overview->judgement)),
+                  KEY("light", light_name(suite_traffic_light(suite))),
+                  KEY("passed", suite_count_passed(suite)),
+                  KEY("failed", suite_count_failed(suite)),
+                  KEY("skipped", suite_count(suite, SUITE_SKIPPED)),
+                  KEY("not_run", suite_count(suite, SUITE_NOT_RUN)), KEY("rows", rows));
+}
+
+/* ---- the page ---- */
+
+/* Finds the seed of the run to draw. Returns false if no single run shows the problem, or if
+ * repeating the run would crash this process. */
+static bool find_worst_seed(const struct suite_case *one, uint64_t *seed)
+{
+    if (one->swarm || one->kind <= SUITE_FAULT || one->kind > SUITE_AMBER)
+        return false;
+    if (one->failure_count && one->failures[0].seed != UINT64_MAX)
+        *seed = one->failures[0].seed;
+    else if (one->unexpected)
+        *seed = one->harm[harms_most_serious(one->unexpected, one->outweighed)].seed;
+    else
+        return false;
+    return true;
+}
+
+/* Draws the worst run of each scenario that failed or had a harm, and links it from the table.
+ * File names begin with the table row's number, because scenario names need not be unique. */
+static bool write_pictures(struct overview *overview, const char *folder, struct error *error)
+{
+    const struct suite *suite = overview->suite;
+    const char *runs = str("%s/runs", folder);
+    bool ok = true;
+    for (size_t i = 0, count = 0;
+         ok && i < overview->noted && count < PICTURES_MAX && !interrupt_signal(); i++) {
+        const struct suite_case *one = &suite->cases[overview->order[i]];
+        struct picture_plan plan = {&one->scenario, .program = suite->program,
+                                    .settings = suite->settings, .folder = runs};
+        if (!find_worst_seed(one, &plan.seed))
+            continue;
+        struct text file = {0};
+        struct str_scope scope = str_scope_begin();
+        plan.name = str("%zu-%s", i + 1, one->scenario.given_name);
+        ok = directories_make(plan.folder, error) && picture_write(&plan, &file, error);
+        str_scope_end(scope);
+        if (ok)
+            text_add(&overview->table.rows[i].link, "runs/%s", text_of(&file));
+        count++;
+        text_close(&file);
+    }
+    return ok;
+}
+
+/* Adds the page's "Details" section, with a collapsible entry for each scenario that failed or
+ * passed with a warning. */
+static void add_failure_details(const struct overview *overview, struct doc *doc)
+{
+    if (overview->noted)
+        DOC_SECTION(doc, "Details", .anchor = "details");
+    for (size_t i = 0; i < overview->noted; i++) {
+        const struct suite_case *one = &overview->suite->cases[overview->order[i]];
+        doc_print(doc, "<details>");
+        html_element(doc_text(doc), "summary", suite_case_line(overview->suite, one));
+        doc_print(doc, "<pre>");
+        html_lines(doc_text(doc), suite_detail(overview->suite, one));
+        doc_print(doc, "</pre></details>\n");
+    }
+}
+
+/* Writes index.html into `folder`, along with the pictures of the worst runs and the files of the
+ * results table. */
+static bool write_page(struct overview *overview, const char *folder, struct error *error)
+{
+    const struct suite *suite = overview->suite;
+    struct doc doc = {.format = DOC_HTML};
+    if (!write_pictures(overview, folder, error))
+        return false;
+    judgement_print(&overview->judgement, &doc);
+    DOC_SAY(&doc, SENTENCES(str("%s.", str_counted(suite->ended, "run")), overview_caveats(suite)));
+    suite_objectives_table(suite, overview->order, &doc);
+    suite_default_limits(suite, &doc);
+    suite_print_notes(suite, &doc);
+    bool has_links = false;
+    for (size_t i = 0; i < overview->noted; i++)
+        has_links |= overview->table.rows[i].link.count > 0;
+    if (has_links)
+        DOC_SAY(&doc, "Click an underlined verdict to see a picture of the scenario's worst run.");
+    table_print(&overview->table, 0, overview->table.count, &doc);
+    table_legend(&overview->table, &doc);
+    web_table_links(&doc);
+    add_failure_details(overview, &doc);
+    const struct web_page page = {str("%s/index.html", folder), "test", "Regression run",
+                                  "raftsim " RAFTSIM_VERSION};
+    return web_write(&page, &doc, error) &&
+           web_write_table(folder, &overview->table, overview_to_json(overview), error);
+}
+
+/* Registers the page's file names with the output folder, which uses them to delete stale
+ * output. */
+void overview_declare_files(struct out_folder *folder)
+{
+    out_folder_declare(folder, "index.html");
+    out_folder_declare(folder, "runs/[0-9]*-*-seed[0-9]*.html");
+    web_declare_table(folder);
+}
+
+bool overview_write(struct overview *overview, struct out_folder *folder, struct error *error)
+{
+    const char *stage = out_folder_begin(folder, error);
+    bool written = stage && write_page(overview, stage, error);
+    return out_folder_end(folder, out_folder_uninterrupted(folder, error) && written, error);
+}

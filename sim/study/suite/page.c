@@ -1,0 +1,140 @@
+#include "sim/study/suite/page.h"
+
+#include <string.h>
+
+#include "sim/scenario/settings.h"
+#include "sim/show/grid.h"
+#include "sim/study/suite/parts.h"
+#include "sim/study/suite/words.h"
+
+void suite_page_verdict(const struct overview *overview, FILE *out)
+{
+    const struct suite_case *deciding = suite_deciding_case(overview->suite);
+    struct doc doc = doc_terminal();
+    judgement_print(&overview->judgement, &doc);
+    if (deciding && !deciding->refusal && overview->suite->count > 1)
+        suite_command_line("again", suite_replay_command(overview->suite, deciding), &doc);
+    doc_write(&doc, out);
+}
+
+static void print_skipped(const struct suite_case *one, struct doc *doc)
+{
+    DOC_SAY(doc, str("%s: %s", str_escaped(path_basename(one->scenario.file)), one->refusal),
+            .label = "skipped", .indent = strlen("skipped  "));
+}
+
+/* The verdict of a suite with one case already is that case's verdict. */
+static void print_case(const struct suite *suite, const struct suite_case *one, struct doc *doc)
+{
+    struct str_scope scope = str_scope_begin();
+    struct judgement judgement = suite_case_judgement(suite, one);
+    if (suite->count > 1)
+        judgement_print(&judgement, doc);
+    doc_print(doc, "%s", suite_detail(suite, one));
+    str_scope_end(scope);
+}
+
+static bool needs_look(const struct suite *suite, const struct suite_case *one)
+{
+    if (one->kind == SUITE_SKIPPED)
+        return !one->deselected && !settings_have_backend(suite->settings);
+    return one->kind < SUITE_AS_EXPECTED || suite_scenario_with_notes(one) || one->objectives.count;
+}
+
+void suite_page_cases(const struct overview *overview, bool verbose, FILE *out)
+{
+    const struct suite *suite = overview->suite;
+    struct doc doc = doc_terminal();
+    enum suite_kind previous = SUITE_NOT_RUN;
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[overview->order[i]];
+        if (one->kind == SUITE_NOT_RUN || !(verbose || needs_look(suite, one)))
+            continue;
+        if (suite->count > 1 && (one->kind < SUITE_PASSED || one->kind != previous))
+            doc_print(&doc, "\n");
+        previous = one->kind;
+        if (one->kind == SUITE_SKIPPED)
+            print_skipped(one, &doc);
+        else
+            print_case(suite, one, &doc);
+    }
+    doc_write(&doc, out);
+}
+
+static void print_losses(const struct suite *suite, struct doc *doc)
+{
+    struct strs names = {0};
+    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
+        if (suite_case_lost_data(one) || harms_have(one->unexpected, HARM_data_lost))
+            strs_add(&names, str_escaped(suite_name(one)));
+    DOC_SAY(doc, strs_join(names, ", "), .label = "Data was lost in", .indent = 17);
+}
+
+static void print_accepted(const struct suite *suite, struct doc *doc)
+{
+    for (size_t i = 0; i < suite->accepted_count; i++) {
+        const struct suite_accepted *known = &suite->accepted[i];
+        const struct suite_case *one = &suite->cases[suite_case_of(suite, known->job)];
+        DOC_SAY(doc, str("%s was violated in %s", known->rule, str_counted(known->runs, "run")),
+                .label = "ACCEPTED", .indent = 11);
+        suite_command_line("again", suite_seed_command(suite, one, suite_seed_of(one, known->job)),
+                           doc);
+    }
+}
+
+static void print_harms(const struct suite *suite, struct doc *doc)
+{
+    struct grid grid = {.indent = 2,
+                        .columns = {{.title = "unexpected harm"}, {"scenarios", .right = true}}};
+    for (enum harm_id id = 0; suite->count > 1 && id < HARM_COUNT; id++)
+        if (suite_count_harm(suite, id))
+            GRID_ROW(&grid, harm_at(id)->name, str_count(suite_count_harm(suite, id)));
+    doc_print(doc, "%s", grid.count ? "\n" : "");
+    doc_grid(doc, &grid);
+}
+
+static const struct suite_case *slowest(const struct suite *suite)
+{
+    const struct suite_case *found = NULL;
+    for (uint32_t i = 0; i < suite->count; i++)
+        if (suite->cases[i].over && (!found || suite->cases[i].work_ns > found->work_ns))
+            found = &suite->cases[i];
+    return found;
+}
+
+static void print_effort(const struct suite *suite, const struct suite_end *end, struct doc *doc)
+{
+    const struct suite_case *slow = suite->count > 1 ? slowest(suite) : NULL;
+    doc_print(doc, "%s, %s, raftsim " RAFTSIM_VERSION "%s\n", str_counted(suite->count, "scenario"),
+              str_counted(end->workers, "worker"),
+              IF(!end->verbose && suite->count != 1, " (-v lists all)"));
+    doc_print(doc, "%s in %s%s\n", str_counted(suite->ended, "run"),
+              str_span((uint64_t)(end->elapsed_s * 1e9)),
+              IF(slow && slow->work_ns, " (slowest scenario: %s)", str_escaped(suite_name(slow))));
+}
+
+void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE *out)
+{
+    uint32_t not_run = suite_count(suite, SUITE_NOT_RUN),
+             skipped = suite_count(suite, SUITE_SKIPPED);
+    struct doc doc = doc_terminal();
+    print_harms(suite, &doc);
+    doc_print(&doc, "\n");
+    print_losses(suite, &doc);
+    print_accepted(suite, &doc);
+    DOC_SAY(&doc, SENTENCES(suite_describe_ignored(suite), suite_describe_scope(suite)));
+    if (end->verbose)
+        suite_default_limits(suite, &doc);
+    print_effort(suite, end, &doc);
+    for (size_t i = 0; i < countof(end->files); i++)
+        if (end->files[i])
+            doc_print(&doc, "%s written\n", str_escaped(end->files[i]));
+    if (not_run > 0)
+        doc_print(&doc, "%s: %u of %u scenarios did not finish\n",
+                  end->signal ? "interrupted" : "stopped", not_run, suite->count);
+    else if (end->signal)
+        doc_print(&doc, "interrupted: further runs may show other failures\n");
+    doc_print(&doc, "%u passed, %u failed%s\n", suite_count_passed(suite),
+              suite_count_failed(suite), IF(skipped, ", %u skipped", skipped));
+    doc_write(&doc, out);
+}

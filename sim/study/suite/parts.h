@@ -1,0 +1,96 @@
+/* The parts of a suite among themselves. */
+#ifndef SIM_STUDY_SUITE_PARTS_H
+#define SIM_STUDY_SUITE_PARTS_H
+
+#include "sim/base/workers.h"
+#include "sim/observe/run/failure.h"
+#include "sim/show/document.h"
+#include "sim/show/output.h"
+#include "sim/study/suite/cases.h"
+
+enum { SUITE_ACCEPTED_MAX = 64 }; /* more than there are rules */
+
+/* What a worker says of a run; the key, the reason, the detail, the results and objectives of the
+ * own seed, a phrase for each of `harms` and what was measured follow. */
+struct suite_result {
+    enum suite_kind kind;
+    bool own;   /* it was of the scenario's own seed */
+    bool loses; /* committed data */
+    uint32_t key_size, reason_size, detail_size, line;
+    uint32_t harms, unexpected, outweighed; /* of the own seed, as in struct suite_case */
+    bool excused;                           /* the same */
+    struct silent_node silence;             /* the same */
+    uint64_t work_ns;
+    /* The accepted rules that broke. Their names are constants, which a forked worker shares with
+     * its parent. */
+    const char *accepted[SUITE_ACCEPTED_MAX];
+};
+
+/* What the pages of single runs are made of. */
+struct report suite_report(const struct suite *suite, const struct run *run,
+                           const struct evidence *evidence);
+
+/* In a worker: what it keeps, a run and its words. */
+void *suite_worker_open(void);
+void suite_work(const struct suite *suite, void *worker, uint64_t job, struct bytes *result);
+
+/* Reads the baseline beside the scenario, if there is one. One that cannot be compared is a failure
+ * of the case. */
+void suite_baseline_open(struct suite *suite, struct suite_case *one);
+void suite_baseline_close(struct suite_case *one);
+/* Compares the case's runs with its baseline; call it when all of them have finished. Returns true
+ * if the check can be completed now, whether or not it passes. Returns false if the case must wait
+ * for the others, which may exercise a changed setting that it did not. */
+bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one);
+/* Completes and frees the baseline check; call it after suite_baseline_try_judge. A change for the
+ * worse, or an undecided check, is recorded as a failure of the case. */
+void suite_baseline_finish(const struct suite *suite, struct suite_case *one);
+
+/* Counts a run of the case's sweep. */
+void suite_sweep_add(struct suite_case *one, const struct result *run);
+/* All runs are in: what they missed together is a failure of the case. */
+void suite_sweep_finish(const struct suite *suite, struct suite_case *one);
+
+/* After that: an objective that is missed or undecided is a failure of the case. */
+void suite_objectives_finish(const struct suite *suite, struct suite_case *one, uint32_t workers);
+/* One table of the objectives of all cases, in that order. */
+void suite_objectives_table(const struct suite *suite, const uint32_t *order, struct doc *doc);
+
+/* Writes of a failed run what a person should know, as lines indented by 4. */
+void suite_write_failure(const struct suite *suite, const struct suite_case *one,
+                         const struct report *report, struct doc *doc);
+/* Writes where the run parts from the accepted one, as far as its summary shows. */
+void suite_write_change(const struct suite *suite, const struct report *report, struct doc *doc);
+/* What an expectation wanted, and what it got, indented by 4. */
+void suite_write_finding(const struct expectation_result *finding, struct doc *doc);
+/* Returns "PROGRAM COMMAND FILE" and the changes made by --set. */
+const char *suite_command(const struct suite *suite, const struct suite_case *one,
+                          const char *command);
+/* Returns the command that runs one seed. */
+const char *suite_seed_command(const struct suite *suite, const struct suite_case *one,
+                               uint64_t seed);
+/* Of a run at which a worker ended; the caller frees it. */
+char *suite_words_of_death(const struct suite *suite, const struct suite_case *one, uint64_t seed,
+                           const char *why);
+/* Prints a line "    label   command". */
+void suite_command_line(const char *label, const char *command, struct doc *doc);
+/* Returns "FILE:LINE:COLUMN", or "--set" when it came from there. */
+const char *suite_place(const struct scenario *scenario, const struct place *place);
+
+/* Prints the notes of all scenarios, each under its name. */
+void suite_print_notes(const struct suite *suite, struct doc *doc);
+/* Prints the limits of the scenarios that passed without objectives. */
+void suite_default_limits(const struct suite *suite, struct doc *doc);
+
+/* ---- added_seeds.c ---- */
+
+/* Judges the objectives again on more seeds, until none is too close to call. */
+void suite_add_seeds_for_objectives(const struct suite *suite, struct suite_case *one,
+                                    uint32_t workers);
+
+/* Reports the missed objectives, failed checks and harms found on the extra seeds that the baseline
+ * check ran. Call this after baseline_check_retry_undecided. The case's objectives may then point
+ * into `gated`. */
+void suite_added_seeds_finish(const struct suite *suite, struct suite_case *one);
+
+#endif

@@ -1,0 +1,112 @@
+#include "sim/study/suite/smallest.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/base/interrupt.h"
+#include "sim/base/paths.h"
+#include "sim/base/stopwatch.h"
+#include "sim/scenario/settings.h"
+#include "sim/search/shrink/shrink.h"
+#include "sim/show/document.h"
+#include "sim/study/suite/swarm.h"
+#include "sim/study/suite/words.h"
+
+/* Shrinking stops after RUNS_MAX runs, so that the result is the same on any machine. With a slow
+ * Raft library it stops earlier, after SECONDS_MAX seconds. */
+enum { RUNS_MAX = 600, SECONDS_MAX = 3 };
+
+struct chosen {
+    const struct suite_case *one;
+    const struct suite_failure *failure;
+};
+
+/* Returns true if this failure can be shrunk. A missed expectation qualifies only in a random
+ * scenario, where raftsim knows which faults can safely be removed. */
+static bool can_shrink(const struct suite_case *one, const struct suite_failure *failure)
+{
+    return failure->source == SUITE_OF_RUNS &&
+           (failure->kind == SUITE_SAFETY || failure->kind == SUITE_LIBRARY ||
+            failure->kind == SUITE_LIVENESS || (failure->kind == SUITE_EXPECTATION && one->swarm));
+}
+
+/* Returns the first failure that can be shrunk, trying the most serious test cases first. The
+ * result is zeroed if there is none. */
+static struct chosen choose_failure_to_shrink(const struct suite *suite)
+{
+    struct chosen chosen = {0};
+    uint32_t *order = suite_most_serious_first(suite);
+    for (uint32_t i = 0; i < suite->count && !chosen.one; i++) {
+        const struct suite_case *one = &suite->cases[order[i]];
+        for (uint32_t f = 0; f < one->failure_count && !chosen.one; f++)
+            if (can_shrink(one, &one->failures[f]))
+                chosen = (struct chosen){one, &one->failures[f]};
+    }
+    free(order);
+    return chosen;
+}
+
+static bool may_keep_shrinking(const struct shrink *shrink)
+{
+    const uint64_t *end_ns = shrink->context;
+    return shrink->runs < RUNS_MAX && wall_ns() < *end_ns && !interrupt_signal();
+}
+
+/* Prints the replay command. The command contains the scenario itself, so that `raftsim test`
+ * writes no file that the user did not ask for. */
+static void print_shrunk_scenario(const struct suite *suite, const struct suite_case *one,
+                                  const struct shrink *shrink, FILE *out)
+{
+    const struct shrink_trial *first = &shrink->first;
+    struct doc doc = doc_terminal();
+    char *scenario = shrink_failing_text(shrink);
+    const char *failure = *first->rule ? first->rule : first->absent ? "liveness" : first->key;
+    const char *words = SENTENCES(
+        str("The failure on seed %" PRIu64 " of %s (%s) was reduced to %s and %s.", shrink->seed,
+            str_escaped(suite_name(one)), failure, str_counted(shrink->outcome.nodes, "node"),
+            str_counted(shrink->outcome.faults, "action")),
+        IF(shrink->ended_early, "`raftsim shrink` may reduce it further."),
+        "This command replays it:");
+    DOC_SAY(&doc, words, .label = "SHRUNK", .indent = 11, .gap = true);
+    doc_print(&doc, "%s run -%s <<'EOF'\n", str_shell(suite->program),
+              settings_backend_flags(suite->settings));
+    text_escape_lines(doc_text(&doc), scenario);
+    doc_print(&doc, "%sEOF\n", ends_with(scenario, "\n") ? "" : "\n");
+    doc_write(&doc, out);
+    free(scenario);
+}
+
+/* Shrinks the failing scenario, whose source is `text`, within the limits on runs and time. Then
+ * prints a command that replays the result. */
+static void shrink_and_print(const struct suite *suite, struct chosen chosen, const char *text,
+                             FILE *out)
+{
+    struct shrink shrink;
+    struct error error;
+    uint64_t end_ns = wall_ns() + SECONDS_MAX * NS_PER_S;
+    const struct shrink_aim aim = {.seed = &chosen.failure->seed, .text = text};
+    if (shrink_open(&shrink, chosen.one->scenario.file, suite->settings, aim, &error)) {
+        shrink.jobs = 1;
+        shrink.go_on = may_keep_shrinking;
+        shrink.context = &end_ns;
+        (chosen.failure->kind == SUITE_EXPECTATION ? shrink_run_gently : shrink_run)(&shrink);
+        print_shrunk_scenario(suite, chosen.one, &shrink, out);
+    }
+    shrink_close(&shrink);
+}
+
+void suite_print_shrunk_failure(const struct suite *suite, FILE *out)
+{
+    struct scenario generated = {0};
+    struct error error;
+    const struct chosen chosen = choose_failure_to_shrink(suite);
+    if (!chosen.one)
+        return;
+    fflush(out); /* forked workers must not inherit buffered output */
+    if (!chosen.one->swarm)
+        shrink_and_print(suite, chosen, chosen.one->scenario.text, out);
+    else if (suite_generate_random_scenario(suite->settings, chosen.failure->seed, false,
+                                            &generated, &error))
+        shrink_and_print(suite, chosen, generated.text, out);
+    scenario_close(&generated);
+}

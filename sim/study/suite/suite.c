@@ -1,0 +1,487 @@
+#include "sim/study/suite/suite.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/scenario/settings.h"
+#include "sim/show/objectives.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/suite/parts.h"
+#include "sim/study/suite/words.h"
+
+/* Failed runs are slow, above all those that a flood of messages takes to their limit. So the swarm
+ * ends after so many, unless --runs was given. */
+enum { SWARM_FAILURES_MAX = 100, UNDECIDED_COUNTS_AS = 10 };
+enum { SHORT_SWEEP = 100 }; /* so many seeds are always run */
+
+/* What came of a run of the swarm before the runs with lower seeds had ended. */
+struct early {
+    struct bytes result;
+    char *death; /* instead of a result */
+};
+
+/* A suite that is being run. */
+struct running {
+    struct suite *suite;
+    const struct suite_plan *plan;
+    /* One for each job of the swarm, which must end at the same seed for any number of workers. */
+    struct early *early;
+};
+
+/* ---- what comes back ---- */
+
+static void count_seed(struct suite_failure *failure, uint64_t seed)
+{
+    uint64_t kept = min_u64(failure->runs++, SUITE_SEEDS_KEPT);
+    for (uint64_t i = 0; i < kept; i++) {
+        uint64_t higher = max_u64(seed, failure->least[i]);
+        failure->least[i] = min_u64(seed, failure->least[i]);
+        seed = higher;
+    }
+    if (kept < SUITE_SEEDS_KEPT)
+        failure->least[kept] = seed;
+}
+
+/* The own seed is the one that is shown; else the least. */
+static void add_run(struct suite_failure *failure, uint64_t seed, bool own, const char *reason,
+                    const char *detail)
+{
+    if (!own)
+        count_seed(failure, seed);
+    if (!own && (failure->own || seed > failure->seed))
+        return;
+    failure->own = own;
+    failure->seed = seed;
+    if (!detail)
+        return;
+    free(failure->reason);
+    failure->reason = copy_text(reason);
+    free(failure->detail);
+    failure->detail = copy_text(detail);
+}
+
+static int more_serious_first(const void *a, const void *b)
+{
+    const struct suite_failure *x = a, *y = b;
+    if (x->kind != y->kind)
+        return x->kind < y->kind ? -1 : 1;
+    if (x->loses != y->loses)
+        return x->loses ? -1 : 1;
+    if (x->kind == SUITE_HARM)
+        return (int)harm_find(x->key) - (int)harm_find(y->key);
+    if (x->source != y->source)
+        return x->source < y->source ? -1 : 1;
+    if (x->runs_needed != y->runs_needed)
+        return x->runs_needed > y->runs_needed ? -1 : 1;
+    if (x->own != y->own)
+        return x->own ? -1 : 1;
+    if (x->seed != y->seed)
+        return x->seed < y->seed ? -1 : 1;
+    return strcmp(x->key, y->key);
+}
+
+static void conclude(struct suite_case *one)
+{
+    stable_sort(one->failures, one->failure_count, sizeof *one->failures, more_serious_first);
+    one->kind = one->failure_count > 0                      ? one->failures[0].kind
+                : one->unexpected                           ? SUITE_AMBER
+                : objectives_amber_reason(&one->objectives) ? SUITE_UNCONFIRMED
+                : one->veto                                 ? SUITE_VETOED
+                : one->upgrade                              ? SUITE_UPGRADED
+                : one->harms                                ? SUITE_AS_EXPECTED
+                : one->excused                              ? SUITE_EXCUSED
+                                                            : SUITE_PASSED;
+    one->over = true;
+}
+
+static void finish(struct running *running, struct suite_case *one)
+{
+    if (one->baseline)
+        one->baseline->jobs = running->plan->workers;
+    suite_sweep_finish(running->suite, one);
+    suite_objectives_finish(running->suite, one, running->plan->workers);
+    if (!suite_baseline_try_judge(running->suite, one))
+        return;
+    suite_baseline_finish(running->suite, one);
+    conclude(one);
+}
+
+static void conclude_waiting(const struct suite *suite, struct suite_case *one)
+{
+    if (!one->baseline || !one->baseline->change.unexercised.count)
+        return;
+    suite_baseline_finish(suite, one);
+    conclude(one);
+}
+
+/* A run that has failed stays failed, whatever the missing runs would have shown. */
+static void conclude_interrupted(struct suite_case *one)
+{
+    if (one->over || one->failure_count == 0)
+        return;
+    one->seeds = min_u64(one->seeds, max_u64(one->ended - 1, 1));
+    conclude(one);
+}
+
+static void skip_finished(struct running *running)
+{
+    struct suite *suite = running->suite;
+    while (suite->first_open < suite->count && suite->cases[suite->first_open].over)
+        suite->first_open++;
+}
+
+static bool has_failed_enough(const struct suite *suite, const struct suite_case *one)
+{
+    uint64_t runs = 0;
+    for (uint32_t i = 0; one->swarm && !suite->runs && i < one->failure_count; i++)
+        runs += one->failures[i].runs *
+                (one->failures[i].kind == SUITE_UNDECIDED ? UNDECIDED_COUNTS_AS : 1);
+    return runs >= SWARM_FAILURES_MAX;
+}
+
+static void count_run(struct running *running, struct suite_case *one)
+{
+    running->suite->ended++;
+    one->ended++;
+    if (has_failed_enough(running->suite, one))
+        one->seeds = one->ended - 1;
+    else if (one->ended < one->jobs)
+        return;
+    finish(running, one);
+    skip_finished(running);
+}
+
+static int by_rule(const void *a, const void *b)
+{
+    const struct suite_accepted *x = a, *y = b;
+    return strcmp(x->rule, y->rule);
+}
+
+static void add_accepted(struct suite *suite, const char *rule, uint64_t job)
+{
+    for (size_t i = 0; i < suite->accepted_count; i++) {
+        struct suite_accepted *known = &suite->accepted[i];
+        if (strcmp(known->rule, rule) == 0) {
+            known->runs++;
+            known->job = min_u64(known->job, job);
+            return;
+        }
+    }
+    suite->accepted = make_room(suite->accepted, &suite->accepted_room, suite->accepted_count + 1,
+                                sizeof *suite->accepted);
+    suite->accepted[suite->accepted_count++] = (struct suite_accepted){rule, 1, job};
+    stable_sort(suite->accepted, suite->accepted_count, sizeof *suite->accepted, by_rule);
+}
+
+static void close_sweep(struct suite_case *one)
+{
+    if (one->totals)
+        totals_free(one->totals);
+    one->totals = NULL;
+    columns_close(&one->columns);
+}
+
+static void clear_failures(struct suite_case *one)
+{
+    for (uint32_t i = 0; i < one->failure_count; i++) {
+        free(one->failures[i].key);
+        free(one->failures[i].reason);
+        free(one->failures[i].needs);
+        free(one->failures[i].detail);
+    }
+    one->failure_count = 0;
+}
+
+/* A run that never elects a leader is slow, and a long sweep of such runs adds nothing to the
+ * failure of the own seed. */
+static bool is_hopeless(const struct suite *suite, const struct suite_case *one,
+                        const struct suite_result *head)
+{
+    return head->own && head->kind != SUITE_PASSED && !one->results.raft.elections.total &&
+           one->seeds > SHORT_SWEEP && !one->swarm && !suite->runs;
+}
+
+/* Also drops the seeds that have already ended, since which these are depends on the workers. */
+static void drop_sweep(struct suite *suite, struct suite_case *one)
+{
+    clear_failures(one);
+    close_sweep(one);
+    suite_baseline_close(one);
+    suite->ended += one->jobs - 1 - one->ended;
+    one->ended = one->jobs - 1;
+    one->seeds = 0;
+    one->sweep_dropped = true;
+}
+
+static void add_measured(struct suite *suite, struct suite_case *one, uint64_t job,
+                         struct bytes measured)
+{
+    bool of_sweep = job < suite_first_baseline_job(one);
+    if (!of_sweep || suite_job_counts_for_baseline(one, job)) {
+        struct runs *runs = one->baseline->runs;
+        runs_take(runs, suite_seed_of(one, job) - runs->first, &measured);
+        measured = runs_reused_columns(&measured);
+    }
+    if (of_sweep)
+        suite_sweep_add(one, unpack_run(&suite->unpacking, &one->columns, &measured));
+}
+
+static void add_result(struct running *running, uint64_t job, const struct bytes *result)
+{
+    struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    struct suite_result head;
+    must(result->size >= sizeof head);
+    memcpy(&head, result->data, sizeof head);
+    size_t at = sizeof head;
+    const char *key = (const char *)result->data + at;
+    at += head.key_size;
+    const char *reason = (const char *)result->data + at;
+    at += head.reason_size;
+    const char *detail = head.detail_size ? (const char *)result->data + at : NULL;
+    at += head.detail_size;
+    if (head.own && !one->results.runs)
+        memcpy(&one->results, result->data + at, sizeof one->results);
+    at += head.own ? sizeof one->results : 0;
+    const void *answers = result->data + at;
+    at += head.own ? sizeof one->objectives : 0;
+    for (uint32_t left = head.harms; left; left &= left - 1) {
+        const char *words = (const char *)result->data + at;
+        suite_set_harm(one, harms_first_in_table(left), words, one->scenario.seed);
+        at += strlen(words) + 1;
+    }
+    for (size_t i = 0; i < SUITE_ACCEPTED_MAX && head.accepted[i]; i++)
+        add_accepted(running->suite, head.accepted[i], job);
+    one->unexpected |= head.unexpected;
+    one->excused |= head.excused;
+    one->outweighed |= head.outweighed;
+    one->silence = head.own ? head.silence : one->silence;
+    must(at <= result->size);
+    one->work_ns += head.work_ns;
+    struct bytes rest = {.data = result->data + at, .size = result->size - at};
+    if (is_hopeless(running->suite, one, &head))
+        drop_sweep(running->suite, one);
+    if (head.own && !one->seeds && !one->swarm)
+        memcpy(&one->objectives, answers, sizeof one->objectives);
+    if (head.kind != SUITE_PASSED) {
+        struct suite_failure *failure = suite_find_or_add_failure(one, head.kind, key);
+        failure->line = head.line;
+        failure->loses = head.loses;
+        add_run(failure, suite_seed_of(one, job), head.own, reason, detail);
+    }
+    if (!head.own && !one->swarm)
+        add_measured(running->suite, one, job, rest);
+    count_run(running, one);
+}
+
+/* A worker ended at this run, and with it nothing else. */
+static void add_death(struct running *running, uint64_t job, const char *why)
+{
+    struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    uint64_t seed = suite_seed_of(one, job);
+    char *detail = suite_words_of_death(running->suite, one, seed, why);
+    add_run(suite_find_or_add_failure(one, SUITE_FAULT, why), seed, job == one->first_job,
+            "raftsim crashed", detail);
+    free(detail);
+    if (job > one->first_job && job < suite_first_baseline_job(one) && !one->swarm)
+        suite_sweep_add(one, &(struct result){
+                                 .seed = seed, .verdict = VERDICT_DIED, .rule = "", .detail = why});
+    count_run(running, one);
+}
+
+/* Where a result of that job waits; NULL: it need not. */
+static struct early *early_of(struct running *running, uint64_t job)
+{
+    const struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    return one->swarm && running->early ? &running->early[job - one->first_job] : NULL;
+}
+
+static void clear_early(struct early *early)
+{
+    free(early->result.data);
+    free(early->death);
+    *early = (struct early){.death = NULL};
+}
+
+static void add_in_order(struct running *running, uint64_t job)
+{
+    const struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    while (!one->over && one->ended < one->jobs) {
+        struct early *next = &running->early[one->ended];
+        if (next->death)
+            add_death(running, one->first_job + one->ended, next->death);
+        else if (next->result.size > 0)
+            add_result(running, one->first_job + one->ended, &next->result);
+        else
+            return;
+        clear_early(next);
+    }
+}
+
+static bool is_needless(void *context, uint64_t job)
+{
+    const struct running *running = context;
+    return running->suite->cases[suite_case_of(running->suite, job)].over;
+}
+
+static void take(void *context, uint64_t job, const struct bytes *result)
+{
+    if (is_needless(context, job))
+        return;
+    struct early *early = early_of(context, job);
+    if (!early) {
+        add_result(context, job, result);
+        return;
+    }
+    bytes_add(&early->result, result->data, result->size);
+    add_in_order(context, job);
+}
+
+static void lost(void *context, uint64_t job, const char *why)
+{
+    if (is_needless(context, job))
+        return;
+    struct early *early = early_of(context, job);
+    if (!early) {
+        add_death(context, job, why);
+        return;
+    }
+    early->death = copy_text(why);
+    add_in_order(context, job);
+}
+
+static void *open_worker(void *context)
+{
+    (void)context;
+    return suite_worker_open();
+}
+
+static void work(void *context, void *worker, uint64_t job, struct bytes *result)
+{
+    const struct running *running = context;
+    suite_work(running->suite, worker, job, result);
+}
+
+/* Scenarios differ, runs of one do not. */
+static bool is_apart(void *context, uint64_t job)
+{
+    const struct running *running = context;
+    return running->suite->cases[suite_case_of(running->suite, job)].first_job == job;
+}
+
+static enum workers_stop tick(void *context)
+{
+    const struct running *running = context;
+    bool goes_on = running->suite->first_open < running->suite->count &&
+                   running->plan->tick(running->plan->context, running->suite);
+    return goes_on ? WORKERS_GO_ON : WORKERS_ENOUGH;
+}
+
+static void drop_strict(struct suite *suite)
+{
+    const char **items = allocate(suite->settings->count + 1U, sizeof *items);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < suite->settings->count; i++)
+        if (!setting_has_key(suite->settings->items[i], STRICT_KEY) ||
+            !settings_are_strict(suite->settings))
+            items[count++] = suite->settings->items[i];
+    suite->lenient_items = items;
+    suite->lenient = (struct settings){count, items};
+}
+
+static void qualify_name(const struct suite *suite, struct suite_case *one)
+{
+    const char *name = suite_plain_name(one);
+    for (uint32_t i = 0; i < suite->count && !one->qualified; i++)
+        if (&suite->cases[i] != one && strcmp(suite_plain_name(&suite->cases[i]), name) == 0)
+            one->qualified = copy_text(str("%s (%s)", name, one->scenario.file));
+}
+
+/* Numbers the jobs. The cases no longer move, so that others may point to their scenarios. */
+static void prepare(struct suite *suite)
+{
+    drop_strict(suite);
+    for (uint32_t i = 0; i < suite->count; i++) {
+        struct suite_case *one = &suite->cases[i];
+        qualify_name(suite, one);
+        one->first_job = suite->jobs;
+        if (one->refusal)
+            continue;
+        if (one->seeds > 0 && !one->swarm) {
+            objectives_warn_of_too_few_runs(&one->scenario, one->seeds);
+            columns_open(&one->columns, &one->scenario);
+        }
+        suite_baseline_open(suite, one);
+        one->jobs = 1 + one->seeds;
+        if (one->baseline)
+            one->jobs += one->baseline->runs->last - one->baseline->runs->first + 1 - one->shared;
+        suite->jobs += one->jobs;
+    }
+}
+
+/* After an interrupt, cases that have finished or failed are judged, also after unfinished ones. */
+void suite_run(struct suite *suite, const struct suite_plan *plan)
+{
+    struct running running = {.suite = suite, .plan = plan};
+    uint64_t early_count = 0;
+    prepare(suite);
+    for (uint32_t i = 0; i < suite->count; i++)
+        early_count += suite->cases[i].swarm && !suite->runs ? suite->cases[i].jobs : 0;
+    running.early = early_count ? allocate(early_count, sizeof *running.early) : NULL;
+    skip_finished(&running);
+    if (suite->jobs > 0)
+        workers_run(&(struct workers){.count = plan->workers,
+                                      .jobs = suite->jobs,
+                                      .context = &running,
+                                      .open = open_worker,
+                                      .work = work,
+                                      .apart = is_apart,
+                                      .skips = is_needless,
+                                      .take = take,
+                                      .lost = lost,
+                                      .tick = tick});
+    for (uint64_t i = 0; i < early_count; i++)
+        clear_early(&running.early[i]);
+    free(running.early);
+    for (; suite->first_open < suite->count; suite->first_open++) {
+        conclude_waiting(suite, &suite->cases[suite->first_open]);
+        conclude_interrupted(&suite->cases[suite->first_open]);
+    }
+    for (uint32_t i = 0; i < suite->count; i++) {
+        suite->jobs += suite->cases[i].added_seeds;
+        suite->ended += suite->cases[i].added_seeds;
+        if (suite->cases[i].seeds > 0 && !suite->cases[i].swarm)
+            close_sweep(&suite->cases[i]);
+    }
+}
+
+static void close_case(struct suite_case *one)
+{
+    clear_failures(one);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        free(one->harm[id].words);
+    free(one->failures);
+    free(one->refusal);
+    free(one->errors);
+    free(one->qualified);
+    free(one->veto);
+    free(one->upgrade);
+    free(one->change_words);
+    suite_baseline_close(one);
+    if (one->gated)
+        scenario_close(one->gated);
+    free(one->gated);
+    scenario_close(&one->scenario);
+}
+
+void suite_close(struct suite *suite)
+{
+    for (uint32_t i = 0; i < suite->count; i++)
+        close_case(&suite->cases[i]);
+    free(suite->cases);
+    paths_close(&suite->found_by_name);
+    paths_close(&suite->exercised);
+    free(suite->accepted);
+    unpack_close(&suite->unpacking);
+    free(suite->lenient_items);
+}

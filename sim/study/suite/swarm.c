@@ -1,0 +1,118 @@
+#include "sim/study/suite/swarm.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/backends/library.h"
+#include "sim/base/file.h"
+#include "sim/base/json.h"
+#include "sim/search/schedule/random_scenario.h"
+#include "sim/show/folder/writer.h"
+#include "sim/show/json/tree.h"
+#include "sim/study/batch/batch.h"
+
+enum {
+    /* The default numbers of random scenarios. */
+    LIBRARY_SCENARIOS = 6000,
+    PROGRAM_SCENARIOS = 2000, /* a call to an external program is about 50 times slower */
+    /* Tests of a partition elector get few scenarios, because each needs a full-length run. */
+    ELECTOR_SCENARIOS = 100
+};
+
+/* Gives the scenario a description such as "Schedule 17: nodes: 3, raft: {preset: paper}". */
+static void add_description(cJSON *plan, uint64_t seed)
+{
+    struct text text = {0};
+    char *cluster = cJSON_PrintUnformatted(json_member(plan, "cluster"));
+    text_add(&text, "Schedule %" PRIu64 ": ", seed);
+    for (const char *at = cluster + 1; at[1]; at++) {
+        text_bytes(&text, at, *at != '"');
+        text_bytes(&text, " ", *at == ',' || *at == ':');
+    }
+    cJSON_AddStringToObject(plan, "description", text_of(&text));
+    text_close(&text);
+    free(cluster);
+}
+
+/* Appends the JSON of this seed's random scenario to `text`. A `brief` scenario ends soon after its
+ * faults. */
+static bool generate_scenario_text(const struct settings *settings, uint64_t seed, bool brief,
+                                   struct text *text, struct error *error)
+{
+    const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
+    cJSON *plan = random_scenario_generate(&swarm, seed, brief, error);
+    if (!plan)
+        return false;
+    if (suite_user_library(settings)) /* --backend already names the library */
+        cJSON_DeleteItemFromObjectCaseSensitive(json_member(plan, "cluster"), "backend");
+    add_description(plan, seed);
+    tree_write_plan(plan, text);
+    text_add(text, "\n");
+    cJSON_Delete(plan);
+    return true;
+}
+
+const struct raft_backend *suite_user_library(const struct settings *settings)
+{
+    const char *name = swarm_of_settings(SUITE_SWARM, settings).backend;
+    return name ? library_find(name) : NULL;
+}
+
+const char *suite_folder_for_user_code(const struct settings *settings)
+{
+    if (swarm_of_settings(SUITE_SWARM, settings).elector)
+        return "/scenarios/elector/";
+    return suite_user_library(settings) ? "/scenarios/library/" : NULL;
+}
+
+uint64_t suite_random_scenario_count(const struct settings *settings)
+{
+    const struct raft_backend *library = suite_user_library(settings);
+    if (swarm_of_settings(SUITE_SWARM, settings).elector)
+        return ELECTOR_SCENARIOS;
+    return !library || library_shares_process(library) ? LIBRARY_SCENARIOS : PROGRAM_SCENARIOS;
+}
+
+bool suite_seed_allows_brief_run(const struct settings *settings, uint64_t seed)
+{
+    const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
+    return random_scenario_allows_brief_run(&swarm, seed);
+}
+
+struct short_text suite_random_scenario_file(uint64_t seed)
+{
+    struct short_text file;
+    snprintf(file.text, sizeof file.text, SUITE_SWARM "-%" PRIu64 ".json", seed);
+    return file;
+}
+
+bool suite_generate_random_scenario(const struct settings *settings, uint64_t seed, bool brief,
+                                    struct scenario *scenario, struct error *error)
+{
+    struct text text = {0};
+    *scenario = (struct scenario){0};
+    bool read =
+        generate_scenario_text(settings, seed, brief, &text, error) &&
+        variant_read(scenario, suite_random_scenario_file(seed).text, text.data, settings, error);
+    text_close(&text);
+    return read;
+}
+
+bool suite_save_random_scenario(const struct settings *settings, uint64_t seed, struct error *error)
+{
+    struct text text = {0};
+    struct file_out file = {0};
+    struct out_folder folder = {.path = "."};
+    const char *stage = generate_scenario_text(settings, seed, false, &text, error)
+                            ? out_folder_begin(&folder, error)
+                            : NULL;
+    bool opened =
+        stage &&
+        file_out_open(&file, path_join(stage, suite_random_scenario_file(seed).text).text, error);
+    if (opened)
+        fputs(text_of(&text), file.stream);
+    bool written = out_folder_end(&folder, opened && file_out_keep(&file, error), error);
+    out_folder_close(&folder);
+    text_close(&text);
+    return written;
+}

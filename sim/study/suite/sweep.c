@@ -1,0 +1,220 @@
+/* What all seeds of a scenario missed together: how many runs are to blame, what they spent their
+ * time on against all of them, and the worst. */
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/str.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/suite/parts.h"
+#include "sim/study/sweep/page.h"
+
+void suite_sweep_add(struct suite_case *one, const struct result *run)
+{
+    if (!one->totals) {
+        uint64_t first = suite_seed_of(one, one->first_job + 1);
+        one->totals =
+            totals_new(&one->columns, &(struct seed_range){first, first + one->seeds - 1, 0, 1});
+        totals_omit_startup_elections(one->totals);
+    }
+    totals_add(one->totals, run);
+}
+
+/* ---- which runs are to blame ---- */
+
+static const char *to_blame(enum bound_op op)
+{
+    switch (op) {
+    case BOUND_LE:
+    case BOUND_LT:
+        return "above the limit";
+    case BOUND_GE:
+    case BOUND_GT:
+        return "below the limit";
+    case BOUND_EQ:
+    case BOUND_NE:
+    case BOUND_NULL:
+        break;
+    }
+    return "failing";
+}
+
+static void write_phases(const struct sweep *sweep, const struct blame *blame, struct doc *doc)
+{
+    const char *metric = sweep->scenario->sweep_expect.items[blame->check].metric;
+    const char *group = str("%.*s", (int)strcspn(metric, "."), metric);
+    struct strs means = {0};
+    for (uint32_t i = 0; i < blame->phase_count; i++) {
+        const struct blamed_phase *phase = &blame->phases[i];
+        const struct summary *all = sweep_phase(sweep, group, phase->metric);
+        if (all && phase->count &&
+            (all->mean.number > 0 || strcmp(phase->metric, "no_quorum_ms") != 0))
+            strs_add(&means, str("%s %s (%s)", phase->title,
+                                 str_number(phase->sum_us / 1000 / (double)phase->count, 0),
+                                 all->mean.known ? str_number(all->mean.number, 0) : "-"));
+    }
+    if (means.count)
+        doc_print(
+            doc,
+            "    Mean time per phase in these runs, in ms (mean of all runs in parentheses):\n"
+            "        %s\n",
+            strs_join(means, "   "));
+}
+
+/* Says how many runs miss the bound by themselves, where their time went, and which is worst. */
+static void write_blame(const struct suite *suite, const struct suite_case *one,
+                        const struct sweep *sweep, const struct blame *blame, struct doc *doc)
+{
+    const struct metric *metric = blame->ref.metric;
+    const char *verb = blame->runs == 1 ? "is" : "are";
+    char got[48] = "unfinished";
+    doc_print(doc, "    %s (%s %%) %s %s.\n", str_counted(blame->runs, "run"),
+              str_number(100 * (double)blame->runs / (double)sweep->runs, 1),
+              metric->kind == METRIC_REQUEST ? "had requests" : verb, to_blame(blame->bound->op));
+    write_phases(sweep, blame, doc);
+    if (isfinite(blame->worst))
+        value_text(got, sizeof got, metric, NULL, value_of(blame->worst));
+    suite_command_line("worst", str("%s   # %s", suite_seed_command(suite, one, blame->seed), got),
+                       doc);
+}
+
+/* ---- one bound ---- */
+
+/* " [1643, 1711]": 95 % of a quantile that has enough samples. */
+static struct expectation_result with_interval(const struct sweep *sweep,
+                                               struct expectation_result finding)
+{
+    static const char *const names[QUANTILES] = {"p50", "p90", "p99", "p999"};
+    const struct expectation *check = finding.expectation;
+    const struct summary *summary = sweep_find(sweep, check->metric);
+    size_t at = strlen(finding.got_text);
+    for (size_t i = 0; summary && check->statistic && !check->window && i < QUANTILES; i++) {
+        const struct estimate estimate = sweep_quantile(summary, i);
+        if (strcmp(names[i], check->statistic) == 0 && estimate.bounded)
+            snprintf(finding.got_text + at, sizeof finding.got_text - at, " [%s, %s]",
+                     str_number(estimate.low, 1), str_number(estimate.high, 1));
+    }
+    return finding;
+}
+
+static void write_check(const struct suite_case *one, struct expectation_result finding,
+                        struct doc *doc)
+{
+    doc_print(doc, "    %s  $.sweep.expect\n",
+              suite_place(&one->scenario, &finding.expectation->place));
+    suite_write_finding(&finding, doc);
+}
+
+/* Records a failed or undecided check. Its details are taken from `doc`. */
+static struct suite_failure *add_check(const struct suite *suite, struct suite_case *one,
+                                       const struct expectation_result *finding, struct doc *doc)
+{
+    enum suite_kind kind = finding->in_doubt ? SUITE_UNDECIDED : SUITE_EXPECTATION;
+    struct suite_failure *failure =
+        suite_add_failure(one, kind, SUITE_OF_SWEEP, finding->expectation->text);
+    suite_command_line("again", suite_command(suite, one, "sweep"), doc);
+    failure->detail = doc_take(doc);
+    failure->reason = copy_text(sweep_check_reason(finding));
+    failure->line = finding->expectation->place.line;
+    failure->runs_needed = finding->runs_needed;
+    if (finding->runs_needed)
+        failure->needs = copy_text(str("needs %s runs", str_count(finding->runs_needed)));
+    return failure;
+}
+
+/* ---- all of them ---- */
+
+/* All missed bounds are one failure. A missed word is a failure of single runs. */
+static void add_missed(const struct suite *suite, struct suite_case *one, const struct sweep *sweep,
+                       const struct expectation_result *findings, uint32_t count)
+{
+    enum { SHOWN = 3 };
+    const struct expectation_result *first = NULL;
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    uint64_t worst_seed = UINT64_MAX;
+    uint32_t missed = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        if (findings[i].held || findings[i].in_doubt || !findings[i].bound || missed++ >= SHOWN)
+            continue;
+        const struct blame *blame = blames_find(&sweep->blames, findings[i].bound);
+        first = first ? first : &findings[i];
+        write_check(one, with_interval(sweep, findings[i]), &doc);
+        if (blame)
+            write_blame(suite, one, sweep, blame, &doc);
+        if (blame && worst_seed == UINT64_MAX)
+            worst_seed = blame->seed;
+    }
+    if (missed > SHOWN)
+        doc_print(&doc, "    and %u more\n", missed - SHOWN);
+    if (first)
+        add_check(suite, one, first, &doc)->seed = worst_seed;
+}
+
+/* The own seed's words stay only if the scenario expects a harm in the sweep but not there. */
+static void keep_harms(struct suite_case *one, const struct sweep *sweep)
+{
+    one->excused |= sweep->excused > 0;
+    one->outweighed |= sweep->outweighed;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        const struct harm_runs *harm = &sweep->news[id];
+        if (!harm->runs || (!harm->unexpected && harms_have(one->unexpected, id)))
+            continue;
+        suite_set_harm(one, id, sweep_harm_text(sweep, id), harm->seed);
+        one->unexpected |= harm->unexpected ? 1U << id : 0;
+    }
+}
+
+/* Runs whose liveness could not be judged have passed one by one. The sweep counts them as
+ * undecided if it has no others. */
+static void add_unjudged(const struct suite *suite, struct suite_case *one,
+                         const struct sweep *sweep)
+{
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (one->failures[i].runs > 0)
+            return;
+    if (sweep->verdicts[VERDICT_UNDECIDED] == 0)
+        return;
+    must(sweep->group_count == 1);
+    struct suite_failure *failure = suite_find_or_add_failure(one, SUITE_UNDECIDED, "liveness");
+    failure->runs = sweep->runs;
+    if (failure->own)
+        return;
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    failure->seed = sweep->groups[0].seed;
+    failure->reason = copy_text(sweep->groups[0].detail);
+    DOC_SAY(&doc, sweep->groups[0].detail, .indent = 4);
+    suite_command_line("again", suite_seed_command(suite, one, failure->seed), &doc);
+    failure->detail = doc_take(&doc);
+}
+
+static void add_doubt(const struct suite *suite, struct suite_case *one,
+                      const struct expectation_result *finding)
+{
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    write_check(one, *finding, &doc);
+    add_check(suite, one, finding, &doc);
+}
+
+void suite_sweep_finish(const struct suite *suite, struct suite_case *one)
+{
+    struct sweep sweep;
+    if (!one->totals)
+        return;
+    totals_finish(one->totals, &sweep);
+    one->totals = NULL;
+    struct expectation_result *findings =
+        allocate(one->scenario.sweep_expect.count * 4 + 1, sizeof *findings);
+    uint32_t count = sweep_findings(&sweep, findings);
+    baseline_excuse_sweep(one->baseline, &sweep.range, findings, count);
+    if (sweep.results.runs)
+        one->results = sweep.results;
+    one->objectives = sweep.objectives;
+    keep_harms(one, &sweep);
+    add_unjudged(suite, one, &sweep);
+    for (uint32_t i = 0; i < count; i++)
+        if (findings[i].in_doubt)
+            add_doubt(suite, one, &findings[i]);
+    add_missed(suite, one, &sweep, findings, count);
+    sweep_close(&sweep);
+    free(findings);
+}

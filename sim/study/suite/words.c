@@ -1,0 +1,330 @@
+#include "sim/study/suite/words.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/scenario/find.h"
+#include "sim/scenario/settings.h"
+#include "sim/show/default_limit.h"
+#include "sim/show/notes.h"
+#include "sim/show/objectives.h"
+#include "sim/show/terminal/page.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/suite/parts.h"
+
+/* `sweep` lists the other failures of a scenario, but not those of the swarm. */
+enum { FAILURES_SHOWN = 3, SWARM_FAILURES_SHOWN = 30 };
+
+const char *suite_command(const struct suite *suite, const struct suite_case *one,
+                          const char *command)
+{
+    const char *line =
+        settings_command(starts_with(command, "baseline") ? &suite->lenient : suite->settings,
+                         suite->program, command, one->scenario.file);
+    if (strcmp(command, "baseline check") == 0 &&
+        (suite->tolerance < BASELINE_TOLERANCE || suite->tolerance > BASELINE_TOLERANCE))
+        return str("%s --tolerance %g%%", line, 100 * suite->tolerance);
+    if (suite->runs == 0 || strcmp(command, "sweep") != 0)
+        return line;
+    if (suite->first_seed == 1)
+        return str("%s --runs %" PRIu64, line, suite->runs);
+    return str("%s --seeds %" PRIu64 "..%" PRIu64, line, suite->first_seed,
+               suite->first_seed + suite->runs - 1);
+}
+
+const char *suite_seed_command(const struct suite *suite, const struct suite_case *one,
+                               uint64_t seed)
+{
+    if (one->swarm)
+        return str("%s test --schedule %" PRIu64 "%s", str_shell(suite->program), seed,
+                   settings_flags(suite->settings));
+    return str("%s --seed %" PRIu64, suite_command(suite, one, "run"), seed);
+}
+
+const char *suite_replay_command(const struct suite *suite, const struct suite_case *one)
+{
+    const struct suite_failure *failure = one->failure_count ? &one->failures[0] : NULL;
+    uint32_t harms = one->unexpected ? one->unexpected : one->harms;
+    if (one->left_out) /* nothing ran */
+        return "";
+    if (failure && failure->source == SUITE_OF_RUNS)
+        return suite_seed_command(suite, one, failure->seed);
+    if (failure && failure->source == SUITE_OF_SWEEP)
+        return suite_command(suite, one, "sweep");
+    if (failure || one->kind == SUITE_VETOED || one->kind == SUITE_UPGRADED)
+        return suite_command(suite, one, "baseline check");
+    if (!harms)
+        return suite_command(suite, one, "run");
+    return suite_seed_command(suite, one,
+                              one->harm[harms_most_serious(harms, one->outweighed)].seed);
+}
+
+static const char *name_of(const struct suite_failure *failure)
+{
+    return failure->kind == SUITE_HARM ? failure->key : suite_kind_name(failure->kind);
+}
+
+const char *suite_outcome_name(const struct suite_case *one)
+{
+    if (one->kind == SUITE_LIBRARY && only_elector_is_user_code(&one->scenario))
+        return "elector failed";
+    return one->kind == SUITE_HARM ? suite_failure_key(one) : suite_kind_name(one->kind);
+}
+
+const char *suite_describe_harms(const struct suite_case *one)
+{
+    struct strs harms = {0};
+    for (uint32_t left = one->harms; left;)
+        strs_add(&harms, one->harm[harms_pop_most_serious(&left, one->outweighed)].words);
+    return strs_join(harms, "; ");
+}
+
+static void add_once(struct strs *sentences, const char *sentence)
+{
+    for (size_t i = 0; i < sentences->count; i++)
+        if (strstr(sentences->items[i], sentence))
+            return;
+    strs_add(sentences, sentence);
+}
+
+const char *suite_describe_ignored(const struct suite *suite)
+{
+    struct ignored_options all = {.bits = {0}};
+    struct strs timeouts = {0}, deployed = {0};
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct scenario *scenario = &suite->cases[i].scenario;
+        for (size_t option = 0; option < option_count(); option++)
+            if (ignored_options_have(&scenario->ignored, option))
+                ignored_options_add(&all, option);
+        add_once(&timeouts, settings_declared_timeouts(scenario));
+        if (!suite->cases[i].refusal && scenario->deployed)
+            add_once(&deployed, str("Using settings from %s.", scenario->deployed));
+    }
+    const char *names = ignored_options_text(&all, "");
+    return SENTENCES(
+        IF(*names, "These options were not tested, because the library ignores them: %s.", names),
+        strs_join(timeouts, " "), strs_join(deployed, " "));
+}
+
+/* Names the scenarios that were left out by --only or --skip. */
+static const char *describe_deselected(const struct suite *suite)
+{
+    enum { NAMES_MAX = 20 };
+    struct strs names = {0};
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < suite->count; i++)
+        if (suite->cases[i].deselected && ++count <= NAMES_MAX)
+            strs_add(&names, str_escaped(path_basename(suite->cases[i].scenario.file)));
+    return IF(count, "Skipped on request: %s%s.", strs_join(names, ", "),
+              IF(count > NAMES_MAX, " and %u more, which -v lists", count - NAMES_MAX));
+}
+
+static const char *describe_quick(const struct suite *suite)
+{
+    uint32_t sweeps = 0, baselines = 0;
+    for (uint32_t i = 0; suite->quick && i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[i];
+        if (one->refusal)
+            continue;
+        sweeps += one->swarm || one->scenario.seeds_given || one->scenario.sweep_expect.count > 0 ||
+                  one->scenario.objectives.count > 0;
+        baselines += !one->swarm && baseline_exists(one->scenario.file);
+    }
+    struct strs skipped = STRS(sweeps ? str_counted(sweeps, "sweep") : "",
+                               baselines ? str_counted(baselines, "baseline") : "");
+    return IF(skipped.count, "Because of --quick, raftsim skipped %s.", strs_and(skipped));
+}
+
+const char *suite_describe_scope(const struct suite *suite)
+{
+    struct strs tested = {0};
+    uint64_t added = 0;
+    for (size_t i = 0; i < suite->found_by_name.count; i++) {
+        const char *path = suite->found_by_name.items[i];
+        strs_add(&tested, str("Tested %s%s.", IF(scenario_is_shipped(path), "raftsim's own "),
+                              str_escaped(path)));
+    }
+    for (uint32_t i = 0; i < suite->count; i++) {
+        added += suite->cases[i].added_seeds;
+        if (suite->cases[i].swarm && suite->cases[i].scenario.objectives.count)
+            strs_add(&tested, "Objectives were not checked in the swarm.");
+    }
+    return SENTENCES(describe_deselected(suite), strs_join(tested, " "),
+                     IF(added, "Added %s where a change or an objective was too close to call.",
+                        str_counted(added, "seed")),
+                     describe_quick(suite));
+}
+
+struct strs suite_describe_accepted(const struct suite *suite)
+{
+    struct strs sentences = {0};
+    for (size_t i = 0; i < suite->accepted_count; i++)
+        strs_add(&sentences,
+                 str("The accepted rule %s was violated in %s.", suite->accepted[i].rule,
+                     str_counted(suite->accepted[i].runs, "run")));
+    return sentences;
+}
+
+const char *suite_plain_name(const struct suite_case *one)
+{
+    return one->refusal || one->swarm ? one->scenario.file : one->scenario.name;
+}
+
+const char *suite_name(const struct suite_case *one)
+{
+    return one->qualified ? one->qualified : suite_plain_name(one);
+}
+
+const char *suite_failure_key(const struct suite_case *one)
+{
+    return one->failure_count > 0 ? one->failures[0].key : "";
+}
+
+uint32_t suite_failure_line(const struct suite_case *one)
+{
+    uint32_t line = one->failure_count > 0 ? one->failures[0].line : 0;
+    return line ? line : 1;
+}
+
+static const char *failed_seeds(const struct suite_case *one, const struct suite_failure *failure)
+{
+    if (failure->source == SUITE_OF_BASELINE)
+        return failure->runs ? str_counted(failure->runs, "seed") : "baseline";
+    if (failure->source == SUITE_OF_SWEEP)
+        return str_counted(one->seeds, "seed");
+    if (failure->runs)
+        return str("%s of %s", str_count(failure->runs), str_counted(one->seeds, "seed"));
+    return str("seed %" PRIu64, failure->seed);
+}
+
+const char *suite_describe_seeds(const struct suite_case *one)
+{
+    if (one->refusal)
+        return "";
+    if (one->failure_count)
+        return JOIN(", ", failed_seeds(one, one->failures),
+                    IF(one->sweep_dropped, "sweep skipped"));
+    const char *seeds =
+        one->seeds ? str_counted(one->seeds, "seed") : str("seed %" PRIu64, one->scenario.seed);
+    return JOIN(", ", seeds, IF(one->has_baseline, "baseline"));
+}
+
+/* The headline names the most serious failure; this one came with it. */
+static const char *heading_of(const struct suite_case *one, const struct suite_failure *failure)
+{
+    if (failure->source == SUITE_OF_SWEEP)
+        return str("Checks over all seeds (%s)", name_of(failure));
+    return str("Another failure (%s) on %s%s", name_of(failure),
+               IF(failure->source == SUITE_OF_BASELINE && !failure->runs, "the "),
+               failed_seeds(one, failure));
+}
+
+/* Harms that one seed shows share its command. */
+static void write_replays(const struct suite *suite, const struct suite_case *one, struct doc *doc)
+{
+    for (uint32_t left = one->harms; left;) {
+        const struct suite_harm *harm = &one->harm[harms_pop_most_serious(&left, one->outweighed)];
+        DOC_SAY(doc, harm->words, .indent = 4);
+        if (!left || one->harm[harms_most_serious(left, one->outweighed)].seed != harm->seed)
+            suite_command_line("again", suite_seed_command(suite, one, harm->seed), doc);
+    }
+}
+
+/* Leaves out a violation that the verdict names. */
+static void write_harm_list(const struct suite_case *one, struct doc *doc)
+{
+    const char *label = "    harms";
+    uint32_t named = one->kind == SUITE_SAFETY || one->kind == SUITE_LIBRARY ? HARM_BIT(safety) : 0;
+    for (uint32_t left = one->harms & ~named; left; label = "")
+        DOC_SAY(doc, one->harm[harms_pop_most_serious(&left, one->outweighed)].words,
+                .label = label, .indent = 11);
+}
+
+/* A failure has commands of its own. That of a single strict run also names its harms. */
+static void write_harms(const struct suite *suite, const struct suite_case *one, struct doc *doc)
+{
+    if (one->failure_count == 0)
+        write_replays(suite, one, doc);
+    else if (one->kind != SUITE_HARM || one->seeds > 0)
+        write_harm_list(one, doc);
+}
+
+/* Names the first failing seeds, which no other command lists. The printed commands replay the
+ * first. */
+static void write_schedules(const struct suite_failure *failure, struct doc *doc)
+{
+    struct strs seeds = {0};
+    for (uint64_t i = 0; i < min_u64(failure->runs, SUITE_SEEDS_KEPT); i++)
+        strs_add(&seeds, str("%" PRIu64, failure->least[i]));
+    uint64_t more = failure->runs - seeds.count;
+    doc_print(doc, "    seeds  %s%s\n", strs_join(seeds, ", "),
+              IF(more, " and %s more", str_count(more)));
+}
+
+const struct scenario *suite_scenario_with_notes(const struct suite_case *one)
+{
+    return !one->refusal && !one->swarm && scenario_has_notes(&one->scenario) ? &one->scenario
+                                                                              : NULL;
+}
+
+void suite_default_limits(const struct suite *suite, struct doc *doc)
+{
+    struct default_limits limits = {0};
+    for (uint32_t i = 0; i < suite->count; i++)
+        if (suite->cases[i].kind == SUITE_PASSED && !suite->cases[i].swarm)
+            default_limits_add(&limits, &suite->cases[i].scenario, &suite->cases[i].results);
+    default_limits_print(limits, doc);
+}
+
+void suite_print_notes(const struct suite *suite, struct doc *doc)
+{
+    for (uint32_t i = 0; i < suite->count; i++)
+        notes_print(suite_scenario_with_notes(&suite->cases[i]), suite_name(&suite->cases[i]), doc);
+}
+
+static void write_failures(const struct suite_case *one, struct doc *doc)
+{
+    uint32_t runs = 0, shown = one->swarm ? SWARM_FAILURES_SHOWN : FAILURES_SHOWN;
+    for (uint32_t i = 0; i < one->failure_count; i++) {
+        const struct suite_failure *failure = &one->failures[i];
+        if (failure->source == SUITE_OF_RUNS && runs++ >= shown)
+            continue;
+        doc_print(doc, "%s%s", IF(i, "    %s:\n", heading_of(one, failure)), failure->detail);
+        if (one->swarm && failure->runs > 1)
+            write_schedules(failure, doc);
+    }
+    if (runs > shown)
+        doc_print(doc, "    and %s of failure\n", str_counted(runs - shown, "other kind"));
+}
+
+const char *suite_detail(const struct suite *suite, const struct suite_case *one)
+{
+    struct str_scope scope = str_scope_begin();
+    struct doc doc = doc_terminal();
+    objectives_write(&one->objectives, " ", &doc);
+    notes_print(suite_scenario_with_notes(one), NULL, &doc);
+    if (one->left_out)
+        DOC_SAY(&doc, one->refusal, .indent = 4);
+    doc.columns = COLUMNS_USUAL; /* as wide as the failures, which workers have laid out */
+    write_harms(suite, one, &doc);
+    DOC_SAY(&doc, one->veto, .indent = 4);
+    DOC_SAY(&doc, one->upgrade, .indent = 4);
+    for (const char *line = one->errors; line && *line; line += strcspn(line, "\n") + 1)
+        doc_print(&doc, "    %.*s\n", (int)strcspn(line, "\n"), line);
+    if (one->refusal && !one->left_out && !one->errors)
+        doc_print(&doc, "    %s\n", one->refusal);
+    write_failures(one, &doc);
+    str_scope_end(scope);
+    const char *lines = str_take(doc_text(&doc));
+    doc_close(&doc);
+    return lines;
+}
+
+char *suite_words_of_death(const struct suite *suite, const struct suite_case *one, uint64_t seed,
+                           const char *why)
+{
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    doc_print(&doc, "    raftsim crashed on seed %" PRIu64 ": %s\n", seed, why);
+    suite_command_line("again", suite_seed_command(suite, one, seed), &doc);
+    return doc_take(&doc);
+}

@@ -1,0 +1,41 @@
+/* Describes the result of a test case (one scenario of a suite) in text, for the terminal, JUnit
+ * and Markdown. */
+#ifndef SIM_STUDY_SUITE_WORDS_H
+#define SIM_STUDY_SUITE_WORDS_H
+
+#include "sim/study/suite/cases.h"
+
+/* Returns the seeds of the most serious failure, or of all runs if the test case passed, such as
+ * "seed 7" or "12 of 1,000 seeds". */
+const char *suite_describe_seeds(const struct suite_case *one);
+/* Returns the name of the test case's outcome, such as "passed". If the test case fails only
+ * because "strict" forbids a harm, returns that harm's name. */
+const char *suite_outcome_name(const struct suite_case *one);
+/* Returns the test case's scenario if it has notes to show. Returns NULL if it has none, is
+ * invalid, or is randomly generated. */
+const struct scenario *suite_scenario_with_notes(const struct suite_case *one);
+/* Returns the harms of a test case, if any, the most serious first. */
+const char *suite_describe_harms(const struct suite_case *one);
+/* Returns the name of the rule, harm, check, timeline entry or metric that failed, or "". */
+const char *suite_failure_key(const struct suite_case *one);
+/* Returns a test case's details, such as its notes, harms and failures, as lines indented by 4
+ * spaces. */
+const char *suite_detail(const struct suite *suite, const struct suite_case *one);
+/* Returns the command that replays the most serious failure, or else the most serious harm. */
+const char *suite_replay_command(const struct suite *suite, const struct suite_case *one);
+/* Returns the line of the scenario's file that the failure refers to, or 1. */
+uint32_t suite_failure_line(const struct suite_case *one);
+/* Returns the scenario's name, or its file if it has no name. */
+const char *suite_plain_name(const struct suite_case *one);
+/* Returns the scenario's name, followed by its file if another test case has the same name. */
+const char *suite_name(const struct suite_case *one);
+/* Returns sentences that say which options the library ignores, and what was read from settings
+ * files. */
+const char *suite_describe_ignored(const struct suite *suite);
+/* Returns sentences that say what was tested: which files an argument such as "library" stood for,
+ * how many extra seeds the baseline checks needed, and what --quick, --only and --skip left out. */
+const char *suite_describe_scope(const struct suite *suite);
+/* Returns a sentence for each accepted rule that was violated. */
+struct strs suite_describe_accepted(const struct suite *suite);
+
+#endif

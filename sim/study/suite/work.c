@@ -1,0 +1,282 @@
+/* What a worker does: one run of a scenario, and the words for it when it failed. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/stopwatch.h"
+#include "sim/observe/judge/evidence.h"
+#include "sim/show/run_judgement.h"
+#include "sim/show/tally.h"
+#include "sim/show/terminal/page.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/suite/parts.h"
+#include "sim/study/suite/swarm.h"
+
+/* The failures that this worker has put into words: of runs that fail alike, the lowest seed. */
+struct worded {
+    uint32_t number; /* of the case */
+    enum suite_kind kind;
+    const char *key;
+    uint64_t seed;
+};
+
+struct worker_state {
+    struct run *run;
+    struct evidence *evidence;
+    struct run *worlds[SIDES_MAX]; /* for baselines */
+    struct worded *worded;
+    size_t worded_count, worded_room;
+};
+
+void *suite_worker_open(void)
+{
+    struct worker_state *state = allocate(1, sizeof *state);
+    state->run = run_new();
+    state->evidence = evidence_new();
+    return state;
+}
+
+static enum suite_kind kind_of(const struct run *run)
+{
+    struct run_failure failure = run_failure(run);
+    return failure.library             ? SUITE_LIBRARY
+           : failure.harm < HARM_COUNT ? SUITE_HARM
+                                       : suite_kind_of(failure.verdict);
+}
+
+/* The line of the file that the key stands in. */
+static uint32_t line_of(const struct run *run)
+{
+    if (run->verdict == VERDICT_EXPECTATION)
+        return run_first_missed(run)->place.line;
+    if (run->verdict != VERDICT_UNDECIDED)
+        return 0;
+    if (run->end == RUN_MISSED_TARGET)
+        return run->scenario->items[run->cluster->missed_item - 1].place.line;
+    return run->doubt ? run->doubt->expectation->place.line : 0;
+}
+
+/* Is it the least seed so far of those that fail so? */
+static bool is_news(struct worker_state *state, const struct worded *now)
+{
+    for (size_t i = 0; i < state->worded_count; i++) {
+        struct worded *before = &state->worded[i];
+        if (before->number != now->number || before->kind != now->kind ||
+            strcmp(before->key, now->key) != 0)
+            continue;
+        bool less = now->seed < before->seed;
+        before->seed = less ? now->seed : before->seed;
+        return less;
+    }
+    state->worded = make_room(state->worded, &state->worded_room, state->worded_count + 1,
+                              sizeof *state->worded);
+    state->worded[state->worded_count] = *now;
+    state->worded[state->worded_count++].key = copy_text(now->key);
+    return true;
+}
+
+/* Lines for a person about the run that the report is of. */
+static char *words_for(const struct suite *suite, const struct suite_case *one,
+                       const struct report *report, enum suite_kind kind)
+{
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    if (kind == SUITE_CHANGED)
+        suite_write_change(suite, report, &doc);
+    else
+        suite_write_failure(suite, one, report, &doc);
+    return doc_take(&doc);
+}
+
+static const char *reason_for(const struct run *run, enum suite_kind kind)
+{
+    if (kind == SUITE_CHANGED)
+        return "the run differs from its saved trace hash";
+    const struct judgement judgement = run_judgement(run);
+    return str("%s%s", judgement.reason, IF(run_failure(run).loses, ", and data was lost"));
+}
+
+static void watch(void *context, const struct cluster_state *cluster)
+{
+    struct worker_state *state = context;
+    evidence_open(state->evidence, cluster);
+}
+
+/* The own seed runs twice, side by side, and is compared with the accepted run. */
+static enum suite_kind try_own(struct worker_state *state, const struct suite_case *one,
+                               const struct scenario *scenario, const struct report *report)
+{
+    struct run_options options = {.subscribe = watch, .context = state};
+    uint64_t accepted;
+    run_verify(state->run, scenario, scenario->seed, &options);
+    baseline_excuse_run(one->baseline, state->run, scenario->seed);
+    enum suite_kind kind = kind_of(state->run);
+    bool changed =
+        kind == SUITE_PASSED && !one->swarm && golden_compare(report, &accepted) == GOLDEN_DIFFERS;
+    return changed ? SUITE_CHANGED : kind;
+}
+
+static void pack(struct bytes *result, const struct suite_result *head, const char *key,
+                 const char *reason, const char *detail)
+{
+    struct suite_result fixed = *head;
+    fixed.key_size = (uint32_t)strlen(key) + 1;
+    fixed.reason_size = (uint32_t)strlen(reason) + 1;
+    fixed.detail_size = detail ? (uint32_t)strlen(detail) + 1 : 0;
+    bytes_add(result, &fixed, sizeof fixed);
+    bytes_add(result, key, fixed.key_size);
+    bytes_add(result, reason, fixed.reason_size);
+    if (detail)
+        bytes_add(result, detail, fixed.detail_size);
+}
+
+/* They point to constants and to the scenario, which a forked worker shares with its parent. */
+static void pack_results(struct run *run, struct bytes *result)
+{
+    struct results results = results_of_run(run);
+    bytes_add(result, &results, sizeof results);
+    struct objective_answers answers = run_objectives(run);
+    bytes_add(result, &answers, sizeof answers);
+}
+
+static void pack_harms(const struct run *run, uint32_t harms, struct bytes *result)
+{
+    for (; harms; harms &= harms - 1) {
+        const char *words = account_harm_text(run, harms_first_in_table(harms));
+        bytes_add(result, words, strlen(words) + 1);
+    }
+}
+
+/* A seed of the baseline: only its values count, and they are judged when all are in. */
+static void work_baseline(struct worker_state *state, const struct suite_case *one, uint64_t number,
+                          struct bytes *result)
+{
+    struct suite_result head = {.kind = SUITE_PASSED};
+    struct bytes values = {0};
+    uint64_t began_ns = wall_ns();
+    runs_work(one->baseline->runs, state->worlds, number, &values);
+    head.work_ns = wall_ns() - began_ns;
+    pack(result, &head, "", "", NULL);
+    bytes_add(result, values.data, values.size);
+    free(values.data);
+}
+
+static void note_accepted(const struct run *run, struct suite_result *head)
+{
+    const struct stream *stream = run->cluster->stream;
+    for (uint32_t i = 0; i < stream->accepted_count && i < SUITE_ACCEPTED_MAX; i++)
+        head->accepted[i] = stream->accepted[i].rule;
+}
+
+/* A seed of the sweep runs again when it failed, for the records that show why. If only its
+ * liveness could not be judged, the sweep as a whole decides. */
+static void work_seed(const struct suite *suite, struct worker_state *state,
+                      const struct scenario *scenario, uint64_t job, struct bytes *result)
+{
+    struct run *run = state->run;
+    struct worded now = {.number = suite_case_of(suite, job)};
+    const struct suite_case *one = &suite->cases[now.number];
+    struct run_options options = {.subscribe = watch, .context = state};
+    struct report report = suite_report(suite, run, state->evidence);
+    struct suite_result head = {.own = job == one->first_job};
+    uint64_t began_ns = wall_ns();
+    char *detail = NULL;
+    const char *reason = "";
+    now.seed = suite_seed_of(one, job);
+    if (suite_job_counts_for_baseline(one, job))
+        options.yardstick = one->baseline->runs->yardstick;
+    if (head.own) {
+        head.kind = try_own(state, one, scenario, &report);
+        head.harms = one->swarm ? 0 : run->account.harms & ~harms_implied(run->account.harms);
+        head.silence = silent_node_find(run->silence, run->cluster);
+        head.excused = !one->swarm && run->account.excused;
+        head.outweighed = run->account.outweighed;
+        head.unexpected = head.harms & account_unexpected(&run->account);
+    } else {
+        run_execute(run, scenario, now.seed, &(struct run_options){.yardstick = options.yardstick});
+        baseline_excuse_run(one->baseline, run, now.seed);
+        head.kind = run->only_unjudged ? SUITE_PASSED : kind_of(run);
+    }
+    now.kind = head.kind;
+    const struct run_failure failure = run_failure(run);
+    now.key = failure.key;
+    head.line = one->swarm ? 0 : line_of(run);
+    head.loses = failure.loses;
+    note_accepted(run, &head);
+    if (head.kind != SUITE_PASSED && (head.own || is_news(state, &now))) {
+        if (!head.own)
+            run_execute(run, scenario, now.seed, &options);
+        baseline_excuse_run(one->baseline, run, now.seed);
+        detail = words_for(suite, one, &report, head.kind);
+        reason = reason_for(run, head.kind);
+    }
+    size_t head_at = result->size;
+    pack(result, &head, now.key, reason, detail);
+    if (head.own)
+        pack_results(run, result);
+    pack_harms(run, head.harms, result);
+    if (suite_job_counts_for_baseline(one, job))
+        runs_reuse(one->baseline->runs, state->worlds, run, result);
+    else if (!head.own && !one->swarm)
+        columns_pack(&one->columns, run, result);
+    uint64_t work_ns = wall_ns() - began_ns; /* with the runs that a baseline added */
+    memcpy(result->data + head_at + offsetof(struct suite_result, work_ns), &work_ns,
+           sizeof work_ns);
+    free(detail);
+}
+
+/* Most clusters recover soon, and the long calm of their schedule would only cost time. */
+static bool passes_briefly(const struct suite *suite, struct worker_state *state, uint64_t seed,
+                           struct suite_result *head)
+{
+    struct scenario scenario;
+    struct error error;
+    if (!suite_seed_allows_brief_run(suite->settings, seed))
+        return false;
+    bool passes = suite_generate_random_scenario(suite->settings, seed, true, &scenario, &error);
+    if (passes) {
+        run_execute(state->run, &scenario, seed, &(struct run_options){.stops_at_duration = true});
+        passes = state->run->verdict == VERDICT_PASS;
+        note_accepted(state->run, head);
+    }
+    scenario_close(&scenario);
+    return passes;
+}
+
+/* A change by --set may fit some drawn clusters and not others. */
+static void work_schedule(const struct suite *suite, struct worker_state *state, uint64_t job,
+                          struct bytes *result)
+{
+    const struct suite_case *one = &suite->cases[suite_case_of(suite, job)];
+    struct scenario scenario;
+    struct error error;
+    uint64_t seed = suite_seed_of(one, job), began_ns = wall_ns();
+    struct suite_result head = {.kind = SUITE_PASSED};
+    if (job != one->first_job && passes_briefly(suite, state, seed, &head)) {
+        head.work_ns = wall_ns() - began_ns;
+        pack(result, &head, "", "", NULL);
+        return;
+    }
+    if (suite_generate_random_scenario(suite->settings, seed, false, &scenario, &error)) {
+        work_seed(suite, state, &scenario, job, result);
+    } else {
+        struct doc doc = {.columns = COLUMNS_USUAL};
+        DOC_SAY(&doc, error.text, .indent = 4);
+        char *detail = doc_take(&doc);
+        pack(result, &(struct suite_result){.kind = SUITE_REFUSED}, "", error.text, detail);
+        free(detail);
+    }
+    scenario_close(&scenario);
+}
+
+void suite_work(const struct suite *suite, void *worker, uint64_t job, struct bytes *result)
+{
+    const struct suite_case *one = &suite->cases[suite_case_of(suite, job)];
+    if (one->over) /* the case has ended early, and this worker began after that */
+        bytes_add(result, "", 1);
+    else if (job >= suite_first_baseline_job(one))
+        work_baseline(worker, one, suite_seed_of(one, job) - one->baseline->runs->first, result);
+    else if (one->swarm)
+        work_schedule(suite, worker, job, result);
+    else
+        work_seed(suite, worker, &one->scenario, job, result);
+}

@@ -1,0 +1,171 @@
+/* Summarises the harms of all runs of a sweep as a colour, as text and as JSON. */
+#include <string.h>
+
+#include "sim/show/json/tree.h"
+#include "sim/show/objectives.h"
+#include "sim/study/sweep/sweep.h"
+
+uint32_t sweep_harms(const struct sweep *sweep)
+{
+    uint32_t harms = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        harms |= sweep->harms[id].runs ? 1U << id : 0;
+    return harms;
+}
+
+uint32_t sweep_primary_harms(const struct sweep *sweep)
+{
+    uint32_t harms = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        harms |= sweep->news[id].runs ? 1U << id : 0;
+    return harms;
+}
+
+uint32_t sweep_unexpected_harms(const struct sweep *sweep)
+{
+    uint32_t harms = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        harms |= sweep->harms[id].unexpected ? 1U << id : 0;
+    return harms;
+}
+
+uint64_t sweep_count_strict_failures(const struct sweep *sweep)
+{
+    uint64_t runs = 0;
+    for (size_t i = 0; i < sweep->group_count; i++)
+        if (sweep->groups[i].verdict == VERDICT_EXPECTATION && sweep->groups[i].harm < HARM_COUNT)
+            runs += sweep->groups[i].runs;
+    return runs;
+}
+
+const char *sweep_describe_passed_runs(const struct sweep *sweep)
+{
+    uint64_t passed = sweep->verdicts[VERDICT_PASS];
+    uint64_t missed = min_u64(passed, sweep->missed_objective[VERDICT_PASS]);
+    const char *otherwise = IF(objectives_find(&sweep->objectives, OBJECTIVE_MISSED),
+                               ", but the sweep missed an objective");
+    return str("%s of %s passed their checks%s.", str_count(passed - missed),
+               str_counted(sweep->runs, "run"), missed ? " and objectives" : otherwise);
+}
+
+const char *sweep_describe_failed_runs(const struct sweep *sweep)
+{
+    uint64_t runs = sweep->verdicts[VERDICT_EXPECTATION] - sweep_count_strict_failures(sweep);
+    for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)
+        runs += sweep->missed_objective[verdict];
+    if (objectives_find(&sweep->objectives, OBJECTIVE_MISSED))
+        return IF(runs, "%s failed a check or objective", str_count(runs));
+    return str("%s failed a check", str_count(runs));
+}
+
+enum light sweep_light(const struct sweep *sweep, int status)
+{
+    return light_of(status == verdict_status(VERDICT_PASS),
+                    sweep_harms(sweep) || sweep->excused || sweep->harms_unknown ||
+                        sweep->runs == 0 || objectives_amber_reason(&sweep->objectives));
+}
+
+static bool are_all_harms_expected(const struct sweep *sweep)
+{
+    return sweep->runs > 0 && !sweep->harms_unknown && !sweep_unexpected_harms(sweep);
+}
+
+const char *sweep_runs_text(const struct sweep *sweep, uint64_t runs)
+{
+    must(runs > 0 && runs <= sweep->runs);
+    if (runs < sweep->runs)
+        return str("in %s of %s runs", str_count(runs), str_count(sweep->runs));
+    return runs == 1 ? "in the only run" : str("in all %s runs", str_count(runs));
+}
+
+bool sweep_only_library_failed(const struct sweep *sweep)
+{
+    uint64_t runs = 0;
+    for (size_t i = 0; i < sweep->group_count; i++)
+        if (sweep->groups[i].rule && strcmp(sweep->groups[i].rule, LIBRARY_FAILED) == 0)
+            runs += sweep->groups[i].runs;
+    return runs > 0 && runs == sweep->unsafe;
+}
+
+const char *sweep_harm_text(const struct sweep *sweep, enum harm_id id)
+{
+    /* An expected harm is marked "as expected", unless all harms are expected: then the headline
+     * already says so. */
+    const struct harm_runs *harm = &sweep->news[id];
+    uint64_t expected = harm->runs - harm->unexpected;
+    return str("%s %s%s", format_runs_out_of_total(harm->runs, sweep->runs).text,
+               harm_summary_phrase(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL),
+               harm->unexpected ? IF(expected, " (expected in %s of them)", str_count(expected))
+                                : IF(!are_all_harms_expected(sweep), ", as expected"));
+}
+
+/* Returns "" unless an older raftsim version stored the runs, which did not record all harms. */
+static const char *unknown_harms_text(const struct sweep *sweep)
+{
+    return IF(sweep->harms_unknown,
+              "%sharms are unknown %s (an older raftsim did not record them; repeat the sweep with "
+              "a new --store file)",
+              IF(sweep_primary_harms(sweep), "other "),
+              sweep_runs_text(sweep, sweep->harms_unknown));
+}
+
+void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, struct doc *doc)
+{
+    while (harms) {
+        enum harm_id id = harms_pop_most_serious(&harms, sweep->outweighed);
+        DOC_SAY(doc,
+                str("%s, %s.%s", are_all_harms_expected(sweep) ? "As expected" : "Also",
+                    sweep_harm_text(sweep, id),
+                    sweep->news[id].unexpected ? "" : account_limit_text(sweep->scenario, id)));
+    }
+    DOC_SAY(doc, IF(sweep->harms_unknown, "Also, %s.", unknown_harms_text(sweep)));
+}
+
+const char *sweep_harms_text(const struct sweep *sweep)
+{
+    struct strs harms = {0};
+    for (uint32_t left = sweep_primary_harms(sweep); left;)
+        strs_add(&harms, sweep_harm_text(sweep, harms_pop_most_serious(&left, sweep->outweighed)));
+    strs_add(&harms, unknown_harms_text(sweep));
+    return sweep->runs ? strs_join(harms, "; ") : "there are no runs";
+}
+
+const char *sweep_describe_pass_warning(const struct sweep *sweep)
+{
+    if (sweep->runs && !sweep_harms(sweep) && !sweep->harms_unknown) {
+        if (objectives_amber_reason(&sweep->objectives))
+            return objective_reason_text(deciding_objective(&sweep->objectives));
+        return IF(sweep->excused, "%s " EXCUSED_PREDICATE,
+                  format_runs_out_of_total(sweep->excused, sweep->runs).text);
+    }
+    struct strs limits = {0};
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (sweep->news[id].runs && !sweep->news[id].unexpected)
+            strs_add(&limits, account_limit_text(sweep->scenario, id));
+    return str("%s%s%s", IF(are_all_harms_expected(sweep), "as expected, "),
+               sweep_harms_text(sweep), IF(limits.count, ".%s", strs_join(limits, "")));
+}
+
+const char *sweep_describe_liveness_checks(const struct sweep *sweep)
+{
+    uint64_t skipped = sweep->runs - sweep->judged - sweep->verdicts[VERDICT_DIED];
+    return IF(skipped,
+              "raftsim skipped the liveness check %s, which ended in conditions that do not "
+              "guarantee a leader.",
+              sweep_runs_text(sweep, skipped));
+}
+
+void sweep_add_harms_to_json(cJSON *object, const struct sweep *sweep, int status)
+{
+    cJSON *harms = cJSON_CreateArray();
+    for (uint32_t left = sweep_harms(sweep); left;) {
+        enum harm_id id = harms_pop_most_serious(&left, sweep->outweighed);
+        const struct harm_runs *harm = &sweep->harms[id];
+        ADD_ITEM(harms,
+                 ADD_KEYS(tree_of_harm(id, harm->unexpected == 0), KEY("runs", harm->runs),
+                          KEY("unexpected_runs", harm->unexpected), KEY("seed", harm->seed)));
+    }
+    ADD_KEYS(object, KEY("light", light_name(sweep_light(sweep, status))), KEY("harms", harms),
+             KEY("harms_unknown_runs", sweep->harms_unknown),
+             KEY("liveness_judged_runs", sweep->judged));
+}

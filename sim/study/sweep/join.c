@@ -1,0 +1,84 @@
+/* Combines the results files of several shards into one sweep, without copying the files. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/base/map.h"
+#include "sim/study/sweep/sweep.h"
+
+/* A seed's state is one of these constants, or else the trace hash of the seed's run. The hash has
+ * its lowest bit set, so that it never equals a constant. */
+enum { SEED_UNSEEN = 0, SEED_DIED = 2 };
+enum { BLOCK_SEEDS = 512 };
+
+struct joining {
+    struct totals *totals;
+    const struct columns *columns;
+    /* Seeds may lie far apart, so their states are kept in blocks of BLOCK_SEEDS seeds. */
+    struct map blocks; /* maps seed / BLOCK_SEEDS to the block's index in `seen` */
+    uint64_t **seen;
+    size_t block_room;
+    bool two_runs;
+    uint64_t seed; /* the first seed that gave two different runs */
+};
+
+/* Returns the slot that records whether this seed was seen, and with which trace hash. Allocates
+ * the slot's block on first use. */
+static uint64_t *find_or_add_slot_for_seed(struct joining *joining, uint64_t seed)
+{
+    size_t count = joining->blocks.count;
+    uint64_t block = *map_put(&joining->blocks, seed / BLOCK_SEEDS, 0, count);
+    if (block == count) {
+        joining->seen =
+            make_room(joining->seen, &joining->block_room, count + 1, sizeof *joining->seen);
+        joining->seen[block] = allocate(BLOCK_SEEDS, sizeof **joining->seen);
+    }
+    return &joining->seen[block][seed % BLOCK_SEEDS];
+}
+
+/* Adds a run to the totals. A seed that is in several shards counts once, and its runs must
+ * agree. */
+static void add_run_once(void *context, const struct result *run)
+{
+    struct joining *joining = context;
+    uint64_t *seen = find_or_add_slot_for_seed(joining, run->seed);
+    uint64_t now = run->verdict == VERDICT_DIED ? SEED_DIED : run->trace_hash | 1;
+    if (*seen == SEED_UNSEEN) {
+        *seen = now;
+        totals_add(joining->totals, run);
+    } else if (*seen != now && *seen != SEED_DIED && now != SEED_DIED && !joining->two_runs) {
+        joining->two_runs = true;
+        joining->seed = run->seed;
+    }
+}
+
+/* Adds the runs in one shard's results file to the totals. Returns JOIN_REFUSED if the file cannot
+ * be read, or JOIN_TWO_RUNS if a seed's run differs from its run in an earlier shard. */
+static enum join_end add_shard(struct joining *joining, const char *path, const char *where,
+                               struct error *error)
+{
+    struct store *store;
+    if (store_open_to_read(&store, path, joining->columns, NULL, error) != STORE_OPEN)
+        return JOIN_REFUSED;
+    store_each_run(store, where, add_run_once, joining);
+    if (!store_close(store, error))
+        return JOIN_REFUSED;
+    if (!joining->two_runs)
+        return JOINED;
+    refuse(error, "%s: seed %" PRIu64 " gave two different runs", path, joining->seed);
+    return JOIN_TWO_RUNS;
+}
+
+enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
+                         const struct shards *shards, struct error *error)
+{
+    struct joining joining = {.totals = totals_new(columns, &shards->range), .columns = columns};
+    enum join_end end = JOINED;
+    for (int i = 0; i < shards->count && end == JOINED; i++)
+        end = add_shard(&joining, shards->paths[i], range_where(&shards->range), error);
+    for (size_t i = 0; i < joining.blocks.count; i++)
+        free(joining.seen[i]);
+    free(joining.seen);
+    map_close(&joining.blocks);
+    totals_finish(joining.totals, sweep);
+    return end;
+}

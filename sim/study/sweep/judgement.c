@@ -1,0 +1,126 @@
+/* Finds the verdict of a sweep, and the reason that decided it. */
+#include <string.h>
+
+#include "sim/show/objectives.h"
+#include "sim/show/run_judgement.h"
+#include "sim/study/sweep/page.h"
+
+const char *sweep_check_reason(const struct expectation_result *finding)
+{
+    const char *name = finding->expectation->text;
+    const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
+    if (finding->runs_needed)
+        return str("the check %s %s needs %s", name, wanted,
+                   str_counted(finding->runs_needed, "run"));
+    return str("%s%s%s; the check expects %s", name, finding->got.known ? " was " : ": ",
+               finding->got_text, wanted);
+}
+
+const char *sweep_failure_words(uint32_t verdict)
+{
+    static const char *const words[] = {[VERDICT_NONDETERMINISTIC] = "one seed gave two results",
+                                        [VERDICT_SAFETY] = "a safety rule was violated",
+                                        [VERDICT_LIVENESS] = "liveness was violated",
+                                        [VERDICT_EXPECTATION] = "a check failed",
+                                        [VERDICT_UNDECIDED] = "raftsim cannot tell",
+                                        [VERDICT_DIED] = "raftsim crashed"};
+    must(verdict < countof(words) && words[verdict]);
+    return words[verdict];
+}
+
+/* A stored run has only the name of the check that it failed. */
+static const char *check_with_limits(const struct scenario *scenario, const char *name)
+{
+    for (uint32_t i = 0; i < scenario->expect.count; i++)
+        if (strcmp(scenario->expect.items[i].text, name) == 0)
+            return check_with_limits_text(&scenario->expect.items[i]);
+    return name;
+}
+
+static const char *group_reason(const struct sweep *sweep, const struct failure_group *group)
+{
+    if (group->harm < HARM_COUNT)
+        return str("%s; strict mode fails on any unexpected harm",
+                   sweep_harm_text(sweep, group->harm));
+    bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
+    const char *failure = sweep_failure_words(group->verdict);
+    if (group->verdict == VERDICT_SAFETY)
+        failure = broken_rule_text(sweep->scenario, group->rule);
+    else if (group->verdict == VERDICT_EXPECTATION)
+        failure = str("the check %s failed", check_with_limits(sweep->scenario, group->detail));
+    return str("%s %s%s", failure, sweep_runs_text(sweep, group->runs),
+               IF(own_code || group->verdict == VERDICT_UNDECIDED, ": %s", group->detail));
+}
+
+const struct failure_group *sweep_deciding_group(const struct sweep *sweep, int status)
+{
+    for (size_t i = 0; i < sweep->group_count; i++) {
+        uint32_t verdict = sweep->groups[i].verdict;
+        if (status == (verdict == VERDICT_DIED ? MUST_STATUS : verdict_status(verdict)))
+            return &sweep->groups[i];
+    }
+    return NULL;
+}
+
+/* Returns the first failed check, or the undecided check that needs the most runs. */
+static const struct expectation_result *deciding_check(const struct sweep_report *report,
+                                                       bool in_doubt)
+{
+    const struct expectation_result *found = NULL;
+    for (uint32_t i = 0; i < report->finding_count; i++) {
+        const struct expectation_result *finding = &report->findings[i];
+        if (!finding->held && finding->in_doubt == in_doubt &&
+            (!found || finding->runs_needed > found->runs_needed))
+            found = finding;
+    }
+    return found;
+}
+
+static const char *failure_reason(const struct sweep_report *report, int status)
+{
+    const struct sweep *sweep = report->sweep;
+    const struct failure_group *group = sweep_deciding_group(sweep, status);
+    const struct expectation_result *check =
+        deciding_check(report, status == verdict_status(VERDICT_UNDECIDED));
+    bool missed = status == verdict_status(VERDICT_EXPECTATION) &&
+                  objectives_find(&sweep->objectives, OBJECTIVE_MISSED);
+    const struct objective_answer *objective = deciding_objective(&sweep->objectives);
+    bool needs_more_runs =
+        check && check->in_doubt && objective && objective->runs_needed > check->runs_needed;
+    if (missed || (!group && (!check || needs_more_runs)))
+        return objective_reason_text(objective);
+    return group ? group_reason(sweep, group) : sweep_check_reason(check);
+}
+
+static const char *pass_reason(const struct sweep *sweep)
+{
+    bool has_checks = sweep->scenario->expect.count || sweep->scenario->sweep_expect.count;
+    bool accepts = sweep->scenario->accept.count;
+    const char *runs = str_counted(sweep->runs, "run"), *reason;
+    if (objectives_find(&sweep->objectives, OBJECTIVE_MET))
+        reason = objective_reason_text(deciding_objective(&sweep->objectives));
+    else if (accepts)
+        reason = str("no check failed in %s", runs);
+    else
+        reason = str("%sno harm was found in %s", IF(has_checks, "every check passed, and "), runs);
+    return str("%s%s%s", reason, IF(accepts, "; accepted rules may have been violated"),
+               unjudged_objective_text(&sweep->objectives));
+}
+
+struct judgement sweep_judgement(const struct sweep_report *report)
+{
+    const struct sweep *sweep = report->sweep;
+    int status = sweep_status(sweep, report->findings, report->finding_count);
+    enum light light = sweep_light(sweep, status);
+    uint64_t all = range_count(&sweep->range);
+    bool whole = sweep->runs >= all && !report->signal_status;
+    const char *reason = light == LIGHT_RED     ? failure_reason(report, status)
+                         : light == LIGHT_AMBER ? sweep_describe_pass_warning(sweep)
+                                                : pass_reason(sweep);
+    if (whole)
+        return judgement_of(judgement_word_for(status, light), reason);
+    return judgement_of(
+        judgement_word_for(report->signal_status ? report->signal_status : status, LIGHT_AMBER),
+        str("the sweep has only %s of %s%s; so far, %s", str_count(sweep->runs),
+            str_counted(all, "run"), IF(report->ended, " (%s)", report->ended), reason));
+}

@@ -1,0 +1,414 @@
+#include "sim/study/sweep/page.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/scenario/settings.h"
+#include "sim/show/default_limit.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
+#include "sim/show/system.h"
+#include "sim/show/terminal/page.h"
+#include "sim/show/transport.h"
+
+const char *sweep_command(const struct sweep_report *report, const char *command)
+{
+    return settings_command(report->settings, report->program, command, report->file);
+}
+
+const char *sweep_seed_command(const struct sweep_report *report, const char *command,
+                               uint64_t seed)
+{
+    return str("%s --seed %" PRIu64, sweep_command(report, command), seed);
+}
+
+/* ---- what it is about ---- */
+
+static void print_title(const struct sweep *sweep, struct doc *doc)
+{
+    const struct seed_range *range = &sweep->range;
+    DOC_SAY(doc, str("%s, seeds %" PRIu64 "..%" PRIu64 "%s", scenario_title(sweep->scenario),
+                     range->first, range->last,
+                     IF(range->shards > 1, ", shard %" PRIu64 " of %" PRIu64, range->shard + 1,
+                        range->shards)));
+}
+
+static void print_settings(const struct sweep *sweep, struct doc *doc)
+{
+    doc_print(doc, "\n");
+    DOC_SAY(doc, sweep->scenario->description);
+    DOC_SAY(doc, str("%s. Tables show times in ms, with 95 %% intervals in brackets.",
+                     settings_words(sweep->scenario)));
+}
+
+static void print_caveats(const struct scenario *scenario, struct doc *doc)
+{
+    DOC_SAY(doc, early_stop_warning(scenario));
+    DOC_SAY(doc, system_start_warning(scenario));
+    print_transport_warning(scenario, "", 0, doc);
+}
+
+/* ---- the verdict ---- */
+
+struct unmet {
+    uint32_t missed, in_doubt;
+};
+
+static struct unmet sweep_unmet(const struct sweep_report *report)
+{
+    struct unmet unmet = {0};
+    for (uint32_t i = 0; i < report->finding_count; i++) {
+        unmet.missed += !report->findings[i].held && !report->findings[i].in_doubt;
+        unmet.in_doubt += report->findings[i].in_doubt;
+    }
+    return unmet;
+}
+
+void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
+{
+    const struct harm_runs *news = report->sweep->news;
+    size_t widest = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        widest = max_u64(widest, news[id].runs ? strlen(harm_at(id)->name) : 0);
+    for (uint32_t left = sweep_primary_harms(report->sweep); left;) {
+        enum harm_id id = harms_pop_most_serious(&left, report->sweep->outweighed);
+        DOC_COMMAND(doc, sweep_seed_command(report, "run", news[id].seed),
+                    .label = str("  %s", harm_at(id)->name), .indent = widest + 4);
+    }
+}
+
+void sweep_print_verdict(const struct sweep_report *report, struct doc *doc)
+{
+    const struct sweep *sweep = report->sweep;
+    int status = sweep_status(sweep, report->findings, report->finding_count);
+    struct judgement judgement = sweep_judgement(report);
+    judgement_print(&judgement, doc);
+    uint32_t harms = sweep_primary_harms(sweep);
+    const struct failure_group *group = sweep_deciding_group(sweep, status);
+    if (group && group->verdict == VERDICT_SAFETY && group->runs == sweep->news[HARM_safety].runs)
+        harms &= ~HARM_BIT(safety);
+    if (group && group->harm < HARM_COUNT && !objectives_find(&sweep->objectives, OBJECTIVE_MISSED))
+        harms &= ~(1U << group->harm);
+    if (status != verdict_status(VERDICT_PASS))
+        sweep_print_harm_sentences(sweep, harms, doc);
+    objectives_write(&sweep->objectives, NULL, doc);
+}
+
+/* A sweep does not count the runs that break an accepted rule, so it must not call them safe. */
+static const char *sweep_safe_word(const struct sweep *sweep)
+{
+    return sweep->scenario->accept.count ? "safe except for accepted rules" : "safe";
+}
+
+/* Only a user's elector fails liveness when a partition gets no leader. */
+static const char *live_word(const struct sweep *sweep)
+{
+    const struct elector_rules *elector = sweep->scenario->elector;
+    bool outages = sweep->live && sweep->harms[HARM_long_outage].runs;
+    return elector && !elector->build && outages ? "with Raft live" : "live";
+}
+
+static void print_counts(const struct sweep *sweep, struct doc *doc)
+{
+    uint64_t harmed = sweep_count_strict_failures(sweep), lost = sweep->harms[HARM_data_lost].runs;
+    uint64_t safe = sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED];
+    struct strs counts =
+        STRS(str_counted(sweep->runs, "run"), str("%s %s", str_count(safe), sweep_safe_word(sweep)),
+             str("%s %s", str_count(sweep->live), live_word(sweep)),
+             IF(lost, "%s lost data", str_count(lost)),
+             str("%s undecided", str_count(sweep->verdicts[VERDICT_UNDECIDED])),
+             sweep_describe_failed_runs(sweep),
+             IF(harmed, "%s had an unexpected harm", str_count(harmed)));
+    doc_print(doc, "\n");
+    for (size_t i = 0; i < counts.count; i++)
+        doc_item(doc, 0, i ? 3 : 0, counts.items[i]);
+    doc_print(doc, "\n");
+    DOC_SAY(doc, sweep_describe_liveness_checks(sweep));
+}
+
+/* ---- terms ---- */
+
+enum { TERMS_COLUMN = 21 };
+
+static void print_terms_per_failover(const struct sweep *sweep, struct doc *doc)
+{
+    const struct terms_taken *taken = &sweep->terms;
+    struct strs counts = {0};
+    for (uint32_t i = 0; i < taken->count; i++)
+        strs_add(&counts, str("%s took %s", str_count(taken->rows[i].failovers),
+                              str_counted(taken->rows[i].terms, "term")));
+    strs_add(&counts,
+             IF(taken->more, "%s took more (up to %u)", str_count(taken->more), taken->most));
+    DOC_SAY(doc, strs_join(counts, ", "), .label = "TERMS PER FAILOVER", .indent = TERMS_COLUMN);
+}
+
+uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure)
+{
+    static const char *const metrics[FAILURE_COUNT] = {
+        [FAILURE_SPLIT] = "split_votes",
+        [FAILURE_LEASE] = "terms.failed.lease",
+        [FAILURE_LOG] = "terms.failed.log",
+        [FAILURE_UNREACHABLE] = "terms.failed.unreachable",
+        [FAILURE_OVERTAKEN] = "terms.failed.overtaken",
+        [FAILURE_STOPPED] = "terms.failed.stopped",
+        [FAILURE_PRIORITY] = "terms.failed.priority"};
+    const struct summary *summary = metrics[failure] ? sweep_find(sweep, metrics[failure]) : NULL;
+    return summary && summary->mean.known
+               ? (uint64_t)(summary->mean.number * (double)summary->count + 0.5)
+               : 0;
+}
+
+const char *sweep_failed_terms_text(const struct sweep *sweep)
+{
+    struct strs counts = {0};
+    for (enum failure failure = 0; failure < FAILURE_COUNT; failure++) {
+        uint64_t count = sweep_failed_terms(sweep, failure);
+        strs_add(&counts, IF(count, "%s (%s)", failure_name(failure), str_count(count)));
+    }
+    return counts.count ? strs_join(counts, ", ") : "none";
+}
+
+/* A rate may be of any size, so its digits are grouped. */
+static const char *rate_text(double rate)
+{
+    return rate < 100 ? str_number(rate, 1) : str_count((uint64_t)(rate + 0.5));
+}
+
+/* Also when none was seen: that is what a long quiet sweep is for. */
+const char *sweep_unplanned(const struct sweep *sweep)
+{
+    if (sweep->scenario->until_failover)
+        return "not measured, because each run stopped after its failover";
+    double days = sweep->simulated_ms / 86400e3;
+    const char *seen = str("%s in %s of simulated time", str_count(sweep->unplanned.hits),
+                           str_span_ms(sweep->simulated_ms));
+    if (days <= 0)
+        return seen;
+    if (sweep->unplanned.hits == 0)
+        return str("%s (below %s per day, with 95 %% confidence)", seen,
+                   rate_text(count_below(0) / days));
+    struct confidence interval = hit_total_interval(&sweep->unplanned);
+    return str("%s, or %s per day [%s, %s]", seen, rate_text((double)sweep->unplanned.hits / days),
+               rate_text(interval.low / days), rate_text(interval.high / days));
+}
+
+/* ---- what was expected ---- */
+
+void sweep_expected(const struct sweep_report *report, struct doc *doc)
+{
+    struct unmet unmet = sweep_unmet(report);
+    bool with_passed = report->verbose || doc->format != DOC_TEXT;
+    if (report->finding_count == 0 || (!with_passed && unmet.missed + unmet.in_doubt == 0))
+        return;
+    struct grid grid = {
+        .indent = 2,
+        .headed = true,
+        .columns = {
+            {.title = "SWEEP CHECKS"}, {.title = ""}, {.title = "wanted"}, {.title = "got"}}};
+    for (int held = 0; held <= with_passed; held++)
+        for (uint32_t i = 0; i < report->finding_count; i++)
+            if (report->findings[i].held == (held == 1))
+                finding_cells(&report->findings[i], &grid);
+    doc_grid(doc, &grid);
+    suggest_objectives_if_no_failover(report->findings, report->finding_count, doc);
+}
+
+const char *sweep_group_text(const struct failure_group *group)
+{
+    if (group->harm < HARM_COUNT)
+        return str(": %s (an unexpected harm fails a strict run)", harm_at(group->harm)->title);
+    return IF(group->rule, ": %s", group->rule);
+}
+
+static const char *failure_sentence(const struct failure_group *group)
+{
+    bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
+    const char *failure = own_code ? "your code failed" : sweep_failure_words(group->verdict);
+    return str("%s in %s%s%s", starts_with(failure, "raftsim") ? failure : str_capital(failure),
+               str_counted(group->runs, "run"), IF(group->rule, " (%s)", group->rule),
+               group->harm == HARM_COUNT ? str(": %s", group->detail) : sweep_group_text(group));
+}
+
+static void print_failures(const struct sweep_report *report, struct doc *doc)
+{
+    if (report->sweep->group_count && doc->format == DOC_JSON)
+        DOC_SECTION(doc, "RUNS THAT DID NOT PASS");
+    for (size_t i = 0; i < report->sweep->group_count; i++) {
+        const struct failure_group *group = &report->sweep->groups[i];
+        DOC_SAY(doc, failure_sentence(group), .gap = i == 0 || report->verbose);
+        last_output_print(group->last_output.text, doc);
+        DOC_COMMAND(doc, sweep_seed_command(report, "run", group->seed), .indent = 2);
+        if (group->verdict == VERDICT_SAFETY || group->verdict == VERDICT_LIVENESS)
+            DOC_COMMAND(doc, sweep_seed_command(report, "explain", group->seed), .indent = 2);
+        if (report->verbose && group->verdict != VERDICT_DIED)
+            DOC_COMMAND(doc, sweep_seed_command(report, "plot", group->seed), .indent = 2);
+    }
+}
+
+static void print_later_rules(const struct sweep_report *report, struct doc *doc)
+{
+    for (size_t i = 0; i < report->sweep->later_count; i++) {
+        const struct later_rule *later = &report->sweep->later[i];
+        DOC_SAY(doc,
+                str("%s also broke %s after the first violation.", str_counted(later->runs, "run"),
+                    later->rule),
+                .gap = true);
+        const char *shrink = sweep_seed_command(report, "shrink", later->seed);
+        DOC_COMMAND(doc, str("%s --rule %s --out min.json", shrink, str_shell(later->rule)),
+                    .indent = 2);
+    }
+}
+
+const char *sweep_worst_text(const struct worst *worst)
+{
+    const char *time = str("%s%s", IF(worst->open, "at least "), str_span_ms(worst->ms));
+    if (worst->of_partition)
+        return str("%s of partition outage or %s wait", time,
+                   worst->with_consumers ? "client" : "producer");
+    return worst->open ? time : str("%s, %s", time, str_counted(worst->terms, "term"));
+}
+
+static void print_worst(const struct sweep_report *report, struct doc *doc)
+{
+    const struct sweep *sweep = report->sweep;
+    const struct objective_answer *missed = objectives_find(&sweep->objectives, OBJECTIVE_MISSED);
+    if (missed && missed->has_seed) {
+        doc_print(doc, "\nWORST   seed %" PRIu64 "  for %s\n", missed->seed,
+                  missed->objective->metric);
+        DOC_COMMAND(doc, sweep_seed_command(report, "run", missed->seed), .indent = 8);
+        return;
+    }
+    if (sweep->worst_count == 0 || (!report->verbose && sweep->group_count))
+        return;
+    for (uint32_t i = 0; i < (report->verbose ? sweep->worst_count : 1); i++) {
+        const struct worst *worst = &sweep->worst[i];
+        bool below = doc_is_narrow(doc) || worst->of_partition;
+        const char *before = i == 0 ? "\nWORST   " : below ? "\n        " : "     ";
+        doc_print(doc, "%sseed %" PRIu64 "  %s", before, worst->seed, sweep_worst_text(worst));
+    }
+    doc_print(doc, "\n");
+    if (report->verbose || !sweep_harms(sweep))
+        DOC_COMMAND(doc, sweep_seed_command(report, "run", sweep->worst[0].seed), .indent = 8);
+    if (report->verbose)
+        DOC_COMMAND(doc, sweep_seed_command(report, "plot", sweep->worst[0].seed), .indent = 8);
+}
+
+static void print_foot(const struct sweep_report *report, struct doc *doc)
+{
+    double seconds = report->elapsed_s;
+    doc_print(
+        doc, "\ntrace %016" PRIx64 " (same for any --jobs, --shard)%s%s s%s\n", report->sweep->hash,
+        doc_is_narrow(doc) ? "\n" : "  ", str_number(seconds, 2),
+        IF(seconds > 0, ", %s runs/s", str_count((uint64_t)((double)report->made / seconds))));
+}
+
+static void print_details(const struct sweep *sweep, struct doc *doc)
+{
+    print_settings(sweep, doc);
+    sweep_tables(sweep, doc);
+    doc_print(doc, "\n");
+    print_terms_per_failover(sweep, doc);
+    DOC_SAY(doc, sweep_failed_terms_text(sweep), .label = "FAILED TERMS", .indent = TERMS_COLUMN);
+}
+
+static void print_findings(const struct sweep_report *report, struct doc *doc)
+{
+    const struct sweep *sweep = report->sweep;
+    struct unmet unmet = sweep_unmet(report);
+    uint32_t passed = report->finding_count - unmet.missed - unmet.in_doubt;
+    sweep_print_verdict(report, doc);
+    print_title(sweep, doc);
+    int status = sweep_status(sweep, report->findings, report->finding_count);
+    notes_print(sweep->scenario, NULL, doc);
+    if (report->verbose)
+        print_default_limit_if_green(sweep->scenario, &sweep->results, sweep_light(sweep, status),
+                                     doc);
+    if (sweep->results.runs)
+        doc_print(doc, "\n");
+    if (report->verbose)
+        results_print(&sweep->results, doc);
+    else
+        print_results_briefly(sweep->results, sweep_harms(sweep), doc);
+    print_counts(sweep, doc);
+    if (passed && !report->verbose)
+        doc_print(doc, "%u of %u sweep checks passed.\n", passed, report->finding_count);
+    if (report->verbose || !sweep->group_count)
+        sweep_harm_commands(report, doc);
+    (report->verbose ? sweep_print_outages : sweep_print_outages_briefly)(sweep, doc);
+    print_caveats(sweep->scenario, doc);
+    if (report->verbose)
+        print_details(sweep, doc);
+    else
+        DOC_SAY(doc, settings_caveat(sweep->scenario));
+    if (report->verbose || sweep->unplanned.hits || !results_main_failover(&sweep->results))
+        DOC_SAY(doc, sweep_unplanned(sweep), .label = "UNPLANNED ELECTIONS",
+                .indent = TERMS_COLUMN);
+    if (!report->verbose)
+        sweep_main_table(sweep, doc);
+    sweep_expected(report, doc);
+    print_failures(report, doc);
+    print_later_rules(report, doc);
+}
+
+/* The tables that -v adds to the text are left out: "metrics" has their numbers. */
+static void add_page_json(struct sweep_report report, cJSON *tree)
+{
+    struct doc doc = doc_json(tree);
+    report.verbose = false;
+    print_findings(&report, &doc);
+    doc_close(&doc);
+}
+
+static void print_page(const struct sweep_report *report, struct doc *doc)
+{
+    print_findings(report, doc);
+    print_worst(report, doc);
+    if (report->verbose)
+        print_foot(report, doc);
+    else
+        doc_print(doc, "Add -v for the settings, all tables and histograms.\n");
+}
+
+/* Rows cannot say that some are missing, or why the exit status is not 0, so stderr does. */
+static void print_csv(const struct sweep_report *report)
+{
+    struct doc doc = doc_terminal();
+    if (sweep_status(report->sweep, report->findings, report->finding_count) !=
+            verdict_status(VERDICT_PASS) ||
+        report->sweep->objectives.count || report->sweep->runs < range_count(&report->sweep->range))
+        sweep_print_verdict(report, &doc);
+    notes_print(report->sweep->scenario, NULL, &doc);
+    doc_write(&doc, stderr);
+    sweep_write_csv(report->columns, report->store, &report->sweep->range, report->out);
+}
+
+int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format)
+{
+    size_t expectations = sweep->scenario->sweep_expect.count;
+    struct expectation_result *findings = allocate(expectations * 4 + 1, sizeof *findings);
+    report.sweep = sweep;
+    report.findings = findings;
+    report.finding_count = sweep_findings(sweep, findings);
+    if (format == SWEEP_CSV) {
+        print_csv(&report);
+    } else if (format == SWEEP_JSON) {
+        cJSON *tree = sweep_tree(&report);
+        if (report.verbose)
+            add_page_json(report, tree);
+        tree_print(tree, report.out);
+        cJSON_Delete(tree);
+    } else {
+        struct doc doc = {.columns = report.out == stdout ? terminal_columns() : COLUMNS_USUAL,
+                          .colour = report.colour};
+        print_page(&report, &doc);
+        doc_write(&doc, report.out);
+    }
+    if (sweep->lacking_starts && format != SWEEP_CSV)
+        fprintf(stderr, "note: partition[start] is left out: a report stored %s without it\n",
+                str_counted(sweep->lacking_starts, "run"));
+    int status = sweep_status(sweep, findings, report.finding_count);
+    free(findings);
+    return status;
+}

@@ -1,0 +1,106 @@
+/* What a sweep has to say: to a person at 80 columns, to a program as JSON. */
+#ifndef SIM_STUDY_SWEEP_PAGE_H
+#define SIM_STUDY_SWEEP_PAGE_H
+
+#include <cjson/cJSON.h>
+#include <stdio.h>
+
+#include "sim/show/grid.h"
+#include "sim/show/judgement.h"
+#include "sim/study/sweep/sweep.h"
+
+struct sweep_report {
+    const struct sweep *sweep;
+    const struct expectation_result *findings;
+    uint32_t finding_count;
+    const char *program, *file; /* as commands that are printed name them */
+    const struct settings *settings;
+    double elapsed_s;
+    uint64_t made;     /* runs made in that time; the others were there */
+    const char *ended; /* why some runs were not made: "interrupted"; or NULL */
+    int signal_status; /* the exit status if a signal ended the sweep, or 0 */
+    bool verbose, colour;
+    FILE *out; /* of sweep_print */
+    /* Only for CSV: where the runs are. */
+    const struct columns *columns;
+    struct store *store;
+};
+
+/* "raftsim-sweep/1". The caller owns it. */
+cJSON *sweep_tree(const struct sweep_report *report);
+/* Returns "raftsim-curves/1": the sweep's percentiles and worst seeds. The caller owns it. */
+cJSON *sweep_curves_json(const struct sweep *sweep);
+/* "PROGRAM COMMAND FILE --set ..": a seed or more may follow. */
+const char *sweep_command(const struct sweep_report *report, const char *command);
+const char *sweep_seed_command(const struct sweep_report *report, const char *command,
+                               uint64_t seed);
+
+/* Prints the judgement, the harms that it does not name, and the objectives. */
+void sweep_print_verdict(const struct sweep_report *report, struct doc *doc);
+/* For each harm that is no mere consequence of another, the command that replays a run with it. */
+void sweep_harm_commands(const struct sweep_report *report, struct doc *doc);
+/* Returns the rule or the harm that the runs of a group share, after ": "; or nothing. */
+const char *sweep_group_text(const struct failure_group *group);
+
+/* "3.1 s, 2 terms" or "at least 25 s". */
+const char *sweep_worst_text(const struct worst *worst);
+/* Terms of all runs that elected nobody, for that reason. */
+uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure);
+/* "split vote (12), lease (3)", or "none". */
+const char *sweep_failed_terms_text(const struct sweep *sweep);
+/* The table of what was expected of all runs together, the missed first. */
+void sweep_expected(const struct sweep_report *report, struct doc *doc);
+/* Elections that nothing called for, as a rate with its interval. */
+const char *sweep_unplanned(const struct sweep *sweep);
+
+enum sweep_format { SWEEP_TEXT, SWEEP_JSON, SWEEP_CSV };
+/* Prints the sweep, and returns the exit status. Fills in the sweep and the findings of the report.
+ */
+int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format);
+/* A row for each stored run of the range. If the store fails, store_close says so. */
+void sweep_write_csv(const struct columns *columns, struct store *store,
+                     const struct seed_range *range, FILE *out);
+
+/* ---- judgement.c ---- */
+
+struct judgement sweep_judgement(const struct sweep_report *report);
+/* Names the failure of a run with this verdict, such as "liveness was violated". */
+const char *sweep_failure_words(uint32_t verdict);
+/* Returns the first group of runs that failed with this exit status, or NULL. */
+const struct failure_group *sweep_deciding_group(const struct sweep *sweep, int status);
+/* Returns why a check failed or is undecided, with its value and its limit. */
+const char *sweep_check_reason(const struct expectation_result *finding);
+
+/* ---- tables.c: parts of the page ---- */
+
+/* A table for each group of episodes that occurred. */
+void sweep_tables(const struct sweep *sweep, struct doc *doc);
+/* Only the table of the failover that the results name first, or else of the start. */
+void sweep_main_table(const struct sweep *sweep, struct doc *doc);
+/* The quantiles of each phase of a group that occurred, such as "failover[crash]". */
+void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
+                        struct doc *doc);
+/* What operators of partitions watch, one value a run, unless it was 0 in all runs. */
+void sweep_watched_table(const struct sweep *sweep, struct doc *doc);
+/* A cell with the estimate, and its interval if it has one. */
+struct grid_cell sweep_grid_cell(struct estimate estimate, const struct doc *doc);
+/* The summary of a phase ("detect_ms") of a group of episodes; NULL: there is none. */
+const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase);
+/* A quantile as every page shows it: p99.9 only where the samples bound it, and no interval for
+ * outages of partitions, because those of one run are not independent samples. */
+struct estimate sweep_quantile(const struct summary *summary, size_t which);
+struct estimate sweep_max(const struct summary *summary);
+/* "1,083", "6.4": three digits and no more than one decimal. */
+struct short_text sweep_number(double number);
+
+/* Prints what the three main results omit: lost records, snapshot catch-up, and the times in which
+ * partitions could not acknowledge writes, even with a leader. */
+void sweep_print_outages(const struct sweep *sweep, struct doc *doc);
+/* The same without outages that the failover accounts for. */
+void sweep_print_outages_briefly(const struct sweep *sweep, struct doc *doc);
+/* Returns "7,960 acknowledged records, up to 240 per run", if any were lost. */
+const char *sweep_describe_lost_records(const struct sweep *sweep);
+/* Returns an object with "outages", and with "partition_outages" if there are partitions. */
+cJSON *sweep_outages_json(const struct sweep *sweep);
+
+#endif

@@ -1,0 +1,147 @@
+/* The runs of a sweep, by forked workers, into its store and its totals. */
+#include <stdlib.h>
+
+#include "sim/base/hint.h"
+#include "sim/base/stopwatch.h"
+#include "sim/study/batch/batch.h"
+#include "sim/study/sweep/sweep.h"
+
+/* A save forces the disk: often enough that little is lost, seldom enough to cost nothing. */
+#define SAVE_S 0.5
+
+struct sweeping {
+    const struct sweep_plan *plan;
+    uint64_t *seeds; /* that have no result yet, ascending */
+    size_t count, room;
+    uint64_t next; /* which seed of the range, while they are collected */
+    uint64_t done; /* runs made now */
+    double since_s, saved_s;
+    bool failed;
+    struct unpacking unpacking;
+};
+
+/* ---- which seeds ---- */
+
+static void add_seed(struct sweeping *sweeping, uint64_t seed)
+{
+    sweeping->seeds =
+        make_room(sweeping->seeds, &sweeping->room, sweeping->count + 1, sizeof *sweeping->seeds);
+    sweeping->seeds[sweeping->count++] = seed;
+}
+
+/* All of the shard before `seed`, which has a result. */
+static void pass_seed(void *context, uint64_t seed)
+{
+    struct sweeping *sweeping = context;
+    uint64_t step = sweeping->plan->range.shards;
+    for (; sweeping->next < seed; sweeping->next += step)
+        add_seed(sweeping, sweeping->next);
+    if (sweeping->next == seed)
+        sweeping->next += step;
+}
+
+static bool find_seeds(struct sweeping *sweeping)
+{
+    const struct seed_range *range = &sweeping->plan->range;
+    struct store *store = sweeping->plan->store;
+    sweeping->next = range->first + range->shard;
+    if (store && !store_each_seed(store, range->first, range->last, pass_seed, sweeping))
+        return false;
+    for (; sweeping->next <= range->last; sweeping->next += range->shards)
+        add_seed(sweeping, sweeping->next);
+    return true;
+}
+
+/* ---- in a worker ---- */
+
+static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+{
+    const struct sweeping *sweeping = context;
+    const struct columns *columns = sweeping->plan->columns;
+    run_execute(worlds[0], columns->scenario, sweeping->seeds[job], NULL);
+    columns_pack(columns, worlds[0], result);
+}
+
+/* ---- in the parent ---- */
+
+static bool take(void *context, uint64_t job, const struct bytes *result)
+{
+    struct sweeping *sweeping = context;
+    const struct sweep_plan *plan = sweeping->plan;
+    (void)job;
+    sweeping->done++;
+    if (plan->totals)
+        totals_add(plan->totals, unpack_run(&sweeping->unpacking, plan->columns, result));
+    if (plan->store && !store_add(plan->store, result))
+        sweeping->failed = true;
+    return !sweeping->failed;
+}
+
+static void lost(void *context, uint64_t job, const char *why)
+{
+    const struct sweeping *sweeping = context;
+    struct result died = {
+        .seed = sweeping->seeds[job], .verdict = VERDICT_DIED, .rule = "", .detail = why};
+    struct bytes packed = {0};
+    pack_head(sweeping->plan->columns, &died, &packed);
+    take(context, job, &packed);
+    free(packed.data);
+}
+
+static enum workers_stop tick(void *context)
+{
+    struct sweeping *sweeping = context;
+    const struct sweep_plan *plan = sweeping->plan;
+    double passed_s = wall_s() - sweeping->since_s;
+    if (plan->store && passed_s - sweeping->saved_s > SAVE_S) {
+        sweeping->failed = !store_save(plan->store) || sweeping->failed;
+        sweeping->saved_s = passed_s;
+    }
+    bool spent = plan->budget_s > 0 && passed_s >= plan->budget_s;
+    return sweeping->failed || spent ? WORKERS_ENOUGH : WORKERS_GO_ON;
+}
+
+/* More would not fit into memory as a list of what is left to do; shards are for that. */
+bool sweep_can_run(const struct seed_range *range, struct error *error)
+{
+    return (range->last - range->first) / range->shards < BATCH_SEEDS_MAX ||
+           refuse(error,
+                  "at most %s seeds can run at a time" TERMINAL_HINT(
+                      "; split them with raftsim sweep --shard"),
+                  str_count(BATCH_SEEDS_MAX));
+}
+
+static bool has_all(struct store *store, const struct seed_range *range)
+{
+    sqlite3_stmt *row = store_prepare(store, "SELECT count(*) FROM run %s", range_where(range));
+    bool all =
+        store_step(store, row) && (uint64_t)sqlite3_column_int64(row, 0) == range_count(range);
+    sqlite3_finalize(row);
+    return all;
+}
+
+bool sweep_can_add(const struct sweep_plan *plan, const char *path, struct error *error)
+{
+    return !store_is_older(plan->store) || has_all(plan->store, &plan->range) ||
+           refuse(error,
+                  "cannot add runs to %s: it was made by another version of raftsim. Use a new "
+                  "file, or view the stored runs with `raftsim report`",
+                  path);
+}
+
+bool sweep_run(struct sweep_plan *plan)
+{
+    struct sweeping sweeping = {.plan = plan, .since_s = wall_s()};
+    bool ok = !plan->store || (store_ask(plan->store, plan->range.first, plan->range.last) &&
+                               (!plan->totals || totals_read(plan->totals, plan->store)));
+    ok = ok && find_seeds(&sweeping);
+    if (ok) {
+        batch_run(&(struct job_batch){"runs", sweeping.count, plan->jobs, &sweeping, .work = work,
+                                      .take = take, .lost = lost, .tick = tick});
+        ok = (!plan->store || store_save(plan->store)) && !sweeping.failed;
+    }
+    plan->made = sweeping.done;
+    free(sweeping.seeds);
+    unpack_close(&sweeping.unpacking);
+    return ok;
+}

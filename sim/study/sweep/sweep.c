@@ -1,0 +1,196 @@
+#include "sim/study/sweep/sweep.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+uint64_t range_count(const struct seed_range *range)
+{
+    uint64_t span = range->last - range->first;
+    return span < range->shard ? 0 : (span - range->shard) / range->shards + 1;
+}
+
+const char *range_where(const struct seed_range *range)
+{
+    return str("WHERE seed BETWEEN %" PRIu64 " AND %" PRIu64 "%s", range->first, range->last,
+               IF(range->shards > 1, " AND (seed - %" PRIu64 ") %% %" PRIu64 " = %" PRIu64,
+                  range->first, range->shards, range->shard));
+}
+
+bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store *store,
+                const struct seed_range *range)
+{
+    struct totals *totals = totals_new(columns, range);
+    bool ok = totals_read(totals, store);
+    totals_finish(totals, sweep);
+    return ok;
+}
+
+void sweep_close(struct sweep *sweep)
+{
+    for (size_t i = 0; i < sweep->summary_count; i++)
+        free(sweep->summaries[i].name);
+    for (size_t i = 0; i < sweep->later_count; i++)
+        free(sweep->later[i].rule);
+    free(sweep->later);
+    for (size_t i = 0; i < sweep->group_count; i++) {
+        free(sweep->groups[i].rule);
+        free(sweep->groups[i].detail);
+    }
+    free(sweep->summaries);
+    free(sweep->groups);
+    free(sweep->answers);
+    free(sweep->blames.items);
+    pool_free(sweep->pool);
+}
+
+struct sweep sweep_without_lists(const struct sweep *sweep)
+{
+    struct sweep copy = *sweep;
+    copy.pool = NULL;
+    copy.answers = NULL;
+    copy.blames = (struct blames){0};
+    copy.summaries = NULL;
+    copy.groups = NULL;
+    copy.later = NULL;
+    copy.summary_count = copy.group_count = copy.later_count = 0;
+    copy.summary_room = copy.group_room = copy.later_room = 0;
+    return copy;
+}
+
+enum verdict sweep_worst_run(const struct sweep *sweep)
+{
+    enum verdict verdict = 0;
+    while (verdict < VERDICT_PASS && !sweep->verdicts[verdict])
+        verdict++;
+    return verdict;
+}
+
+const struct summary *sweep_find(const struct sweep *sweep, const char *name)
+{
+    for (size_t i = 0; i < sweep->summary_count; i++)
+        if (strcmp(sweep->summaries[i].name, name) == 0)
+            return &sweep->summaries[i];
+    return NULL;
+}
+
+static void doubt(struct expectation_result *finding)
+{
+    finding->held = false;
+    finding->unchecked = finding->in_doubt = true;
+}
+
+/* "safety": "holds" and "liveness": "holds", of all runs. */
+static void find_word(const struct sweep *sweep, struct expectation_result *finding)
+{
+    bool safety = strcmp(finding->expectation->metric, "safety") == 0;
+    uint64_t runs = sweep->verdicts[safety ? VERDICT_SAFETY : VERDICT_LIVENESS];
+    const char *got = "holds";
+    finding->held = runs == 0;
+    if (runs > 0) {
+        got = safety ? "broken" : "absent";
+    } else if (!safety && sweep->runs > 0 && sweep->liveness_in_doubt == sweep->runs) {
+        got = "could not be judged";
+        doubt(finding);
+    } else if (!safety && sweep->judged == 0) {
+        got = "not required";
+    }
+    snprintf(finding->got_text, sizeof finding->got_text, "%s", got);
+}
+
+/* How many runs a check of a percentile needs, if the sweep has fewer; else 0. */
+static uint64_t runs_needed(const struct sweep *sweep, const struct answer *answer,
+                            const char *statistic)
+{
+    uint64_t share = 0, of = 0;
+    if (!statistic || !answer->got.known || !percentile_parse(statistic, &share, &of))
+        return 0;
+    uint64_t samples = quantile_samples_needed(share, of);
+    if (answer->samples >= samples)
+        return 0;
+    return (samples * sweep->runs + answer->samples - 1) / answer->samples;
+}
+
+static uint32_t find_bounds(const struct sweep *sweep, uint32_t number,
+                            struct expectation_result *findings)
+{
+    const struct expectation *expectation = &sweep->scenario->sweep_expect.items[number];
+    const struct answer *answer = &sweep->answers[number];
+    struct metric_ref ref;
+    const char *statistic;
+    bool known = expectation_resolve(expectation, &ref, &statistic);
+    must(known);
+    const struct summary *total = sweep_find(sweep, episodes_metric(expectation->metric).name);
+    uint64_t needed = runs_needed(sweep, answer, statistic);
+    bool unended = answer->unended || (total && total->unended > 0);
+    char got[32];
+    if (answer->got.known)
+        value_text(got, sizeof got, ref.metric, statistic, answer->got);
+    else
+        null_reason_text(got, sizeof got, &ref, total ? total->count + total->unended : 0, unended);
+    for (uint32_t i = 0; i < expectation->bound_count; i++) {
+        const struct bound *bound = &expectation->bounds[i];
+        struct expectation_result *finding = &findings[i];
+        *finding = (struct expectation_result){.expectation = expectation,
+                                               .bound = bound,
+                                               .got = answer->got,
+                                               .held = bound_holds(bound, answer->got),
+                                               .unended = unended,
+                                               .at_least = answer->at_least};
+        finding->nothing_happened = !answer->got.known && lacks_only_failover(bound, &ref, unended);
+        snprintf(finding->got_text, sizeof finding->got_text, "%s%s",
+                 answer->at_least ? "at least " : "", got);
+        if (finding->held && answer->at_least && (bound->op == BOUND_LE || bound->op == BOUND_LT) &&
+            !bound_holds(bound, answer->at_most))
+            doubt(finding);
+        if (finding->held && needed) {
+            snprintf(finding->got_text, sizeof finding->got_text, "- (needs %.20s runs)",
+                     str_count(needed));
+            finding->runs_needed = needed;
+            doubt(finding);
+        } else if (!finding->held && sweep->cut_off &&
+                   !miss_is_final(expectation, bound, answer->got)) {
+            snprintf(finding->got_text, sizeof finding->got_text, "runs were cut off");
+            doubt(finding);
+        }
+    }
+    return expectation->bound_count;
+}
+
+uint32_t sweep_findings(const struct sweep *sweep, struct expectation_result *findings)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < sweep->scenario->sweep_expect.count; i++) {
+        const struct expectation *expectation = &sweep->scenario->sweep_expect.items[i];
+        if (!expectation->word) {
+            count += find_bounds(sweep, i, &findings[count]);
+            continue;
+        }
+        findings[count] = (struct expectation_result){.expectation = expectation};
+        find_word(sweep, &findings[count++]);
+    }
+    return count;
+}
+
+int sweep_status(const struct sweep *sweep, const struct expectation_result *findings,
+                 uint32_t count)
+{
+    bool missed = sweep->verdicts[VERDICT_EXPECTATION] > 0;
+    bool undecided = sweep->verdicts[VERDICT_UNDECIDED] > 0;
+    if (sweep->verdicts[VERDICT_DIED] > 0)
+        return MUST_STATUS;
+    for (uint32_t i = 0; i < count; i++) {
+        missed = missed || (!findings[i].held && !findings[i].in_doubt);
+        /* An older store is amber already and takes no more runs: it keeps its exit status. */
+        bool excused = findings[i].runs_needed && sweep->predates_doubt;
+        undecided = undecided || (findings[i].in_doubt && !excused);
+    }
+    for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)
+        if (sweep->verdicts[verdict] > 0 && verdict < VERDICT_EXPECTATION)
+            return verdict_status(verdict);
+    if (missed)
+        return verdict_status(VERDICT_EXPECTATION);
+    return verdict_status(
+        objectives_verdict(&sweep->objectives, undecided ? VERDICT_UNDECIDED : VERDICT_PASS));
+}

@@ -1,0 +1,260 @@
+/* One plan, many seeds: what all of them come to together. Nothing here depends on the
+ * order in which runs were made, nor on who made them. */
+#ifndef SIM_STUDY_SWEEP_SWEEP_H
+#define SIM_STUDY_SWEEP_SWEEP_H
+
+#include <cjson/cJSON.h>
+
+#include "sim/base/sampling.h"
+#include "sim/show/light.h"
+#include "sim/show/tally.h"
+#include "sim/study/store/store.h"
+#include "sim/study/sweep/blame.h"
+
+/* Which seeds: every `shards`-th of first..last, beginning with first + shard. */
+struct seed_range {
+    uint64_t first, last;
+    uint64_t shard, shards; /* 0 of 1: all */
+};
+
+/* How many seeds that is. */
+uint64_t range_count(const struct seed_range *range);
+/* "WHERE seed BETWEEN .." of them: a store may have the runs of other shards too. */
+const char *range_where(const struct seed_range *range);
+
+/* A quantile with its distribution-free 95 % interval. */
+struct estimate {
+    struct value at;
+    bool bounded; /* there are enough samples for an interval */
+    double low, high;
+    bool at_least; /* runs ended during this time, so it may be longer */
+};
+enum { QUANTILES = 4 }; /* p50, p90, p99, p999 */
+/* `independent`: what the samples are worth (base/sampling.h). */
+struct estimate estimate_of(const struct samples *samples, uint64_t independent, size_t which);
+enum { BINS = 12 };
+
+/* The samples of one metric over all runs; an unended episode counts above every quantile. */
+struct summary {
+    char *name; /* "failover[crash].total_ms" */
+    struct metric_ref ref;
+    uint64_t count, unended, independent;
+    struct value min, max, mean;
+    bool max_at_least; /* its run ended during this time */
+    struct estimate quantiles[QUANTILES];
+    double bin_from, bin_step;         /* step 0: too few samples for a picture */
+    uint64_t bins[BINS];               /* the last holds all above it too */
+    struct value slowest[PHASE_COUNT]; /* of failover[cause].total_ms: means, from its p99 up */
+};
+
+/* Runs that failed alike (the same verdict and rule, the same first missed expectation, or under
+ * "strict" the same harm): listed once, by the least seed. */
+struct failure_group {
+    uint32_t verdict; /* enum verdict, or VERDICT_DIED */
+    uint64_t seed, runs;
+    char *rule; /* safety; else NULL */
+    char *detail;
+    struct last_output last_output;
+    enum harm_id harm; /* the gravest unexpected one, if only "strict" failed; else HARM_COUNT */
+};
+
+/* The runs that have one harm. */
+struct harm_runs {
+    uint64_t runs;
+    uint64_t unexpected; /* those of them in which the scenario does not expect it */
+    uint64_t seed;       /* the least of the unexpected ones, or else of all */
+};
+
+/* A rule that broke after the first one of a run (continue_after). */
+struct later_rule {
+    char *rule;
+    uint64_t seed, runs; /* the least seed */
+};
+
+/* The longest outage of a run. */
+struct worst {
+    uint64_t seed;
+    double ms;
+    uint32_t terms;      /* that it took to elect the next leader */
+    bool open;           /* there was none to the end of the run */
+    bool of_partition;   /* in which it could not acknowledge, or its producer waited; no terms */
+    bool with_consumers; /* the time may be a consumer's wait */
+};
+enum { WORST_MAX = 2 };
+
+/* How many failovers took how many terms, the fewest terms first. */
+enum { TERMS_SHOWN = 5 };
+struct terms_taken {
+    struct {
+        uint32_t terms;
+        uint64_t failovers;
+    } rows[TERMS_SHOWN];
+    uint32_t count, most;
+    uint64_t more; /* failovers that are in no row */
+};
+
+/* What one of sweep.expect came to. */
+struct answer {
+    struct value got;     /* words: not known */
+    bool at_least;        /* times that have not ended could raise it */
+    struct value at_most; /* then: what an upper bound must hold of; not known: no bound can */
+    bool unended;         /* a time that no column shows has not ended */
+    uint64_t samples;     /* the independent ones that `got` is a statistic of */
+};
+
+struct sweep {
+    const struct scenario *scenario;
+    struct seed_range range; /* that were asked for */
+    uint64_t runs, verdicts[VERDICT_DIED + 1];
+    uint64_t first_seeds[VERDICT_DIED + 1]; /* the lowest with each verdict other than a pass */
+    uint64_t unsafe, absent;
+    uint64_t live;   /* decided, with a leader at the end, and without a lasting harm */
+    uint64_t judged; /* runs in which liveness held or was absent */
+    /* Runs in which it was neither, and that end without a leader although that is not expected. */
+    uint64_t liveness_in_doubt;
+    uint64_t lacking_starts; /* stored runs; if there is one, partition[start] has no summaries */
+    uint64_t cut_off;        /* undecided runs that ended early under "max_events" */
+    struct harm_runs harms[HARM_COUNT];
+    /* The same without the runs in which the harm follows from a graver one: what pages print. */
+    struct harm_runs news[HARM_COUNT];
+    uint32_t unexpected_news; /* unexpected harms that follow from no other unexpected one */
+    uint64_t harmed;          /* runs with any harm */
+    uint32_t outweighed;      /* in any run: see harms_ranked_below_long_outage */
+    uint64_t excused;         /* runs with a harm in account.excused */
+    uint64_t harms_unknown; /* runs of an older store: they may have more harms than are counted */
+    bool predates_doubt;    /* the store is from before too few runs made a check undecided */
+    uint64_t hash;          /* of all runs, whatever their order */
+    double simulated_ms;    /* with the extra time, as are the counts of elections and outages */
+    struct pool *pool;      /* all samples */
+    struct results results;
+    struct run_hits unplanned;
+    uint64_t partition_outages; /* runs in which a partition had no working leader */
+    struct terms_taken terms;
+    struct summary *summaries; /* in the order of the table of metrics */
+    size_t summary_count, summary_room;
+    struct answer *answers; /* [position in sweep.expect] */
+    struct blames blames;
+    struct objective_answers objectives;
+    /* [verdict]: the runs that fail no check, but are beyond the limit of a missed objective. */
+    uint64_t missed_objective[VERDICT_COUNT];
+    struct failure_group *groups;
+    size_t group_count, group_room;
+    struct later_rule *later; /* the most frequent first */
+    size_t later_count, later_room;
+    struct worst worst[WORST_MAX];
+    uint32_t worst_count;
+};
+
+/* Reads all that the store has of the range. False: store_error. */
+bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store *store,
+                const struct seed_range *range);
+void sweep_close(struct sweep *sweep);
+
+/* Returns a copy that owns no memory: the counts, results and objectives. */
+struct sweep sweep_without_lists(const struct sweep *sweep);
+/* Returns the most serious verdict of any run that raftsim finished. */
+enum verdict sweep_worst_run(const struct sweep *sweep);
+
+/* The summary of that full name, or NULL. */
+const struct summary *sweep_find(const struct sweep *sweep, const char *name);
+/* How sweep.expect came out: one for each bound; `findings` has room for 4 an expectation. One
+ * that is `in_doubt` is neither held nor missed. */
+uint32_t sweep_findings(const struct sweep *sweep, struct expectation_result *findings);
+/* The exit status: the gravest of all runs and of what was expected of them together. */
+int sweep_status(const struct sweep *sweep, const struct expectation_result *findings,
+                 uint32_t count);
+
+/* ---- harms.c ---- */
+
+/* The harms that any run has, and those that any run has without expecting them. */
+uint32_t sweep_harms(const struct sweep *sweep);
+/* The primary harms, which reports print, leave out mere consequences of a more serious harm: see
+ * `news`. */
+uint32_t sweep_primary_harms(const struct sweep *sweep);
+uint32_t sweep_unexpected_harms(const struct sweep *sweep);
+/* Strict runs that failed for an unexpected harm. */
+uint64_t sweep_count_strict_failures(const struct sweep *sweep);
+/* Returns a sentence such as "90 of 100 runs passed their checks and objectives." */
+const char *sweep_describe_passed_runs(const struct sweep *sweep);
+/* Returns "3 failed a check or objective", or "" if the runs miss an objective only together. */
+const char *sweep_describe_failed_runs(const struct sweep *sweep);
+/* The colour of a sweep with that exit status. Without runs, or with unknown harms, it is amber. */
+enum light sweep_light(const struct sweep *sweep, int status);
+/* Returns why the sweep passes only with a warning (amber): its harms, or else an objective that is
+ * undecided or has a value outside its limit. */
+const char *sweep_describe_pass_warning(const struct sweep *sweep);
+/* Returns true if the sweep has unsafe runs, and in each of them the user's library failed, such as
+ * by crashing, before any safety rule was broken. */
+bool sweep_only_library_failed(const struct sweep *sweep);
+/* Returns "term churn in 3 of 40 runs" for one of sweep->news. */
+const char *sweep_harm_text(const struct sweep *sweep, enum harm_id id);
+/* Returns sweep_harm_text for each of the sweep's harms, if any, most serious first and separated
+ * by semicolons. Also says what an older results file lacks. */
+const char *sweep_harms_text(const struct sweep *sweep);
+/* Prints sweep_harm_text for each of `harms`, most serious first, as a sentence on its own line. */
+void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, struct doc *doc);
+/* Returns a sentence on the runs whose liveness check was skipped, if there are such runs. */
+const char *sweep_describe_liveness_checks(const struct sweep *sweep);
+/* Returns "in 3 of 40 runs" or "in all 40 runs". */
+const char *sweep_runs_text(const struct sweep *sweep, uint64_t runs);
+/* Adds "light", "harms", "harms_unknown_runs" and "liveness_judged_runs" to a JSON object. */
+void sweep_add_harms_to_json(cJSON *object, const struct sweep *sweep, int status);
+
+/* ---- totals.c ---- */
+
+/* Runs that are added up one by one, in any order. Their values wait in a temporary file. */
+struct totals;
+struct totals *totals_new(const struct columns *columns, const struct seed_range *range);
+/* Excludes each partition's first election (partition[start]) from the statistics, unless an
+ * objective or a check in sweep.expect refers to those elections. In a large cluster they are
+ * nearly all samples. Call it before runs are added. */
+void totals_omit_startup_elections(struct totals *totals);
+/* Adds a run to a struct totals. It can be used as a callback. */
+void totals_add(void *context, const struct result *run);
+/* Like totals_add, but keeps only counts and objectives, and no samples. */
+void totals_count(struct totals *totals, const struct result *run);
+/* Adds the stored runs in the sweep's range of seeds. Returns false on failure; store_error then
+ * has the reason. */
+bool totals_read(struct totals *totals, struct store *store);
+/* The pool belongs to the totals. */
+struct pool *totals_pool(const struct totals *totals);
+/* Returns the sweep so far, which the caller closes; more runs may be added afterwards. It has no
+ * pool. Unless `curves` is NULL, it has the three results and the answers to sweep.expect. */
+struct sweep totals_snapshot(const struct totals *totals, struct result_curves *curves);
+void totals_free(struct totals *totals);
+/* Fills the sweep, and frees the totals. */
+void totals_finish(struct totals *totals, struct sweep *sweep);
+
+/* ---- join.c ---- */
+
+/* Stores of one scenario and one version of raftsim, and the range that holds all their seeds. */
+struct shards {
+    char **paths;
+    int count;
+    struct seed_range range;
+};
+enum join_end { JOINED, JOIN_REFUSED, JOIN_TWO_RUNS };
+/* Reads the shards' results files as one sweep. A seed that is in several files must have the same
+ * hash in each. Sets `error` on failure. The caller closes the sweep in either case. */
+enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
+                         const struct shards *shards, struct error *error);
+
+/* ---- run.c ---- */
+
+struct sweep_plan {
+    const struct columns *columns;
+    struct store *store;   /* NULL: no run is kept */
+    struct totals *totals; /* get the stored runs and the new ones; may be NULL */
+    struct seed_range range;
+    uint32_t jobs;   /* workers; 0: one for each processor */
+    double budget_s; /* begins no more runs after that; 0: no limit */
+    uint64_t made;   /* result: runs that were made now */
+};
+/* Are they few enough for one sweep? */
+bool sweep_can_run(const struct seed_range *range, struct error *error);
+/* False: seeds are missing, and the store at `path` was made by another version of raftsim. */
+bool sweep_can_add(const struct sweep_plan *plan, const char *path, struct error *error);
+/* Runs the seeds that the store does not have yet. False: the store failed. */
+bool sweep_run(struct sweep_plan *plan);
+
+#endif

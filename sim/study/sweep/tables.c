@@ -1,0 +1,292 @@
+#include <math.h>
+#include <string.h>
+
+#include "sim/show/ending.h"
+#include "sim/study/sweep/page.h"
+
+/* Rows of a group of episodes: what they are called here, and the metric. */
+struct group_row {
+    const char *title, *metric;
+};
+
+struct short_text sweep_number(double number)
+{
+    return short_number(number, fabs(number) < 100 ? 1 : 0);
+}
+
+struct grid_cell sweep_grid_cell(struct estimate estimate, const struct doc *doc)
+{
+    const char *least = !estimate.at_least ? "" : doc->format == DOC_TEXT ? ">=" : "at least ";
+    struct grid_cell cell = {
+        .words =
+            estimate.at.known ? str("%s%s", least, sweep_number(estimate.at.number).text) : "-"};
+    if (estimate.bounded)
+        cell.below =
+            grid_interval(doc, sweep_number(estimate.low).text,
+                          isfinite(estimate.high) ? sweep_number(estimate.high).text : "never");
+    return cell;
+}
+
+struct estimate sweep_quantile(const struct summary *summary, size_t which)
+{
+    struct estimate estimate = summary->quantiles[which];
+    if (which + 1 == QUANTILES && !estimate.bounded)
+        estimate.at.known = false;
+    if (estimate.at_least)
+        estimate.bounded = false;
+    return estimate;
+}
+
+struct estimate sweep_max(const struct summary *summary)
+{
+    return (struct estimate){.at = summary->max, .at_least = summary->max_at_least};
+}
+
+/* `first` is the title of a column before the quantiles, or "". */
+static struct grid quantiles_grid(const char *first)
+{
+    const char *const titles[] = {first, "p50", "p90", "p99", "p99.9", "max"};
+    struct grid grid = {.indent = 2, .columns = {{.title = ""}}};
+    for (size_t i = 0; i < countof(titles); i++)
+        grid_add_column(&grid, (struct grid_column){titles[i], .right = true, .optional = i == 0});
+    return grid;
+}
+
+/* In text intervals cost a line, so only a total has them. */
+static void add_quantiles(struct grid *grid, const struct summary *summary, bool total,
+                          const struct doc *doc)
+{
+    for (size_t i = 0; i < QUANTILES; i++) {
+        struct estimate estimate = sweep_quantile(summary, i);
+        estimate.bounded &= total || doc->format != DOC_TEXT;
+        grid_add_cell(grid, sweep_grid_cell(estimate, doc));
+    }
+    grid_add_cell(grid, sweep_grid_cell(sweep_max(summary), doc));
+}
+
+const struct summary *sweep_phase(const struct sweep *sweep, const char *group, const char *phase)
+{
+    const struct summary *summary = sweep_find(sweep, str("%s.%s", group, phase));
+    return summary && summary->count + summary->unended > 0 ? summary : NULL;
+}
+
+/* NULL also if a quorum was never missing: then nothing is to be said of that phase. */
+static const struct summary *find_phase(const struct sweep *sweep, const char *group,
+                                        enum phase phase)
+{
+    const struct summary *summary = sweep_phase(sweep, group, str("%s_ms", phase_name(phase)));
+    bool none = summary && summary->max.known && summary->max.number <= 0;
+    return phase == PHASE_NO_QUORUM && none ? NULL : summary;
+}
+
+/* Quantiles of the parts do not add up to that of the whole; means do. */
+static void print_means(const struct sweep *sweep, const char *group, const struct summary *total,
+                        struct doc *doc)
+{
+    struct strs means = {0};
+    for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
+        const struct summary *summary = find_phase(sweep, group, phase);
+        if (summary && summary->mean.known)
+            strs_add(&means, str("%s %s", str_number(summary->mean.number, 0), phase_words(phase)));
+    }
+    if (total->mean.known)
+        doc_print(doc, "  Mean: %s = %s\n", strs_join(means, " + "),
+                  str_number(total->mean.number, 0));
+}
+
+/* What the slowest hundredth had in common: where its time went. */
+static void print_slowest(const struct summary *total, struct doc *doc)
+{
+    enum { FEWEST = 500 };
+    if (total->count < FEWEST || !total->quantiles[2].at.known)
+        return;
+    struct strs means = {0};
+    for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
+        struct value mean = total->slowest[phase];
+        if (phase != PHASE_NO_QUORUM || mean.number > 0)
+            strs_add(&means, str("%s %s", phase_words(phase),
+                                 mean.known ? str_number(mean.number, 0) : "-"));
+    }
+    doc_print(doc, "  Mean of the slowest 1 %%: %s\n", strs_join(means, ", "));
+}
+
+/* A share that is small is printed as a count. */
+static void print_share(struct doc *doc, uint64_t runs, uint64_t all)
+{
+    double percent = 100.0 * (double)runs / (double)all;
+    if (runs > 0 && percent < 0.95)
+        doc_print(doc, "%6s run%s\n", str_count(runs), runs == 1 ? "" : "s");
+    else
+        doc_print(doc, "%6.1f %%\n", percent);
+}
+
+static void print_histogram(const struct summary *summary, struct doc *doc)
+{
+    enum { AROUND = 42 }; /* what stands beside a bar, and the page's edge */
+    char bar[COLUMNS_MOST];
+    const size_t room = doc->columns - AROUND;
+    uint64_t widest = 1, left = summary->count;
+    if (summary->bin_step <= 0)
+        return;
+    for (size_t bin = 0; bin < BINS; bin++)
+        widest = summary->bins[bin] > widest ? summary->bins[bin] : widest;
+    memset(bar, '#', room);
+    doc_print(doc, "\n");
+    for (size_t bin = 0; bin < BINS && left > 0; bin++) {
+        double from = summary->bin_from + (double)bin * summary->bin_step;
+        bool last = bin + 1 == BINS;
+        int length = (int)(summary->bins[bin] * room / widest);
+        doc_print(doc, "  %6s-%-6s  %-*.*s ", str_number(from, 3),
+                  last ? "" : str_number(from + summary->bin_step, 3), (int)room, length,
+                  summary->bins[bin] && !length ? "." : bar);
+        print_share(doc, summary->bins[bin], summary->count);
+        left -= summary->bins[bin];
+    }
+}
+
+/* Why the table has another n than the line "Failover" has for the same cause. */
+static const char *other_count_text(const struct sweep *sweep, const struct summary *total)
+{
+    bool raft = total->ref.metric->kind == METRIC_EPISODE;
+    const struct leader_results *leaders = raft ? &sweep->results.raft : &sweep->results.partitions;
+    const char *name = raft ? cause_name((enum cause)total->ref.cause)
+                            : partition_cause_name((enum partition_cause)total->ref.cause);
+    uint64_t here = total->count + total->unended;
+    for (uint32_t i = 0; total->ref.one_cause && i < leaders->cause_count; i++) {
+        uint64_t there = leaders->failover[i].times.count;
+        if (strcmp(leaders->failover[i].name, name) != 0)
+            continue;
+        if (raft && there > here)
+            return str(", excluding %s where the old leader resumed", str_count(there - here));
+        if (!raft && here > there)
+            return str(", including %s without a leader change", str_count(here - there));
+    }
+    return "";
+}
+
+/* `brief` omits intervals, and the phases that never took any time. */
+static void print_phases(const struct sweep *sweep, const char *group, const char *caption,
+                         bool brief, struct doc *doc)
+{
+    /* Those of the cluster and of partitions: a group has only its own. */
+    static const struct group_row rows[] = {
+        {"no quorum", "no_quorum_ms"}, {"detect", "detect_ms"},   {"prevote", "prevote_ms"},
+        {"vote", "vote_ms"},           {"commit", "commit_ms"},   {"elect", "elect_ms"},
+        {"publish", "publish_ms"},     {"produce", "produce_ms"}, {"TOTAL", "total_ms"},
+        {"acked", "acked_ms"},
+    };
+    const struct summary *total = sweep_phase(sweep, group, "total_ms");
+    bool means = doc->format != DOC_TEXT; /* text has them in a line below the table */
+    struct grid grid = quantiles_grid(means ? "mean" : "min");
+    grid.caption = str(
+        "%s, n = %s%s%s%s", caption, str_count(total->count + total->unended),
+        IF(total->unended, " (%s unfinished, ranked slowest)", str_count(total->unended)),
+        other_count_text(sweep, total), IF(total->ref.one_cause, " (failovers with this cause)"));
+    for (size_t i = find_phase(sweep, group, PHASE_NO_QUORUM) ? 0 : 1; i < countof(rows); i++) {
+        const struct summary *summary = sweep_phase(sweep, group, rows[i].metric);
+        if (!summary ||
+            (brief && summary != total && summary->max.known && summary->max.number <= 0))
+            continue;
+        const struct estimate first = {.at = means ? summary->mean : summary->min};
+        GRID_ROW(&grid, rows[i].title)->paint = summary == total ? PAINT_TITLE : PAINT_NONE;
+        grid_add_cell(&grid, sweep_grid_cell(first, doc));
+        add_quantiles(&grid, summary, summary == total && !brief, doc);
+    }
+    doc_grid(doc, &grid);
+}
+
+void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
+                        struct doc *doc)
+{
+    print_phases(sweep, group, caption, false, doc);
+}
+
+/* Returns whether the group occurred. */
+static bool print_group(const struct sweep *sweep, const char *group, bool brief, struct doc *doc)
+{
+    const struct summary *total = sweep_phase(sweep, group, "total_ms");
+    if (!total)
+        return false;
+    if (brief && total->count == 0) /* none finished, so the table would be empty */
+        return true;
+    const char *caption = group;
+    if (strstr(group, "[crash]")) { /* the metric has that name for every end of a process */
+        uint32_t endings = ways_leader_process_can_end(sweep->scenario,
+                                                       total->ref.metric->kind == METRIC_PARTITION);
+        if (endings != 1U << ENDING_CRASH)
+            caption = str("%s (%s)", group, process_end_label(endings).text);
+    }
+    print_phases(sweep, group, brief ? str("%s in ms", caption) : caption, brief, doc);
+    if (brief)
+        return true;
+    if (!total->unended && total->ref.metric->kind == METRIC_EPISODE)
+        print_means(sweep, group, total, doc);
+    if (total->ref.metric->kind == METRIC_EPISODE && total->ref.one_cause)
+        print_slowest(total, doc);
+    print_histogram(total, doc);
+    return true;
+}
+
+/* In text the wider titles take the place of the first column. */
+void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
+{
+    static const struct group_row rows[] = {
+        {"longest outage", "partition.longest_outage_ms"},
+        {"produce p99", "produce.latency_p99_ms"},
+        {"producer stall", "produce.stall_ms"},
+        {"consumer stall", "consume.stall_ms"},
+        {"offline", "partition.offline_ms"},
+        {"under min ISR", "partition.under_min_isr_ms"},
+        {"under-replicated", "partition.under_replicated_ms"},
+        {"ISR shrinks", "partition.isr_shrinks"},
+        {"ISR expands", "partition.isr_expands"},
+    };
+    bool means = doc->format != DOC_TEXT;
+    bool cut_short = false;
+    struct grid grid = quantiles_grid(means ? "mean" : "");
+    for (size_t i = 0; i < countof(rows); i++) {
+        const struct summary *summary = sweep_find(sweep, rows[i].metric);
+        if (!summary || !summary->max.known || summary->max.number <= 0)
+            continue;
+        if (!grid.caption)
+            grid.caption = str("partition health per run, n = %s", str_count(summary->count));
+        GRID_ROW(&grid, rows[i].title, IF(means, "%s", sweep_number(summary->mean.number).text));
+        add_quantiles(&grid, summary, false, doc);
+        cut_short |= summary->max_at_least || summary->quantiles[QUANTILES - 1].at_least;
+    }
+    doc_grid(doc, &grid);
+    if (cut_short && doc->format == DOC_TEXT)
+        DOC_SAY(doc, "Values marked >= are lower bounds, because the run ended first.",
+                .indent = 2);
+}
+
+/* Returns whether the group occurred. */
+static bool print_cause(const struct sweep *sweep, bool partitions, const char *cause, bool brief,
+                        struct doc *doc)
+{
+    return print_group(sweep, str("%s[%s]", partitions ? "partition" : "failover", cause), brief,
+                       doc);
+}
+
+/* A sweep without any outage is about the start. */
+void sweep_tables(const struct sweep *sweep, struct doc *doc)
+{
+    bool shown = sweep->partition_outages > 0;
+    for (enum partition_cause cause = PARTITION_LOST_START + 1; cause < PARTITION_CAUSE_COUNT;
+         cause++)
+        shown |= print_cause(sweep, true, partition_cause_name(cause), false, doc);
+    sweep_watched_table(sweep, doc);
+    for (enum cause cause = 0; cause < CAUSE_COUNT; cause++)
+        shown |= print_cause(sweep, false, cause_name(cause), false, doc);
+    if (!shown)
+        print_group(sweep, "startup", false, doc);
+}
+
+void sweep_main_table(const struct sweep *sweep, struct doc *doc)
+{
+    const struct result_cause *cause = results_main_failover(&sweep->results);
+    if (cause)
+        print_cause(sweep, cause == sweep->results.partitions.failover, cause->name, true, doc);
+    else if (!sweep->partition_outages)
+        print_group(sweep, "startup", true, doc);
+}

@@ -1,0 +1,444 @@
+/* Accumulates a sweep's statistics, run by run, from workers or from a results file. No result
+ * depends on the order of the runs. */
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/observe/measure/service.h"
+#include "sim/observe/pool/objectives.h"
+#include "sim/study/sweep/parts.h"
+
+static uint32_t find_column(const struct columns *columns, const char *name)
+{
+    const struct metric_ref ref = metric_named(name);
+    return columns_find(columns, &ref);
+}
+
+struct totals *totals_new(const struct columns *columns, const struct seed_range *range)
+{
+    struct totals *totals = allocate(1, sizeof *totals);
+    totals->columns = columns;
+    totals->sweep =
+        (struct sweep){.scenario = columns->scenario, .range = *range, .pool = pool_new(columns)};
+    totals->asked = allocate(columns->scenario->sweep_expect.count, sizeof *totals->asked);
+    totals->sweep.blames = blames_new(columns);
+    totals->at.longest = find_column(columns, "outage.longest_ms");
+    totals->at.partition_longest = find_column(columns, "partition.longest_outage_ms");
+    totals->at.unplanned = find_column(columns, "elections.unplanned");
+    totals->at.steps = find_column(columns, "steps.unfinished");
+    totals->at.wrong_model = find_column(columns, "topics.wrong_model");
+    totals->at.stall = find_column(columns, columns->scenario->consumer_count ? "client.wait_ms"
+                                                                              : "produce.stall_ms");
+    totals->at.outage = find_column(columns, "failover.outage_ms");
+    totals->at.terms = find_column(columns, "failover.terms");
+    return totals;
+}
+
+void totals_omit_startup_elections(struct totals *totals)
+{
+    totals->sweep.pool->omits_starts = !columns_need_starts(totals->columns);
+}
+
+/* ---- one run ---- */
+
+/* The scenario's "strict" option fails a run on any unexpected harm. Returns the most serious such
+ * harm if the run failed for that reason, and otherwise HARM_COUNT (no harm). "strict" is checked
+ * last, so it is a run's reported failure only if all other expectations were met. */
+static enum harm_id harm_failing_strict(const struct result *run)
+{
+    bool strict = run->verdict == VERDICT_EXPECTATION && strcmp(run->detail, STRICT_KEY) == 0;
+    return harms_most_serious(strict ? run->harms & ~run->expected : 0, run->outweighed);
+}
+
+static bool belongs_to_group(const struct failure_group *group, const struct result *run)
+{
+    return group->verdict == run->verdict && strcmp(group->rule, run->rule) == 0 &&
+           (run->verdict != VERDICT_EXPECTATION ||
+            (strcmp(group->detail, run->detail) == 0 && group->harm == harm_failing_strict(run)));
+}
+
+/* Counts the run in the group of runs that failed in the same way, and creates that group if
+ * needed. The group keeps the details of its lowest seed. */
+static void add_to_failure_group(struct sweep *sweep, const struct result *run)
+{
+    size_t at = 0;
+    while (at < sweep->group_count && !belongs_to_group(&sweep->groups[at], run))
+        at++;
+    if (at == sweep->group_count) {
+        sweep->groups = make_room(sweep->groups, &sweep->group_room, at + 1, sizeof *sweep->groups);
+        sweep->groups[sweep->group_count++] =
+            (struct failure_group){.verdict = run->verdict,
+                                   .rule = copy_text(run->rule),
+                                   .harm = harm_failing_strict(run)};
+    }
+    struct failure_group *group = &sweep->groups[at];
+    if (group->runs++ > 0 && group->seed < run->seed)
+        return;
+    free(group->detail);
+    group->detail = copy_text(run->detail);
+    group->detail[result_split_detail(run, &group->last_output)] = '\0';
+    group->seed = run->seed;
+}
+
+/* Counts a run that violated this safety rule after it had already violated another rule. */
+static void count_subsequent_violation(struct sweep *sweep, const char *rule, uint64_t seed)
+{
+    size_t at = 0;
+    while (at < sweep->later_count && strcmp(sweep->later[at].rule, rule) != 0)
+        at++;
+    if (at == sweep->later_count) {
+        sweep->later = make_room(sweep->later, &sweep->later_room, at + 1, sizeof *sweep->later);
+        sweep->later[sweep->later_count++] = (struct later_rule){copy_text(rule), seed, 0};
+    }
+    sweep->later[at].seed = min_u64(sweep->later[at].seed, seed);
+    sweep->later[at].runs++;
+}
+
+/* Counts the safety rules that a run violated after its first violation (see continue_after). */
+static void count_violations_after_first(struct sweep *sweep, const struct result *run)
+{
+    char *rules = copy_text(run->later), *rest = NULL;
+    for (char *rule = strtok_r(rules, " ", &rest); rule; rule = strtok_r(NULL, " ", &rest))
+        count_subsequent_violation(sweep, rule, run->seed);
+    free(rules);
+}
+
+/* Inserts a run into the list of the WORST_MAX worst runs, which is sorted by the score `by`,
+ * highest first. Among equal scores, the lower seed comes first. */
+static void insert_into_ranking(struct ranking *ranking, double by, struct worst worst)
+{
+    uint32_t at = ranking->count;
+    ranking->count += ranking->count < WORST_MAX;
+    for (; at > 0; at--) {
+        double above = ranking->by[at - 1];
+        if (above > by || (above == by && ranking->items[at - 1].seed < worst.seed))
+            break;
+        if (at < WORST_MAX) {
+            ranking->items[at] = ranking->items[at - 1];
+            ranking->by[at] = above;
+        }
+    }
+    if (at < WORST_MAX) {
+        ranking->items[at] = worst;
+        ranking->by[at] = by;
+    }
+}
+
+/* Adds the run's simulated time, trace hash and safety or liveness failure to the
+ * totals. If a partition had an outage, also ranks the run among the worst. */
+static void add_run_metrics(struct totals *totals, const struct result *run)
+{
+    struct sweep *sweep = &totals->sweep;
+    sweep->unsafe += run->broken;
+    sweep->absent += run->absent;
+    sweep->hash += chance_mix(run->trace_hash ^ chance_mix(run->seed));
+    totals->whole_ms += run->end_ns / NS_PER_MS;
+    totals->rest_ns += run->end_ns % NS_PER_MS;
+    double unplanned = run->values[totals->at.unplanned];
+    run_hits_add(&sweep->unplanned, unplanned > 0 ? (uint32_t)fmin(unplanned, UINT32_MAX) : 0, 1);
+    if (totals->at.partition_longest != NO_COLUMN &&
+        run->values[totals->at.partition_longest] > 0) {
+        double ms = fmax(run->values[totals->at.partition_longest], run->values[totals->at.stall]);
+        bool open = totals->columns->run[totals->at.partition_longest].grows_in & run->open;
+        sweep->partition_outages++;
+        insert_into_ranking(&totals->worst_partitions, ms,
+                            (struct worst){run->seed, ms, .open = open, .of_partition = true,
+                                           .with_consumers = sweep->scenario->consumer_count > 0});
+    }
+}
+
+/* Ranks the run by its longest outage of the Raft leader, if it has one. */
+static void rank_by_raft_outage(struct totals *totals, const struct result *run)
+{
+    struct worst worst = {.ms = -1};
+    for (const struct episode_result *one = run->outages; one < run->outages + run->episode_count;
+         one++) {
+        double ms = one->unended ? one->at_least_ms : one->values[totals->at.outage];
+        double terms = one->open ? 0 : one->values[totals->at.terms];
+        if (ms > worst.ms && (one->open || one->cause != CAUSE_START))
+            worst = (struct worst){run->seed, ms, (uint32_t)fmin(fmax(terms, 0), UINT32_MAX),
+                                   .open = one->unended};
+    }
+    if (run->values[totals->at.longest] > 0 && worst.ms >= 0)
+        insert_into_ranking(&totals->worst, run->values[totals->at.longest], worst);
+}
+
+/* Counts the run under each of `harms`. Also keeps an example seed for each harm: the lowest,
+ * preferring runs in which the harm was unexpected. */
+static void count_harms_and_pick_seeds(struct harm_runs *counts, uint32_t harms,
+                                       const struct result *run)
+{
+    for (; harms; harms &= harms - 1) {
+        struct harm_runs *harm = &counts[harms_first_in_table(harms)];
+        bool unexpected = !harms_have(run->expected, harms_first_in_table(harms));
+        bool first = unexpected ? harm->unexpected == 0 : harm->runs == 0;
+        if (first || (run->seed < harm->seed && (unexpected || harm->unexpected == 0)))
+            harm->seed = run->seed;
+        harm->runs++;
+        harm->unexpected += unexpected;
+    }
+}
+
+/* Returns true if a harm says that the run ended in a broken state, such as without a leader. */
+static bool has_lasting_harm(uint32_t harms)
+{
+    for (uint32_t left = harms; left; left &= left - 1)
+        if (harm_at(harms_first_in_table(left))->kind == HARM_STATE)
+            return true;
+    return false;
+}
+
+static void count_liveness_and_harms(struct sweep *sweep, const struct result *run)
+{
+    sweep->judged += run->judged;
+    sweep->cut_off += run->verdict == VERDICT_UNDECIDED && sweep->scenario->max_events &&
+                      run->simulated_ns < sweep->scenario->duration_ns;
+    sweep->live += !run->absent && run->verdict != VERDICT_UNDECIDED &&
+                   (run->judged || result_met_until(run, sweep->scenario)) &&
+                   !has_lasting_harm(run->harms);
+    sweep->excused += run->excused != 0;
+    if (!run->harms)
+        return;
+    uint32_t unexpected = run->harms & ~run->expected;
+    sweep->harmed++;
+    sweep->unexpected_news |= unexpected & ~harms_implied(unexpected);
+    sweep->outweighed |= run->outweighed;
+    count_harms_and_pick_seeds(sweep->harms, run->harms, run);
+    count_harms_and_pick_seeds(sweep->news, run->harms & ~harms_implied(run->harms), run);
+    sweep->liveness_in_doubt += !run->judged && harms_have(unexpected, HARM_no_leader);
+}
+
+/* Adds a sample to its check in sweep.expect. Skips a sample that
+ * belongs to an objective. */
+static void add_expectation_sample(struct totals *totals, const struct result *run,
+                                   struct expectation_sample sample)
+{
+    if (sample.expectation >= totals->columns->scenario->sweep_expect.count)
+        return; /* an objective's sample: the pool has already counted it */
+    struct asked_pools *asked = &totals->asked[sample.expectation];
+    if (sample.requests)
+        time_counts_add_ms(&asked->requests, sample.value, sample.requests);
+    else if (isnan(sample.value))
+        asked->kinds[sample.kind].unended++;
+    else
+        spool_add(&asked->kinds[sample.kind].values, &totals->file, sample.value);
+    asked->must_end |= sample.kind == SAMPLE_AT_LEAST && !harms_have(run->expected, HARM_no_leader);
+}
+
+/* Returns true if the run was stored before raftsim had the metric in `column`. Such a run was
+ * not checked for the harms that were introduced with that metric. */
+static bool predates_metric(const struct totals *totals, const struct result *run, size_t column)
+{
+    return !run->harms_known || (column < totals->columns->run_count && isnan(run->values[column]));
+}
+
+/* Which objectives are missed is known only after the last run. */
+static void keep_violated_limits(struct totals *totals, const struct result *run)
+{
+    uint32_t limits = objectives_violated_by_latest_run(&totals->sweep.pool->objectives);
+    if (limits && (run->verdict != VERDICT_EXPECTATION || harm_failing_strict(run) < HARM_COUNT))
+        spool_add(&totals->violated[run->verdict], &totals->file, limits);
+}
+
+static void count_run(struct totals *totals, const struct result *run)
+{
+    totals->sweep.runs++;
+    totals->sweep.lacking_starts += run->lacks_starts;
+    totals->sweep.verdicts[run->verdict]++;
+    if (run->verdict != VERDICT_PASS || run->unjudged)
+        add_to_failure_group(&totals->sweep, run);
+    if (run->verdict == VERDICT_DIED)
+        return;
+    add_run_metrics(totals, run);
+    totals->sweep.predates_doubt |= predates_metric(totals, run, totals->at.steps);
+    totals->sweep.harms_unknown += predates_metric(totals, run, totals->at.steps) ||
+                                   predates_metric(totals, run, totals->at.wrong_model);
+    if (run->later[0])
+        count_violations_after_first(&totals->sweep, run);
+    rank_by_raft_outage(totals, run);
+    count_liveness_and_harms(&totals->sweep, run);
+}
+
+void totals_count(struct totals *totals, const struct result *run)
+{
+    must(run->verdict != VERDICT_DIED);
+    count_run(totals, run);
+    objectives_add_result(&totals->sweep.pool->objectives, totals->columns, run);
+    keep_violated_limits(totals, run);
+}
+
+void totals_add(void *context, const struct result *run)
+{
+    struct totals *totals = context;
+    count_run(totals, run);
+    if (run->verdict == VERDICT_DIED)
+        return;
+    blames_add(&totals->sweep.blames, run);
+    pool_add(totals->sweep.pool, run);
+    keep_violated_limits(totals, run);
+    for (uint32_t i = 0; i < run->asked_count; i++)
+        add_expectation_sample(totals, run, run->asked[i]);
+}
+
+bool totals_read(struct totals *totals, struct store *store)
+{
+    return store_each_run(store, range_where(&totals->sweep.range), totals_add, totals);
+}
+
+/* ---- all runs ---- */
+
+static int compare_seeds(const void *a, const void *b)
+{
+    const struct failure_group *x = a, *y = b;
+    return (x->seed > y->seed) - (x->seed < y->seed);
+}
+
+/* Returns a copy that is escaped for output, because a results file is untrusted input. */
+static char *copy_escaped(const char *raw)
+{
+    struct text words = {0};
+    text_escape(&words, raw);
+    return words.data;
+}
+
+/* Decides the verdict of the runs that passed although their liveness could not be checked. Until
+ * now they are kept among the failure groups, as the only group with VERDICT_PASS. If every run of
+ * the sweep is in that group, the runs become undecided. Otherwise they count as passed, and the
+ * group is removed. */
+static void resolve_unchecked_liveness(struct sweep *sweep)
+{
+    size_t at = 0;
+    while (at < sweep->group_count && sweep->groups[at].verdict != VERDICT_PASS)
+        at++;
+    if (at == sweep->group_count)
+        return;
+    struct failure_group *group = &sweep->groups[at];
+    if (group->runs == sweep->runs) {
+        group->verdict = VERDICT_UNDECIDED;
+        sweep->verdicts[VERDICT_UNDECIDED] = sweep->runs;
+        sweep->verdicts[VERDICT_PASS] = 0;
+        return;
+    }
+    *group = sweep->groups[--sweep->group_count];
+}
+
+/* Copies the failure groups of `counted`, sorted by seed and escaped for output, and settles the
+ * runs whose liveness was not checked. An empty rule becomes NULL. */
+static void copy_failure_groups(struct sweep *sweep, const struct sweep *counted)
+{
+    sweep->groups = allocate(counted->group_count, sizeof *sweep->groups);
+    for (size_t i = 0; i < counted->group_count; i++)
+        sweep->groups[sweep->group_count++] = counted->groups[i];
+    resolve_unchecked_liveness(sweep);
+    stable_sort(sweep->groups, sweep->group_count, sizeof *sweep->groups, compare_seeds);
+    for (size_t i = sweep->group_count; i-- > 0;) {
+        struct failure_group *group = &sweep->groups[i];
+        group->detail = copy_escaped(group->detail);
+        group->rule = group->rule[0] ? copy_escaped(group->rule) : NULL;
+        sweep->first_seeds[group->verdict] = group->seed;
+    }
+}
+
+static int compare_run_counts(const void *a, const void *b)
+{
+    const struct later_rule *x = a, *y = b;
+    return x->runs != y->runs ? compare_numbers(&y->runs, &x->runs) : strcmp(x->rule, y->rule);
+}
+
+/* Copies the safety rules that runs violated after their first violation, most frequent first. Also
+ * escapes the rules' names for output. */
+static void copy_later_violations(struct sweep *sweep, const struct sweep *counted)
+{
+    sweep->later = allocate(counted->later_count, sizeof *sweep->later);
+    for (size_t i = 0; i < counted->later_count; i++)
+        sweep->later[sweep->later_count++] = counted->later[i];
+    stable_sort(sweep->later, sweep->later_count, sizeof *sweep->later, compare_run_counts);
+    for (size_t i = 0; i < sweep->later_count; i++)
+        sweep->later[i].rule = copy_escaped(sweep->later[i].rule);
+}
+
+/* Returns the list of worst runs to show, ranked either by partition outages or by controller
+ * outages. Partition outages are used if the longest one lasts at least LONG_WAIT_NS, or at least
+ * as long as the longest controller outage. */
+static const struct ranking *choose_worst_runs_ranking(const struct totals *totals)
+{
+    const struct ranking *partitions = &totals->worst_partitions;
+    double least_ms = fmin(totals->worst.items[0].ms, value_ms(LONG_WAIT_NS).number);
+    return partitions->count > 0 && partitions->items[0].ms >= least_ms ? partitions
+                                                                        : &totals->worst;
+}
+
+static void count_missed_objectives(struct sweep *sweep, const struct totals *totals)
+{
+    uint32_t missed = 0;
+    for (uint32_t i = 0; i < sweep->objectives.count; i++) {
+        const struct objective_answer *answer = &sweep->objectives.items[i];
+        missed |= answer->state == OBJECTIVE_MISSED && answer->has_seed ? 1U << i : 0;
+    }
+    for (enum verdict verdict = 0; missed && verdict < VERDICT_COUNT; verdict++) {
+        size_t runs = spool_count(&totals->violated[verdict]);
+        double *limits = allocate(runs + 1, sizeof *limits);
+        spool_read(&totals->violated[verdict], &totals->file, limits);
+        for (size_t i = 0; i < runs; i++)
+            sweep->missed_objective[verdict] += ((uint32_t)limits[i] & missed) != 0;
+        free(limits);
+    }
+}
+
+struct pool *totals_pool(const struct totals *totals)
+{
+    return totals->sweep.pool;
+}
+
+void totals_free(struct totals *totals)
+{
+    for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)
+        spool_close(&totals->violated[verdict]);
+    for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++) {
+        free(totals->asked[i].requests.counts);
+        for (enum expectation_sample_kind kind = 0; kind < SAMPLE_KIND_COUNT; kind++)
+            spool_close(&totals->asked[i].kinds[kind].values);
+    }
+    spool_file_close(&totals->file);
+    sweep_close(&totals->sweep);
+    free(totals->asked);
+    free(totals);
+}
+
+/* The result borrows the pool. */
+static struct sweep sweep_of_counts(const struct totals *totals)
+{
+    const struct ranking *worst = choose_worst_runs_ranking(totals);
+    struct sweep sweep = sweep_without_lists(&totals->sweep);
+    sweep.pool = totals->sweep.pool;
+    sweep.objectives = objectives_judge(&sweep.pool->objectives);
+    sweep.simulated_ms = (double)totals->whole_ms + value_ms(totals->rest_ns).number;
+    memcpy(sweep.worst, worst->items, sizeof sweep.worst);
+    sweep.worst_count = worst->count;
+    count_missed_objectives(&sweep, totals);
+    copy_failure_groups(&sweep, &totals->sweep);
+    copy_later_violations(&sweep, &totals->sweep);
+    return sweep;
+}
+
+struct sweep totals_snapshot(const struct totals *totals, struct result_curves *curves)
+{
+    struct sweep sweep = sweep_of_counts(totals);
+    if (curves)
+        sweep.results = results_of_pool(sweep.pool, curves);
+    if (curves && sweep.scenario->sweep_expect.count)
+        sweep_summarise(&sweep, totals);
+    sweep.pool = NULL;
+    return sweep;
+}
+
+void totals_finish(struct totals *totals, struct sweep *sweep)
+{
+    *sweep = sweep_of_counts(totals);
+    sweep->results = results_of_pool(sweep->pool, NULL);
+    sweep_summarise(sweep, totals);
+    sweep->blames = totals->sweep.blames;
+    totals->sweep.blames = (struct blames){0};
+    totals->sweep.pool = NULL; /* the caller's sweep keeps it */
+    totals_free(totals);
+}

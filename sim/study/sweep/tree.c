@@ -1,0 +1,104 @@
+#include <inttypes.h>
+
+#include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
+#include "sim/study/sweep/page.h"
+
+static cJSON *tree_of_summary(const struct summary *summary)
+{
+    static const char *const names[QUANTILES] = {"p50", "p90", "p99", "p999"};
+    bool correlated = summary->independent < summary->count + summary->unended;
+    cJSON *object =
+        OBJECT(KEY("count", summary->count), KEY_IF(summary->unended, "unended", summary->unended),
+               KEY_IF(correlated, "independent", summary->independent),
+               KEY("min", tree_of_value(summary->min)), KEY("max", tree_of_value(summary->max)),
+               KEY_IF(summary->max_at_least, "max_at_least", summary->max_at_least),
+               KEY("mean", tree_of_value(summary->mean)));
+    for (size_t i = 0; i < QUANTILES; i++) {
+        const struct estimate *estimate = &summary->quantiles[i];
+        ADD_KEYS(object, KEY(names[i], tree_of_value(sweep_quantile(summary, i).at)),
+                 KEY_OR_NULL(estimate->bounded, str("%s_interval", names[i]),
+                             LIST(TREE(estimate->low), TREE(estimate->high))));
+    }
+    return object;
+}
+
+static cJSON *tree_of_group(const struct sweep_report *report, const struct failure_group *group)
+{
+    cJSON *item =
+        OBJECT(KEY("seed", group->seed), KEY("verdict", store_verdict(group->verdict)),
+               KEY("rule", group->rule), KEY("runs", group->runs), KEY("detail", group->detail));
+    last_output_add_json(item, group->last_output.text);
+    return ADD_KEYS(item, KEY_IF(group->harm < HARM_COUNT, "harm", harm_at(group->harm)->name),
+                    KEY("replay", sweep_seed_command(report, "run", group->seed)));
+}
+
+static void add_harms(cJSON *object, const struct sweep_report *report)
+{
+    const struct sweep *sweep = report->sweep;
+    sweep_add_harms_to_json(object, sweep,
+                            sweep_status(sweep, report->findings, report->finding_count));
+    cJSON *item = cJSON_GetObjectItemCaseSensitive(object, "harms")->child;
+    for (uint32_t left = sweep_harms(sweep); left; item = item->next) {
+        uint64_t seed = sweep->harms[harms_pop_most_serious(&left, sweep->outweighed)].seed;
+        ADD_KEYS(item, KEY("replay", sweep_seed_command(report, "run", seed)));
+    }
+}
+
+static cJSON *tree_of_later_rules(const struct sweep *sweep)
+{
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; i < sweep->later_count; i++)
+        ADD_ITEM(list, OBJECT(KEY("rule", sweep->later[i].rule), KEY("runs", sweep->later[i].runs),
+                              KEY("seed", sweep->later[i].seed)));
+    return list;
+}
+
+/* As a rate a day, with its interval. */
+static cJSON *tree_of_unplanned(const struct sweep *sweep)
+{
+    double days = sweep->simulated_ms / 86400e3;
+    struct confidence interval = hit_total_interval(&sweep->unplanned);
+    bool whole = !sweep->scenario->until_failover, known = whole && days > 0;
+    return OBJECT(KEY_OR_NULL(whole, "count", sweep->unplanned.hits), KEY("simulated_days", days),
+                  KEY_OR_NULL(known, "per_day", (double)sweep->unplanned.hits / days),
+                  KEY_OR_NULL(known, "low", interval.low / days),
+                  KEY_OR_NULL(known, "high", interval.high / days));
+}
+
+cJSON *sweep_tree(const struct sweep_report *report)
+{
+    const struct sweep *sweep = report->sweep;
+    const struct seed_range *range = &sweep->range;
+    cJSON *verdicts = cJSON_CreateObject(), *metrics = cJSON_CreateObject();
+    cJSON *findings = cJSON_CreateArray(), *failures = cJSON_CreateArray();
+    for (uint32_t verdict = 0; verdict <= VERDICT_DIED; verdict++)
+        if (verdict < VERDICT_DIED || sweep->verdicts[verdict] > 0)
+            ADD_KEYS(verdicts, KEY(store_verdict(verdict), sweep->verdicts[verdict]));
+    for (uint32_t i = 0; i < report->finding_count; i++)
+        ADD_ITEM(findings, tree_of_finding(&report->findings[i]));
+    for (size_t i = 0; i < sweep->summary_count; i++)
+        ADD_KEYS(metrics, KEY(sweep->summaries[i].name, tree_of_summary(&sweep->summaries[i])));
+    for (size_t i = 0; i < sweep->group_count; i++)
+        ADD_ITEM(failures, tree_of_group(report, &sweep->groups[i]));
+    cJSON *object =
+        OBJECT(KEY("schema", "raftsim-sweep/1"), KEY("scenario", sweep->scenario->given_name),
+               KEY("judgement", tree_of_judgement(sweep_judgement(report))),
+               KEY("seeds", str("%" PRIu64 "..%" PRIu64, range->first, range->last)),
+               KEY_IF(range->shards > 1, "shard",
+                      str("%" PRIu64 "/%" PRIu64, range->shard + 1, range->shards)),
+               KEY("runs", sweep->runs), KEY("complete", (bool)(sweep->runs >= range_count(range))),
+               KEY_IF(sweep->scenario->until_failover, "until", "failover"),
+               KEY("trace_hash", tree_of_hash(sweep->hash)));
+    objectives_add_json(object, &sweep->objectives);
+    ADD_KEYS(object, KEY("verdicts", verdicts));
+    add_harms(object, report);
+    notes_add_json(object, sweep->scenario);
+    tree_add_results(object, &sweep->results);
+    return ADD_KEYS(
+        object, KEY("expectations", findings), KEYS_OF(sweep_outages_json(sweep)),
+        KEY("unplanned", tree_of_unplanned(sweep)), KEY("metrics", metrics),
+        KEY("failures", failures),
+        KEY_IF(sweep->scenario->continue_after.count, "later_rules", tree_of_later_rules(sweep)),
+        KEY("elapsed_s", report->elapsed_s));
+}

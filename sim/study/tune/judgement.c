@@ -1,0 +1,91 @@
+/* Decides the exit status and the first line of `raftsim tune`. */
+#include "sim/show/objectives.h"
+#include "sim/show/run_judgement.h"
+#include "sim/study/tune/report.h"
+
+enum verdict tune_verdict(const struct tune *tune)
+{
+    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    if (tune->broken)
+        return VERDICT_SAFETY;
+    if (!flaw_passes(chosen->flaw) && chosen->flaw != FLAW_UNDECIDED)
+        return VERDICT_EXPECTATION;
+    return objectives_verdict(&chosen->objectives, VERDICT_PASS);
+}
+
+enum light tune_light(const struct tune *tune)
+{
+    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    bool passed = !tune->broken && !tune->lost && flaw_passes(chosen->flaw) &&
+                  !first_unmet_objective(&chosen->objectives);
+    return light_of(passed, tune_harms(tune) || chosen->flaw == FLAW_CHECK ||
+                                is_partly_checked(chosen) ||
+                                objectives_amber_reason(&chosen->objectives));
+}
+
+static const char *heartbeat_words(const struct raft_options *timers)
+{
+    return str_duration(timers->heartbeat * timer_unit_ns(timers));
+}
+
+static const char *chosen_timers(const struct tune *tune)
+{
+    const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
+    bool kraft = scenario_is_kraft(tune->scenario);
+    return str("%s timeout %s, %s %s%s%s.", kraft ? "fetch" : "election",
+               timeout_words(&chosen->timers), kraft ? "an idle record every" : "heartbeat",
+               heartbeat_words(&chosen->timers),
+               IF(now && !chosen->present, " (currently %s and %s)", timeout_words(&now->timers),
+                  heartbeat_words(&now->timers)),
+               IF(flaw_passes(chosen->flaw), ", provided that no host stalls for more than %s",
+                  str_duration(tune->demands.stall_ns)));
+}
+
+static const char *broken_runs(const struct tune *tune)
+{
+    bool only_library = tune->broken == tune->library_failures;
+    return str("%s%s %s%s. Use raftsim sweep to find the cause. No timeout is recommended.",
+               IF(tune->lost, "raftsim crashed on %s, and ", str_counted(tune->lost, "run")),
+               str_counted(tune->broken, "run"),
+               harm_summary_phrase(HARM_safety, only_library ? tune->scenario : NULL),
+               IF(*tune->rule, " (%s)", tune->rule));
+}
+
+/* Returns the words that come before the chosen timers. */
+static const char *opening(const struct tune *tune)
+{
+    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    if (tune->lost)
+        return str("raftsim crashed on %s. The nearest setting is", str_counted(tune->lost, "run"));
+    if (chosen->flaw == FLAW_NONE)
+        return str("%s%s", IF(tune->placeholders, "on assumed delays, "),
+                   chosen->present ? "keep" : "change to");
+    bool is_open = chosen->flaw == FLAW_UNKNOWN || chosen->flaw == FLAW_UNDECIDED;
+    return str("no timeout %s all requirements. The nearest is",
+               is_open ? "is known to meet" : "meets");
+}
+
+/* Returns a sentence on why the chosen timers are no plain pass. */
+static const char *drawback(const struct tune *tune)
+{
+    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    enum harm_id harm = harms_most_serious(tune_harms(tune), tune->outweighed);
+    if (chosen->flaw != FLAW_NONE && chosen->flaw != FLAW_UNDECIDED)
+        return SENTENCES(tune_flaw(tune, chosen),
+                         IF(chosen->flaw == FLAW_UNPLANNED, "The limit is %s per month.",
+                            per_month(tune->demands.a_day).text));
+    if (first_unmet_objective(&chosen->objectives) || objectives_amber_reason(&chosen->objectives))
+        return str("With it, %s.", objective_reason_text(deciding_objective(&chosen->objectives)));
+    if (harm != HARM_COUNT)
+        return str("This does not fix the scenario's harm: %s.", harm_at(harm)->title);
+    return IF(is_partly_checked(chosen), "The budget ran out before all seeds were checked.");
+}
+
+struct judgement tune_judgement(const struct tune *tune)
+{
+    int status = verdict_status(tune_verdict(tune));
+    return judgement_of(tune->lost ? JUDGED_FAIL : judgement_word_for(status, tune_light(tune)),
+                        tune->broken
+                            ? broken_runs(tune)
+                            : SENTENCES(opening(tune), chosen_timers(tune), drawback(tune)));
+}
