@@ -3,7 +3,9 @@
  * sampling, and the more the runs differ, the smaller the effective sample size (Korn and Graubard
  * 1998).
  *
- * All sums are integers, so no result depends on the order of the runs. */
+ * All sums are integers, so no result depends on the order of the runs.
+ *
+ * "How many seeds?" is decided only here, and checked by tests/drawn/gate_rates.py. */
 #ifndef SIM_BASE_SAMPLING_H
 #define SIM_BASE_SAMPLING_H
 

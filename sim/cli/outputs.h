@@ -1,5 +1,8 @@
 /* Prevents a command from overwriting its own inputs, or from overwriting a scenario, baseline or
- * results file by mistake. */
+ * results file by mistake.
+ *
+ * "May an output flag replace this file?" is decided only here, and checked by
+ * tests/cli/outputs.sh. */
 #ifndef SIM_CLI_OUTPUTS_H
 #define SIM_CLI_OUTPUTS_H
 

@@ -1,5 +1,7 @@
 /* Decides which files raftsim wrote. A folder's manifest decides for the files that it lists.
- * Others are recognised by their content: versions up to 0.5.0 kept no manifest. */
+ * Others are recognised by their content: versions up to 0.5.0 kept no manifest.
+ *
+ * "Did raftsim write this file?" is decided only here, and checked by tests/cli/folders.sh. */
 #ifndef SIM_OWNERSHIP_RECOGNISE_H
 #define SIM_OWNERSHIP_RECOGNISE_H
 

@@ -1,5 +1,7 @@
 /* Says which behaviours of a real system its preset has a source for. The simulation has a default
- * for each of them, but a result that rests on such a default says nothing about the system. */
+ * for each of them, but a result that rests on such a default says nothing about the system.
+ *
+ * "Is a system's behaviour known?" is decided only here, and checked by tests/cli/not-known.sh. */
 #ifndef SIM_SCENARIO_BEHAVIOUR_H
 #define SIM_SCENARIO_BEHAVIOUR_H
 

@@ -2,7 +2,10 @@
  *
  * Reading continues after an error, so that one round reports all of them. A function returns false
  * if its value cannot be used; a check that needs another value asks is_usable first, and fails
- * without a message if that value was refused. The scenario is valid if no error was recorded. */
+ * without a message if that value was refused. The scenario is valid if no error was recorded.
+ *
+ * "Is an error in a scenario only the result of another?" is decided only here, and checked by
+ * tests/unit/test_all_errors.c. */
 #ifndef SIM_SCENARIO_BIND_H
 #define SIM_SCENARIO_BIND_H
 

@@ -3,7 +3,10 @@
  * An action starts with its reason for having no effect (action->no_effect). The reason is cleared
  * as soon as the action's `acts` is true, or the fault meets a message, write or entry. If two
  * faults do the same to a node or link, only the earlier one has an effect while both last. A fault
- * that acts by chance, such as 1 % packet loss, has an effect once it has had that chance. */
+ * that acts by chance, such as 1 % packet loss, has an effect once it has had that chance.
+ *
+ * "Did an action change anything?" is decided only here, and checked by tests/drawn/action_laws.py.
+ */
 #ifndef SIM_CLUSTER_WORLD_EFFECT_H
 #define SIM_CLUSTER_WORLD_EFFECT_H
 

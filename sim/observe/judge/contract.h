@@ -5,7 +5,10 @@
  * The rules read struct controller_view, raftsim's copy of what the controller knows.
  * - A rule about a command runs before the command is applied to that view.
  * - A rule about a partition change runs after the change is applied to the view.
- * - A rule with a deadline runs after each answer of the active controller's elector. */
+ * - A rule with a deadline runs after each answer of the active controller's elector.
+ *
+ * "Does a user's elector keep its contract?" is decided only here, and checked by
+ * tests/cli/elector-contract.sh. */
 #ifndef SIM_OBSERVE_JUDGE_CONTRACT_H
 #define SIM_OBSERVE_JUDGE_CONTRACT_H
 

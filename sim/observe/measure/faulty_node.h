@@ -1,5 +1,8 @@
 /* Decides whether a request went to a faulty node of a cluster that worked. Such a request counts
- * as failed or slow, but the verdict excuses it: another node would have served it. */
+ * as failed or slow, but the verdict excuses it: another node would have served it.
+ *
+ * "Did a request fail only because it went to a faulty node?" is decided only here, and checked by
+ * tests/cli/clients.sh. */
 #ifndef SIM_OBSERVE_MEASURE_FAULTY_NODE_H
 #define SIM_OBSERVE_MEASURE_FAULTY_NODE_H
 

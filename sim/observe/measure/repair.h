@@ -1,5 +1,8 @@
 /* Decides whether an outage lasted until a repair. The length of a fault with "until_repaired" is
- * arbitrary, so the length of such an outage is only a lower bound. */
+ * arbitrary, so the length of such an outage is only a lower bound.
+ *
+ * "Did an outage last until the repair?" is decided only here, and checked by
+ * tests/drawn/table_laws.py. */
 #ifndef SIM_OBSERVE_MEASURE_REPAIR_H
 #define SIM_OBSERVE_MEASURE_REPAIR_H
 

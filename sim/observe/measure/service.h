@@ -1,6 +1,9 @@
 /* Tracks how well each client and partition was served during a run, using only requests and their
  * outcomes. The wait metrics and all client harms are computed from this data. docs/measures.md has
- * the definitions for users. */
+ * the definitions for users.
+ *
+ * "How well were clients served?" is decided only here, and checked by
+ * tests/drawn/outside_judge.py. */
 #ifndef SIM_OBSERVE_MEASURE_SERVICE_H
 #define SIM_OBSERVE_MEASURE_SERVICE_H
 

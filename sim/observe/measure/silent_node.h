@@ -1,6 +1,9 @@
 /* Detects a node of a user's Raft library that never sends requests, never replies or never
  * campaigns. If there is no such node, it looks for one that campaigns before its election timeout.
- * raftsim's built-in Raft implementations are not watched. */
+ * raftsim's built-in Raft implementations are not watched.
+ *
+ * "Does a library's node never send, reply or campaign, or campaign early?" is decided only here,
+ * and checked by tests/cli/silent-nodes.sh. */
 #ifndef SIM_OBSERVE_MEASURE_SILENT_NODE_H
 #define SIM_OBSERVE_MEASURE_SILENT_NODE_H
 

@@ -1,5 +1,8 @@
 /* Decides which harms a random fault schedule causes on purpose. Those harms are excused, because
- * they show no bug in the code under test. */
+ * they show no bug in the code under test.
+ *
+ * "Which harms does a schedule excuse?" is decided only here, and checked by tests/cli/storms.sh.
+ */
 #ifndef SIM_SEARCH_SCHEDULE_EXCUSE_H
 #define SIM_SEARCH_SCHEDULE_EXCUSE_H
 

@@ -2,7 +2,10 @@
  * and so does the check that rejects risky shorter timeouts (shorter.h). Frequent elections are
  * counted in ordinary runs. Rare ones are measured by importance sampling (biased_simulator.h),
  * which makes long delays more frequent and weights the runs to compensate. loss.h gives an upper
- * bound for the elections that neither method finds. Rates are per day. */
+ * bound for the elections that neither method finds. Rates are per day.
+ *
+ * "How often is a healthy leader replaced?" is decided only here, and checked by
+ * tests/cli/needless.sh. */
 #ifndef SIM_STUDY_NEEDLESS_NEEDLESS_H
 #define SIM_STUDY_NEEDLESS_NEEDLESS_H
 

@@ -1,7 +1,10 @@
 /* Decides whether a shorter timeout is too risky. `explain`, `tune`, `compare` and baselines all
  * use this decision. A shorter timeout always speeds up failover after a crash, but it can also
  * depose healthy leaders. That cost is too rare to show in the few seconds that most scenarios
- * last. */
+ * last.
+ *
+ * "Is a shorter timeout too risky?" is decided only here, and checked by tests/drawn/spellings.py.
+ */
 #ifndef SIM_STUDY_NEEDLESS_SHORTER_H
 #define SIM_STUDY_NEEDLESS_SHORTER_H
 

@@ -1,4 +1,7 @@
-/* Decides whether the simulated cluster is known to be the deployed one. */
+/* Decides whether the simulated cluster is known to be the deployed one.
+ *
+ * "Is the simulated cluster known to be the deployed one?" is decided only here, and checked by
+ * tests/cli/deployment-faults.sh. */
 #include <string.h>
 
 #include "sim/study/standard/compare.h"

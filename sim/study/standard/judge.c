@@ -1,5 +1,8 @@
 /* Decides whether the cluster survived a standard fault, from the harms and objectives of its
- * runs. */
+ * runs.
+ *
+ * "Is a harm the system's weakness, or a flaw of this cluster?" is decided only here, and checked
+ * by tests/cli/standard-faults.sh. */
 #include <stdio.h>
 
 #include "sim/base/statistics.h"

@@ -1,4 +1,6 @@
-/* Finds the scenario files that one command-line argument of `test` or `baseline` refers to. */
+/* Finds the scenario files that one command-line argument of `test` or `baseline` refers to.
+ *
+ * "Which files does a gate test?" is decided only here, and checked by tests/cli/given-files.sh. */
 #ifndef SIM_STUDY_SUITE_FILES_H
 #define SIM_STUDY_SUITE_FILES_H
 
