@@ -5,7 +5,6 @@
 
 /* ---- outages ---- */
 
-/* Each row is one outage. A narrow terminal gets two lines: what happened, and its phases. */
 struct grid outage_table_begin(struct doc *doc, enum origin origin)
 {
     DOC_SECTION(doc, "ELECTIONS", .note = ", times in ms");

@@ -2,7 +2,7 @@
  * harms, missed expectations and values of the metrics that are gated. A check runs the same seeds
  * of the scenario as it is now.
  *
- * The saved scenario is run again and compared with the present one by analysis/change. If its
+ * The saved scenario is run again and compared with the present one by study/change. If its
  * results are not the saved ones, that is a warning after an upgrade of raftsim. In the same
  * version the model has changed, and such a check never passes. */
 #ifndef SIM_STUDY_BASELINE_BASELINE_H

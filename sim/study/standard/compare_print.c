@@ -169,10 +169,10 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
         pr_comment_add_list(doc, "Changed from A to B", &lines);
         text_close(&lines);
     } else {
-        print_labelled(doc, "Changed", strs_join(changes, "; "));
+        print_fault_note(doc, "Changed", strs_join(changes, "; "));
     }
     print_other_changes(&all->others, doc);
-    print_labelled(doc, "Both use", strs_join(all->b->change_flags, " "));
+    print_fault_note(doc, "Both use", strs_join(all->b->change_flags, " "));
 }
 
 static void print_assumed_settings(const struct fault_comparison *all, struct doc *doc)
@@ -182,7 +182,7 @@ static void print_assumed_settings(const struct fault_comparison *all, struct do
     for (size_t i = 0, count = list_spec_properties(all->clusters[1], properties); i < count; i++)
         if (properties[i].origin.kind == SPEC_ASSUMED && properties[i].property != SPEC_TIMERS)
             strs_add(&assumed, str("%s: %s", properties[i].name, properties[i].value));
-    print_labelled(doc, "Assumed", strs_join(assumed, "; "));
+    print_fault_note(doc, "Assumed", strs_join(assumed, "; "));
 }
 
 /* ---- text and Markdown ---- */
@@ -242,7 +242,7 @@ static void print_details(const struct fault_comparison *all, struct doc *doc)
 void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc)
 {
     if (all->leading)
-        print_labelled(doc, "Not judged", all->unjudged);
+        print_fault_note(doc, "Not judged", all->unjudged);
     const struct compared_fault *first = all->faults;
     while (first < all->end && !first->report.runs)
         first++;

@@ -16,7 +16,7 @@ const char *standard_row_label(const struct standard_row *row)
     return judgement_word_name(standard_verdict_word(row->verdict));
 }
 
-void print_labelled(struct doc *doc, const char *label, const char *words)
+void print_fault_note(struct doc *doc, const char *label, const char *words)
 {
     bool lacks_margin = doc->format == DOC_MARKDOWN || doc->format == DOC_HTML;
     if (words && *words)
@@ -46,9 +46,9 @@ static uint32_t count_same_cause(const struct standard_row *row, const struct st
 /* Prints why one fault got its verdict. `others` is how many more faults have the same cause. */
 static void print_reason(const struct standard_row *row, uint32_t others, struct doc *doc)
 {
-    print_labelled(doc, standard_row_label(row),
-                   str("%s%s: %s", row->fault.title,
-                       IF(others, " (and %s)", str_counted(others, "more fault")), row->reason));
+    print_fault_note(doc, standard_row_label(row),
+                     str("%s%s: %s", row->fault.title,
+                         IF(others, " (and %s)", str_counted(others, "more fault")), row->reason));
 }
 
 /* Prints the reasons for this verdict, except the one that the first line gave. Faults with the
@@ -77,7 +77,7 @@ static void print_objectives(const struct standard *standard, struct doc *doc)
             close += answer->too_close;
             met += answer->state == OBJECTIVE_MET;
         }
-        print_labelled(
+        print_fault_note(
             doc, "Objective",
             SENTENCES(
                 str("%s is met under %u of %s.", objective_name_text(&first->items[i]), met,
@@ -91,9 +91,9 @@ void standard_faults_print_doubt(const struct standard *standard, bool is_in_ver
                                  struct doc *doc)
 {
     if (!is_in_verdict)
-        print_labelled(doc, "Check", standard->doubt.reason);
+        print_fault_note(doc, "Check", standard->doubt.reason);
     if (standard->cluster->origins[SPEC_ZONES].unclear)
-        print_labelled(
+        print_fault_note(
             doc, "Check",
             "The settings file does not give zones that raftsim can simulate (--zones).");
 }
@@ -124,7 +124,7 @@ void standard_faults_print_findings(const struct standard *standard, struct doc 
     uint32_t stranded = 0;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         stranded += strands_client(row);
-    print_labelled(
+    print_fault_note(
         doc, "Client",
         IF(stranded,
            "Under %s, the cluster worked, but the client got no service because it stayed "
@@ -160,21 +160,21 @@ void standard_faults_print_untested(const struct standard *standard, struct doc 
         for (const struct standard_row *row = first; row < standard->end; row++)
             if (have_same_cause(first, row))
                 strs_add(&faults, row->skipped ? row->fault.name : row->fault.title);
-        print_labelled(doc, first->skipped ? "Skipped" : "Not tested",
-                       str("%s: %s", strs_join(faults, ", "), first->cause));
+        print_fault_note(doc, first->skipped ? "Skipped" : "Not tested",
+                         str("%s: %s", strs_join(faults, ", "), first->cause));
     }
     if (standard->untested.count)
-        print_labelled(doc, "Not tested", describe_settings_no_fault_tests(&standard->untested));
+        print_fault_note(doc, "Not tested", describe_settings_no_fault_tests(&standard->untested));
 }
 
 void standard_faults_print_cluster(const struct standard *standard, struct doc *doc)
 {
 
-    print_labelled(doc, "Read", standard->cluster->settings_summary);
-    print_labelled(doc, "Measured", properties_with_origin(standard, SPEC_FROM_FILE));
-    print_labelled(doc, "Given", properties_with_origin(standard, SPEC_FROM_FLAG));
-    print_labelled(doc, "Assumed", properties_with_origin(standard, SPEC_ASSUMED));
-    print_labelled(doc, "Changed by", strs_join(standard->change_flags, " "));
+    print_fault_note(doc, "Read", standard->cluster->settings_summary);
+    print_fault_note(doc, "Measured", properties_with_origin(standard, SPEC_FROM_FILE));
+    print_fault_note(doc, "Given", properties_with_origin(standard, SPEC_FROM_FLAG));
+    print_fault_note(doc, "Assumed", properties_with_origin(standard, SPEC_ASSUMED));
+    print_fault_note(doc, "Changed by", strs_join(standard->change_flags, " "));
     standard_faults_print_untested(standard, doc);
 }
 
@@ -207,7 +207,7 @@ static void print_explain_command(const struct standard_row *row, struct doc *do
 
 void standard_faults_print_details(const struct standard_row *row, struct doc *doc)
 {
-    print_labelled(doc, standard_row_label(row), JOIN(": ", row->fault.title, row->reason));
+    print_fault_note(doc, standard_row_label(row), JOIN(": ", row->fault.title, row->reason));
     objectives_write(&row->outcome.sweep.objectives, NULL, doc);
     doc_print(doc, "%s", doc->format == DOC_MARKDOWN ? "\n" : "");
     print_explain_command(row, doc);
