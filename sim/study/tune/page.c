@@ -1,4 +1,5 @@
 #include <math.h>
+#include <string.h>
 
 #include "sim/scenario/system_settings.h"
 #include "sim/show/gnuplot/diagram.h"
@@ -106,9 +107,8 @@ void tune_objectives(const struct tune *tune, struct doc *doc)
 /* A narrow terminal has no room for the interval. */
 static const char *needless_words(const struct needless *needless, const struct doc *doc)
 {
-    if (doc_is_narrow(doc) && needless_is_measured(needless))
-        return str("%s", per_month(needless->rate).text);
-    return needless_rate_text(needless);
+    const char *words = needless_rate_text(needless), *interval = strstr(words, " [");
+    return interval && doc_is_narrow(doc) ? str("%.*s", (int)(interval - words), words) : words;
 }
 
 /* A letter in the terminal, and words in HTML. */
