@@ -188,8 +188,10 @@ static void find_metrics(struct comparison *c)
     c->has_phases = has_phases(ref);
     c->has_terms = ref->metric->kind == METRIC_EPISODE;
     c->terms = find_beside(c->runs, c->metric, "terms");
+    struct str_scope scope = str_scope_begin(); /* a study compares every pair of its rows */
     for (uint32_t i = 0; i < PHASE_COUNT; i++)
         c->phases[i] = find_beside(c->runs, c->metric, str("%s_ms", phase_name(i)));
+    str_scope_end(scope);
     c->outages = UINT32_MAX;
     for (uint32_t i = 0; i < c->runs->metric_count; i++) {
         if (strcmp(c->runs->metrics[i].name, "leaders.disrupted") == 0)
