@@ -5,6 +5,7 @@
 
 #include "sim/base/hint.h"
 #include "sim/base/paths.h"
+#include "sim/base/str.h"
 #include "sim/config/lookup/gather.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/deployed_shape.h"
@@ -26,7 +27,6 @@ static const struct broker_setting {
     bool of_offsets;    /* applies only to the offsets topic */
 } broker_settings[] = {
 #define BROKER_SETTING(whose, ...) {.systems = whose, .name = __VA_ARGS__},
-#include "sim/scenario/scenario.h"
 #include "sim/scenario/systems/systems.def"
 };
 
@@ -38,7 +38,6 @@ static const struct shape_key shape_keys[] = {
 
 static const struct danger dangers[] = {
 #define DANGER(whose, ...) {.systems = whose, .name = __VA_ARGS__},
-#include "sim/base/str.h"
 #include "sim/scenario/systems/systems.def"
 };
 

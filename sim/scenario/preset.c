@@ -61,7 +61,6 @@ static const struct floor {
     uint32_t round_trips; /* of the slowest link between voters */
 } floors[] = {
 #define FLOOR(...) {.systems = __VA_ARGS__},
-#include "sim/base/str.h"
 #include "sim/scenario/systems/systems.def"
 };
 

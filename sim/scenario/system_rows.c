@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/base/str.h"
 #include "sim/scenario/bind.h"
 
 #define UNCHECKED NULL
@@ -24,7 +25,6 @@ static const char built_in_systems[] =
 
 static const char free_systems[] =
 #define FREE(systems) systems " "
-#include "sim/base/str.h"
 #include "sim/scenario/systems/systems.def"
     ;
 
