@@ -19,6 +19,12 @@ holds "  with its whole length" assert_json "690 < page['comparisons'][0]['chang
 "$program" compare "$stall" "${longer[@]}" --set 'timeline[0].for=1100ms' --runs 30 --metric outage.total_ms --format json >"$folder/out"
 holds "a stall that is an outage on both sides counts once" assert_json "1090 < page['comparisons'][0]['changes']['mean']['b'] < 1110"
 
+plan handover "$(jq '.timeline = [{at: "4s", do: "stop", node: "leader", for: "500ms"}] + .timeline' "$stall")"
+for metric in failover_ms failover.outage_ms; do
+    expect "a quick handover does not hide the stall from a gate on $metric" 1 \
+        "$program" compare "$folder/handover.json" "${longer[@]}" --strict --metric $metric
+done
+
 plan slow "{$cluster, \"timeline\": [{\"at\": \"6s\", \"do\": \"slow\", \"node\": \"leader\", \"add\": \"400ms\", \"for\": \"800ms\"}]}"
 "$program" compare "$folder/slow.json" "${longer[@]}" --runs 20 --metric outage.total_ms --format json >"$folder/out"
 holds "every long step of an idle leader counts" assert_json "770 < page['comparisons'][0]['changes']['mean']['b'] < 810"

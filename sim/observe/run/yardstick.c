@@ -84,7 +84,7 @@ double with_hidden_outages(const struct hidden_outages *hidden, const char *metr
         return value + (double)hidden->count;
     if (strcmp(metric, "outage.total_ms") == 0 || strcmp(metric, "leaderless_ms") == 0)
         return value + value_ms(hidden->total_ns).number;
-    if (strcmp(metric, "outage.longest_ms") == 0)
+    if (strcmp(metric, "outage.longest_ms") == 0 || strcmp(metric, "failover_ms") == 0)
         return fmax(value, value_ms(hidden->longest_ns).number);
     if (strcmp(metric, "leaderless_share") == 0)
         return value + share;

@@ -383,12 +383,22 @@ static void judge_outages(struct comparison *c)
 {
     struct comparison outages;
     enum rating sure = RATING_SAME;
-    if (!c->has_phases || c->tolerance.secondary || !compare_outages(&outages, c))
+    const struct metric_ref *ref = &c->runs->metrics[c->metric].ref;
+    bool of_each_outage = ref->metric->kind == METRIC_EPISODE && !ref->startup &&
+                          strcmp(ref->metric->name, "outage_ms") == 0;
+    if (!(c->has_phases || of_each_outage) || c->tolerance.secondary ||
+        !compare_outages(&outages, c))
         return;
     find_quantiles(&outages);
     find_mean(&outages);
     for (int i = CHANGE_P50; i <= CHANGE_MEAN; i++)
         sure = both(sure, outages.changes[i].judged);
+    /* failover.outage_ms lacks the stalls that a longer timeout hides, so more downtime counts
+     * against it. Less downtime does not excuse longer outages. */
+    if (of_each_outage && sure != RATING_WORSE) {
+        compare_close(&outages);
+        return;
+    }
     c->outage = outages.changes[CHANGE_MEAN];
     c->outage.name = "mean downtime per run";
     c->by_outages =
