@@ -91,6 +91,14 @@ holds "  and are counted" says_like "acknowledged no writes for [0-9.]+ s across
 check_harms "  a few are not" "" loop --set 'chaos[0].every=120s'
 check_strict_run "  a bound on the longest does not allow them" 1 loop --set 'expect={"partition.longest_outage_ms": "<= 15s"}'
 
+write_etcd_scenario mixed 120s "" '"chaos": [{"every": "4s", "until": "90s", "do": "crash", "node": "leader", "for": "2s"}],
+    "timeline": [{"at": "100s", "do": "pause", "node": "all", "for": "12s"}]'
+longest='expect={"outage.longest_ms": "<= 20s"}'
+check_strict_run "a bound on the longest outage allows one long outage" 0 mixed --set "$longest" --set 'chaos=[]'
+check_strict_run "  but not many short ones beside it" 1 mixed --set "$longest"
+check_strict_run "  which a bound on their total allows" 0 mixed --set 'expect={"outage.total_ms": "<= 60s"}'
+check_strict_run "a bound on the number of failovers allows no long outage" 1 mixed --set 'expect={"failover.total_ms.count": "<= 200"}'
+
 write_etcd_scenario lossy 60s '{"propose": {"every": "100ms", "ask": "any"}, "timeout": "1s"}' \
     '"timeline": [{"at": "10s", "do": "drop", "kinds": ["propose"], "probability": 0.5}]'
 check_harms "a third of the requests failing is a harm" requests-failed lossy

@@ -99,6 +99,21 @@ static bool expectation_requires_harm(const struct run *run, enum harm_id id,
            bound_exceeds_normal(id, &run->account.signs[id], finding);
 }
 
+static bool is_ended_outage(enum harm_id id)
+{
+    return id == HARM_long_outage || id == HARM_client_outage;
+}
+
+/* Returns the time that a limit must cover to allow the harm. A limit that allows the longest
+ * outage does not allow any number of them. */
+static uint64_t length_to_allow_ns(const struct harm_view *view, enum harm_id id,
+                                   const struct harm_sign *sign)
+{
+    uint32_t subjects =
+        id == HARM_long_outage ? OUTAGES_OF_LEADERS : OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT);
+    return max_u64(sign->length_ns, is_ended_outage(id) ? worst_series_ns(view, subjects) : 0);
+}
+
 /* Returns true if an upper bound that the run met allows harm `id`. For example, "leaderless_ms":
  * "<= 10s" allows an outage of 8 s. The metric must really include that outage, so its value must
  * be at least 8 s. Metrics time the same outage slightly differently, so 4 s (half) is enough, as
@@ -112,7 +127,12 @@ static bool expectation_tolerates_harm(const struct run *run, enum harm_id id,
         !(is_expectation_metric_in(harm_at(id)->counts_in, finding->expectation) ||
           is_expectation_metric_in(harm_at(id)->expected_through.limit, finding->expectation)))
         return false;
-    double share = harm_size_in_unit_of(&run->account.signs[id], finding->bound),
+    if (is_ended_outage(id) && !finding->bound->time)
+        return false; /* a count of failovers says nothing about their length */
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    struct harm_sign sign = run->account.signs[id];
+    sign.length_ns = length_to_allow_ns(&view, id, &sign);
+    double share = harm_size_in_unit_of(&sign, finding->bound),
            seen = finding->got.number + rounding_ms;
     return (!finding->bound->time && is_on_harm_metric(id, finding->expectation)) ||
            seen >= share || (finding->bound->number >= share && seen >= share / 2);
@@ -210,11 +230,7 @@ static bool is_within_an_objective(const struct run *run, const struct harm_view
     const struct expectations *objectives = &run->scenario->objectives;
     if (!objectives->count || !harms_have(timed, id) || run->account.harms & unended)
         return false;
-    /* A limit that allows the longest outage does not allow any number of them. */
-    uint32_t subjects =
-        id == HARM_long_outage ? OUTAGES_OF_LEADERS : OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT);
-    uint64_t length_ns =
-        max_u64(sign->length_ns, id == HARM_backlog ? 0 : worst_series_ns(view, subjects));
+    uint64_t length_ns = length_to_allow_ns(view, id, sign);
     for (uint32_t i = 0; i < objectives->count; i++)
         if (objective_allows_harm(run, id, &objectives->items[i], length_ns))
             return true;
