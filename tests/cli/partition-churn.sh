@@ -46,6 +46,26 @@ cp tests/cli/schedules/idle-partitions.baseline "$folder/idle.baseline"
 expect "churn that raftsim 0.7.0 did not measure does not fail its baseline" 0 "$program" baseline check "$idle"
 expect "  but more churn does" 1 "$program" baseline check "$idle" --set elector.timeout=5s
 
+# Writes an elector that keeps replacing healthy leaders. Argument: the number of its timer's wakeups between elections.
+write_restless_elector()
+{
+    sed "/def on_time/a\\
+        self.wakeups = getattr(self, 'wakeups', 0) + 1\\
+        if self.wakeups % $1 == 0:\\
+            self.propose([self.change(n, min(set(p['isr']) - {p['leader']}), p['isr']) for n, p in self.partitions.items() if p['isr'][1:]])" \
+        examples/own-elector/elector.py >"$folder/elector.py"
+    chmod +x "$folder/elector.py"
+}
+plan own "$(jq '.duration = "40s" | .accept = ["leader-stays"] | .topics[0].partitions = 1' "$kafka")"
+own=("$folder/own.json" --elector "$folder/elector.py")
+write_restless_elector 6
+expect "a baseline is saved for an elector that has churn" 0 "$program" baseline save "${own[@]}" --runs 20
+echo "# A comment." >>"$folder/elector.py"
+expect "  an edit that keeps the churn passes" 0 "$program" baseline check "${own[@]}"
+write_restless_elector 2
+expect "  and one that triples it fails" 1 "$program" baseline check "${own[@]}"
+holds "  because of the churn" judged FAIL "term churn"
+
 for fixed in scenarios/incidents/*-fixed.json; do
     grep -q '"topics"' "$fixed" || continue
     holds "$fixed has no partition churn" run_has "$churn | not" "$fixed"

@@ -245,7 +245,8 @@ static bool has_baseline_harms(const struct runs *runs, uint32_t side)
         const struct run_account *now = &runs->sides[side].facts[job].account;
         uint32_t rows = (then->harms ^ now->harms) | (uint32_t)(!then->missed != !now->missed)
                                                          << ROW_MISSED;
-        if (rows & ~saved->lacks)
+        if (rows & ~saved->lacks ||
+            (then->partition_churn && then->partition_churn != now->partition_churn))
             return false;
     }
     return true;

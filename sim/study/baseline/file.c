@@ -22,6 +22,9 @@ static const char magic[] = "raftsim-baseline/1\n";
 
 enum { NOT_REACHED = 0, NEVER = 1, FIRST_STEP = 2 };
 enum { FLAG_DONE = 1, FLAG_BROKEN = 2, FLAG_ABSENT = 4, FIRST_HARM_BIT = 3 };
+/* A partition's churn is stored above Raft's unplanned elections, where raftsim 0.7.0 ignores it.
+ */
+enum { CHURN_SHIFT = 32 };
 #define SIZE_LIMIT (UINT64_C(1) << 30)
 
 /* ---- packing ---- */
@@ -63,7 +66,8 @@ static void pack(struct bytes *bytes, const struct runs *runs)
         add_number(bytes, rows << FIRST_HARM_BIT | (facts->done ? FLAG_DONE : 0) |
                               (facts->broken ? FLAG_BROKEN : 0) |
                               (facts->absent ? FLAG_ABSENT : 0));
-        add_number(bytes, facts->unplanned);
+        add_number(bytes,
+                   (uint64_t)facts->account.partition_churn << CHURN_SHIFT | facts->unplanned);
         simulated_ns += facts->simulated_ns;
     }
     add_number(bytes, simulated_ns);
@@ -281,11 +285,13 @@ static void unpack_facts(struct source *source, const struct baseline *baseline,
     uint64_t seeds = runs->last - runs->first + 1;
     for (uint64_t i = 0; i < seeds; i++) {
         uint64_t flags = take_number(source);
+        uint64_t elections = take_number(source);
         side->facts[i] = (struct run_facts){.done = (flags & FLAG_DONE) != 0,
                                             .broken = (flags & FLAG_BROKEN) != 0,
                                             .absent = (flags & FLAG_ABSENT) != 0,
                                             .verdict = VERDICT_PASS,
-                                            .unplanned = (uint32_t)take_number(source)};
+                                            .unplanned = (uint32_t)elections};
+        side->facts[i].account.partition_churn = (uint32_t)(elections >> CHURN_SHIFT);
         uint32_t rows = rows_in(baseline, flags >> FIRST_HARM_BIT);
         side->facts[i].account.harms = rows & ~(1U << ROW_MISSED);
         side->facts[i].account.missed = rows >> ROW_MISSED;

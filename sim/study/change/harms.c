@@ -29,7 +29,7 @@ enum { NEITHER = 2 }; /* neither side; 0 is A and 1 is B */
 /* The runs of A (the original scenario) and B (the changed one) on one seed. */
 struct pair {
     /* scenarios[0] is NULL if A's results were loaded from a baseline file. Such results say which
-     * harms a run had, but not how much of each. */
+     * harms a run had, but not how much of each, except for a partition's churn. */
     const struct scenario *scenarios[2];
     const struct run_account *accounts[2];
     uint32_t unplanned[2]; /* Raft's unplanned elections */
@@ -135,7 +135,7 @@ static bool has_more_leader_churn(const struct pair *pair, int side)
 {
     const uint32_t stopped = HARM_BIT(safety) | HARM_BIT(no_leader) | HARM_BIT(partitions_down);
     const struct run_account *own = pair->accounts[side], *other = pair->accounts[!side];
-    if (!pair->scenarios[0] || other->harms & ~own->harms & stopped)
+    if (other->harms & ~own->harms & stopped)
         return false;
     bool is_new = harms_have(own->harms & ~other->harms, HARM_term_churn);
     return (is_new && pair->unplanned[side] >= UNPLANNED_LIMIT &&
