@@ -157,7 +157,7 @@ enum flavor {
 };
 const char *flavor_name(enum flavor flavor);
 bool flavor_has_option(enum flavor flavor, size_t index);
-/* Adds the option's help, followed by the flavors that lack it. */
+/* Returns the option's help, followed by the flavors that lack it. */
 const char *option_describe(size_t index);
 /* Returns the key of the first of these options that KRaft cannot run with, or NULL. */
 const char *option_kraft_lacks(const struct node_options *options);
@@ -171,7 +171,7 @@ void ignored_options_add(struct ignored_options *ignored, size_t index);
 void ignored_options_find(struct ignored_options *ignored, const struct node_options *options,
                           enum flavor flavor);
 bool ignored_options_have(const struct ignored_options *ignored, size_t index);
-/* Adds their names after `before`, with commas between them; nothing if there are none. */
+/* Returns their names after `before`, with commas between them; nothing if there are none. */
 const char *ignored_options_text(const struct ignored_options *ignored, const char *before);
 
 /* Applies changes to a node's options. Giving timers in the other way (ticks, or ranges of time)

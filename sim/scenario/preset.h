@@ -89,7 +89,7 @@ enum inheritance {
 const char *preset_base(const char *preset, enum inheritance rows);
 /* Does a row for these systems name the preset, or the base from which it inherits such rows? */
 bool preset_has_row(const char *systems, const char *preset, enum inheritance rows);
-/* Adds these systems and all that are built on them: "raft-rs tikv chronik". */
+/* Returns these systems and all that are built on them: "raft-rs tikv chronik". */
 const char *preset_family_text(const char *systems);
 
 /* The first row of an array that names the preset, or else the first that it inherits; NULL: none.

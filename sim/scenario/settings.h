@@ -73,15 +73,15 @@ bool settings_load_code(const struct settings *settings);
 bool settings_have_backend(const struct settings *settings);
 /* The program that --elector names, or NULL. */
 const char *settings_elector(const struct settings *settings);
-/* Adds " --backend FILE" or " --elector FILE" for each of these changes, as a shell takes it: a
+/* Returns " --backend FILE" or " --elector FILE" for each of these changes, as a shell takes it: a
  * scenario that was written with all changes made needs these flags still. */
 const char *settings_backend_flags(const struct settings *settings);
-/* Adds " --backend FILE" and " --set PATH=VALUE" for each, as a shell takes them. */
+/* Returns " --backend FILE" and " --set PATH=VALUE" for each, as a shell takes them. */
 const char *settings_flags(const struct settings *settings);
 /* The same for a command whose --strict is missing or means something else. `flag` is "--set" or
  * "--both". */
 const char *settings_flags_as(const struct settings *settings, const char *flag);
-/* Adds "PROGRAM COMMAND FILE --set PATH=VALUE ..", as a shell takes it. */
+/* Returns "PROGRAM COMMAND FILE --set PATH=VALUE ..", as a shell takes it. */
 const char *settings_command(const struct settings *settings, const char *program,
                              const char *command, const char *file);
 

@@ -31,9 +31,9 @@ enum system_start system_start_verdict(const char *preset, const struct node_opt
  * setting can control, such as snapshot intervals. */
 bool system_can_change(const char *preset, const struct node_options *from,
                        const struct node_options *to);
-/* Appends the settings that change `from` into `to`, and any others that the system needs to start,
+/* Returns the settings that change `from` into `to`, and any others that the system needs to start,
  * such as "raft-election-timeout-ticks = 5, raft-store-max-leader-lease = 4000 ms". If `from` is
- * NULL, appends all timers. Omits changes that no setting can express. */
+ * NULL, returns all timers. Omits changes that no setting can express. */
 const char *system_describe_changes(const char *preset, const struct node_options *from,
                                     const struct node_options *to);
 
@@ -43,7 +43,7 @@ bool system_can_change_raft_options(const char *preset, const struct raft_option
                                     const struct raft_options *to);
 const char *system_describe_raft_changes(const char *preset, const struct raft_options *from,
                                          const struct raft_options *to);
-/* Appends all timer settings, with values in the notation of the system's configuration file. */
+/* Returns all timer settings, with values in the notation of the system's configuration file. */
 const char *system_timers_as_config_text(const char *preset, const struct raft_options *timers);
 
 /* Multiplies the election timeouts, and the timers tied to them, by numerator / denominator, as

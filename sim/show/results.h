@@ -124,7 +124,7 @@ const struct leader_results *results_leaders_of(const struct results *results,
 const struct result_times *results_convergence_of(const struct results *results,
                                                   const struct result_cause *cause);
 /* Returns the times that cards and tables show for convergence or failover: one per run, as
- * objectives judge them. If no leader was lost, convergence is that of the cold start. */
+ * objectives judge them. If no leader was lost, convergence is the cold start. */
 struct result_times results_per_run(const struct results *results, enum result_kind kind);
 /* Returns the 95 % interval of a count's mean per run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs);

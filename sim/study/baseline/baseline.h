@@ -156,9 +156,10 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
 /* Prints what got worse or better since the baseline, worst first and indented by 4: harms,
  * settings that were not judged, and the criteria that decided. */
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
-/* Adds the name of the harm, or the metric and its statistic, that became worse. */
+/* Returns the name of the harm, or the metric and its statistic, that became worse. */
 const char *baseline_worst_regression_text(const struct baseline_check *check);
-/* Adds the flags that `baseline save` needs to keep the extra metric and at least as many seeds. */
+/* Returns the flags that `baseline save` needs to keep the extra metric and at least as many seeds.
+ */
 const char *baseline_save_flags(const struct baseline_check *check);
 
 /* ---- judgement.c ---- */

@@ -41,10 +41,10 @@ struct amount amount_read(const char *text, size_t size);
 
 void parameter_set_title(struct parameter *parameter, const struct scenario *scenario);
 bool parameter_is_boolean(const char *value);
-/* Appends a value without its parameter's name, such as "on" or "150ms-155ms", for a table column.
+/* Returns a value without its parameter's name, such as "on" or "150ms-155ms", for a table column.
  * The text is not escaped. */
 const char *parameter_plain_value_text(const char *value);
-/* Appends a value as a label for a sentence or a legend, such as "pre-vote on", "5 nodes" or "1000
+/* Returns a value as a label for a sentence or a legend, such as "pre-vote on", "5 nodes" or "1000
  * ms". */
 const char *parameter_label_text(const struct parameter *parameter, const char *value);
 /* Returns true if the labels already identify the parameter, as "5 nodes" does. */

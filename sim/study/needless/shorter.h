@@ -15,7 +15,7 @@
 /* Returns true if the delays were not measured: the scenario sets "invented_delays", still has the
  * default jitter and disk times that `raftsim new` prints, or gives no latency. */
 bool delays_are_placeholders(const struct scenario *scenario);
-/* Appends a warning that the delays were not measured, and how to fix that. */
+/* Returns a warning that the delays were not measured, and how to fix that. */
 const char *placeholders_text(const struct scenario *scenario);
 
 /* Returns true if any node, or the elector, has a shorter timeout in `after` than in `before`. */

@@ -99,8 +99,8 @@ struct spec_value {
  * Returns their number. */
 size_t list_spec_properties(const struct cluster_spec *given,
                             struct spec_value properties[SPEC_PROPERTIES]);
-/* Adds where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". If the settings
- * file gave an unusable value, also adds why. */
+/* Returns where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". If the settings
+ * file gave an unusable value, also says why. */
 const char *spec_origin_text(const struct spec_origin *origin);
 
 /* Returns a cluster of the same system with default settings and the default network. It has enough
