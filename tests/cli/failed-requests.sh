@@ -53,3 +53,7 @@ refused "a topic that loses its producer has less load" "less load" baseline che
 sed -i s/orders/sales/g "$shop"
 expect "a renamed topic passes, also if a fault names it" 0 "$program" test "$shop"
 refused "a fault on another topic is another experiment" '"timeline"' baseline check "$shop" --set 'timeline[0].node=partition-leader:logs/0'
+
+"$program" test --preset etcd --only crash --runs 1 --format json >"$folder/out"
+holds "a standard fault's released failed_share has no second key of that name" jq -en --stream \
+    '[inputs | select(length == 2) | .[0][2:]] | any(. == ["mean_failed_share"]) and all(. != ["failed_share"])' "$folder/out"

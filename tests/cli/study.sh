@@ -111,7 +111,8 @@ refused "and a store" "cannot be used with results files" report "$crash" --matr
 holds "  with nothing written" test ! -e "$folder/none"
 
 expect "compare's CSV" 0 "$program" compare "$crash" --runs 2 --matrix cluster.nodes=3,5 --matrix network.loss=1% --format csv
-holds "  has a column for each parameter" says_like "^side,.*,cluster.nodes,network.loss. A,.* 2,[^ ]* [^ ]*,5,1%"
+holds "  has a column for each parameter, before the newer columns" \
+    says_like "^side,.*,cluster.nodes,network.loss,client.failed_share,failover_ms,convergence_ms. A,.* 2,[^ ]* [^ ]*,5,1%"
 expect "a gate over a study fails" 1 "$program" compare "$crash" --runs 30 --strict --matrix election-timeout=1000,2000 \
     --summary "$folder/summary.md"
 holds "  and says at which value" judged FAIL "At 2000 ms (B)"

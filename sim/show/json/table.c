@@ -47,7 +47,7 @@ cJSON *table_row_to_json(const struct results_table *table, const struct table_r
                   KEY("light", light_name(row->light)), KEY("change", or_null(&row->change)),
                   KEY("details", or_null(&row->details)), KEY("replay", or_null(&row->command)),
                   KEY("picture", or_null(&row->link)), KEY("runs", row->runs), KEYS_OF(figures),
-                  KEY("failed_share", tree_of_value(row->failed_share)),
+                  KEY("mean_failed_share", tree_of_value(row->failed_share)),
                   KEY("failover_ms", tree_of_run_metric(row->failover_ms)),
                   KEY("convergence_ms", tree_of_run_metric(row->convergence_ms)));
 }

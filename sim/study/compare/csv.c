@@ -7,6 +7,8 @@
 #include "sim/study/compare/report.h"
 
 static const char *const extras[] = {"terms.begun", "terms.failed", "outage.longest_ms"};
+/* These follow the columns of --matrix, so that released columns keep their position. */
+static const char *const appended[] = {"client.failed_share", "failover_ms", "convergence_ms"};
 
 void compare_csv_request_metrics(struct runs *runs)
 {
@@ -26,69 +28,95 @@ static bool needs_count_column(const struct runs *runs, uint32_t metric)
     return is_per_outage_metric(&runs->metrics[metric]) && runs->metrics[metric].group == metric;
 }
 
-/* Returns true if this is a default metric of the comparison (criteria.def) for which the report
- * normally prints no table of percentiles. */
-static bool is_unlisted_default_metric(const struct compare_report *report, uint32_t metric)
+static const struct chosen_criterion *criterion_of(const struct compare_report *report,
+                                                   uint32_t metric)
 {
-    for (uint32_t i = 0; i < report->criteria.count; i++) {
-        const struct chosen_criterion *chosen = &report->criteria.items[i];
-        if (chosen->metric == metric)
-            return chosen->row && !chosen->row->listed;
-    }
-    return false;
+    for (uint32_t i = 0; i < report->criteria.count; i++)
+        if (report->criteria.items[i].metric == metric)
+            return &report->criteria.items[i];
+    return NULL;
 }
 
-/* Fills `order` with the indices of all metrics, in the order of the CSV columns. Default metrics
- * that the report normally does not print come last. */
-enum { PLACE_FIRST, PLACE_EXTRA, PLACE_UNLISTED = PLACE_EXTRA + countof(extras), PLACE_SECONDARY };
+/* The order of the metrics' columns. An unlisted metric is a default of criteria.def for which the
+ * report normally prints no table. */
+enum {
+    PLACE_FIRST,
+    PLACE_EXTRA,
+    PLACE_UNLISTED = PLACE_EXTRA + countof(extras),
+    PLACE_SECONDARY,
+    PLACE_APPENDED
+};
 
 static size_t place_of(const struct compare_report *report, uint32_t metric)
 {
+    const struct chosen_criterion *chosen = criterion_of(report, metric);
+    bool is_named = chosen && !chosen->row;
+    for (size_t i = 0; i < countof(appended) && !is_named; i++)
+        if (strcmp(report->runs->metrics[metric].name, appended[i]) == 0)
+            return PLACE_APPENDED;
     uint32_t primary = report->criteria.primary_metrics;
     if (!primary || metric < primary)
-        return is_unlisted_default_metric(report, metric) ? PLACE_UNLISTED : PLACE_FIRST;
+        return chosen && chosen->row && !chosen->row->listed ? PLACE_UNLISTED : PLACE_FIRST;
     for (size_t i = 0; i < countof(extras); i++)
         if (strcmp(report->runs->metrics[metric].name, extras[i]) == 0)
             return PLACE_EXTRA + i;
     return PLACE_SECONDARY;
 }
 
-/* Fills `order` with the indices of all metrics, in the order of the CSV columns. */
-static void order_metrics(const struct compare_report *report, uint32_t *order)
+struct metric_order {
+    uint32_t items[METRICS_MAX], count;
+};
+
+struct metric_columns {
+    struct metric_order before_axes, after_axes;
+};
+
+static struct metric_columns order_metrics(const struct compare_report *report)
 {
-    for (size_t place = PLACE_FIRST; place <= PLACE_SECONDARY; place++)
+    struct metric_columns columns = {0};
+    for (size_t place = PLACE_FIRST; place <= PLACE_APPENDED; place++) {
+        struct metric_order *order =
+            place == PLACE_APPENDED ? &columns.after_axes : &columns.before_axes;
         for (uint32_t metric = 0; metric < report->runs->metric_count; metric++)
             if (place_of(report, metric) == place)
-                *order++ = metric;
+                order->items[order->count++] = metric;
+    }
+    return columns;
 }
 
-static void write_header(const struct compare_report *report, const uint32_t *order,
-                         struct csv *csv)
+static void write_metric_names(const struct runs *runs, const struct metric_order *order,
+                               struct csv *csv)
 {
-    const struct runs *runs = report->runs;
-    static const char *const names[] = {"side", "scenario", "settings", "seed", "verdict", "harms"};
-    for (size_t i = 0; i < countof(names); i++)
-        csv_write_text(csv, names[i]);
-    for (uint32_t i = 0; i < runs->metric_count; i++) {
-        const struct asked_metric *metric = &runs->metrics[order[i]];
-        if (needs_count_column(runs, order[i]))
+    for (uint32_t i = 0; i < order->count; i++) {
+        const struct asked_metric *metric = &runs->metrics[order->items[i]];
+        if (needs_count_column(runs, order->items[i]))
             csv_write_text(csv, str("%s.count", metric->name));
         csv_write_text(csv,
                        is_per_outage_metric(metric) ? str("%s.max", metric->name) : metric->name);
     }
+}
+
+static void write_header(const struct compare_report *report, const struct metric_columns *columns,
+                         struct csv *csv)
+{
+    static const char *const names[] = {"side", "scenario", "settings", "seed", "verdict", "harms"};
+    for (size_t i = 0; i < countof(names); i++)
+        csv_write_text(csv, names[i]);
+    write_metric_names(report->runs, &columns->before_axes, csv);
     for (uint32_t i = 0; i < report->axis_count; i++)
         if (!report->axes[i].of_files)
             csv_write_text(csv, report->axes[i].path);
+    write_metric_names(report->runs, &columns->after_axes, csv);
     csv_end_row(csv);
 }
 
 /* Writes a cell with each metric's largest value in one run, preceded where needed by the number of
  * outages. */
-static void write_metrics(const struct runs *runs, const uint32_t *order, uint32_t side,
+static void write_metrics(const struct runs *runs, const struct metric_order *order, uint32_t side,
                           uint64_t seed, struct csv *csv)
 {
-    for (uint32_t i = 0; i < runs->metric_count; i++) {
-        uint32_t metric = order[i];
+    for (uint32_t i = 0; i < order->count; i++) {
+        uint32_t metric = order->items[i];
         uint32_t rows = runs_rows(runs, side, metric, seed);
         double largest = NAN;
         for (uint32_t row = 0; row < rows; row++)
@@ -99,8 +127,8 @@ static void write_metrics(const struct runs *runs, const uint32_t *order, uint32
     }
 }
 
-static void write_run(const struct compare_report *report, const uint32_t *order, uint32_t side,
-                      uint64_t seed, struct csv *csv)
+static void write_run(const struct compare_report *report, const struct metric_columns *columns,
+                      uint32_t side, uint64_t seed, struct csv *csv)
 {
     const struct variant *variant = &report->variants[side];
     const struct run_facts *facts = &report->runs->sides[side].facts[seed - report->runs->first];
@@ -111,10 +139,11 @@ static void write_run(const struct compare_report *report, const uint32_t *order
     csv_write_count(csv, seed);
     csv_write_text(csv, verdict_name((enum verdict)facts->verdict));
     csv_write_text(csv, harms_text(facts->account.harms, facts->account.outweighed));
-    write_metrics(report->runs, order, side, seed, csv);
+    write_metrics(report->runs, &columns->before_axes, side, seed, csv);
     for (uint32_t i = 0; i < report->axis_count; i++)
         if (!report->axes[i].of_files)
             csv_write_text(csv, variant->values[i] ? variant->values[i] : "");
+    write_metrics(report->runs, &columns->after_axes, side, seed, csv);
     csv_end_row(csv);
     str_scope_end(scope);
 }
@@ -123,11 +152,10 @@ void print_comparison_csv(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;
     struct csv csv = {.out = out};
-    uint32_t order[METRICS_MAX] = {0};
-    order_metrics(report, order);
-    write_header(report, order, &csv);
+    const struct metric_columns columns = order_metrics(report);
+    write_header(report, &columns, &csv);
     for (uint64_t job = 0; job <= runs->last - runs->first; job++)
         for (uint32_t side = 0; side < runs->side_count && runs_has(runs, runs->first + job);
              side++)
-            write_run(report, order, side, runs->first + job, &csv);
+            write_run(report, &columns, side, runs->first + job, &csv);
 }
