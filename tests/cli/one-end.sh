@@ -41,9 +41,10 @@ expect "a long planned outage does not hide slower elections" 1 "$program" compa
     --set election-timeout=1500 --both duration=120s --both 'expected_harms=["not-survived"]' \
     --both 'timeline=[{"at": "40s", "do": "crash", "node": "all", "for": "60s"},
         {"at": "10s", "do": "pause", "node": "leader", "for": "5s"}, {"at": "20s", "do": "pause", "node": "leader", "for": "5s"}]'
-expect "an outage that never ends does not hide a longer wait before it" 1 "$program" compare "$etcd" --runs 20 --strict \
+expect "an outage that never ends does not hide a longer wait before it" 6 "$program" compare "$etcd" --runs 20 --strict \
     --set 'clients[0].timeout=12s' --both 'timeline=[{"at": "10s", "do": "pause", "node": "leader", "for": "15s"},
         {"at": "30s", "do": "crash", "node": "all"}]'
+holds "  which is traded against fewer failures" judged UNDECIDED "client wait rises from 8.01 s to 12 s"
 lost=(run "$etcd" --set 'timeline[0].node=all')
 shares='[.metrics["client.failed_share", "availability", "messages.sent"]]'
 holds "a larger limit changes no share" \

@@ -17,11 +17,24 @@ static uint32_t first_printed_criterion(const struct criteria *criteria)
     return 0;
 }
 
-static bool exceeds_tolerance_in_points(const struct comparison *failures)
+static double tolerance_in_points(const struct comparison *failures)
 {
     double share = failures->tolerance.share;
-    return fabs(failures->changes[CHANGE_MEAN].gap.number) >
-           (share > 0 ? fmax(share, MIN_RELATIVE_CHANGE) : compare_margin(failures));
+    return share > 0 ? fmax(share, MIN_RELATIVE_CHANGE) : compare_margin(failures);
+}
+
+static bool exceeds_tolerance_in_points(const struct comparison *failures)
+{
+    return fabs(failures->changes[CHANGE_MEAN].gap.number) > tolerance_in_points(failures);
+}
+
+/* A request that fails stops waiting. So far more failures overrule shorter waits, and longer waits
+ * are worth it if they end the failures. */
+static bool overrules_waits(const struct comparison *failures)
+{
+    return exceeds_tolerance_in_points(failures) &&
+           (failures->verdict == RATING_WORSE ||
+            failures->changes[CHANGE_MEAN].b.number <= tolerance_in_points(failures));
 }
 
 bool change_fails_far_more_requests(const struct change_verdict *verdict)
@@ -51,9 +64,7 @@ static bool are_opposite(enum rating one, enum rating other)
            (one == RATING_WORSE && other == RATING_BETTER);
 }
 
-/* Combines the times with the share of failed requests, which is the last criterion. A request that
- * fails stops waiting, so a large change in that share overrules an opposite change in the waits.
- */
+/* Combines the times with the share of failed requests, which is the last criterion. */
 static struct ranked rank_with_failures(const struct comparison *failures,
                                         const struct criteria *criteria,
                                         struct criterion_change *changes)
@@ -62,7 +73,7 @@ static struct ranked rank_with_failures(const struct comparison *failures,
     const enum rating own = failures->verdict;
     int overruled = NO_METRIC_INDEX;
     must(criteria->items[last].metric == failures->metric);
-    for (int i = last; i-- > 0 && exceeds_tolerance_in_points(failures);) {
+    for (int i = last; i-- > 0 && overrules_waits(failures);) {
         const struct criterion *row = criteria->items[i].row;
         if (row && row->needs_acks && are_opposite(own, changes[i].rating)) {
             changes[i].rating = RATING_SAME;

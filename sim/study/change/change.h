@@ -50,7 +50,7 @@ struct change_verdict {
     /* The changed settings that no run put to the test. */
     struct differences unexercised;
     /* Explains why the changed scenario's shorter timeout is too risky to recommend
-     * (batch/shorter.h). Empty if there is no such risk. */
+     * (needless/shorter.h). Empty if there is no such risk. */
     struct text veto;
 };
 
@@ -118,7 +118,7 @@ void change_trial_free(struct change_trial *trial);
 /* MIXED if the faster scenario's timeouts are too short. */
 enum rating weigh_timeout_margin(struct change_verdict *verdict, enum rating rating,
                                  const struct scenario *const plans[2]);
-/* If `after` shortens a timeout and that is too risky (batch/shorter.h), explains why in
+/* If `after` shortens a timeout and that is too risky (needless/shorter.h), explains why in
  * `verdict->veto`. WORSE if the rate of needless elections rises above needless_limit. It can be
  * BETTER if a rate that was too high falls. */
 enum rating weigh_timeout_risk(struct change_verdict *verdict, enum rating rating,
