@@ -19,8 +19,7 @@ uint32_t worst_outage_index(const struct explain *explain)
     const struct run *run = explain->run;
     const struct episode *episodes = explain->page.episodes;
     uint32_t last = explain->page.episode_count - 1;
-    /* A scenario that expects no-leader gets no extra time, so its last outage may be a brief one.
-     */
+    /* A run that was cut off got no extra time, so its last outage may be a brief one. */
     bool stays_leaderless =
         harms_have(run->account.harms, HARM_no_leader) && run_extra_time_ns(run);
     if (last == 0 || (stays_leaderless && current_quorum_loss(explain)))

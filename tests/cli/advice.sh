@@ -192,8 +192,9 @@ holds "a run that a broken rule stopped clears no node" lacks -E "matters? most"
 holds "the clients' timeout is advised on any network" advised 1 "request.timeout.ms = 5000"
 "$program" explain -v unclean-election --seeds 3 --format json >"$folder/out"
 holds "no timer of the servers is tried against lost data" eval 'lacks "_timeout=" && lacks "elector.timeout="'
-"$program" explain i10-election-churn --seeds 3 --set duration=20s --set 'expected_harms=["no-leader"]' >"$folder/out"
-holds "a seed that never elects a leader counts as leaderless throughout" says_like "median goes from [0-9.]+ s to"
+"$program" explain i10-election-churn --seeds 3 --set duration=20s --set network.latency=60ms \
+    --set 'expected_harms=["no-leader"]' >"$folder/out"
+holds "a seed that never elects a leader counts as leaderless throughout" says "median goes from 20 s to"
 
 holds "no advice shortens a timeout where a live leader was deposed, nor lengthens the outage" \
     python3 tests/cli/lib/harmless_advice.py "$program" "$folder"

@@ -53,8 +53,10 @@ explain_timeline()
 }
 explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "23.7s", "do": "crash", "node": "leader"}'
 tells "an outage that outlasts the duration counts in full" "lost its leader twice, for a total of 2.63 s"
-run_explain s.json --set 'expect={"failover_ms": "== null"}'
-tells "a short outage that the run cuts off is shown" "NO LEADER AT THE END" "The run ended at 24.000 s"
+run_explain s.json --set duration=200s --set 'timeline=[{"at": "4s", "do": "pause", "node": "all", "for": "150s"},
+    {"at": "199s", "do": "loss", "probability": "99%"}]'
+tells "an outage that never ends is shown" "NO LEADER AT THE END" "The run ended at 222.259 s"
+tells "  and does not displace a longer one" "The longest outage began at 4.000 s"
 explain_timeline '{"at": "4s", "do": "isolate", "node": "follower"}'
 tells "a follower's failed campaigns are shown instead of the first election" "FAILED CAMPAIGNS"
 explain_timeline '{"at": "4s", "do": "block-dial", "from": "n2", "both": true, "by": "certificate"}, {"at": "5s", "do": "restart", "node": "n2"}'
@@ -101,6 +103,3 @@ tells "  and its fix is not measured by that failover" "the run no longer ends i
 
 run_explain "$PWD/scenarios/kraft-broker-crash.json" --max-events 30000
 holds "a run that was cut off is not called too long" lacks -E "too long|Raise --runs"
-
-run_explain "$PWD/scenarios/random-members-partitions.json"
-tells "a passing outage at the end does not displace the longest" "The longest outage began" "NO LEADER AT THE END"

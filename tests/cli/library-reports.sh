@@ -88,10 +88,13 @@ build_library refusing "$deaf
 s/node->start.check_quorum && !body->transfer && //"
 "$program" run -v "$folder/early.json" --backend "$folder/librefusing.so" >"$folder/out"
 holds "a leader works although a node that it refuses campaigns in higher terms" says 'safe, live,'
-build_library deposing "$deaf"
-for seed in 1 2 3 4 5 6 7 8; do
-    "$program" run "$folder/early.json" --seed $seed --backend "$folder/libdeposing.so" --set 'expect={"failover_ms": "== null"}'
-done >"$folder/out"
+# With this one too, nobody gets a vote after term 20. The timeouts are so long that the extra time runs out
+# before liveness can be judged.
+build_library deposing "$deaf
+s/^    if \(kind == RAFTSIM_VOTE && /    if (kind == RAFTSIM_VOTE \&\& node->state.term > 20)\n        return;\n&/"
+"$program" run "$folder/early.json" --backend "$folder/libdeposing.so" --set duration=4h \
+    --set 'timeline[0].at=1000s' --set 'timeline[0].for=1000s' \
+    --set 'cluster.raft={"election_timeout": ["150s", "300s"], "heartbeat": "50s"}' >"$folder/out"
 holds "a run that ends without a leader does not blame a fault that is long over" says \
     'after the last leader stopped working'
 

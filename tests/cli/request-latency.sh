@@ -97,4 +97,5 @@ is_amber sweep "$kafka" --runs 2
 is_amber test "$kafka" --runs 2
 is_amber merge "$folder/plain.db"
 check "the controller suffices if no partition failed" 0 "page['light'] == 'green'" \
-    sweep "$kafka" --runs 2 --set 'timeline=[]' --objective 'failover.outage_ms<=1s'
+    sweep "$kafka" --runs 2 --set 'timeline=[{"at": "15s", "do": "crash", "node": "c1", "for": "100ms"}]' \
+    --objective 'failover.outage_ms<=10s'
