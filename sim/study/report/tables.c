@@ -43,7 +43,7 @@ static void add_outage_lines(const struct study *study, struct doc *doc)
 
 static void add_table(const struct study *study, const struct group *group, struct doc *doc)
 {
-    const char *caption = str("%s %s, all outages", group->what, group->words);
+    const char *caption = str("%s %s", group->what, group->words);
     sweep_phases_table(&study->sweep, group->name, caption, doc);
 }
 
