@@ -95,7 +95,8 @@ double sample_at(const struct drawn_samples *samples, uint64_t percent)
     return rank <= samples->count ? samples->items[rank - 1] : (double)NAN;
 }
 
-struct latency chart_latency(const struct study *study)
+/* For runs that have no failover_ms: they lost no leader, or never got one back. */
+static struct latency latency_of_main_cause(const struct study *study)
 {
     const struct results *results = &study->sweep.results;
     const struct result_cause *cause = results_main_failover(results);
@@ -110,6 +111,18 @@ struct latency chart_latency(const struct study *study)
     }
     latency.samples = cause ? failover_samples(study, cause->name, partitions)
                             : chart_samples(&study->sweep, "startup.total_ms");
+    return latency;
+}
+
+struct latency chart_latency(const struct study *study)
+{
+    struct latency latency = {.title = "Failover time", .name = {"each run's longest"}};
+    size_t runs = (size_t)study->sweep.results.run_failover.count;
+    if (runs)
+        latency.samples = chart_samples(&study->sweep, "failover_ms");
+    latency.samples.all = (size_t)max_u64(runs, latency.samples.count);
+    if (!latency.samples.count)
+        latency = latency_of_main_cause(study);
     const double *items = latency.samples.items;
     size_t count = latency.samples.count;
     if (count)

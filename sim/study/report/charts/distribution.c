@@ -96,8 +96,8 @@ static void fill_latency_percentile_chart(const struct study *study, struct diag
 const struct chart chart_distribution = {
     .name = "distribution",
     .caption = "The steeper the curve, the more predictable the time. The marks refer to the blue "
-               "curve, which shows all outages with one cause. If there is a wait curve, it shows "
-               "the longest wait in each run.",
+               "curve. A wait curve shows the longest wait in each run, and any other curve all "
+               "outages with one cause.",
     .place = PLACE_LEAD,
     .fill = fill_latency_percentile_chart,
 };
