@@ -43,7 +43,8 @@ clusterTest('pasted settings give the native table, and stay out of links, stora
   const [verdict, cluster, table, legend] = native.split('\n\n').map(squeeze);
   const shown = async selector => squeeze((await section.locator(selector).allInnerTexts()).join(' '));
   assert.equal(await shown('.banner, .findings'), verdict);
-  assert.equal(await shown('table'), table);
+  // A terminal prints the title "new terms" on two lines.
+  assert.equal(await shown('table'), table.replace('new max wait failed data terms', 'new terms max wait failed data'));
   assert.equal(await shown('.faults + .hint'), legend);
   assert.equal(await shown('.cluster'),
     cluster.replace('--client-timeout', 'Client deadline').replace('--client', 'Client routing').replace('--zones', 'Zones'));
