@@ -198,7 +198,7 @@ void fault_comparison_print_table(const struct fault_comparison *all, struct doc
         fault_table_add_row(&grid, all->b, fault->b);
         if (!fault->a)
             strs_add(&only_b, fault->b->fault.title);
-        if (!fault->report.runs ||
+        if (!fault->a || !fault->report.runs ||
             (fault->result.rating == RATING_SAME && fault->a->verdict == fault->b->verdict))
             continue;
         struct grid_cell *title = fault_table_add_row(&grid, all->a, fault->a);
