@@ -44,12 +44,10 @@ def sum_over_runs(metric):
 
 def main_curve_statistics():
     """Returns the name of the report's main curve, and its timing statistics from the JSON."""
-    causes = results.get("partitions", results)["failover"]["causes"]
-    if causes:
-        return f"{'partitions' if 'partitions' in results else 'cause'}: {causes[0]['cause']}", causes[0]
-    start = metrics["startup.total_ms"]
-    times = {f"{name}_ms": start[key] for name, key in (("p50", "p50"), ("p99", "p99"), ("longest", "max"))}
-    return "cold start", {"count": start["count"], "not_ended": 0, **times}
+    lost_leader = results.get("partitions", results)["failover"]["causes"]
+    name, metric = ("each run's longest", metrics["failover_ms"]) if lost_leader else ("cold start", metrics["startup.total_ms"])
+    return name, {"count": sweep["runs"], "not_ended": sweep["runs"] - metric["count"], "p50_ms": metric["p50"],
+                  "p99_ms": metric["p99"] if sweep["runs"] >= 100 else None, "longest_ms": metric["max"]}
 
 
 def check_curve(rows, times):
@@ -139,7 +137,7 @@ def check_brokers_chart():
         boxes = dict(read_chart("brokers"))["leads partitions"]
         unit = min(top - bottom for _, _, bottom, top in boxes)
         led = lambda ms: round(sum(top - bottom for start, end, bottom, top in boxes if start <= ms < end) / unit)
-        lost = main_curve_statistics()[1]["count"] // sweep["runs"]
+        lost = results["partitions"]["failover"]["causes"][0]["count"] // sweep["runs"]
         assert [led(11000), led(15000), led(69000)] == [6, 6 - lost, 6]
 
 
