@@ -179,17 +179,21 @@ static bool same_timers(const struct raft_options *a, const struct raft_options 
 {
     return a->tick_ns == b->tick_ns && a->election_base == b->election_base &&
            a->election_min == b->election_min && a->election_max == b->election_max &&
-           a->heartbeat == b->heartbeat;
+           a->heartbeat == b->heartbeat && heartbeats_keep_leader(a) == heartbeats_keep_leader(b);
 }
 
 /* The timers that are scaled: the present ones, unless the system refuses them or they keep no
  * leader. */
 static struct raft_options shape_of(const struct scenario *scenario)
 {
-    struct raft_options shape = scenario->nodes[1].options;
-    if (scenario->preset &&
+    const struct raft_options *present = &scenario->nodes[1].options;
+    struct raft_options shape = *present;
+    if (!system_allows_any_option(scenario->preset) &&
         (is_refused(scenario->preset, &shape) || !heartbeats_keep_leader(&shape)))
         shape = with_preset_timers(scenario->preset, shape);
+    /* A candidate without a lease would inherit the scenario's, however short. */
+    if (present->quorum_timeout && shape.quorum_timeout <= shape.heartbeat)
+        shape.quorum_timeout = shape.election_base;
     widen(scenario, &shape);
     return shape;
 }
@@ -227,9 +231,9 @@ uint32_t candidates_list(const struct scenario *scenario, const struct demands *
                          struct candidate candidates[CANDIDATES_MAX])
 {
     const struct raft_options *present = &scenario->nodes[1].options;
-    uint64_t answer = answer_ns(scenario), now_ns = least_timeout_ns(present);
-    if (!heartbeats_keep_leader(present))
-        now_ns = max_u64(now_ns, present->heartbeat * timer_unit_ns(present));
+    const struct raft_options shape = shape_of(scenario);
+    uint64_t answer = answer_ns(scenario);
+    uint64_t now_ns = max_u64(least_timeout_ns(present), least_timeout_ns(&shape));
     uint64_t stall = demands->stall_ns + slowest_link_p99_ns(scenario);
     const uint64_t range[] = {
         max_u64(answer, NS_PER_MS),

@@ -71,7 +71,7 @@ static const char *opening(const struct tune *tune)
 static const char *drawback(const struct tune *tune)
 {
     const struct candidate *chosen = &tune->candidates[tune->chosen];
-    enum harm_id harm = harms_most_serious(tune_harms(tune), tune->outweighed);
+    enum harm_id harm = tune_main_harm(tune);
     if (chosen->flaw != FLAW_NONE && chosen->flaw != FLAW_UNDECIDED)
         return SENTENCES(tune_flaw(tune, chosen),
                          IF(chosen->flaw == FLAW_UNPLANNED, "The limit is %s per month.",
@@ -79,7 +79,9 @@ static const char *drawback(const struct tune *tune)
     if (first_unmet_objective(&chosen->objectives) || objectives_amber_reason(&chosen->objectives))
         return str("With it, %s.", objective_reason_text(deciding_objective(&chosen->objectives)));
     if (harm != HARM_COUNT)
-        return str("This does not fix the scenario's harm: %s.", harm_at(harm)->title);
+        return str("%s the scenario's harm: %s.",
+                   chosen->ends & 1U << harm ? "No run with it had" : "This does not fix",
+                   harm_at(harm)->title);
     return IF(is_partly_checked(chosen), "The budget ran out before all seeds were checked.");
 }
 

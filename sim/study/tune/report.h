@@ -79,6 +79,9 @@ const char *tune_flaw(const struct tune *tune, const struct candidate *one);
 const char *tune_conflict(const struct tune *tune);
 /* Returns the most serious harm of the scenario under its present timers, if it has any. */
 const char *tune_existing_harm(const struct tune *tune);
+/* Returns the scenario's most serious harm that the chosen timers keep, or else the most serious
+ * one that they end, or else HARM_COUNT. */
+enum harm_id tune_main_harm(const struct tune *tune);
 /* Returns a sentence or two: what is in the way of shorter timeouts; what longer ones cost. */
 const char *tune_why_not_shorter(const struct tune *tune);
 const char *tune_why_not_longer(const struct tune *tune);

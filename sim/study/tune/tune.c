@@ -242,6 +242,7 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     const struct harm_comparison *harms = &trial->verdict.harms;
     tune->lost += trial->runs.lost;
     candidate->adds = harms_added(harms);
+    candidate->ends = harms->harms[0] & ~harms->harms[1];
     candidate->undecides = harms->undecided.rating == RATING_UNSURE ||
                            (harms->undecided.runs[1] && !harms->undecided.runs[0]);
     if (candidate->present) {

@@ -54,6 +54,7 @@ struct candidate {
     bool tried;
     bool undecides; /* it leaves runs undecided, which may hide any harm */
     uint32_t adds;  /* the harms that it adds to those under the present timers */
+    uint32_t ends;  /* the harms that only the runs under the present timers have */
     char loss[300]; /* why the judge calls it worse than them; "": it does not */
     struct objective_answers objectives;
     struct missed_limit missed;

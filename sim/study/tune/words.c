@@ -138,16 +138,25 @@ const char *tune_conflict(const struct tune *tune)
                      IF(*shorter, "Shorter timeouts conflict with %s.", shorter), advice);
 }
 
+enum harm_id tune_main_harm(const struct tune *tune)
+{
+    uint32_t kept = tune_harms(tune) & ~chosen_of(tune)->ends;
+    return harms_most_serious(kept ? kept : tune_harms(tune), tune->outweighed);
+}
+
 const char *tune_existing_harm(const struct tune *tune)
 {
-    enum harm_id id = harms_most_serious(tune_harms(tune), tune->outweighed);
+    enum harm_id id = tune_main_harm(tune);
     if (id == HARM_COUNT)
         return "";
     const struct harm_change *harm = &tune->harms[id];
-    return str("The scenario already shows %s: %s in %s of %s runs. This advice does not fix that "
-               "problem. To see its cause, run raftsim explain with --seed %" PRIu64 ".",
+    return str("The scenario already shows %s: %s in %s of %s runs. %s To see its cause, "
+               "run raftsim explain with --seed %" PRIu64 ".",
                harm->unexpected ? "harm" : "expected harm", harm_at(id)->title,
-               str_count(harm->runs[1]), str_count(tune->whole_runs), harm->seed);
+               str_count(harm->runs[1]), str_count(tune->whole_runs),
+               chosen_of(tune)->ends & 1U << id ? "No run with this advice had that problem."
+                                                : "This advice does not fix that problem.",
+               harm->seed);
 }
 
 static const char *split_vote_risk(const struct tune *tune)
