@@ -81,6 +81,7 @@ struct deployment {
     struct setting_definition definitions[WANTED_MAX];
     struct hit hits[WANTED_MAX];
     struct system_value values[SYSTEM_SETTINGS_MAX];
+    struct system_value *written; /* for --set; see struct deployed_file */
     struct topic *topics;
     size_t topic_count;
     cJSON *offsets;         /* the offsets topic, or NULL if there is no consumer */
@@ -487,6 +488,7 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     }
     if (ok && found) {
         found->is_empty = !any;
+        memcpy(found->written, deployment->values, sizeof found->written);
         found->shape = lookup->shape;
         found->shape.is_foreign = !any;
         record_skipped_files(&files, &found->shape);
@@ -686,7 +688,7 @@ static bool store_assignment(struct deployment *deployment, const struct assignm
             deployment->values[i].given = NOT_GIVEN;
     /* Accept a unit in --set even if the real system's configuration file would not. */
     value.given = value.given == GIVEN_WITH_UNIT ? GIVEN : value.given;
-    deployment->values[assignment->position] = value;
+    deployment->values[assignment->position] = deployment->written[assignment->position] = value;
     return true;
 }
 
@@ -699,6 +701,26 @@ static bool have_same_timers(const struct raft_options *a, const struct raft_opt
         same = strcmp(left[i].key, right[i].key) == 0 &&
                strcmp(left[i].value.text, right[i].value.text) == 0;
     return same;
+}
+
+/* Many values of a setting give the longest heartbeat interval, so `timers` do not tell which one
+ * the user wrote. Restores that value, unless the interval has been changed since. */
+static void restore_capped_heartbeat(struct deployment *deployment,
+                                     const struct raft_options *timers)
+{
+    if (timers->heartbeat != longest_heartbeat(timers))
+        return;
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        if (!deployment->written[i].given || setting_at(i)->controls != HEARTBEAT)
+            continue;
+        const struct system_value derived = deployment->values[i];
+        struct raft_options again;
+        struct error ignored;
+        deployment->values[i] = deployment->written[i];
+        system_options(deployment->lookup.preset, deployment->values, &again, &ignored);
+        if (again.heartbeat != timers->heartbeat)
+            deployment->values[i] = derived;
+    }
 }
 
 /* Converts the scenario's current timers to values of the real system's settings, so that
@@ -720,6 +742,7 @@ static bool derive_settings_from_timers(struct deployment *deployment, const cha
         return false;
     options_to_setting_values(preset, &options, deployment->values);
     limit_heartbeat(&options.raft);
+    restore_capped_heartbeat(deployment, &options.raft);
     system_options(preset, deployment->values, &again, &ignored);
     return have_same_timers(&options.raft, &again) ||
            refuse(error,
@@ -809,6 +832,7 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
 }
 
 bool apply_system_setting_overrides(struct json *json, const uint32_t *positions, uint32_t count,
+                                    struct system_value written[SYSTEM_SETTINGS_MAX],
                                     struct error *error)
 {
     /* An override replaces any value in the scenario. To allow that,
@@ -816,6 +840,7 @@ bool apply_system_setting_overrides(struct json *json, const uint32_t *positions
      * existing value. */
     struct deployment *deployment = allocate(1, sizeof *deployment);
     deployment->json = json;
+    deployment->written = written;
     deployment->raft = json_member(json_member(json->root, "cluster"), "raft");
     deployment->lookup.preset = preset_of(json);
     if (deployment->lookup.preset)

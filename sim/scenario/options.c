@@ -838,12 +838,22 @@ static void add_time(struct option_text *option, const char *key, uint64_t ns)
     snprintf(option->value.text, sizeof option->value.text, "\"%.36s\"", duration_write(ns).text);
 }
 
+/* Two bounds share one short_text, so a bound of hours loses its last decimals. */
+enum { BOUND_WIDTH = 15 };
+
+static struct short_text write_bound(uint64_t ns)
+{
+    for (uint64_t unit = 10; strlen(duration_write(ns).text) > BOUND_WIDTH; unit *= 10)
+        ns -= ns % unit;
+    return duration_write(ns);
+}
+
 static void add_times(struct option_text *option, const char *key, uint64_t low_ns,
                       uint64_t high_ns)
 {
     option->key = key;
-    snprintf(option->value.text, sizeof option->value.text, "[\"%.15s\", \"%.15s\"]",
-             duration_write(low_ns).text, duration_write(high_ns).text);
+    snprintf(option->value.text, sizeof option->value.text, "[\"%.*s\", \"%.*s\"]", BOUND_WIDTH,
+             write_bound(low_ns).text, BOUND_WIDTH, write_bound(high_ns).text);
 }
 
 uint32_t timer_options(const struct raft_options *timers,

@@ -341,7 +341,10 @@ static bool check_can_simulate(const struct system_value *given, struct system_s
             strs_add(&timers, setting_text(setting_at(i), given[i].number));
             setup->blamed = i;
         }
-    return refuse(error, "%s: %s", strs_join(timers, ", "), why.text);
+    return refuse(error, "%s: %s", strs_join(timers, ", "),
+                  setup->options.raft.election_min
+                      ? why.text
+                      : "raftsim cannot simulate an election timeout of 0");
 }
 
 bool system_resolve_settings(const char *preset,
