@@ -8,6 +8,7 @@
 #include "sim/cluster/sets.h"
 #include "sim/scenario/behaviour.h"
 #include "sim/scenario/preset.h"
+#include "sim/scenario/system_settings.h"
 
 /* Returns the first few names, such as "n1, n2". */
 static const char *first_names(const struct scenario *scenario, const struct raft_set *nodes)
@@ -133,6 +134,24 @@ static const char *describe_default_elector(const struct scenario *scenario)
               "The partition results are those of the default elector, %s. Set elector.rules to "
               "%s, or to %s if that is intended.",
               scenario->elector->name, own, scenario->elector->name);
+}
+
+const char *idle_leader_warning(const struct scenario *scenario)
+{
+    const struct raft_set *voters = &scenario->members.voters;
+    for (uint32_t id = 0; raft_set_count(voters) > 1 && (id = raft_set_next(voters, id));) {
+        const struct raft_options *timers = &scenario->nodes[id].options;
+        if (heartbeats_keep_leader(timers))
+            continue;
+        bool is_lease = timers->heartbeat < timers->election_base;
+        uint64_t unit_ns = timer_unit_ns(timers);
+        return str(
+            "%s can lose its leadership when idle: heartbeats are %s apart, and the %s is %s.",
+            scenario->nodes[id].name, str_duration(timers->heartbeat * unit_ns),
+            is_lease ? "leader's lease" : "election timeout",
+            str_duration((is_lease ? timers->quorum_timeout : timers->election_base) * unit_ns));
+    }
+    return "";
 }
 
 static const char *describe_what_flavor_lacks(const struct scenario *scenario)
@@ -274,6 +293,7 @@ static const struct note {
     {"zone-holds-quorum", warn_if_quorum_needs_one_zone},
     {"topics-not-of-system", describe_unsupported_topics},
     {"default-elector", describe_default_elector},
+    {"rare-heartbeats", idle_leader_warning},
     {"not-in-flavor", describe_what_flavor_lacks},
     {"behaviour-not-known", describe_unknown_behaviours},
     {"not-simulated", describe_preset_gap},

@@ -54,24 +54,6 @@ static const char *restart_problem(const struct scenario *scenario, const struct
     return "";
 }
 
-const char *idle_leader_warning(const struct scenario *scenario)
-{
-    const struct raft_set *voters = &scenario->members.voters;
-    for (uint32_t id = 0; raft_set_count(voters) > 1 && (id = raft_set_next(voters, id));) {
-        const struct raft_options *timers = &scenario->nodes[id].options;
-        if (heartbeats_keep_leader(timers))
-            continue;
-        bool is_lease = timers->heartbeat < timers->election_base;
-        uint64_t unit_ns = timer_unit_ns(timers);
-        return str(
-            "%s can lose its leadership when idle: heartbeats are %s apart, and the %s is %s.",
-            scenario->nodes[id].name, str_duration(timers->heartbeat * unit_ns),
-            is_lease ? "leader's lease" : "election timeout",
-            str_duration((is_lease ? timers->quorum_timeout : timers->election_base) * unit_ns));
-    }
-    return "";
-}
-
 const char *system_start_warning(const struct scenario *scenario)
 {
     const char *problem = "";
@@ -83,10 +65,11 @@ const char *system_start_warning(const struct scenario *scenario)
     }
     for (uint32_t i = 0; !*problem && i < scenario->item_count; i++)
         problem = restart_problem(scenario, &scenario->items[i]);
-    return *problem ? problem : idle_leader_warning(scenario);
+    return problem;
 }
 
 const char *describe_system_caveat(const struct scenario *scenario)
 {
-    return SENTENCES(system_start_warning(scenario), notes_describe_model(scenario));
+    return SENTENCES(system_start_warning(scenario), idle_leader_warning(scenario),
+                     notes_describe_model(scenario));
 }

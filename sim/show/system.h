@@ -5,14 +5,10 @@
 #include "sim/base/str.h"
 #include "sim/scenario/scenario.h"
 
-/* Returns a warning if a voter's heartbeats are too rare to keep it the leader. A run may not show
- * that, because a client's writes replace the heartbeats. */
-const char *idle_leader_warning(const struct scenario *scenario);
-/* Returns a warning if the real system would not start with the options of some node, or else
- * idle_leader_warning. */
+/* Returns a warning if the real system would not start with the options of some node. */
 const char *system_start_warning(const struct scenario *scenario);
-/* Returns the value of the JSON field "system_caveat": that warning, and the notes on what the
- * simulation leaves out. */
+/* Returns the value of the JSON field "system_caveat": that warning, idle_leader_warning, and the
+ * notes on what the simulation leaves out. */
 const char *describe_system_caveat(const struct scenario *scenario);
 
 #endif

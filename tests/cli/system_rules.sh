@@ -61,3 +61,32 @@ holds "which says why too" judged UNDECIDED "too rare"
 "$program" new --preset kraft >"$folder/kafka.json"
 expect "Kafka's default delivery timeout yields to a longer request timeout" 0 "$program" run "$folder/kafka.json" \
     --set request.timeout.ms=180000
+expect "test takes a scenario with rare heartbeats" 0 "$program" test "$folder/busy.json" --seeds 1..2 \
+    --set heartbeatIntervalMillis=11000
+tells "and points them out" "can lose its leadership when idle"
+expect "Kudu takes a timeout of half a heartbeat" 0 "$program" new --preset kudu --leader_failure_max_missed_heartbeat_periods 0.5
+holds "which is 250 ms" says '"250ms"'
+refused "a timeout of 0 is raftsim's limit, not Redpanda's" "raftsim cannot simulate" new --preset redpanda --election_timeout_ms 0
+expect "a timeout of hours with many decimals keeps its unit" 0 "$program" new --preset redpanda --election_timeout_ms 10000001
+
+echo 'rqlited -raft-commit-timeout=1s data' >"$folder/rqlite.sh"
+plan capped '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "rqlite", "settings": "rqlite.sh"}}}'
+longer=(--set raft-heartbeat-timeout=5s --set raft-election-timeout=5s)
+expect "--set lengthens the timeout that capped a file's commit timeout" 0 "$program" run "$folder/capped.json" "${longer[@]}"
+tells "and heartbeats become rarer" "heartbeats are 750 ms apart"
+expect "an option replaces that commit timeout" 0 "$program" run "$folder/capped.json" --set cluster.raft.heartbeat=75ms "${longer[@]}"
+holds "and heartbeats stay frequent" lacks "when idle"
+
+brief=(--seeds 1..20 --budget 20ms --jobs 1)
+expect "tune repairs a fetch timeout below KRaft's idle interval" 0 "$program" tune "$folder/kafka.json" "${brief[@]}" \
+    --set controller.quorum.fetch.timeout.ms=300
+tells "and sees that the harm is gone" "change to fetch timeout" "No run with it had the scenario's harm"
+"$program" new --preset paper >"$folder/paper.json"
+expect "tune repairs a lease that the preset does not have" 0 "$program" tune "$folder/paper.json" "${brief[@]}" \
+    --set cluster.raft.quorum_timeout=10ms
+holds "by lengthening it" says '"quorum_timeout": "150ms"'
+
+expect "test takes a cluster without its own elector" 0 "$program" test --preset chronik --brokers 3 --nodes 5 --only crash \
+    --set elector.rules=null
+holds "but warns" judged WARN "own elector did not run"
+tells "controllers beyond the brokers are dedicated" "5 controllers (2 dedicated)"

@@ -2,7 +2,7 @@
  * needless elections, in which a healthy leader is replaced. */
 #include <math.h>
 
-#include "sim/show/system.h"
+#include "sim/show/notes.h"
 #include "sim/study/change/change.h"
 #include "sim/study/needless/shorter.h"
 

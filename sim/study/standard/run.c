@@ -8,8 +8,8 @@
 #include "sim/base/stopwatch.h"
 #include "sim/scenario/behaviour.h"
 #include "sim/scenario/settings.h"
+#include "sim/show/notes.h"
 #include "sim/show/objectives.h"
-#include "sim/show/system.h"
 #include "sim/study/standard/parts.h"
 
 /* ---- a scenario for each fault ---- */
@@ -167,6 +167,10 @@ bool standard_faults_open(struct standard *standard, const struct cluster_spec *
         standard->rows[i].fault = faults[i];
         ok = open_row(standard, &standard->rows[i], error);
     }
+    const char *elector = ok ? default_elector_warning(&standard->rows->scenario) : "";
+    if (*elector)
+        standard->doubt.reason =
+            SENTENCES(standard->doubt.reason, str("%s.", str_capital(elector)));
     const char *idle = ok ? idle_leader_warning(&standard->rows->scenario) : "";
     if (*idle)
         standard->doubt = (struct cluster_doubt){

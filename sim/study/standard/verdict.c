@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/base/interrupt.h"
+#include "sim/base/quantity.h"
 #include "sim/show/objectives.h"
 #include "sim/study/standard/parts.h"
 #include "sim/study/standard/print.h"
@@ -77,11 +78,15 @@ static const char *describe_cluster_size(const struct cluster_spec *cluster)
     const struct spec_origin *origins = cluster->origins;
     if (!cluster->brokers)
         return count_with_noun(cluster->nodes, "voter", origins[SPEC_VOTERS]);
+    const char *placement =
+        cluster->nodes > cluster->brokers
+            ? str(" (%s dedicated)", short_count(cluster->nodes - cluster->brokers).text)
+            : " on the brokers";
     return str("%s, %s and %s%s",
                count_with_noun(cluster->brokers, "broker", origins[SPEC_BROKERS]),
                count_with_noun(cluster->replicas, "replica", origins[SPEC_REPLICAS]),
                count_with_noun(cluster->nodes, "controller", origins[SPEC_VOTERS]),
-               IF(cluster->combined, " on the brokers"));
+               IF(cluster->combined, "%s", placement));
 }
 
 static const char *describe_counts_of_faults(const struct standard *standard)

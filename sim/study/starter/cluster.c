@@ -141,7 +141,7 @@ size_t list_spec_properties(const struct cluster_spec *given,
     };
     if (given->elector && given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED)
         all[SPEC_TIMERS].name = "other timers";
-    if (given->combined)
+    if (given->combined && given->nodes <= given->brokers)
         all[SPEC_VOTERS].name = "combined controllers";
     size_t count = 0;
     for (enum spec_property i = 0; i < SPEC_PROPERTIES; i++) {
