@@ -65,7 +65,7 @@ TEST(every_kind_of_fault_is_drawn_that_suits_the_cluster)
 {
     char word[48];
     for (size_t i = 0; i < swarm_fault_count(); i++) {
-        const char *name = swarm_fault_name(i);
+        const char *name = swarm_fault_at(i)->name;
         snprintf(word, sizeof word, "\"do\":\"%s\"", name);
         ck_assert_msg(any_has(&anything, word, 4000), "no schedule has %s", name);
     }
@@ -346,8 +346,8 @@ TEST(no_cause_contains_another_of_the_same_rule)
     for (size_t i = 0; i < explore->found_count; i++)
         for (size_t j = 0; j < explore->found_count; j++) {
             const struct discovery *a = &explore->found[i], *b = &explore->found[j];
-            if (i != j && a->end == b->end && strcmp(a->rule, b->rule) == 0)
-                ck_assert_uint_ne(a->needs & ~b->needs, 0);
+            if (i != j && a->trial.end == b->trial.end && strcmp(a->trial.rule, b->trial.rule) == 0)
+                ck_assert_uint_ne(a->trial.needs & ~b->trial.needs, 0);
         }
     explore_free(explore);
 }

@@ -256,8 +256,6 @@ static int print_result(struct explore_report *report, const struct explore_flag
         explore_json(report, stdout);
     else
         explore_page(report, stdout);
-    for (size_t i = 0; report->paths && i < report->explore->found_count; i++)
-        free(report->paths[i]);
     free(report->paths);
     return written ? report->status : STATUS_OUTPUT;
 }
@@ -292,7 +290,6 @@ static int search(struct explore *explore, const struct explore_flags *given,
                   const struct cJSON *plan, struct explore_report *report)
 {
     struct error error;
-    char searched[160] = "random fault schedules";
     cJSON *base = plan ? swarm_base(plan) : NULL;
     int status = STATUS_USAGE;
     explore->swarm.file = report->file ? report->file : "swarm";
@@ -300,14 +297,11 @@ static int search(struct explore *explore, const struct explore_flags *given,
     explore->swarm.hosts = given->hosts;
     explore->swarm.settings = &given->settings.settings;
     explore->storms = storms_of(explore);
-    if (explore->mode != EXPLORE_DRAWN) {
+    if (explore->mode != EXPLORE_DRAWN)
         explore->steps = steps_open(report->file, plan, given->pairs, &error);
-        if (explore->steps)
-            steps_text(explore->steps, searched, sizeof searched);
-    }
     report->flags = given_flags(given);
     report->backends = settings_backend_flags(&given->settings.settings);
-    report->searched = searched;
+    report->searched = explore->steps ? steps_text(explore->steps) : "random fault schedules";
     if (explore->mode == EXPLORE_DRAWN ? !base || swarm_check_base(&explore->swarm, &error)
                                        : explore->steps != NULL)
         status = explore_and_print(explore, given, report);

@@ -233,13 +233,11 @@ static int write_plan(struct shrink *shrink, const char *out)
     if (!shrink_finish(shrink))
         fputs("warning: the reduced scenario did not fail again; check it with run --verify\n",
               stderr);
-    char *text = shrink_text(shrink);
     bool ok = file_out_open(&file, out, &error);
     if (ok) {
-        fputs(text, file.stream);
+        fputs(shrink_text(shrink), file.stream);
         ok = file_out_keep(&file, &error);
     }
-    free(text);
     return ok ? STATUS_HELD : fault(error.text, STATUS_OUTPUT);
 }
 

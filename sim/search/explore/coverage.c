@@ -19,7 +19,7 @@ static uint32_t state_of(uint32_t role, uint32_t message, uint32_t fault)
 
 static void reach(struct coverage_watch *watch, uint32_t state)
 {
-    if (coverage_has(watch->known, state) || !coverage_add(watch->seen, state))
+    if (coverage_has(watch->known, state) || !coverage_add(&watch->seen, state))
         return;
     watch->fresh =
         make_room(watch->fresh, &watch->fresh_room, watch->fresh_count + 1u, sizeof *watch->fresh);
@@ -94,7 +94,7 @@ void coverage_open(struct coverage_watch *watch, const struct cluster_state *clu
         KINDS(RECORD_DELIVERED, RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_BECAME_FOLLOWER,
               RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER);
     for (uint32_t i = 0; i < watch->fresh_count; i++)
-        watch->seen->bits[watch->fresh[i] / 64] = 0;
+        watch->seen.bits[watch->fresh[i] / 64] = 0;
     memset(watch->running, 0, sizeof watch->running);
     watch->fresh_count = 0;
     watch->active = watch->latest = 0;

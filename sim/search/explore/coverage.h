@@ -21,7 +21,7 @@ struct coverage {
 /* Watches one run. */
 struct coverage_watch {
     const struct coverage *known; /* a loan: what need not be told again */
-    struct coverage *seen;        /* what is new, kept clear between runs */
+    struct coverage seen;         /* what is new, kept clear between runs */
     uint32_t *fresh;              /* the new ones, as they came */
     uint32_t fresh_count;
     size_t fresh_room;

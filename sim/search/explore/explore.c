@@ -60,14 +60,10 @@ static const struct kept *parent_of(const struct explore *explore, uint64_t seed
     return &explore->corpus[chance_between(bits, 0, explore->parent_count - 1)];
 }
 
-static char *name_of(const struct explore *explore, uint64_t seed)
+static const char *name_of(const struct explore *explore, uint64_t seed)
 {
     const struct kept *parent = parent_of(explore, seed);
-    struct text text = {0};
-    if (parent)
-        text_add(&text, "%s+", parent->name);
-    text_add(&text, "%" PRIu64, seed);
-    return text.data;
+    return str("%s%" PRIu64, IF(parent, "%s+", parent->name), seed);
 }
 
 static cJSON *fresh(const struct explore *explore, uint64_t seed)
@@ -94,11 +90,9 @@ static cJSON *changed(const struct explore *explore, cJSON *schedule, uint64_t s
     return next;
 }
 
-static char *storm_name(uint64_t seed)
+static const char *storm_name(uint64_t seed)
 {
-    struct text text = {0};
-    text_add(&text, "s%" PRIu64, seed);
-    return text.data;
+    return str("s%" PRIu64, seed);
 }
 
 static bool names_storm(const struct explore *explore, const char *name, uint64_t *seed)
@@ -135,29 +129,20 @@ static cJSON *named_schedule(const struct explore *explore, const char *name)
 
 /* ---- what was found ---- */
 
-static bool is_same_rule(const struct discovery *one, const struct trial *trial)
-{
-    return one->end == trial->end && strcmp(one->rule, trial->rule) == 0 &&
-           failure_equals(&one->failure, &trial->failure);
-}
-
 static bool is_within(uint64_t some, uint64_t all)
 {
     return (some & ~all) == 0;
 }
 
-/* Shows this trial as what was found. Takes the name. */
-static void show(struct discovery *one, const struct trial *trial, const char *text, char *name)
+/* Shows this trial as what was found. */
+static void show(struct discovery *one, const struct trial *trial, const char *text,
+                 const char *name)
 {
     free(one->name);
     free(one->text);
-    one->name = name;
+    one->name = copy_text(name);
     one->text = copy_text(text);
-    one->faults = trial->faults;
-    one->needs = trial->needs;
-    memcpy(one->cause, trial->cause, sizeof one->cause);
-    memcpy(one->detail, trial->detail, sizeof one->detail);
-    one->last_output = trial->last_output;
+    one->trial = *trial;
 }
 
 /* Those that need more than the trial are the same trouble: they go, and are counted with it. */
@@ -166,7 +151,7 @@ static void absorb(struct explore *explore, const struct trial *trial, struct di
     size_t kept = 0;
     for (size_t i = 0; i < explore->found_count; i++) {
         struct discovery *one = &explore->found[i];
-        if (!is_same_rule(one, trial) || !is_within(trial->needs, one->needs)) {
+        if (!trials_are_alike(&one->trial, trial) || !is_within(trial->needs, one->trial.needs)) {
             explore->found[kept++] = *one;
             continue;
         }
@@ -179,36 +164,29 @@ static void absorb(struct explore *explore, const struct trial *trial, struct di
 }
 
 static struct discovery *add_discovery(struct explore *explore, const struct trial *trial,
-                                       const char *text, char *name)
+                                       const char *text, const char *name)
 {
-    struct discovery added = {.end = trial->end,
-                              .failure = trial->failure,
-                              .schedules = 1,
-                              .first_at = explore->counts.schedules};
+    struct discovery added = {.schedules = 1, .first_at = explore->counts.schedules};
     absorb(explore, trial, &added);
     explore->found = make_room(explore->found, &explore->found_room, explore->found_count + 1,
                                sizeof *explore->found);
     struct discovery *one = &explore->found[explore->found_count++];
     *one = added;
-    memcpy(one->rule, trial->rule, sizeof one->rule);
     show(one, trial, text, name);
     return one;
 }
 
-/* Of several with one cause the one with the fewest faults is shown, of these the first. Takes the
- * name. */
+/* Of several with one cause the one with the fewest faults is shown, of these the first. */
 static struct discovery *take_discovery(struct explore *explore, const struct trial *trial,
-                                        const char *text, char *name)
+                                        const char *text, const char *name)
 {
     for (size_t i = 0; i < explore->found_count; i++) {
         struct discovery *one = &explore->found[i];
-        if (!is_same_rule(one, trial) || !is_within(one->needs, trial->needs))
+        if (!trials_are_alike(&one->trial, trial) || !is_within(one->trial.needs, trial->needs))
             continue;
         one->schedules++;
-        if (one->needs == trial->needs && trial->faults < one->faults)
+        if (one->trial.needs == trial->needs && trial->faults < one->trial.faults)
             show(one, trial, text, name);
-        else
-            free(name);
         return one;
     }
     return add_discovery(explore, trial, text, name);
@@ -271,15 +249,16 @@ static void keep(struct explore *explore, uint64_t seed)
     explore->corpus = make_room(explore->corpus, &explore->corpus_room, explore->corpus_count + 1,
                                 sizeof *explore->corpus);
     struct kept *kept = &explore->corpus[explore->corpus_count];
-    *kept = (struct kept){.name = name_of(explore, seed), .schedule = schedule_of(explore, seed)};
+    *kept = (struct kept){.name = copy_text(name_of(explore, seed)),
+                          .schedule = schedule_of(explore, seed)};
     swarm_read(explore->swarm.file, kept->schedule, &kept->cluster);
     explore->corpus_count++;
 }
 
 /* ---- results ---- */
 
-/* Takes the name. True: the schedule reached new states. */
-static bool take_result(struct explore *explore, char *name, const struct bytes *result)
+/* True: the schedule reached new states. */
+static bool take_result(struct explore *explore, const char *name, const struct bytes *result)
 {
     struct trial trial;
     must(result->size >= sizeof trial);
@@ -290,17 +269,13 @@ static bool take_result(struct explore *explore, char *name, const struct bytes 
     bool is_new = take_states(explore, &trial, states);
     if (trial.text_size)
         take_discovery(explore, &trial, (const char *)text, name);
-    else
-        free(name);
     return is_new;
 }
 
 static void take_storm(struct explore *explore, uint64_t seed, const struct trial *trial)
 {
-    char *name = storm_name(seed);
     size_t at = 0;
-    count(explore, trial, name);
-    free(name);
+    count(explore, trial, storm_name(seed));
     if (trial->end <= EXPLORE_HARMED)
         return;
     while (at < explore->failed_count && !trials_are_alike(&explore->failed[at].trial, trial))
@@ -314,14 +289,13 @@ static void take_storm(struct explore *explore, uint64_t seed, const struct tria
     explore->failed[at].count++;
 }
 
-/* Reports a schedule that crashed raftsim, without shrinking it. Takes ownership of `name`. */
-static void take_death(struct explore *explore, char *name, const char *how)
+/* Reports a schedule that crashed raftsim, without shrinking it. */
+static void take_death(struct explore *explore, const char *name, const char *how)
 {
-    struct trial trial = {.end = EXPLORE_DIED};
+    struct trial trial = {.end = EXPLORE_DIED, .cause = "this schedule"};
     cJSON *schedule = named_schedule(explore, name);
     char *text = json_text(schedule);
     snprintf(trial.rule, sizeof trial.rule, "%s", how);
-    snprintf(trial.cause, sizeof trial.cause, "this schedule");
     snprintf(trial.detail, sizeof trial.detail, "raftsim crashed: %s", how);
     count(explore, &trial, name);
     take_discovery(explore, &trial, text, name);
@@ -402,17 +376,18 @@ static enum workers_stop tick(void *context)
 static void take_job(struct explore *explore, struct job job, const struct ended *end)
 {
     struct trial trial;
+    struct str_scope scope = str_scope_begin();
+    const char *name = job.is_storm ? storm_name(job.seed) : name_of(explore, job.seed);
     if (*end->died) {
-        take_death(explore, job.is_storm ? storm_name(job.seed) : name_of(explore, job.seed),
-                   end->died);
+        take_death(explore, name, end->died);
     } else if (job.is_storm) {
         must(end->result.size == sizeof trial);
         memcpy(&trial, end->result.data, sizeof trial);
         take_storm(explore, job.seed, &trial);
-    } else if (take_result(explore, name_of(explore, job.seed), &end->result) &&
-               explore->mode == EXPLORE_DRAWN) {
+    } else if (take_result(explore, name, &end->result) && explore->mode == EXPLORE_DRAWN) {
         keep(explore, job.seed);
     }
+    str_scope_end(scope);
 }
 
 /* Only whole seeds count, so that a search which ran out of time can be repeated. */
@@ -465,7 +440,7 @@ static bool run_named(struct explore *explore, struct error *error)
         take_storm(explore, seed, &trial);
     } else {
         testbed_try(bed, schedule, &result);
-        take_result(explore, copy_text(explore->name), &result);
+        take_result(explore, explore->name, &result);
     }
     free(result.data);
     testbed_close(bed);
@@ -477,8 +452,7 @@ static void run_rounds(struct explore *explore)
 {
     uint64_t size = ROUND_FIRST;
     for (uint64_t next = explore->first; next <= explore->last;) {
-        uint64_t left = explore->last - next + 1;
-        uint64_t now = size < left ? size : left;
+        uint64_t now = min_u64(size, explore->last - next + 1);
         if (!run_round(explore, next, now))
             break;
         next += now;
@@ -497,7 +471,7 @@ static void discover_storms(struct explore *explore, const struct failed_storms 
 {
     struct testbed *bed = open_testbed(explore);
     struct trial trial = failed->trial;
-    char *name = storm_name(failed->seed);
+    const char *name = storm_name(failed->seed);
     cJSON *storm = named_schedule(explore, name);
     bed->style = storm_style(explore);
     char *text = testbed_reduce_storm(bed, storm, &trial);
@@ -524,7 +498,7 @@ static void discover_harm(struct explore *explore, enum harm_id id)
         snprintf(trial.rule, sizeof trial.rule, "%s", harm_at(id)->name);
         text = json_text(schedule);
     }
-    struct discovery *one = add_discovery(explore, &trial, text, copy_text(harmed->name));
+    struct discovery *one = add_discovery(explore, &trial, text, harmed->name);
     one->schedules = harmed->schedules;
     one->first_at = harmed->first_at;
     free(text);

@@ -19,19 +19,11 @@ enum explore_mode { EXPLORE_DRAWN, EXPLORE_SINGLES, EXPLORE_PAIRS };
 
 /* What was found, once for each rule and cause: what needs more than another is counted with it. */
 struct discovery {
-    enum explore_end end;
-    uint64_t needs; /* a bit for each kind of fault of its cause, then for what hosts do wrong */
-    char rule[64];  /* "one-vote-per-term", "liveness", a harm's name, "signal 11" */
-    struct run_failure failure;
-    char
-        cause[CAUSE_SIZE]; /* kinds of fault without which it does not happen: "crash, disk-lose" */
-    char detail[240];
-    struct last_output last_output;
+    struct trial trial;
     char *name;         /* of the first such schedule */
     char *text;         /* its plan, without what it does not need, expecting what happens */
     uint64_t schedules; /* in which it happened */
     uint64_t first_at;  /* schedules that were counted when it first happened */
-    uint32_t faults;
 };
 
 /* One that reached new states. */

@@ -14,11 +14,10 @@ enum { NAME_SIZE = 100 };
 /* "one-vote-per-term-crash-disk-lose": letters, digits, and a dash for anything between. */
 static void name_of(const struct discovery *one, char *name, size_t size)
 {
-    char words[sizeof one->rule + sizeof one->cause + 2];
     size_t count = 0;
     /* A library may fail in two ways with one cause. */
-    snprintf(words, sizeof words, "%s-%s%s%s", one->rule, one->failure.library ? one->name : "",
-             one->failure.library ? "-" : "", one->cause);
+    const char *words =
+        JOIN("-", one->trial.rule, one->trial.failure.library ? one->name : "", one->trial.cause);
     for (const char *letter = words; *letter && count + 1 < size; letter++) {
         if (isalnum((unsigned char)*letter))
             name[count++] = *letter;
@@ -36,7 +35,8 @@ static cJSON *plan_of(const struct discovery *one, const char *name)
     must(known);
     cJSON *found = cJSON_Duplicate(json.root, true);
     json_close(&json);
-    const char *about = str("Found by raftsim explore in schedule %s: %s.", one->name, one->detail);
+    const char *about =
+        str("Found by raftsim explore in schedule %s: %s.", one->name, one->trial.detail);
     cJSON_DeleteItemFromObjectCaseSensitive(found, "name");
     cJSON_DeleteItemFromObjectCaseSensitive(found, "description");
     return OBJECT(KEY("name", name), KEY("description", about), KEYS_OF(found));
@@ -51,32 +51,32 @@ static bool write_one(const struct discovery *one, const char *name, const char 
     struct text text = {0};
     cJSON *plan = plan_of(one, name);
     tree_write_plan(plan, &text);
-    fprintf(file.stream, "%s\n", text_of(&text));
-    text_close(&text);
+    fprintf(file.stream, "%s\n", str_take(&text));
     cJSON_Delete(plan);
     return file_out_keep(&file, error);
 }
 
 /* Returns the file's final path, or NULL. */
-static char *write_under_free_name(const struct discovery *one, const struct out_folder *folder,
-                                   const char *stage, struct error *error)
+static const char *write_under_free_name(const struct discovery *one,
+                                         const struct out_folder *folder, const char *stage,
+                                         struct error *error)
 {
-    char name[NAME_SIZE], file[NAME_SIZE + 16];
+    char name[NAME_SIZE];
     name_of(one, name, sizeof name);
     for (unsigned number = 1;; number++) {
-        snprintf(file, sizeof file, number > 1 ? "%s-%u.json" : "%s.json", name, number);
+        const char *file = str("%s%s.json", name, IF(number > 1, "-%u", number));
         const struct joined_path staged = path_join(stage, file);
         if (file_mode(staged.text))
             continue;
         if (!write_one(one, name, staged.text, error))
             return NULL;
         if (out_folder_accepts(folder, file))
-            return copy_text(path_join(folder->path, file).text);
+            return str("%s", path_join(folder->path, file).text);
         remove(staged.text);
     }
 }
 
-bool explore_write(const struct explore *explore, struct out_folder *folder, char **paths,
+bool explore_write(const struct explore *explore, struct out_folder *folder, const char **paths,
                    struct error *error)
 {
     const char *stage = out_folder_begin(folder, error);

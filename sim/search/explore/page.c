@@ -17,9 +17,10 @@ enum { SHOWN_MAX = 40, INDENT = 11 };
 
 static enum judgement_word word_of(const struct explore *explore, const struct discovery *one)
 {
-    if (one->end != EXPLORE_HARMED)
-        return one->end == EXPLORE_UNDECIDED ? JUDGED_UNDECIDED : JUDGED_FAIL;
-    bool fails = explore->strict && harms_have(explore->counts.unexpected, harm_find(one->rule));
+    if (one->trial.end != EXPLORE_HARMED)
+        return one->trial.end == EXPLORE_UNDECIDED ? JUDGED_UNDECIDED : JUDGED_FAIL;
+    bool fails =
+        explore->strict && harms_have(explore->counts.unexpected, harm_find(one->trial.rule));
     return fails ? JUDGED_FAIL : JUDGED_WARN;
 }
 
@@ -35,13 +36,13 @@ enum { RANK_LAST = 2 * HARM_COUNT + 1 };
 
 static uint32_t rank_of(const struct discovery *one)
 {
-    if (one->end == EXPLORE_HARMED)
-        return 2 * harm_find(one->rule) + 2;
-    if (one->end == EXPLORE_SAFETY || one->end == EXPLORE_LIVENESS)
-        return 2 * (one->end == EXPLORE_SAFETY ? HARM_safety : HARM_no_leader) + 1;
-    if (one->end == EXPLORE_EXPECTATION)
+    if (one->trial.end == EXPLORE_HARMED)
+        return 2 * harm_find(one->trial.rule) + 2;
+    if (one->trial.end == EXPLORE_SAFETY || one->trial.end == EXPLORE_LIVENESS)
+        return 2 * (one->trial.end == EXPLORE_SAFETY ? HARM_safety : HARM_no_leader) + 1;
+    if (one->trial.end == EXPLORE_EXPECTATION)
         return 2 * HARM_no_leader + 1;
-    return one->end == EXPLORE_DIED ? 0 : RANK_LAST;
+    return one->trial.end == EXPLORE_DIED ? 0 : RANK_LAST;
 }
 
 /* The one command that shows it again. */
@@ -58,15 +59,16 @@ static const char *replay_command(const struct explore_report *report, size_t i)
 static void print_discovery(const struct explore_report *report, size_t i, struct doc *doc)
 {
     const struct discovery *one = &report->explore->found[i];
-    const char *title = one->end == EXPLORE_LIVENESS ? "no working leader"
-                        : one->end == EXPLORE_HARMED ? harm_at(harm_find(one->rule))->title
-                                                     : one->rule;
+    const char *title = one->trial.end == EXPLORE_LIVENESS ? "no working leader"
+                        : one->trial.end == EXPLORE_HARMED
+                            ? harm_at(harm_find(one->trial.rule))->title
+                            : one->trial.rule;
     doc_print(doc, "  %-8s %s", judgement_word_name(word_of(report->explore, one)), title);
     doc_item(doc, INDENT, 3, str_counted(one->schedules, "run"));
     doc_print(doc, "\n");
-    DOC_SAY(doc, str("triggered by: %s", one->cause), .indent = INDENT);
-    DOC_SAY(doc, one->detail, .indent = INDENT);
-    last_output_print(one->last_output.text, doc);
+    DOC_SAY(doc, str("triggered by: %s", one->trial.cause), .indent = INDENT);
+    DOC_SAY(doc, one->trial.detail, .indent = INDENT);
+    last_output_print(one->trial.last_output.text, doc);
     DOC_COMMAND(doc, replay_command(report, i), .indent = INDENT);
 }
 
@@ -93,11 +95,12 @@ static const char *ending_words(const struct explore_report *report, enum explor
             endings[end]);
     for (size_t i = 0; i < explore->found_count; i++) {
         const struct discovery *one = &explore->found[i];
-        if (one->end != end)
+        if (one->trial.end != end)
             continue;
-        const char *example = end == EXPLORE_SAFETY ? broken_rule_text(report->scenario, one->rule)
-                              : end == EXPLORE_EXPECTATION ? str("the check %s failed", one->rule)
-                                                           : one->detail;
+        const char *example =
+            end == EXPLORE_SAFETY        ? broken_rule_text(report->scenario, one->trial.rule)
+            : end == EXPLORE_EXPECTATION ? str("the check %s failed", one->trial.rule)
+                                         : one->trial.detail;
         return str("%s%s %s", runs, counts->by_end[end] > 1 ? "; in the first," : ":", example);
     }
     return runs;
@@ -154,7 +157,7 @@ static void print_found(const struct explore_report *report, struct doc *doc)
     for (uint32_t rank = 0; rank <= RANK_LAST; rank++)
         for (size_t i = 0; i < explore->found_count; i++)
             if (rank_of(&explore->found[i]) == rank &&
-                (explore->found[i].end == EXPLORE_HARMED || failures++ < SHOWN_MAX))
+                (explore->found[i].trial.end == EXPLORE_HARMED || failures++ < SHOWN_MAX))
                 print_discovery(report, i, doc);
     if (failures > SHOWN_MAX)
         doc_print(doc, "  and %zu more causes (--format json lists them all)\n",
@@ -267,9 +270,9 @@ void explore_page(const struct explore_report *report, FILE *out)
 static cJSON *tree_of_example(const struct explore_report *report, size_t i)
 {
     const struct discovery *one = &report->explore->found[i];
-    cJSON *object = OBJECT(KEY("cause", one->cause), KEY("detail", one->detail));
-    last_output_add_json(object, one->last_output.text);
-    return ADD_KEYS(object, KEY("schedule", one->name), KEY("faults", one->faults),
+    cJSON *object = OBJECT(KEY("cause", one->trial.cause), KEY("detail", one->trial.detail));
+    last_output_add_json(object, one->trial.last_output.text);
+    return ADD_KEYS(object, KEY("schedule", one->name), KEY("faults", one->trial.faults),
                     KEY_OR_NULL(report->paths, "file", report->paths[i]),
                     KEY("replay", replay_command(report, i)));
 }
@@ -282,10 +285,11 @@ static cJSON *tree_of_failure(const struct explore_report *report, size_t i)
                                            [EXPLORE_SAFETY] = "safety",
                                            [EXPLORE_DIED] = "died"};
     const struct discovery *one = &report->explore->found[i];
-    must(one->end > EXPLORE_HARMED);
-    bool has_rule = one->end == EXPLORE_SAFETY || one->end == EXPLORE_EXPECTATION;
-    return OBJECT(KEY("verdict", verdicts[one->end]), KEY_OR_NULL(has_rule, "rule", one->rule),
-                  KEY("schedules", one->schedules), KEYS_OF(tree_of_example(report, i)));
+    must(one->trial.end > EXPLORE_HARMED);
+    bool has_rule = one->trial.end == EXPLORE_SAFETY || one->trial.end == EXPLORE_EXPECTATION;
+    return OBJECT(KEY("verdict", verdicts[one->trial.end]),
+                  KEY_OR_NULL(has_rule, "rule", one->trial.rule), KEY("schedules", one->schedules),
+                  KEYS_OF(tree_of_example(report, i)));
 }
 
 /* A harm has an example if a schedule passed with it; failures have theirs in "found". */
@@ -298,7 +302,8 @@ static cJSON *tree_of_harms(const struct explore_report *report)
         cJSON *item = tree_of_harm(id, !harms_have(explore->counts.unexpected, id));
         ADD_KEYS(item, KEY("schedules", explore->counts.by_harm[id]));
         for (size_t i = 0; i < explore->found_count; i++)
-            if (explore->found[i].end == EXPLORE_HARMED && harm_find(explore->found[i].rule) == id)
+            if (explore->found[i].trial.end == EXPLORE_HARMED &&
+                harm_find(explore->found[i].trial.rule) == id)
                 ADD_KEYS(item, KEYS_OF(tree_of_example(report, i)));
         ADD_ITEM(list, item);
     }
@@ -325,7 +330,7 @@ void explore_json(const struct explore_report *report, FILE *out)
     const struct outlook later = explore_outlook(explore);
     cJSON *found = cJSON_CreateArray();
     for (size_t i = 0; i < explore->found_count; i++)
-        if (explore->found[i].end != EXPLORE_HARMED)
+        if (explore->found[i].trial.end != EXPLORE_HARMED)
             ADD_ITEM(found, tree_of_failure(report, i));
     cJSON *object =
         OBJECT(KEY("schema", "raftsim-explore/1"), KEY("scenario", report->file),

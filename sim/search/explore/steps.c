@@ -10,6 +10,7 @@
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
 #include "sim/observe/judge/liveness.h"
+#include "sim/observe/judge/stall.h"
 #include "sim/observe/run/run.h"
 #include "sim/search/schedule/draw.h"
 #include "sim/search/schedule/schedule.h"
@@ -35,7 +36,6 @@ static const struct step_fault link_faults[] = {
 };
 
 struct steps {
-    const char *file;
     const cJSON *plan;
     bool pairs;
     uint64_t *times_ns;
@@ -104,23 +104,6 @@ static bool find_steps(struct steps *steps)
     return election != NULL;
 }
 
-static uint64_t least_timeout_ns(const struct scenario *scenario)
-{
-    uint64_t least_ns = NS_MAX;
-    for (uint32_t id = 1; id <= scenario->node_count; id++) {
-        const struct raft_options *options = &scenario->nodes[id].options;
-        uint64_t ns = options->election_min * timer_unit_ns(options);
-        least_ns = ns < least_ns ? ns : least_ns;
-    }
-    return least_ns;
-}
-
-static void replace_text(cJSON *object, const char *name, const char *text)
-{
-    cJSON_DeleteItemFromObjectCaseSensitive(object, name);
-    cJSON_AddStringToObject(object, name, text);
-}
-
 /* The plan's own faults stay; what it expects of them does not. */
 static cJSON *copy_plan(const struct steps *steps)
 {
@@ -130,7 +113,7 @@ static cJSON *copy_plan(const struct steps *steps)
     for (size_t i = 0; i < countof(gone); i++)
         cJSON_DeleteItemFromObjectCaseSensitive(copy, gone[i]);
     if (!steps->scenario.duration_given || steps->scenario.duration_ns < steps->duration_ns)
-        replace_text(copy, "duration", duration_write(steps->duration_ns).text);
+        put_value(copy, "duration", exact_time_value(steps->duration_ns));
     ADD_KEYS(copy,
              KEY("expect", OBJECT(KEY("safety", "holds"), KEY("liveness", "holds:outsiders"))));
     if (!json_member(copy, "timeline"))
@@ -141,9 +124,9 @@ static cJSON *copy_plan(const struct steps *steps)
 struct steps *steps_open(const char *file, const cJSON *plan, bool pairs, struct error *error)
 {
     struct steps *steps = allocate(1, sizeof *steps);
-    *steps = (struct steps){.file = file, .plan = plan, .pairs = pairs};
+    *steps = (struct steps){.plan = plan, .pairs = pairs};
     swarm_read(file, plan, &steps->scenario);
-    steps->brief_ns = least_timeout_ns(&steps->scenario) / 2 + 1;
+    steps->brief_ns = shortest_election_ns(&steps->scenario) / 2 + 1;
     if (!find_steps(steps)) {
         steps_close(steps);
         refuse(error, "%s: this scenario elects no leader, so there is no election to explore",
@@ -188,13 +171,11 @@ uint64_t steps_count(const struct steps *steps)
     return steps->pairs ? one * (one - 1) / 2 : one;
 }
 
-void steps_text(const struct steps *steps, char *text, size_t size)
+const char *steps_text(const struct steps *steps)
 {
-    snprintf(text, size,
-             "the election has %zu steps from %s to %s, and each step has %" PRIu64
-             " possible faults",
-             steps->count, short_at(steps->begin_ns).text, short_at(steps->end_ns).text,
-             harms_per_step(steps));
+    return str("the election has %zu steps from %s to %s, and each step has %" PRIu64
+               " possible faults",
+               steps->count, str_at(steps->begin_ns), str_at(steps->end_ns), harms_per_step(steps));
 }
 
 /* ---- a schedule ---- */
@@ -250,13 +231,10 @@ static void add_single(const struct steps *steps, cJSON *timeline, uint64_t numb
 static void name_items(cJSON *timeline)
 {
     unsigned position = 0;
-    char id[32];
     for (cJSON *item = timeline->child; item; item = item->next, position++) {
-        snprintf(id, sizeof id, "timeline[%u]", position);
         if (!json_member(item, "id"))
-            cJSON_AddStringToObject(item, "id", id);
-        cJSON_DeleteItemFromObjectCaseSensitive(item, "optional");
-        cJSON_AddTrueToObject(item, "optional");
+            cJSON_AddStringToObject(item, "id", str("timeline[%u]", position));
+        put_value(item, "optional", cJSON_CreateTrue());
     }
 }
 

@@ -18,7 +18,7 @@ void steps_close(struct steps *steps);
 /* How many schedules there are: of pairs, all. */
 uint64_t steps_count(const struct steps *steps);
 /* For people: "63 steps of an election from 2.000 s to 2.412 s, 70 faults at each". */
-void steps_text(const struct steps *steps, char *text, size_t size);
+const char *steps_text(const struct steps *steps);
 /* The number-th, from 1: the plan and its faults. Pairs come in a drawn order, some of them again
  * where others do not come at all. The caller owns it. */
 cJSON *steps_schedule(const struct steps *steps, uint64_t number);

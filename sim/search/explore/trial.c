@@ -25,15 +25,13 @@ struct testbed *testbed_open(const char *file, const struct coverage *known, uin
     bed->event_limit = event_limit;
     bed->aim = HARM_COUNT;
     bed->run = run_new();
-    bed->seen = allocate(1, sizeof *bed->seen);
-    bed->watch = (struct coverage_watch){.known = known, .seen = bed->seen};
+    bed->watch.known = known;
     return bed;
 }
 
 void testbed_close(struct testbed *bed)
 {
     run_free(bed->run);
-    free(bed->seen);
     free(bed->watch.fresh);
     free(bed);
 }
@@ -368,15 +366,11 @@ static void name_cause(const cJSON *schedule, struct trial *trial)
 /* What was wrong becomes what is expected, so that the file is a test of a known failure. */
 static void expect_it(cJSON *schedule, const struct trial *trial)
 {
-    char word[96];
     cJSON *expect = json_member(schedule, "expect");
     const cJSON *liveness = json_member(expect, "liveness");
     bool safety = trial->end == EXPLORE_SAFETY;
     const char *tail = liveness ? strchr(liveness->valuestring, ':') : NULL;
-    if (safety)
-        snprintf(word, sizeof word, "broken:%s", trial->rule);
-    else
-        snprintf(word, sizeof word, "absent%s", tail ? tail : "");
+    const char *word = safety ? str("broken:%s", trial->rule) : JOIN("", "absent", tail);
     while (expect->child)
         cJSON_DeleteItemFromArray(expect, 0);
     cJSON_AddStringToObject(expect, safety ? "safety" : "liveness", word);

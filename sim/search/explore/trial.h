@@ -28,7 +28,6 @@ struct testbed {
     const char *file; /* what messages call a schedule */
     uint64_t event_limit;
     struct run *run;
-    struct coverage *seen;
     struct coverage_watch watch;
     enum harm_id aim; /* the harm that is being reduced; HARM_COUNT: none */
     enum style {
@@ -40,7 +39,8 @@ struct testbed {
 
 /* What came of one schedule; `fresh_count` states and `text_size` bytes follow it. */
 struct trial {
-    uint64_t events, simulated_ns, needs;
+    uint64_t events, simulated_ns;
+    uint64_t needs; /* a bit for each kind of fault of its cause, then for what hosts do wrong */
     enum explore_end end;
     uint32_t fresh_count;
     uint32_t text_size, faults;
@@ -48,7 +48,10 @@ struct trial {
     bool liveness_judged;     /* a leader worked in the end, or one was required and did not come */
     bool accepted;            /* an accepted rule broke */
     struct run_failure failure; /* tells apart two messages of a library */
-    char rule[64], cause[CAUSE_SIZE], detail[240];
+    char rule[64];              /* "one-vote-per-term", "liveness", a harm's name, "signal 11" */
+    char
+        cause[CAUSE_SIZE]; /* kinds of fault without which it does not happen: "crash, disk-lose" */
+    char detail[240];
     struct last_output last_output;
 };
 

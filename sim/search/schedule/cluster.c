@@ -99,9 +99,9 @@ static void put_favourites(struct draft *draft)
         offer_option(draft, "pre_vote", cJSON_CreateBool(extensions > 3));
     }
     if (once_in(draft, 6))
-        offer_option(draft, "max_inflight", count_value(between(draft, 1, 3)));
+        offer_option(draft, "max_inflight", tree_of_count(between(draft, 1, 3)));
     if (once_in(draft, 4))
-        offer_option(draft, "max_entries", count_value(between(draft, 1, 2)));
+        offer_option(draft, "max_entries", tree_of_count(between(draft, 1, 2)));
     /* Elections that are over at once meet few faults. */
     if (draft->cluster.nodes[1].host.skip_first_ticks && !once_in(draft, 4))
         offer_option(draft, "skip_first_ticks", cJSON_CreateFalse());
@@ -242,11 +242,10 @@ static cJSON *add_client(struct draft *draft, const char *kind, cJSON *work, uin
 {
     const cJSON *before = json_member(draft->plan, "clients");
     cJSON *clients = before ? cJSON_Duplicate(before, true) : cJSON_CreateArray();
-    cJSON *client = cJSON_CreateObject();
+    cJSON *client = OBJECT(KEY(kind, work));
     put_time(work, "every", every_ns);
     put_time(work, "from", 0);
     put_time(work, "until", NS_MAX);
-    cJSON_AddItemToObject(client, kind, work);
     cJSON_AddItemToArray(clients, client);
     if (!draft_try_set(draft, draft->plan, "clients", clients))
         return NULL;
@@ -327,8 +326,8 @@ static void put_consumer(struct draft *draft)
     cJSON *offsets = cJSON_Duplicate(topics->child, true);
     put_value(offsets, "name", cJSON_CreateString(OFFSETS_TOPIC));
     cJSON_AddItemToArray(topics, offsets);
-    cJSON_AddItemToArray(json_member(draft->plan, "clients"),
-                         cJSON_Parse("{\"consume\": {\"topic\": \"t\", \"group\": \"g\"}}"));
+    ADD_ITEM(json_member(draft->plan, "clients"),
+             cJSON_Parse("{\"consume\": {\"topic\": \"t\", \"group\": \"g\"}}"));
 }
 
 static void put_producer(struct draft *draft)
@@ -397,8 +396,7 @@ static bool offer_hazard(struct draft *draft, const struct hazard *hazard)
             continue;
         cJSON *node = json_member(overrides, name);
         node = node ? node : cJSON_AddObjectToObject(overrides, name);
-        cJSON_DeleteItemFromObjectCaseSensitive(node, hazard->option);
-        cJSON_AddItemToObject(node, hazard->option, unsafe_option_value(hazard));
+        put_value(node, hazard->option, unsafe_option_value(hazard));
     }
     return draft_try_set(draft, cluster_of(draft), "overrides", overrides);
 }

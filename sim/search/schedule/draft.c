@@ -49,7 +49,7 @@ const struct hazard *unsafe_option_find(const char *option)
 cJSON *unsafe_option_value(const struct hazard *hazard)
 {
     return hazard->kind == FIELD_BOOL ? cJSON_CreateBool(hazard->value != 0)
-                                      : count_value(hazard->value);
+                                      : tree_of_count(hazard->value);
 }
 
 /* ---- timers ---- */
@@ -152,16 +152,15 @@ void put_value(cJSON *object, const char *name, cJSON *value)
 
 /* ---- values, by the kind of their field ---- */
 
-/* Returns the count as a JSON number. */
-cJSON *count_value(uint64_t count)
+cJSON *exact_time_value(uint64_t ns)
 {
-    return tree_of_value((struct value){true, (double)count});
+    return cJSON_CreateString(duration_write(ns).text);
 }
 
 /* Returns the time as a JSON string such as "150ms", rounded down to three digits. */
 cJSON *time_value(uint64_t ns)
 {
-    return cJSON_CreateString(duration_write(round_down(ns, 3)).text);
+    return exact_time_value(round_down(ns, 3));
 }
 
 /* Returns a random count for the field: its minimum, its maximum, or one of a few small values. */
@@ -170,7 +169,7 @@ static cJSON *random_edge_case_count(struct dice *dice, const struct field *fiel
     enum { LARGE = 1000000 };
     uint64_t high = field->high ? field->high : LARGE;
     const uint64_t edges[] = {field->low, field->low + 1, 2, 4, 12, 30, high};
-    return count_value(min_u64(edges[dice_between(dice, 0, countof(edges) - 1)], high));
+    return tree_of_count(min_u64(edges[dice_between(dice, 0, countof(edges) - 1)], high));
 }
 
 /* Returns a random one of seven durations, from 0 to four times `scale_ns`. */
@@ -184,10 +183,7 @@ static cJSON *random_duration_range(struct dice *dice, uint64_t scale_ns)
 {
     uint64_t one_ns = random_scaled_duration_ns(dice, scale_ns);
     uint64_t other_ns = random_scaled_duration_ns(dice, scale_ns);
-    cJSON *range = cJSON_CreateArray();
-    cJSON_AddItemToArray(range, time_value(min_u64(one_ns, other_ns)));
-    cJSON_AddItemToArray(range, time_value(max_u64(one_ns, other_ns)));
-    return range;
+    return LIST(time_value(min_u64(one_ns, other_ns)), time_value(max_u64(one_ns, other_ns)));
 }
 
 static cJSON *random_word(struct dice *dice, const char *const *words)

@@ -35,17 +35,18 @@ struct draw {
 /* ---- faults (sim/search/schedule/faults.c) ---- */
 
 size_t swarm_fault_count(void);
-/* The name of its action. */
-const char *swarm_fault_name(size_t index);
+/* Returns NULL if there are not so many. */
+const struct action *swarm_fault_at(size_t index);
 /* Does the cluster's transport have such a fault? Lost machines and state machines that stall exist
  * only with `hosts`. A fault that does not exist takes no draw, and so changes no schedule. */
-bool swarm_fault_exists(const struct scenario *cluster, bool hosts, size_t index);
+bool swarm_fault_exists(const struct scenario *cluster, bool hosts, const struct action *action);
 /* May it be drawn for that cluster? hosts: also one that breaks what Raft relies on; own: a cluster
  * of the user's, which meets all faults. */
-bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own, size_t index);
+bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own,
+                       const struct action *action);
 /* Is it what such a cluster is drawn for: changes of members where nodes are spare, transfers where
  * leaders read by a lease? */
-bool swarm_fault_matters(const struct scenario *cluster, size_t index);
+bool swarm_fault_matters(const struct scenario *cluster, const struct action *action);
 /* Draws an item of that kind, all but its id. */
 cJSON *swarm_fault_draw(struct draw *draw, size_t index);
 /* When an item begins: sets "at", or "when" and "after". */
@@ -98,8 +99,9 @@ const struct hazard *unsafe_option_find(const char *option);
 
 /* JSON values, which the caller owns. Times have three digits. */
 cJSON *unsafe_option_value(const struct hazard *hazard);
-cJSON *count_value(uint64_t count);
 cJSON *time_value(uint64_t ns);
+/* Like time_value, but not rounded. */
+cJSON *exact_time_value(uint64_t ns);
 
 /* ---- clusters (sim/search/schedule/cluster.c) ---- */
 

@@ -17,9 +17,8 @@ void put_time(cJSON *object, const char *name, uint64_t ns)
 
 void put_range(cJSON *object, const char *name, uint64_t low_ns, uint64_t high_ns)
 {
-    cJSON *list = cJSON_AddArrayToObject(cJSON_AddObjectToObject(object, name), "uniform");
-    cJSON_AddItemToArray(list, time_value(low_ns));
-    cJSON_AddItemToArray(list, time_value(high_ns));
+    ADD_KEYS(object,
+             KEY(name, OBJECT(KEY("uniform", LIST(time_value(low_ns), time_value(high_ns))))));
 }
 
 void put_share(cJSON *object, const char *name, uint64_t percent)
@@ -87,12 +86,9 @@ static void fill_link(struct draw *draw, cJSON *item)
         return;
     if (what <= 2)
         put_target(draw, item, what == 1 ? "from" : "to");
-    else if (from == to)
-        cJSON_AddStringToObject(item, "from", name_of(draw, from));
-    else {
-        cJSON_AddStringToObject(item, "from", name_of(draw, from));
-        cJSON_AddStringToObject(item, "to", name_of(draw, to));
-    }
+    else
+        ADD_KEYS(item, KEY("from", name_of(draw, from)),
+                 KEY_IF(from != to, "to", name_of(draw, to)));
     if (dice_once_in(&draw->dice, 2))
         cJSON_AddTrueToObject(item, "both");
 }
@@ -350,8 +346,7 @@ static bool is_drawn_without_recipe(const struct action *action)
     return !action_does(action, EFFECT(HEALS) | EFFECTS_ON_PARTITIONS);
 }
 
-/* NULL: there are not so many. */
-static const struct action *fault_at(size_t index)
+const struct action *swarm_fault_at(size_t index)
 {
     if (index < countof(recipes))
         return action_find(recipes[index].action);
@@ -369,15 +364,8 @@ size_t swarm_fault_count(void)
     return count;
 }
 
-const char *swarm_fault_name(size_t index)
+bool swarm_fault_exists(const struct scenario *cluster, bool hosts, const struct action *action)
 {
-    must(index < swarm_fault_count());
-    return fault_at(index)->name;
-}
-
-bool swarm_fault_exists(const struct scenario *cluster, bool hosts, size_t index)
-{
-    const struct action *action = fault_at(index);
     if (action_destroys(action) || action_does(action, EFFECT(STALLS_APPLY)))
         return hosts;
     return cluster->tcp || !(action->traits & ACTION_NEEDS_TCP);
@@ -393,14 +381,14 @@ static bool trusts_lease(const struct scenario *cluster)
     return false;
 }
 
-bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own, size_t index)
+bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own,
+                       const struct action *action)
 {
     const uint64_t break_raft = EFFECT(FAKES_DURABILITY) | EFFECT(ERASES_DISK);
     /* Voters forget their leader, or timers run ahead: another leader may be elected while the old
      * one still reads by its lease. */
     const uint64_t break_lease = EFFECTS_ENDING_PROCESS | EFFECT(CHANGES_CLOCK) |
                                  EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT);
-    const struct action *action = fault_at(index);
     if (!hosts &&
         action_does(action, break_raft | (!own && trusts_lease(cluster) ? break_lease : 0)))
         return false;
@@ -426,9 +414,8 @@ static bool has_spares(const struct scenario *cluster)
     return !members_have(&cluster->members, cluster->node_count);
 }
 
-bool swarm_fault_matters(const struct scenario *cluster, size_t index)
+bool swarm_fault_matters(const struct scenario *cluster, const struct action *action)
 {
-    const struct action *action = fault_at(index);
     if (action_does(action, EFFECT(TRANSFERS)))
         return cluster->nodes[1].options.read == RAFT_READ_LEASE;
     return action_does(action, EFFECTS_ON_MEMBERS) && has_spares(cluster);
@@ -441,11 +428,10 @@ static void put_condition(struct draw *draw, cJSON *item)
 {
     static const char *const records[] = {
         "campaign", "voted", "became_candidate", "became_leader", "durable", "crashed", "members"};
-    cJSON *when = cJSON_AddObjectToObject(item, "when");
     size_t count = has_spares(draw->cluster) ? countof(records) : countof(records) - 1;
     const char *record = records[dice_between(&draw->dice, 0, count - 1)];
-    cJSON_AddStringToObject(when, "record", record);
-    ADD_KEYS(when, KEY("count", dice_between(&draw->dice, 1, 6)));
+    uint64_t occurrence = dice_between(&draw->dice, 1, 6);
+    ADD_KEYS(item, KEY("when", OBJECT(KEY("record", record), KEY("count", occurrence))));
     if (dice_once_in(&draw->dice, 2))
         put_time(item, "after", dice_between(&draw->dice, 1, draw->timeout_ns / 20));
 }
@@ -477,7 +463,7 @@ void draw_length(struct draw *draw, cJSON *item, const char *action)
 cJSON *swarm_fault_draw(struct draw *draw, size_t index)
 {
     cJSON *item = cJSON_CreateObject();
-    const struct action *action = fault_at(index);
+    const struct action *action = swarm_fault_at(index);
     draw_begin(draw, item);
     cJSON_AddStringToObject(item, "do", action->name);
     if (index < countof(recipes))

@@ -41,7 +41,7 @@ static bool try_append(struct draft *draft, const char *key, const char *entry)
     cJSON *list = cJSON_Duplicate(json_member(draft->plan, key), true);
     if (!list)
         return false;
-    cJSON_AddItemToArray(list, template_expand_value(draft, (struct json_template){.text = entry}));
+    cJSON_AddItemToArray(list, template_expand_value(draft, entry, 0));
     return draft_try_set(draft, draft->plan, key, list);
 }
 
@@ -86,7 +86,7 @@ static void randomise_topics_and_timeouts(struct draft *draft)
     const char *other = template_choose_random(draft, &other_clusters);
     if (*other) {
         cJSON_Delete(draft->plan);
-        draft->plan = template_expand_value(draft, (struct json_template){.text = other});
+        draft->plan = template_expand_value(draft, other, 0);
     }
     struct error error;
     bool is_valid = draft_apply(draft, &(struct settings){0}, &error);
@@ -98,8 +98,7 @@ static void randomise_topics_and_timeouts(struct draft *draft)
     TRY_ONE_OF(elector, "heartbeat", "", "", "'700ms'");
     TRY_ONE_OF(elector, "check", "", "", "'500ms'");
     TRY_ONE_OF(elector, "rebalance", "", "", "'5s'");
-    cJSON *writer = template_expand_value(
-        draft, (struct json_template){.text = template_choose_random(draft, &other_writes)});
+    cJSON *writer = template_expand_value(draft, template_choose_random(draft, &other_writes), 0);
     if (writer)
         cJSON_AddItemToArray(json_member(draft->plan, "clients"), writer);
 }
@@ -111,8 +110,7 @@ static void adapt_to_brokers_without_sessions(struct draft *draft, enum elector_
 {
     if (liveness == ELECTOR_BY_PRODUCE) {
         cJSON_Delete(draft->plan);
-        draft->plan =
-            template_expand_value(draft, (struct json_template){.text = COMBINED(3, "etcd-3.5")});
+        draft->plan = template_expand_value(draft, COMBINED(3, "etcd-3.5"), 0);
     }
     cJSON *producer = json_member(json_member(draft->plan, "clients")->child, "produce");
     put_value(producer, "acks", cJSON_CreateString("1"));
@@ -197,12 +195,6 @@ enum { REPAIR_SESSIONS = 8, CALM_SESSIONS = 10, JUDGED_SESSIONS = 2 };
 
 /* ---- the whole scenario ---- */
 
-static void set_key_from_template(struct draft *draft, cJSON *plan, const char *key,
-                                  struct json_template source)
-{
-    put_value(plan, key, template_expand_value(draft, source));
-}
-
 /* Returns true if every partition can still accept writes after losing any one broker. */
 static bool has_spare_replicas(const struct metadata_layout *layout)
 {
@@ -221,16 +213,12 @@ static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss,
      * Data loss is then tolerated, and only the liveness check judges availability. */
     bool may_stay_leaderless =
         loss == LOSS_AT_ONCE || (loss == LOSS_LATER && !has_spare_replicas(&draft->cluster.layout));
-    cJSON *expected =
-        template_expand_value(draft, (struct json_template){.text = "{'safety': 'holds'}"});
-    if (!may_stay_leaderless) {
-        cJSON_AddStringToObject(expected, "partition.leaderless", "== 0");
-        cJSON_AddStringToObject(expected, "partition.unavailable_ms@calm", "== 0");
-        cJSON_AddStringToObject(expected, "produce.acked@calm", ">= 1");
-    }
-    if (loss == LOSS_NONE)
-        cJSON_AddStringToObject(expected, "partition.under_replicated_ms@calm", "== 0");
-    put_value(plan, "expect", expected);
+    put_value(plan, "expect",
+              OBJECT(KEY("safety", "holds"),
+                     KEY_IF(!may_stay_leaderless, "partition.leaderless", "== 0"),
+                     KEY_IF(!may_stay_leaderless, "partition.unavailable_ms@calm", "== 0"),
+                     KEY_IF(!may_stay_leaderless, "produce.acked@calm", ">= 1"),
+                     KEY_IF(loss == LOSS_NONE, "partition.under_replicated_ms@calm", "== 0")));
     /* Also tolerate data loss with random topic settings, which may allow unclean elections. The
      * safety rules report any other loss. */
     set_expected_harms(plan,
@@ -242,8 +230,7 @@ cJSON *generate_scenario_with_topics(struct draft *draft, const struct swarm *sw
                                      struct error *error)
 {
     const struct settings *settings = swarm->settings ? swarm->settings : &(struct settings){0};
-    draft->plan = template_expand_value(
-        draft, (struct json_template){.text = template_choose_random(draft, &clusters)});
+    draft->plan = template_expand_value(draft, template_choose_random(draft, &clusters), 0);
     if (swarm->elector)
         randomise_topics_and_timeouts(draft);
     else if (dice_once_in(&draft->dice, 2))
@@ -265,17 +252,12 @@ cJSON *generate_scenario_with_topics(struct draft *draft, const struct swarm *sw
     uint64_t end_ns = last_ns + CALM_SESSIONS * session_ns + elector->lag_ns;
     cJSON *plan = cJSON_Duplicate(draft->plan, true);
     ADD_KEYS(plan, KEY("seed", seed));
-    set_key_from_template(draft, plan, "duration", (struct json_template){"+0", end_ns, 0});
-    for (const struct alternatives *group = faults; group < faults + countof(faults); group++)
-        template_append_entries(
-            draft, plan, "chaos",
-            (struct json_template){template_choose_random(draft, group), heal_ns, 0});
+    put_value(plan, "duration", exact_time_value(end_ns));
+    for (size_t i = 0; i < countof(faults); i++)
+        template_append_choice(draft, plan, "chaos", &faults[i], heal_ns);
     if (swarm->elector) {
-        for (const struct alternatives *group = elector_faults;
-             group < elector_faults + countof(elector_faults); group++)
-            template_append_entries(
-                draft, plan, "chaos",
-                (struct json_template){template_choose_random(draft, group), heal_ns, 0});
+        for (size_t i = 0; i < countof(elector_faults); i++)
+            template_append_choice(draft, plan, "chaos", &elector_faults[i], heal_ns);
         const char *request = template_choose_random(draft, &requests);
         if (!draft->cluster.elector->ignores_operators && draft->cluster.elector->epochs)
             template_append_entries(draft, plan, "chaos",
@@ -287,12 +269,9 @@ cJSON *generate_scenario_with_topics(struct draft *draft, const struct swarm *sw
     template_append_entries(draft, plan, "timeline",
                             (struct json_template){"{'at': +0, 'do': 'heal'}", heal_ns, 0});
     if (loss != LOSS_NONE)
-        template_append_entries(
-            draft, plan, "timeline",
-            (struct json_template){template_choose_random(draft, &losses), last_ns, 0});
-    set_key_from_template(
-        draft, plan, "windows",
-        (struct json_template){"{'calm': [+0, +190]}", end_ns - JUDGED_SESSIONS * session_ns, 0});
+        template_append_choice(draft, plan, "timeline", &losses, last_ns);
+    uint64_t calm_ns = end_ns - JUDGED_SESSIONS * session_ns;
+    put_value(plan, "windows", template_expand_value(draft, "{'calm': [+0, +190]}", calm_ns));
     add_expectations(draft, plan, loss, swarm->elector);
     return plan;
 }

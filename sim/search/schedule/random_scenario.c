@@ -394,16 +394,9 @@ static bool must_have_leader(const struct schedule *schedule)
     return !changes || schedule->permanent_voters;
 }
 
-static cJSON *exact_duration_json(uint64_t ns)
-{
-    return cJSON_CreateString(duration_write(ns).text);
-}
-
 static void add_window(cJSON *windows, const char *name, uint64_t from_ns, uint64_t to_ns)
 {
-    cJSON *window = cJSON_AddArrayToObject(windows, name);
-    cJSON_AddItemToArray(window, exact_duration_json(from_ns));
-    cJSON_AddItemToArray(window, exact_duration_json(to_ns));
+    ADD_KEYS(windows, KEY(name, LIST(exact_time_value(from_ns), exact_time_value(to_ns))));
 }
 
 /* Returns true if a crash can leave a node in a joint configuration. That happens if the node keeps
@@ -427,19 +420,15 @@ static void expect_recovery(const struct schedule *schedule, cJSON *expected)
         cJSON_AddStringToObject(expected, "followers.behind", "== 0");
     if (!can_non_member_disrupt(schedule))
         cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
-    if (cluster->nodes[1].options.check_quorum &&
-        backend_has_ability(cluster, ABILITY_CHECK_QUORUM) && must_have_leader(schedule))
-        cJSON_AddStringToObject(expected, "two_leaders_ms@calm", "== 0");
     if (!must_have_leader(schedule))
         return;
-    if (schedule->writes)
-        cJSON_AddStringToObject(expected, "entries.committed@calm", ">= 1");
-    if (schedule->reads)
-        cJSON_AddStringToObject(expected, "read.count@calm", ">= 1");
-    if (schedule->reads && all_answer)
-        cJSON_AddStringToObject(expected, "read.unknown@calm", "== 0");
-    if (schedule->transfers)
-        cJSON_AddStringToObject(expected, "leaders.count@after", ">= 1");
+    bool checks_quorum = cluster->nodes[1].options.check_quorum &&
+                         backend_has_ability(cluster, ABILITY_CHECK_QUORUM);
+    ADD_KEYS(expected, KEY_IF(checks_quorum, "two_leaders_ms@calm", "== 0"),
+             KEY_IF(schedule->writes, "entries.committed@calm", ">= 1"),
+             KEY_IF(schedule->reads, "read.count@calm", ">= 1"),
+             KEY_IF(schedule->reads && all_answer, "read.unknown@calm", "== 0"),
+             KEY_IF(schedule->transfers, "leaders.count@after", ">= 1"));
     /* Expect the new node to be added only if no member was shut down. Like etcd's server, a Raft
      * library may refuse a new member while another is down. */
     if (schedule->joins && !schedule->stopped && !may_stay_joint(cluster))
@@ -454,11 +443,10 @@ static void add_expectations(const struct schedule *schedule, uint64_t end_ns)
     uint64_t timeout_ns = swarm_timeout_ns(&schedule->draft->cluster);
     uint64_t judged_ns = (schedule->brief ? BRIEF_JUDGED_TIMEOUTS : JUDGED_TIMEOUTS) * timeout_ns;
     bool recovers = must_recover(schedule);
-    cJSON *expected = cJSON_CreateObject(), *windows = cJSON_CreateObject();
+    cJSON *expected = OBJECT(KEY("safety", "holds")), *windows = cJSON_CreateObject();
     add_window(windows, "calm", end_ns - judged_ns, end_ns);
     if (schedule->joins || schedule->transfers)
         add_window(windows, "after", schedule->faults_ns + 19 * timeout_ns / 10, end_ns);
-    cJSON_AddStringToObject(expected, "safety", "holds");
     if (recovers)
         expect_recovery(schedule, expected);
     if (schedule->brief || (recovers && must_have_leader(schedule)))
@@ -514,7 +502,7 @@ static uint64_t duration_at_key(const cJSON *entry, const char *key)
 static void set_run_duration(cJSON *plan, uint64_t end_ns)
 {
     const cJSON *chaos = json_member(plan, "chaos");
-    put_value(plan, "duration", exact_duration_json(end_ns));
+    put_value(plan, "duration", exact_time_value(end_ns));
     for (cJSON *entry = chaos ? chaos->child : NULL; entry; entry = entry->next)
         if (duration_at_key(entry, "until") > end_ns)
             cJSON_DeleteItemFromObjectCaseSensitive(entry, "until");

@@ -44,11 +44,8 @@ static void set_random_membership(struct draft *draft, cJSON *cluster, bool may_
         ADD_KEYS(cluster, KEY(learners ? "learners" : "voters", learners ? learners : size.voters));
     if (!newcomer)
         return;
-    struct text name = {0};
-    text_add(&name, "n%" PRIu64, count);
-    cJSON *overrides = cJSON_AddObjectToObject(cluster, "overrides");
-    cJSON_AddStringToObject(cJSON_AddObjectToObject(overrides, text_of(&name)), "start", "never");
-    text_close(&name);
+    cJSON *overrides = OBJECT(KEY(str("n%" PRIu64, count), OBJECT(KEY("start", "never"))));
+    ADD_KEYS(cluster, KEY("overrides", overrides));
 }
 
 void choose_small_cluster(struct draft *draft, const char *backend)
@@ -239,10 +236,8 @@ void add_random_membership_changes(struct draft *draft, cJSON *plan, uint64_t un
           ADD_ANY DEMOTE("'leader'"), ADD_ANY DEMOTE("'random'") ", " REMOVE("'random'")}},
         {{"", "", "", "", SWAP("'leader'"), SWAP("'random'"), REPLACE("'leader'"),
           REPLACE("'random'")}}};
-    for (const struct alternatives *group = changes; group < changes + countof(changes); group++)
-        template_append_entries(
-            draft, plan, "chaos",
-            (struct json_template){template_choose_random(draft, group), until_ns, 0});
+    for (size_t i = 0; i < countof(changes); i++)
+        template_append_choice(draft, plan, "chaos", &changes[i], until_ns);
 }
 
 void add_limited_membership_changes(struct draft *draft, cJSON *plan, uint64_t until_ns,
@@ -278,13 +273,10 @@ void add_request_with_short_fault(struct draft *draft, cJSON *plan, uint64_t at_
          AT(6, ON("restart", "$"))}};
     /* A restart would bring back a node that was shut down for good. */
     uint32_t node = (uint32_t)min_u64(random_node_except_joiner(draft), last_running);
-    template_append_entries(
-        draft, plan, "timeline",
-        (struct json_template){template_choose_random(draft, &short_faults), at_ns, node});
-    template_append_entries(
-        draft, plan, "timeline",
-        (struct json_template){template_choose_random(draft, changes ? &members : &requests), at_ns,
-                               node});
+    const char *fault = template_choose_random(draft, &short_faults);
+    template_append_entries(draft, plan, "timeline", (struct json_template){fault, at_ns, node});
+    const char *request = template_choose_random(draft, changes ? &members : &requests);
+    template_append_entries(draft, plan, "timeline", (struct json_template){request, at_ns, node});
 }
 
 void add_permanent_node_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
@@ -292,7 +284,5 @@ void add_permanent_node_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
     static const struct alternatives losses = {{AT(0, ON("crash", "'leader'")),
                                                 AT(0, ON("isolate", "'leader'")),
                                                 AT(0, ON("isolate", "'minority'"))}};
-    template_append_entries(
-        draft, plan, "timeline",
-        (struct json_template){template_choose_random(draft, &losses), at_ns, 0});
+    template_append_choice(draft, plan, "timeline", &losses, at_ns);
 }

@@ -16,6 +16,7 @@
 #include "sim/scenario/preset.h"
 #include "sim/scenario/settings.h"
 #include "sim/search/schedule/draw.h"
+#include "sim/show/json/tree.h"
 
 enum { FAULTS_MAX = 64, WEIGHTS = 6, CHANGES_MAX = 4 };
 
@@ -126,12 +127,14 @@ static void weigh(const struct swarm *swarm, struct draw *draw, struct weights *
     must(count <= FAULTS_MAX);
     while (weights->sum == 0)
         for (size_t i = 0; i < count; i++) {
-            if (!swarm_fault_exists(draw->cluster, swarm->hosts, i))
+            const struct action *action = swarm_fault_at(i);
+            if (!swarm_fault_exists(draw->cluster, swarm->hosts, action))
                 continue;
             uint64_t power = dice_between(&draw->dice, 0, 2 * WEIGHTS - 1);
-            if (!swarm->base && swarm_fault_matters(draw->cluster, i))
+            if (!swarm->base && swarm_fault_matters(draw->cluster, action))
                 power = power < WEIGHTS ? WEIGHTS - 1 : power - WEIGHTS;
-            if (power < WEIGHTS && swarm_fault_suits(draw->cluster, swarm->hosts, swarm->base, i))
+            if (power < WEIGHTS &&
+                swarm_fault_suits(draw->cluster, swarm->hosts, swarm->base, action))
                 weights->of[i] = (uint32_t)1 << power;
             weights->sum += weights->of[i];
         }
@@ -157,16 +160,14 @@ static void add_item(cJSON *timeline, cJSON *item)
             highest = number;
     }
     snprintf(id, sizeof id, "f%u", highest + 1);
-    cJSON_DeleteItemFromObjectCaseSensitive(item, "id");
     cJSON_AddStringToObject(item, "id", id);
     cJSON_AddItemToArray(timeline, item);
 }
 
-static void add_faults(const struct swarm *swarm, struct draw *draw, cJSON *timeline)
+static void add_faults(const struct swarm *swarm, struct draw *draw, cJSON *timeline,
+                       uint64_t count)
 {
-    static const uint64_t most[] = {2, 4, 8, 16};
     struct weights weights;
-    uint64_t count = dice_between(&draw->dice, 1, most[dice_between(&draw->dice, 0, 3)]);
     weigh(swarm, draw, &weights);
     for (uint64_t i = 0; i < count; i++)
         add_item(timeline, swarm_fault_draw(draw, pick(draw, &weights)));
@@ -192,17 +193,12 @@ static void draw_core(struct draw *draw, struct raft_set *core)
 static void add_heal(struct draw *draw, cJSON *timeline, bool all)
 {
     struct raft_set core;
-    cJSON *item = cJSON_CreateObject();
-    put_time(item, "at", draw->span_ns);
-    cJSON_AddStringToObject(item, "do", "heal");
+    cJSON *item = OBJECT(KEY("at", time_value(draw->span_ns)), KEY("do", "heal"));
     if (!all && !dice_once_in(&draw->dice, 6)) {
-        cJSON *names = cJSON_AddArrayToObject(item, "node");
         draw_core(draw, &core);
-        for (uint32_t id = raft_set_next(&core, 0); id; id = raft_set_next(&core, id))
-            cJSON_AddItemToArray(names, cJSON_CreateString(draw->cluster->nodes[id].name));
+        ADD_KEYS(item, KEY("node", tree_of_nodes(draw->cluster, &core)));
     }
-    cJSON_AddStringToObject(item, "id", "heal");
-    cJSON_AddItemToArray(timeline, item);
+    ADD_ITEM(timeline, ADD_KEYS(item, KEY("id", "heal")));
 }
 
 /* ---- a schedule ---- */
@@ -223,9 +219,8 @@ static bool has_both(const struct scenario *cluster)
 static void add_expectations(const struct swarm *swarm, const struct scenario *cluster, cJSON *plan)
 {
     bool outsiders = swarm->base != NULL || has_both(cluster);
-    cJSON *expect = cJSON_AddObjectToObject(plan, "expect");
-    cJSON_AddStringToObject(expect, "safety", "holds");
-    cJSON_AddStringToObject(expect, "liveness", outsiders ? "holds:outsiders" : "holds");
+    ADD_KEYS(plan, KEY("expect", OBJECT(KEY("safety", "holds"),
+                                        KEY("liveness", outsiders ? "holds:outsiders" : "holds"))));
 }
 
 /* A log that grows through a long calm only costs time: who cannot be reached is sent all of it
@@ -273,7 +268,8 @@ static void add_schedule(const struct swarm *swarm, cJSON *plan, const struct sc
     ADD_KEYS(plan, KEY("seed", seed));
     put_duration(plan, cluster, draw.span_ns);
     cJSON *timeline = cJSON_AddArrayToObject(plan, "timeline");
-    add_faults(swarm, &draw, timeline);
+    uint64_t most = UINT64_C(2) << dice_between(&draw.dice, 0, 3);
+    add_faults(swarm, &draw, timeline, dice_between(&draw.dice, 1, most));
     /* A drawn partition may have all its replicas outside a quorum. */
     add_heal(&draw, timeline, !swarm->base && cluster->layout.partition_count > 0);
     if (!swarm->base)
@@ -334,29 +330,20 @@ static void change_length(struct draw *draw, cJSON *item)
     draw_length(draw, item, what->valuestring);
 }
 
-static void add_another(const struct swarm *swarm, struct draw *draw, cJSON *timeline)
-{
-    struct weights weights;
-    weigh(swarm, draw, &weights);
-    add_item(timeline, swarm_fault_draw(draw, pick(draw, &weights)));
-}
-
 static void change_once(const struct swarm *swarm, struct draw *draw, cJSON *schedule)
 {
     cJSON *timeline = timeline_of(schedule), *item = any_fault(draw, timeline);
     uint64_t what = dice_between(&draw->dice, 0, 5);
-    if (what <= 1 || !item) {
-        add_another(swarm, draw, timeline);
-    } else if (what == 2) {
+    if (what <= 1 || !item)
+        add_faults(swarm, draw, timeline, 1);
+    else if (what == 2)
         cJSON_Delete(cJSON_DetachItemViaPointer(timeline, item));
-    } else if (what == 3) {
+    else if (what == 3)
         change_time(draw, item);
-    } else if (what == 4) {
+    else if (what == 4)
         change_length(draw, item);
-    } else {
-        cJSON_DeleteItemFromObjectCaseSensitive(schedule, "seed");
-        ADD_KEYS(schedule, KEY("seed", dice_between(&draw->dice, 0, WHOLE_MAX)));
-    }
+    else
+        put_value(schedule, "seed", tree_of_count(dice_between(&draw->dice, 0, WHOLE_MAX)));
 }
 
 /* Times are drawn before the schedule's own heal. */

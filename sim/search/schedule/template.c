@@ -110,9 +110,17 @@ void template_append_entries(struct draft *draft, cJSON *plan, const char *list,
     cJSON_Delete(entries);
 }
 
-cJSON *template_expand_value(struct draft *draft, struct json_template source)
+void template_append_choice(struct draft *draft, cJSON *plan, const char *list,
+                            const struct alternatives *group, uint64_t from_ns)
 {
-    cJSON *values = expand_template(draft, source), *first = cJSON_DetachItemFromArray(values, 0);
+    const char *choice = template_choose_random(draft, group);
+    template_append_entries(draft, plan, list, (struct json_template){choice, from_ns, 0});
+}
+
+cJSON *template_expand_value(struct draft *draft, const char *text, uint64_t from_ns)
+{
+    cJSON *values = expand_template(draft, (struct json_template){text, from_ns, 0});
+    cJSON *first = cJSON_DetachItemFromArray(values, 0);
     cJSON_Delete(values);
     return first;
 }
@@ -120,8 +128,7 @@ cJSON *template_expand_value(struct draft *draft, struct json_template source)
 void try_set_random_choice(struct draft *draft, cJSON *object, const char *key,
                            const struct alternatives *group)
 {
-    cJSON *value = template_expand_value(
-        draft, (struct json_template){.text = template_choose_random(draft, group)});
+    cJSON *value = template_expand_value(draft, template_choose_random(draft, group), 0);
     if (value)
         draft_try_set(draft, object, key, value);
 }

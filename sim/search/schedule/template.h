@@ -27,7 +27,7 @@ struct alternatives {
 const char *template_choose_random(struct draft *draft, const struct alternatives *group);
 /* Expands the template and returns its first value, which the caller owns, or NULL if the template
  * is empty. */
-cJSON *template_expand_value(struct draft *draft, struct json_template source);
+cJSON *template_expand_value(struct draft *draft, const char *text, uint64_t from_ns);
 /* Sets `key` to the value of a random template from `group`. Changes nothing if that value would
  * make the cluster invalid or its timers unusable. */
 void try_set_random_choice(struct draft *draft, cJSON *object, const char *key,
@@ -36,6 +36,9 @@ void try_set_random_choice(struct draft *draft, cJSON *object, const char *key,
  * "timeline". Skips entries that the backend does not support. */
 void template_append_entries(struct draft *draft, cJSON *plan, const char *list,
                              struct json_template source);
+/* The same for a random template from `group`, which must not name a node. */
+void template_append_choice(struct draft *draft, cJSON *plan, const char *list,
+                            const struct alternatives *group, uint64_t from_ns);
 /* Returns true if some node takes snapshots often enough that it may compact its log in one run. */
 bool cluster_compacts_logs(const struct scenario *cluster);
 

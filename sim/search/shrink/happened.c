@@ -10,6 +10,7 @@
 #include "sim/cluster/world/world.h"
 #include "sim/scenario/bind.h"
 #include "sim/search/shrink/parts.h"
+#include "sim/show/json/tree.h"
 
 /* One deed as an item of the timeline. */
 struct happening {
@@ -27,17 +28,13 @@ struct history {
 
 static bool is_drawn_word(const cJSON *value)
 {
-    static const char *const words[] = {"random", "follower", "candidate", "minority", "majority"};
-    const struct target_word *role =
-        cJSON_IsString(value) ? partition_role_find(value->valuestring) : NULL;
+    const char *word = cJSON_GetStringValue(value);
+    const struct target_word *role = word ? partition_role_find(word) : NULL;
     if (role)
         return target_draws_replica(role->kind);
-    if (cJSON_IsString(value) &&
-        (starts_with(value->valuestring, "each:") || starts_with(value->valuestring, "same-as:")))
-        return true;
-    for (size_t i = 0; cJSON_IsString(value) && i < countof(words); i++)
-        if (strcmp(value->valuestring, words[i]) == 0)
-            return true;
+    if (word)
+        return starts_with(word, "each:") || starts_with(word, "same-as:") ||
+               KEY_IS_AMONG(word, "random", "follower", "candidate", "minority", "majority");
     for (const cJSON *child = cJSON_IsArray(value) ? value->child : NULL; child;
          child = child->next)
         if (is_drawn_word(child))
@@ -47,8 +44,7 @@ static bool is_drawn_word(const cJSON *value)
 
 static bool is_target(const char *key)
 {
-    return strcmp(key, "node") == 0 || strcmp(key, "from") == 0 || strcmp(key, "to") == 0 ||
-           strcmp(key, "sides") == 0;
+    return KEY_IS_AMONG(key, "node", "from", "to", "sides");
 }
 
 /* "others" are all but those that were drawn, so they are said too. */
@@ -62,26 +58,15 @@ static bool draws_targets(const cJSON *item)
 
 static cJSON *names_of(const struct cluster_state *cluster, const struct raft_set *set)
 {
-    uint32_t first = raft_set_next(set, 0);
-    if (raft_set_count(set) == 1)
-        return cJSON_CreateString(node_name(cluster, first));
-    cJSON *list = cJSON_CreateArray();
-    for (uint32_t id = first; id; id = raft_set_next(set, id))
-        cJSON_AddItemToArray(list, cJSON_CreateString(node_name(cluster, id)));
-    return list;
+    return raft_set_count(set) == 1 ? tree_of_node(cluster->scenario, raft_set_next(set, 0))
+                                    : tree_of_nodes(cluster->scenario, set);
 }
 
 static cJSON *sides_of(const struct cluster_state *cluster, const struct deed *deed)
 {
     cJSON *list = cJSON_CreateArray();
-    for (uint32_t i = 0; i < deed->side_count; i++) {
-        cJSON *names = names_of(cluster, &deed->sides[i]), *side = names;
-        if (cJSON_IsString(names)) {
-            side = cJSON_CreateArray();
-            cJSON_AddItemToArray(side, names);
-        }
-        cJSON_AddItemToArray(list, side);
-    }
+    for (uint32_t i = 0; i < deed->side_count; i++)
+        ADD_ITEM(list, tree_of_nodes(cluster->scenario, &deed->sides[i]));
     return list;
 }
 
@@ -103,16 +88,12 @@ static cJSON *targets_of(const struct cluster_state *cluster, const struct deed 
 
 static bool is_timing(const cJSON *item, const cJSON *member)
 {
-    static const char *const keys[] = {"id", "at", "every", "until", "max_down", "for"};
     uint64_t ns;
     if (strcmp(member->string, "from") == 0)
         return json_member(item, "every") && tree_duration(member, &ns);
     if (strcmp(member->string, "when") == 0 || strcmp(member->string, "after") == 0)
         return json_member(item, "every") != NULL;
-    for (size_t i = 0; i < countof(keys); i++)
-        if (strcmp(member->string, keys[i]) == 0)
-            return true;
-    return false;
+    return KEY_IS_AMONG(member->string, "id", "at", "every", "until", "max_down", "for");
 }
 
 /* The first turn keeps its id, and with it the chance of what it does. */
@@ -164,9 +145,8 @@ static bool history_open(struct history *history, const struct shrink *shrink)
 {
     struct scenario scenario;
     struct error error;
-    char *text = json_text(shrink->plan);
     *history = (struct history){.shrink = shrink};
-    bool ok = scenario_parse(&scenario, shrink->file, text, strlen(text), &error) &&
+    bool ok = scenario_build(&scenario, shrink->file, shrink->plan, &error) &&
               expectations_check(&scenario, &error);
     if (ok) {
         struct run *run = run_new();
@@ -177,7 +157,6 @@ static bool history_open(struct history *history, const struct shrink *shrink)
         run_free(run);
     }
     scenario_close(&scenario);
-    free(text);
     return ok;
 }
 

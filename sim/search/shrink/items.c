@@ -48,7 +48,6 @@ void shrink_items(struct shrink *shrink)
 
 void shrink_ids(struct shrink *shrink)
 {
-    struct batch batch = {.count = 0};
     cJSON *all = cJSON_Duplicate(shrink->plan, true);
     for (size_t i = 0; i < items_count(all); i++)
         cJSON_DeleteItemFromObjectCaseSensitive(items_at(all, i), "id");
@@ -57,10 +56,9 @@ void shrink_ids(struct shrink *shrink)
     for (size_t i = 0; i < items_count(shrink->plan); i++) {
         if (!json_member(items_at(shrink->plan, i), "id"))
             continue;
-        batch.plans[0] = cJSON_Duplicate(shrink->plan, true);
-        batch.count = 1;
-        cJSON_DeleteItemFromObjectCaseSensitive(items_at(batch.plans[0], i), "id");
-        shrink_take(shrink, &batch);
+        cJSON *copy = cJSON_Duplicate(shrink->plan, true);
+        cJSON_DeleteItemFromObjectCaseSensitive(items_at(copy, i), "id");
+        shrink_try(shrink, copy, false);
     }
 }
 

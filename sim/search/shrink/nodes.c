@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 #include "sim/search/shrink/parts.h"
 
@@ -77,14 +78,6 @@ static const struct name *find(const struct naming *naming, const char *text)
     return NULL;
 }
 
-static bool is_among(const char *key, const char *const *keys)
-{
-    for (; key && *keys; keys++)
-        if (strcmp(key, *keys) == 0)
-            return true;
-    return false;
-}
-
 /* Whether it is about no node that is left: who holds it leaves it out. */
 static bool prune(const struct naming *naming, cJSON *value);
 
@@ -122,7 +115,7 @@ static bool prune_object(const struct naming *naming, cJSON *object)
 {
     static const char *const others[] = {"id", "do", "topic", "record", "kinds", "set", "by", NULL};
     for (cJSON *child = object->child; child; child = child->next)
-        if (!is_among(child->string, others) && prune(naming, child))
+        if (!key_is_among(child->string, others) && prune(naming, child))
             return true;
     return false;
 }
@@ -140,7 +133,7 @@ static bool prune(const struct naming *naming, cJSON *value)
         return value->child && prune_list(naming, value);
     if (!cJSON_IsObject(value))
         return false;
-    return (is_among(value->string, tables) ? prune_table : prune_object)(naming, value);
+    return (key_is_among(value->string, tables) ? prune_table : prune_object)(naming, value);
 }
 
 static void prune_member(const struct naming *naming, cJSON *object, const char *name)
@@ -155,12 +148,8 @@ static void clamp(cJSON *object, const char *name, uint32_t most)
 {
     cJSON *member = json_member(object, name);
     int64_t count;
-    char text[16];
-    if (!member || !json_number(member) || !whole_parse(json_number(member), &count) ||
-        count <= most)
-        return;
-    snprintf(text, sizeof text, "%u", most);
-    cJSON_ReplaceItemInObjectCaseSensitive(object, name, cJSON_CreateRaw(text));
+    if (member && json_number(member) && whole_parse(json_number(member), &count) && count > most)
+        cJSON_ReplaceItemInObjectCaseSensitive(object, name, tree_of_count(most));
 }
 
 /* A list of zone names would place the remaining nodes anew, so name the nodes of each zone. */

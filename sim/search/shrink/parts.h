@@ -27,8 +27,8 @@ struct batch {
     bool reseeds; /* other seeds may be tried too */
 };
 
-/* Runs a plan of that text in a worker and says what came of it. */
-struct shrink_trial shrink_probe(struct shrink *shrink, const char *text);
+/* Runs the plan in a worker and says what came of it. */
+struct shrink_trial shrink_probe(struct shrink *shrink, const cJSON *plan);
 /* Runs them; the first that fails as the plan does becomes the plan. Its position, or BATCH. The
  * batch is empty afterwards. */
 uint32_t shrink_take(struct shrink *shrink, struct batch *batch);
@@ -56,6 +56,9 @@ void spot_remove(struct walk *walk, size_t number);
 /* Puts another value, or a text, where the value was. */
 void spot_put(struct walk *walk, size_t number, cJSON *by);
 void spot_write(struct walk *walk, size_t number, const char *text);
+/* `key` may be NULL, and `keys` ends with NULL. */
+bool key_is_among(const char *key, const char *const *keys);
+#define KEY_IS_AMONG(key, ...) key_is_among(key, (const char *const[]){__VA_ARGS__, NULL})
 /* The text of a duration, or false. */
 bool tree_duration(const cJSON *value, uint64_t *ns);
 /* Puts a member in place of the one of that name, else at that position. */
@@ -88,7 +91,6 @@ void shrink_duration(struct shrink *shrink);
 void shrink_gaps(struct shrink *shrink);
 void shrink_ids(struct shrink *shrink);
 extern const struct pass pass_remove, pass_constant, pass_count, pass_round, pass_single;
-
 /* Makes the plan end at that time, with all in it that would be refused then. */
 void plan_end_at(cJSON *plan, uint64_t ns);
 

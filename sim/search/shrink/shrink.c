@@ -19,8 +19,7 @@
 /* Of which kind of liveness: with ":outsiders" more is owed. */
 static const char *absent_word(const cJSON *plan)
 {
-    const cJSON *expect = json_member(plan, "expect");
-    const cJSON *liveness = expect ? json_member(expect, "liveness") : NULL;
+    const cJSON *liveness = json_member(json_member(plan, "expect"), "liveness");
     bool outsiders = cJSON_IsString(liveness) && strchr(liveness->valuestring, ':');
     return outsiders ? "absent:outsiders" : "absent";
 }
@@ -56,8 +55,7 @@ static void write_seed(struct shrink *shrink)
 {
     int position = 0;
     for (const cJSON *member = shrink->plan->child; member; member = member->next) {
-        if (strcmp(member->string, "name") != 0 && strcmp(member->string, "description") != 0 &&
-            strcmp(member->string, "$schema") != 0)
+        if (!KEY_IS_AMONG(member->string, "name", "description", "$schema"))
             break;
         position++;
     }
@@ -98,14 +96,6 @@ static bool check_plan(struct shrink *shrink, const struct settings *settings,
     return ok;
 }
 
-static struct shrink_trial probe_plan(struct shrink *shrink)
-{
-    char *text = json_text(shrink->plan);
-    struct shrink_trial outcome = shrink_probe(shrink, text);
-    free(text);
-    return outcome;
-}
-
 /* When too little happened, and does without any fault as well, then leaving out faults, nodes,
  * options or time would show nothing: it is their effect that was expected. A fault that never
  * fired would not fire in an empty run either. */
@@ -117,19 +107,17 @@ static bool is_wanting(struct shrink *shrink)
     if (failure_kind_of_trial(&shrink->first) != VERDICT_EXPECTATION || !shrink->first.below ||
         items_count(shrink->plan) == 0)
         return false;
-    cJSON *plan = shrink->plan;
-    shrink->plan = cJSON_Duplicate(plan, true);
-    while (items_count(shrink->plan) > 0)
-        items_remove(shrink->plan, 0);
-    struct shrink_trial bare = probe_plan(shrink);
-    cJSON_Delete(shrink->plan);
-    shrink->plan = plan;
+    cJSON *plan = cJSON_Duplicate(shrink->plan, true);
+    while (items_count(plan) > 0)
+        items_remove(plan, 0);
+    struct shrink_trial bare = shrink_probe(shrink, plan);
+    cJSON_Delete(plan);
     return reproduces_original_failure(shrink, &bare);
 }
 
 static bool reach_goal(struct shrink *shrink)
 {
-    shrink->outcome = probe_plan(shrink);
+    shrink->outcome = shrink_probe(shrink, shrink->plan);
     return reproduces_original_failure(shrink, &shrink->outcome);
 }
 
@@ -183,7 +171,7 @@ static bool aim_at(struct shrink *shrink, const char *rule, struct error *error)
 {
     snprintf(shrink->first.rule, sizeof shrink->first.rule, "%s", rule);
     expect_failure(shrink);
-    shrink->first = probe_plan(shrink);
+    shrink->first = shrink_probe(shrink, shrink->plan);
     const char *broken = shrink->first.rule;
     if (shrink->first.refused || strcmp(broken, rule) == 0)
         return true;
@@ -206,7 +194,7 @@ bool shrink_open(struct shrink *shrink, const char *file, const struct settings 
         return false;
     write_seed(shrink);
     if (!aim.rule)
-        shrink->first = probe_plan(shrink);
+        shrink->first = shrink_probe(shrink, shrink->plan);
     else if (!aim_at(shrink, aim.rule, error))
         return false;
     shrink->before.faults = shrink->first.faults;
@@ -327,17 +315,17 @@ static void describe(const struct shrink *shrink, cJSON *plan)
     tree_insert(plan, "description", tree_of_text(words), json_member(plan, "name") ? 1 : 0);
 }
 
-char *shrink_text(const struct shrink *shrink)
+const char *shrink_text(const struct shrink *shrink)
 {
     cJSON *plan = cJSON_Duplicate(shrink->plan, true);
     struct text text = {0};
     describe(shrink, plan);
     tree_write_plan(plan, &text);
     cJSON_Delete(plan);
-    return text.data;
+    return str_take(&text);
 }
 
-char *shrink_failing_text(const struct shrink *shrink)
+const char *shrink_failing_text(const struct shrink *shrink)
 {
     const struct shrink_trial *first = &shrink->first;
     cJSON *plan = cJSON_Duplicate(shrink->plan, true), *expect = json_member(plan, "expect");
@@ -351,7 +339,7 @@ char *shrink_failing_text(const struct shrink *shrink)
     cJSON_DeleteItemFromObjectCaseSensitive(plan, "description");
     tree_write_plan(plan, &text);
     cJSON_Delete(plan);
-    return text.data;
+    return str_take(&text);
 }
 
 /* Lists the run's harms as expected, unless that hides the failure: a run does not continue past
@@ -361,7 +349,7 @@ static bool expect_harms(struct shrink *shrink)
     cJSON *before = shrink->plan;
     shrink->plan = cJSON_Duplicate(before, true);
     tree_expect_harms(shrink->plan, shrink->outcome.harms);
-    struct shrink_trial outcome = probe_plan(shrink);
+    struct shrink_trial outcome = shrink_probe(shrink, shrink->plan);
     if (!reproduces_original_failure(shrink, &outcome)) {
         cJSON_Delete(shrink->plan);
         shrink->plan = before;
@@ -381,18 +369,15 @@ bool shrink_finish(struct shrink *shrink)
     shrink->lists_harms = needs_harms && expect_harms(shrink);
     if (shrink->lists_harms)
         return true;
-    struct shrink_trial again = probe_plan(shrink);
+    struct shrink_trial again = shrink_probe(shrink, shrink->plan);
     return reproduces_original_failure(shrink, &again);
 }
 
 struct shrink_size shrink_size_now(const struct shrink *shrink)
 {
-    char *text = shrink_text(shrink);
-    struct shrink_size size = {.faults = shrink->outcome.faults,
-                               .nodes = shrink->outcome.nodes,
-                               .events = shrink->outcome.events,
-                               .simulated_ns = shrink->outcome.simulated_ns,
-                               .bytes = strlen(text)};
-    free(text);
-    return size;
+    return (struct shrink_size){.faults = shrink->outcome.faults,
+                                .nodes = shrink->outcome.nodes,
+                                .events = shrink->outcome.events,
+                                .simulated_ns = shrink->outcome.simulated_ns,
+                                .bytes = strlen(shrink_text(shrink))};
 }

@@ -27,11 +27,11 @@ void shrink_run(struct shrink *shrink);
 void shrink_run_gently(struct shrink *shrink);
 /* How large the plan is now. */
 struct shrink_size shrink_size_now(const struct shrink *shrink);
-/* The plan as people write it; the caller frees it. */
-char *shrink_text(const struct shrink *shrink);
+/* The plan as people write it. */
+const char *shrink_text(const struct shrink *shrink);
 #define SHRUNK_MARK "Shrunk from seed " /* begins its description */
 /* The same, but it does not expect the failure, and so fails until the cause is fixed. */
-char *shrink_failing_text(const struct shrink *shrink);
+const char *shrink_failing_text(const struct shrink *shrink);
 /* After the search, adds the expected harms where possible, and runs the result again. False: the
  * failure did not repeat. */
 bool shrink_finish(struct shrink *shrink);

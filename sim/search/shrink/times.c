@@ -60,11 +60,10 @@ static void end_items(cJSON *plan, uint64_t end_ns)
     for (size_t i = items_count(plan); i-- > 0;) {
         cJSON *item = items_at(plan, i);
         const cJSON *at = json_member(item, "at");
-        if ((at && least_of(at) >= end_ns) || is_from(item, end_ns)) {
+        if ((at && least_of(at) >= end_ns) || is_from(item, end_ns))
             items_remove(plan, i);
-            continue;
-        }
-        drop_late(item, "until", end_ns);
+        else
+            drop_late(item, "until", end_ns);
     }
 }
 

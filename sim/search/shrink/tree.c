@@ -7,22 +7,22 @@
 
 /* ---- all values ---- */
 
+bool key_is_among(const char *key, const char *const *keys)
+{
+    for (; key && *keys; keys++)
+        if (strcmp(key, *keys) == 0)
+            return true;
+    return false;
+}
+
 /* Fixed: what names the scenario, the failure and the system; and `read_lease`, for a lease without
  * it never ends, which is a failure of its own. */
 static bool is_fixed(const struct tree_spot *spot, bool top)
 {
-    static const char *const whole[] = {"name",   "description", "seed",   "duration",
-                                        "expect", "accept",      "$schema"};
-    static const char *const anywhere[] = {"id",        "preset", "rules",
-                                           "transport", "do",     "read_lease"};
     const char *key = spot->value->string;
-    for (size_t i = 0; key && top && i < countof(whole); i++)
-        if (strcmp(key, whole[i]) == 0)
-            return true;
-    for (size_t i = 0; key && i < countof(anywhere); i++)
-        if (strcmp(key, anywhere[i]) == 0)
-            return true;
-    return false;
+    return KEY_IS_AMONG(key, "id", "preset", "rules", "transport", "do", "read_lease") ||
+           (top && KEY_IS_AMONG(key, "name", "description", "seed", "duration", "expect", "accept",
+                                "$schema"));
 }
 
 /* A node may be called 1d, which is no time to make shorter. */

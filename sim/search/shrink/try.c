@@ -6,6 +6,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+#include "sim/base/object.h"
 #include "sim/base/str.h"
 #include "sim/base/workers.h"
 #include "sim/observe/run/account.h"
@@ -98,13 +99,11 @@ static const struct judge *aimed_break(const struct run *run)
 static void note_harms(const struct run *run, struct shrink_trial *outcome)
 {
     const struct account *account = &run->account;
-    struct str_scope scope = str_scope_begin();
     outcome->harms = account->harms;
     outcome->expected = account->expected;
     outcome->outweighed = account->outweighed;
     snprintf(outcome->harm_text, sizeof outcome->harm_text, "%s",
              account->harms ? account_harm_text(run, shrink_main_harm(outcome)) : "");
-    str_scope_end(scope);
 }
 
 static void note(const struct run *run, struct shrink_trial *outcome)
@@ -230,11 +229,13 @@ static void trial_add(struct trials *trials, uint32_t candidate, const char *tex
     trials->jobs[trials->job_count++] = candidate;
 }
 
-struct shrink_trial shrink_probe(struct shrink *shrink, const char *text)
+struct shrink_trial shrink_probe(struct shrink *shrink, const cJSON *plan)
 {
+    char *text = json_text(plan);
     struct trials trials = {.shrink = shrink, .patient = true};
     trial_add(&trials, 0, text);
     run_trial(&trials);
+    free(text);
     return trials.outcomes[0];
 }
 
@@ -315,9 +316,7 @@ static bool try_seeds(struct shrink *shrink, const cJSON *plan)
         struct batch batch = {.count = 0};
         for (; seed <= shrink->state->patience && batch.count < BATCH; seed++) {
             cJSON *copy = cJSON_Duplicate(plan, true);
-            char number[24];
-            snprintf(number, sizeof number, "%u", seed);
-            cJSON_ReplaceItemInObjectCaseSensitive(copy, "seed", cJSON_CreateRaw(number));
+            cJSON_ReplaceItemInObjectCaseSensitive(copy, "seed", tree_of_count(seed));
             batch.plans[batch.count++] = copy;
         }
         if (shrink_take(shrink, &batch) < BATCH)
@@ -326,13 +325,12 @@ static bool try_seeds(struct shrink *shrink, const cJSON *plan)
     return false;
 }
 
-static bool reseed(struct shrink *shrink, const struct batch *batch, uint32_t *good)
+static uint32_t reseed(struct shrink *shrink, const struct batch *batch)
 {
-    for (*good = 0; *good < batch->count && shrink_goes_on(shrink); ++*good)
-        if (try_seeds(shrink, batch->plans[*good]))
-            return true;
-    *good = batch->count;
-    return false;
+    for (uint32_t i = 0; i < batch->count && shrink_goes_on(shrink); i++)
+        if (try_seeds(shrink, batch->plans[i]))
+            return i;
+    return batch->count;
 }
 
 uint32_t shrink_take(struct shrink *shrink, struct batch *batch)
@@ -343,7 +341,7 @@ uint32_t shrink_take(struct shrink *shrink, struct batch *batch)
     if (good < count)
         keep(shrink, &batch->plans[good]);
     else if (batch->reseeds && shrink->state->patience > 0)
-        reseed(shrink, batch, &good);
+        good = reseed(shrink, batch);
     for (uint32_t i = 0; i < count; i++)
         cJSON_Delete(batch->plans[i]);
     *batch = (struct batch){.reseeds = batch->reseeds};

@@ -3,20 +3,17 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 #include "sim/search/shrink/parts.h"
 
 /* ---- every value, outer ones first ---- */
 
-struct place_in { /* where a candidate of the batch was edited */
-    size_t number, variant;
-};
-
 struct passing {
     struct shrink *shrink;
     const struct pass *pass;
     struct batch batch;
-    struct place_in places[BATCH];
+    size_t places[BATCH]; /* the spot at which each candidate of the batch was edited */
     cJSON *copy;
     struct walk walk;
     size_t number, variant; /* the next; at most the spot before it */
@@ -42,8 +39,8 @@ static void run_batch(struct passing *passing)
     uint32_t good = passing->batch.count ? shrink_take(passing->shrink, &passing->batch) : BATCH;
     if (good == BATCH)
         return;
-    passing->over = passing->places[good].number == 0;
-    passing->number = passing->places[good].number - 1;
+    passing->over = passing->places[good] == 0;
+    passing->number = passing->places[good] - 1;
     passing->variant = 0;
     cJSON_Delete(passing->copy);
     copy_anew(passing);
@@ -54,13 +51,10 @@ static void run_batch(struct passing *passing)
 /* Where something is missing that the plan should have caused, its causes stay. */
 static bool is_cause(const struct walk *walk, size_t number)
 {
-    static const char *const others[] = {"network", "disk", "clients", "windows"};
     while (walk->spots[number].depth > 1)
         number--;
-    for (size_t i = 0; i < countof(others); i++)
-        if (strcmp(walk->spots[number].value->string, others[i]) == 0)
-            return false;
-    return true;
+    return !KEY_IS_AMONG(walk->spots[number].value->string, "network", "disk", "clients",
+                         "windows");
 }
 
 static bool edit(struct passing *passing, uint32_t depth)
@@ -82,7 +76,7 @@ static void pass_depth(struct passing *passing, uint32_t depth)
     for (passing->over = false; !passing->over;) {
         if (edit(passing, depth)) {
             struct batch *batch = &passing->batch;
-            passing->places[batch->count] = (struct place_in){passing->number, passing->variant};
+            passing->places[batch->count] = passing->number;
             batch->plans[batch->count++] = passing->copy;
             copy_anew(passing);
         }
@@ -128,14 +122,10 @@ const struct pass pass_remove = {.variants = 1, .edit = edit_remove};
 static bool is_drawn(const cJSON *value)
 {
 #define X(id, name, help) name,
-    static const char *const names[] = {DISTRIBUTIONS(X)};
+    static const char *const names[] = {DISTRIBUTIONS(X) NULL};
 #undef X
-    if (!cJSON_IsObject(value) || !value->child || value->child->next)
-        return false;
-    for (size_t i = 0; i < countof(names); i++)
-        if (strcmp(value->child->string, names[i]) == 0)
-            return true;
-    return false;
+    return cJSON_IsObject(value) && value->child && !value->child->next &&
+           key_is_among(value->child->string, names);
 }
 
 /* Uniform times become the middle, the least, the most; others their parameter. */
@@ -163,12 +153,8 @@ const struct pass pass_constant = {.variants = 3, .reseeds = true, .edit = edit_
 
 static bool is_count(const char *key)
 {
-    static const char *const keys[] = {"partitions", "replication_factor", "min_insync_replicas",
-                                       "count", "max_down"};
-    for (size_t i = 0; key && i < countof(keys); i++)
-        if (strcmp(key, keys[i]) == 0)
-            return true;
-    return false;
+    return KEY_IS_AMONG(key, "partitions", "replication_factor", "min_insync_replicas", "count",
+                        "max_down");
 }
 
 static bool edit_count(const struct shrink *shrink, struct walk *copy, size_t number,
@@ -176,14 +162,12 @@ static bool edit_count(const struct shrink *shrink, struct walk *copy, size_t nu
 {
     const struct tree_spot *spot = &copy->spots[number];
     int64_t count;
-    char text[24];
     (void)shrink;
     if (spot->fixed || !is_count(spot->value->string) || !json_number(spot->value) ||
         !whole_parse(json_number(spot->value), &count) || count <= 1)
         return false;
     int64_t values[] = {1, count / 2, count - 1};
-    snprintf(text, sizeof text, "%" PRId64, values[variant]);
-    spot_put(copy, number, cJSON_CreateRaw(text));
+    spot_put(copy, number, tree_of_integer(values[variant]));
     return true;
 }
 
@@ -199,9 +183,7 @@ static bool edit_single(const struct shrink *shrink, struct walk *copy, size_t n
     if (spot->fixed || !cJSON_IsArray(spot->value) || !cJSON_IsString(spot->value->child) ||
         spot->value->child->next)
         return false;
-    char *text = copy_text(spot->value->child->valuestring);
-    spot_write(copy, number, text);
-    cJSON_free(text);
+    spot_write(copy, number, spot->value->child->valuestring);
     return true;
 }
 

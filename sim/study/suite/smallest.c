@@ -59,7 +59,7 @@ static void print_shrunk_scenario(const struct suite *suite, const struct suite_
 {
     const struct shrink_trial *first = &shrink->first;
     struct doc doc = doc_terminal();
-    char *scenario = shrink_failing_text(shrink);
+    const char *scenario = shrink_failing_text(shrink);
     const char *failure = *first->rule ? first->rule : first->absent ? "liveness" : first->key;
     const char *words = SENTENCES(
         str("The failure on seed %" PRIu64 " of %s (%s) was reduced to %s and %s.", shrink->seed,
@@ -73,7 +73,6 @@ static void print_shrunk_scenario(const struct suite *suite, const struct suite_
     text_escape_lines(doc_text(&doc), scenario);
     doc_print(&doc, "%sEOF\n", ends_with(scenario, "\n") ? "" : "\n");
     doc_write(&doc, out);
-    free(scenario);
 }
 
 /* Shrinks the failing scenario, whose source is `text`, within the limits on runs and time. Then
