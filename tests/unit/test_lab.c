@@ -227,14 +227,11 @@ static void wait_for_delivery(struct script_state *state, uint32_t host)
         add_event_to_transcript(state, event);
 }
 
-/* Applies `state->links` to the lab, and checks that the reported time of the change lies within
- * this call. */
+/* Applies `state->links` to the lab. */
 static void apply_link_settings(struct script_state *state)
 {
     struct error error;
-    uint64_t since_ns = 0, before_ns = wall_ns();
-    must(lab_set_links(state->lab, (struct lab_link *)state->links, &since_ns, &error));
-    must(since_ns >= before_ns && since_ns <= wall_ns());
+    must(lab_set_links(state->lab, (struct lab_link *)state->links, &error));
 }
 
 /* Starts the process on `host`. If that fails, writes the error to the transcript. */
@@ -257,10 +254,9 @@ static void start_agents(struct script_state *state)
 /* Runs a shell command on n1, and writes its output and exit status to the transcript. */
 static void run_shell(struct script_state *state, const char *command)
 {
-    char *argv[] = {(char[]){"sh"}, (char[]){"-c"}, copy_text(command), NULL};
+    struct strs argv = STRS("sh", "-c", command);
     char *environment[] = {(char[]){"GIVEN=yes"}, NULL};
     start_process(state, 1, (struct lab_process){.argv = argv, .environment = environment});
-    free(argv[2]);
     struct lab_event event;
     do
         add_event_to_transcript(state, event = next_event(state));
@@ -612,7 +608,7 @@ TEST(large_writes_and_a_slow_reader_lose_no_output)
 static void check_program_start(struct script_state *state)
 {
     setenv("INHERITED", "yes", 1);
-    start_process(state, 1, (struct lab_process){.argv = (char *[]){(char[]){"/no/server"}, NULL}});
+    start_process(state, 1, (struct lab_process){.argv = STRS("/no/server")});
     run_shell(state, "[ \"$HOME\" = \"$PWD\" ] && printf %s \"$GIVEN,$INHERITED\"; exit 3");
 }
 

@@ -126,8 +126,7 @@ TEST(the_error_for_an_unknown_server_suggests_the_closest_name)
     ck_assert(!server_find(&server, "ectd=/usr/bin/etcd", &error));
     assert_contains(error.text, "unknown server \"ectd\"");
     assert_contains(error.text, "did you mean \"etcd\"?");
-    for (size_t i = 0; i < system_count(); i++)
-        assert_contains(error.text, system_at(i)->name);
+    assert_contains(error.text, "builtin, etcd, nomad, vault, kafka");
     ck_assert(!server_find(&server, "etcd=", &error));
     assert_contains(error.text, "expected a path after etcd=");
 }

@@ -90,9 +90,7 @@ struct prepared {
     const char *program;
     struct server server;
     struct live_plan plan;
-    struct text added;        /* overrides that a live run needs, separated by NULs */
-    const char **items;       /* the user's scenario overrides, then those in `added` */
-    struct settings settings; /* `items` and their count, to load `scenario` with */
+    struct settings settings; /* the user's overrides, then those that a live run needs */
     struct scenario scenario;
 };
 
@@ -281,16 +279,12 @@ static bool prepare_scenario(struct prepared *prepared, const struct scenario *s
                              struct error *error)
 {
     const struct settings *own = &prepared->given->settings.settings;
-    uint32_t count =
-        own->count + live_add_required_overrides(&prepared->plan, scenario, &prepared->added);
-    const char *next = text_of(&prepared->added);
-    prepared->items = allocate(count + 1u, sizeof *prepared->items);
-    for (uint32_t i = 0; i < count; i++) {
-        prepared->items[i] = i < own->count ? own->items[i] : next;
-        next += i < own->count ? 0 : strlen(next) + 1;
-    }
-    prepared->settings = (struct settings){count, prepared->items};
-    prepared->plan.changes = (struct settings){count - own->count, prepared->items + own->count};
+    struct strs all = strs_of(own->items, own->count);
+    live_add_required_overrides(&prepared->plan, scenario, &all);
+    prepared->settings = (struct settings){(uint32_t)all.count, all.items};
+    if (all.count > own->count)
+        prepared->plan.changes =
+            (struct settings){(uint32_t)all.count - own->count, all.items + own->count};
     return variant_read(&prepared->scenario, scenario->file, NULL, &prepared->settings, error);
 }
 
@@ -303,21 +297,18 @@ static int run_live(const char *program, const struct scenario *scenario, const 
                                 .program = program,
                                 .plan = {.server = &prepared.server, .data = given->data}};
     struct error error;
-    struct text refusal = {0};
     int status = STATUS_USAGE;
     if (!lab_is_supported(&error) || !check_flags(given, &error) ||
         !server_find(&prepared.server, given->server ? given->server : system_builtin.name, &error))
         return print_failure(error.text, STATUS_USAGE);
-    if (!live_can_run_scenario(&prepared.plan, scenario->file, &given->settings.settings, &refusal))
-        fprintf(stderr, "%s\n", text_of(&refusal));
+    const char *refusal = live_refusal(&prepared.plan, scenario->file, &given->settings.settings);
+    if (refusal)
+        fprintf(stderr, "%s\n", refusal);
     else if (prepare_scenario(&prepared, scenario, &error))
         status = given->runs ? run_repeatedly_and_compare(&prepared) : run_once(&prepared);
     else
         fprintf(stderr, "%s\n", error.text);
     scenario_close(&prepared.scenario);
-    text_close(&refusal);
-    text_close(&prepared.added);
-    free(prepared.items);
     return status;
 }
 

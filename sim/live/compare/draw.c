@@ -28,10 +28,8 @@ size_t live_study_pick_chart_metric(const struct live_study *study)
 
 static struct drawn_samples finite_prefix_of_sorted(const struct metric_sample_list *samples)
 {
-    struct drawn_samples drawn = {.items = samples->items, .all = samples->count};
-    while (drawn.count < drawn.all && isfinite(drawn.items[drawn.count]))
-        drawn.count++;
-    return drawn;
+    return (struct drawn_samples){
+        .items = samples->items, .count = count_finite_samples(samples), .all = samples->count};
 }
 
 enum drawn live_study_draw(const void *of, const char *folder, const char *name,

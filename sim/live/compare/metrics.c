@@ -386,6 +386,14 @@ void metric_sample_list_sort(struct metric_sample_list *samples)
     free(pairs);
 }
 
+size_t count_finite_samples(const struct metric_sample_list *samples)
+{
+    size_t count = 0;
+    while (count < samples->count && isfinite(samples->items[count]))
+        count++;
+    return count;
+}
+
 void metric_sample_list_close(struct metric_sample_list *samples)
 {
     free(samples->items);

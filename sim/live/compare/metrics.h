@@ -62,6 +62,8 @@ struct metric_sample_list {
 
 void metric_sample_list_add(struct metric_sample_list *samples, double value, double late_ms);
 void metric_sample_list_sort(struct metric_sample_list *samples);
+/* The samples must be sorted, so that the infinite ones come last. */
+size_t count_finite_samples(const struct metric_sample_list *samples);
 void metric_sample_list_close(struct metric_sample_list *samples);
 
 /* Appends a finished run's samples of all compared metrics to `serialised`. `stalls` is NULL for a

@@ -19,12 +19,12 @@ static const char *format_metric_value(const struct live_metric *metric, double 
     return str("%s", result_time_text((struct result_time){.known = true, .ms = number}).text);
 }
 
-static struct metric_estimate
-mean_if_counter_else_quantile(const struct live_metric *metric,
-                              const struct metric_sample_list *samples, uint64_t percent)
+static const char *format_mean_or_median(const struct live_metric *metric,
+                                         const struct metric_sample_list *samples)
 {
-    return metric->kind == LIVE_METRIC_COUNTER ? mean_with_confidence(samples)
-                                               : quantile_with_confidence(samples, percent);
+    return format_metric_value(metric, metric->kind == LIVE_METRIC_COUNTER
+                                           ? mean_with_confidence(samples).value
+                                           : quantile_with_confidence(samples, 50).value);
 }
 
 /* ---- the verdict ---- */
@@ -167,11 +167,9 @@ static void add_metric_row(const struct live_study *study, size_t at, struct gri
 {
     const struct live_metric *metric = live_metric_at(at);
     const struct distance *distance = &study->distances[at];
-    double real = mean_if_counter_else_quantile(metric, &study->real[at], 50).value;
-    double simulated = mean_if_counter_else_quantile(metric, &study->simulated[at], 50).value;
     GRID_ROW(grid, str("%s%s", metric->kind == LIVE_METRIC_PHASE ? "  " : "", metric->words),
-             str_count(study->real[at].count), format_metric_value(metric, real),
-             format_metric_value(metric, simulated));
+             str_count(study->real[at].count), format_mean_or_median(metric, &study->real[at]),
+             format_mean_or_median(metric, &study->simulated[at]));
     if (!metric->criterion)
         return;
     GRID_CELL(grid, metric->kind == LIVE_METRIC_COUNTER

@@ -127,15 +127,13 @@ static bool poll_start_permission(void *context)
 static _Noreturn void run_child(const struct live_study *study, uint64_t seed, uint64_t number,
                                 int out)
 {
-    struct text folder = {0};
     struct bytes packed = {0};
     system_die_with_parent();
-    if (study->folder)
-        text_add(&folder, "%s/seed-%" PRIu64, study->folder, seed);
-    if (study->folder && number >= study->runs)
-        text_add(&folder, "-repeat-%" PRIu64, number - study->runs + 1);
+    const char *repeat = IF(number >= study->runs, "-repeat-%" PRIu64, number - study->runs + 1);
+    const char *folder =
+        study->folder ? str("%s/seed-%" PRIu64 "%s", study->folder, seed, repeat) : NULL;
     struct live_trial trial = {
-        .plan = study->plan, .scenario = study->scenario, .seed = seed, .folder = folder.data};
+        .plan = study->plan, .scenario = study->scenario, .seed = seed, .folder = folder};
     struct start_gate gate = {.socket = out};
     trial.plan.may_begin = study->plan.server->system->starts_slowly ? poll_start_permission : NULL;
     trial.plan.gate = &gate;

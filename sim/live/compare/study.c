@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/base/interrupt.h"
+#include "sim/observe/judge/stall.h"
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/batch/batch.h"
 #include "sim/study/change/criteria.h"
@@ -154,21 +155,7 @@ static size_t most_different_phase(const struct live_study *study, size_t whole)
  * simulation omits. */
 static double processing_allowance_ms(const struct scenario *scenario)
 {
-    uint64_t timeout_ns = NS_MAX;
-    for (uint32_t id = 1; id <= scenario->node_count; id++) {
-        const struct raft_options *options = &scenario->nodes[id].options;
-        timeout_ns = min_u64(timeout_ns, options->election_min * timer_unit_ns(options));
-    }
-    return (double)timeout_ns / SLACK_DIVISOR / (double)NS_PER_MS;
-}
-
-/* The samples must be sorted, so that the infinite ones come last. */
-static size_t count_finite_samples(const struct metric_sample_list *samples)
-{
-    size_t count = 0;
-    while (count < samples->count && isfinite(samples->items[count]))
-        count++;
-    return count;
+    return (double)shortest_election_ns(scenario) / SLACK_DIVISOR / (double)NS_PER_MS;
 }
 
 uint64_t live_study_sample_count(const struct live_study *study)

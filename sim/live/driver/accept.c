@@ -23,7 +23,7 @@ struct check {
     const char *name; /* the name of the system */
     bool builtin;
     struct error *error;
-    struct text *fit; /* receives the changes that would fix a refusal, if there are any */
+    struct strs *fit; /* receives the changes that would fix a refusal, if there are any */
 };
 
 /* Returns the first member named `key` at any depth in `value`, or NULL. */
@@ -44,10 +44,8 @@ static bool refuse_at_key(const struct check *check, const cJSON *from, const ch
     struct place place;
     const cJSON *value = from;
     while (*path) {
-        char key[64];
         size_t length = strcspn(path, ".");
-        snprintf(key, sizeof key, "%.*s", (int)length, path);
-        const cJSON *below = find_key(value, key);
+        const cJSON *below = find_key(value, str("%.*s", (int)length, path));
         if (!below)
             break;
         value = below;
@@ -57,13 +55,18 @@ static bool refuse_at_key(const struct check *check, const cJSON *from, const ch
     return refuse_at(check->error, check->scenario, &place, "%s", why);
 }
 
+static bool refuse_setting(const struct check *check, const cJSON *from, const char *path,
+                           const char *why)
+{
+    return refuse_at_key(check, from, path,
+                         str("%s: remove this setting, or use `raftsim run`", why));
+}
+
 /* Returns true if `possible`. Otherwise sets the error "live cannot WHAT" at the key `path`. */
 static bool refuse_unless(const struct check *check, bool possible, const char *path,
                           const char *what)
 {
-    char why[200];
-    snprintf(why, sizeof why, "live cannot %s: remove this setting, or use `raftsim run`", what);
-    return possible || refuse_at_key(check, check->tree->root, path, why);
+    return possible || refuse_setting(check, check->tree->root, path, str("live cannot %s", what));
 }
 
 /* ---- nodes ---- */
@@ -115,11 +118,9 @@ static bool accepts_node(const struct check *check, uint32_t id)
 static bool require_fsync_delay_support(const struct check *check, const cJSON *from,
                                         const char *path)
 {
-    struct error why, whole;
-    if (lab_can_delay_syncs(&why))
-        return true;
-    refuse(&whole, "live cannot slow a disk here: %s", why.text);
-    return refuse_at_key(check, from, path, whole.text);
+    struct error why;
+    return lab_can_delay_syncs(&why) ||
+           refuse_at_key(check, from, path, str("live cannot slow a disk here: %s", why.text));
 }
 
 /* Checks the scenario's "blocks" key, which says what work waits during an fsync. A real program
@@ -135,13 +136,13 @@ static bool check_fsync_blocks_setting(const struct check *check, const cJSON *v
             sync_blocks_names[check->builtin
                                   ? sync_blocks_of(scenario, &scenario->nodes[id].host)
                                   : server_preset_options(check->plan->server).host.sync_blocks];
-        struct error why;
         if (strcmp(given, own) == 0)
             continue;
-        add_setting_override(check->fit, path, "blocks", "null");
-        refuse(&why, "an fsync on %s blocks \"%s\", not \"%s\"",
-               check->builtin ? scenario->nodes[id].name : check->name, own, given);
-        return refuse_at_key(check, value, "blocks", why.text);
+        strs_add(check->fit, str("%s.blocks=null", path));
+        return refuse_at_key(check, value, "blocks",
+                             str("an fsync on %s blocks \"%s\", not \"%s\"",
+                                 check->builtin ? scenario->nodes[id].name : check->name, own,
+                                 given));
     }
     return true;
 }
@@ -166,20 +167,20 @@ static bool accepts_cluster(const struct check *check)
     const struct scenario *scenario = check->scenario;
     const cJSON *root = check->tree->root;
     bool duplicates = false, interfaces = false;
-    char why[120];
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         interfaces |= scenario->nodes[id].bandwidth > 0;
     for (uint32_t i = 0; i < scenario->class_count; i++)
         duplicates |= scenario->classes[i].duplicate > 0;
-    snprintf(why, sizeof why, "live runs at most %d nodes and clients in total", LAB_HOSTS_MAX - 1);
     if (scenario->node_count + scenario->client_count >= LAB_HOSTS_MAX)
-        return refuse_at_key(check, root, "cluster.nodes", why);
+        return refuse_at_key(
+            check, root, "cluster.nodes",
+            str("live runs at most %d nodes and clients in total", LAB_HOSTS_MAX - 1));
     if (!scenario->duration_given)
         return refuse_at_key(check, root, "",
                              "live runs in real time: give the scenario a \"duration\"");
-    snprintf(why, sizeof why, "%s has no topics: use --server kafka", check->name);
     if (scenario->layout.partition_count > 0 && !check->plan->server->system->has_topics)
-        return refuse_at_key(check, root, "topics", why);
+        return refuse_at_key(check, root, "topics",
+                             str("%s has no topics: use --server kafka", check->name));
     return refuse_unless(check, !interfaces, "network.interfaces",
                          "limit bandwidth per node, only per link") &&
            refuse_unless(check, !duplicates, "network.duplicate", "duplicate packets") &&
@@ -198,9 +199,7 @@ static bool accepts_client(const struct check *check, const struct client_plan *
         return refuse_at_key(check, value, "read",
                              "live clients only write: remove the reads, or use `raftsim run`");
     if (client->placed)
-        return refuse_at_key(
-            check, value, "at",
-            "live clients can always reach every node: remove this setting, or use `raftsim run`");
+        return refuse_setting(check, value, "at", "live clients can always reach every node");
     if (check->builtin && client->bytes > 0)
         return refuse_at_key(
             check, value, "size",
@@ -251,14 +250,11 @@ static bool accepts_option_changes(const struct check *check, const struct item 
 }
 
 /* Returns the JSON path of a timeline or chaos entry, such as "timeline[2]". */
-static struct short_text timeline_entry_path(const struct check *check, const struct item *entry)
+static const char *timeline_entry_path(const struct check *check, const struct item *entry)
 {
     int index = (int)(entry - check->scenario->items);
     int before = cJSON_GetArraySize(json_member(check->tree->root, "timeline"));
-    struct short_text path;
-    snprintf(path.text, sizeof path.text, "%s[%d]", index < before ? "timeline" : "chaos",
-             index < before ? index : index - before);
-    return path;
+    return index < before ? str("timeline[%d]", index) : str("chaos[%d]", index - before);
 }
 
 /* Returns true if the scenario has partitions and the action's "node" may select a Kafka broker. */
@@ -287,7 +283,7 @@ static bool accepts_disk_fault(const struct check *check, const struct item *ent
         return refuse_at_key(check, value, "node",
                              "live can only delay fsync, which brokers do not call for partitions: "
                              "choose a dedicated controller, or use `raftsim run`");
-    return check_fsync_blocks_setting(check, value, timeline_entry_path(check, entry).text) &&
+    return check_fsync_blocks_setting(check, value, timeline_entry_path(check, entry)) &&
            require_fsync_delay_support(check, value, "do");
 }
 
@@ -300,25 +296,19 @@ static bool accepts_timeline_entry(const struct check *check, const struct item 
     uint32_t inputs = action->inputs & ~(1u << ABILITY_JOINT_CHANGES);
     bool transfers =
         inputs & 1u << RAFT_CAMPAIGN && check->plan->server->system->inputs & 1u << RAFT_TRANSFER;
-    char why[200];
-    snprintf(why, sizeof why, "live cannot do \"%s\" to %s: %s, or use `raftsim run`", action->name,
-             action->traits & ACTION_LIVE ? check->name : "real processes",
-             transfers ? "choose a leader with \"transfer\"" : "remove this action");
     if (!(action->traits & ACTION_LIVE) || (inputs & ~check->plan->server->system->inputs))
-        return refuse_at_key(check, value, "do", why);
+        return refuse_at_key(
+            check, value, "do",
+            str("live cannot do \"%s\" to %s: %s, or use `raftsim run`", action->name,
+                action->traits & ACTION_LIVE ? check->name : "real processes",
+                transfers ? "choose a leader with \"transfer\"" : "remove this action"));
     if (cJSON_IsTrue(json_member(value, "demote")))
-        return refuse_at_key(
-            check, value, "demote",
-            "live cannot demote a voter: remove this setting, or use `raftsim run`");
+        return refuse_setting(check, value, "demote", "live cannot demote a voter");
     if (json_member(value, "ask"))
-        return refuse_at_key(
-            check, value, "ask",
-            "live sends membership changes only to the leader: remove this setting, "
-            "or use `raftsim run`");
+        return refuse_setting(check, value, "ask",
+                              "live sends membership changes only to the leader");
     if (check->scenario->layout.partition_count > 0 && cJSON_IsTrue(json_member(value, "power")))
-        return refuse_at_key(
-            check, value, "power",
-            "live cannot drop a broker's page cache: remove this setting, or use `raftsim run`");
+        return refuse_setting(check, value, "power", "live cannot drop a broker's page cache");
     return (!action->link_effect || accepts_link_fault(check, entry, value)) &&
            (!action_does(action, EFFECTS_DELAYING_WRITES) ||
             accepts_disk_fault(check, entry, value)) &&
@@ -336,13 +326,11 @@ static bool accepts_condition(const struct check *check, const struct condition 
         RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_EFFECTIVE,
         RECORD_SERVING, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT,
         RECORD_BROKER_FENCED, RECORD_BROKER_UNFENCED, RECORD_MEMBERS, RECORD_DISK_HUNG);
-    char why[160];
     if (!condition->given || check->builtin || kinds_have(logged, (uint8_t)condition->kind))
         return true;
-    snprintf(why, sizeof why,
-             "%s does not log every \"%s\": wait for a role change, or give a time", check->name,
-             record_info(condition->kind)->name);
-    return refuse_at_key(check, value, key, why);
+    return refuse_at_key(check, value, key,
+                         str("%s does not log every \"%s\": wait for a role change, or give a time",
+                             check->name, record_info(condition->kind)->name));
 }
 
 static const cJSON *timeline_entry_json(const struct check *check, uint32_t index)
@@ -357,7 +345,7 @@ static const cJSON *timeline_entry_json(const struct check *check, uint32_t inde
 /* Returns true if the scenario can run live. Otherwise sets the error for its first problem, and
  * appends to `fit` any overrides that may fix it. */
 static bool accepts_scenario(const struct live_plan *plan, const struct scenario *scenario,
-                             const struct json *tree, struct text *fit, struct error *error)
+                             const struct json *tree, struct strs *fit, struct error *error)
 {
     const struct check check = {
         plan,  scenario, tree, plan->server->system->name, server_reports_steps(plan->server),
@@ -379,160 +367,109 @@ static bool accepts_scenario(const struct live_plan *plan, const struct scenario
 
 /* ---- suggesting changes ---- */
 
-/* Returns one list of PATH=VALUE overrides: the user's (`own`), then the suggested ones (`fit`,
- * separated by zero bytes). The caller frees the list. */
-static const char **list_overrides(const struct settings *own, const struct text *fit,
-                                   uint32_t *count)
-{
-    const char **items = allocate(own->count + fit->count + 1, sizeof *items);
-    for (*count = 0; *count < own->count; ++*count)
-        items[*count] = own->items[*count];
-    for (size_t at = 0; at < fit->count; at += strlen(fit->data + at) + 1)
-        items[(*count)++] = fit->data + at;
-    return items;
-}
-
 enum trial { TRIAL_ACCEPTED, TRIAL_FITTED, TRIAL_REFUSED, TRIAL_INVALID };
 
-/* Checks whether the scenario can run live with the user's overrides (`own`) and those suggested so
- * far (`fit`). If the scenario cannot run but overrides would fix its first problem, appends them
- * to `fit` and returns TRIAL_FITTED. */
+/* Checks whether the scenario can run live with the overrides in `fit`. If it cannot, but more
+ * overrides would fix its first problem, appends them and returns TRIAL_FITTED. */
 static enum trial check_and_suggest_overrides(const struct live_plan *plan, const char *file,
-                                              const struct settings *own, struct text *fit,
-                                              struct error *error)
+                                              struct strs *fit, struct error *error)
 {
-    uint32_t count;
-    const char **items = list_overrides(own, fit, &count);
-    const struct settings settings = {count, items};
+    const struct settings settings = {(uint32_t)fit->count, fit->items};
     struct scenario scenario = {0};
     struct json tree = {0};
-    struct text more = {0};
     enum trial trial = TRIAL_INVALID;
     if (scenario_read(&scenario, file, &settings, error) &&
         scenario_tree(&tree, file, &settings, NULL, error))
-        trial = accepts_scenario(plan, &scenario, &tree, &more, error) ? TRIAL_ACCEPTED
-                : more.count                                           ? TRIAL_FITTED
-                                                                       : TRIAL_REFUSED;
+        trial = accepts_scenario(plan, &scenario, &tree, fit, error) ? TRIAL_ACCEPTED
+                : fit->count > settings.count                        ? TRIAL_FITTED
+                                                                     : TRIAL_REFUSED;
     json_close(&tree);
     scenario_close(&scenario);
-    free(items);
-    text_bytes(fit, text_of(&more), more.count);
-    text_close(&more);
     return trial;
 }
 
 /* Adds overrides to `fit` until the scenario can run live, or no override helps. */
 static enum trial collect_needed_overrides(const struct live_plan *plan, const char *file,
-                                           const struct settings *own, struct text *fit,
-                                           struct error *error)
+                                           struct strs *fit, struct error *error)
 {
     enum trial trial = TRIAL_FITTED;
     for (size_t round = 0; trial == TRIAL_FITTED && round < option_count(); round++)
-        trial = check_and_suggest_overrides(plan, file, own, fit, error);
+        trial = check_and_suggest_overrides(plan, file, fit, error);
     return trial;
 }
 
-bool live_can_run_scenario(const struct live_plan *plan, const char *file,
-                           const struct settings *settings, struct text *refusal)
+const char *live_refusal(const struct live_plan *plan, const char *file,
+                         const struct settings *settings)
 {
-    /* If the suggested flags only uncover a problem that no flag fixes, report that problem
-     * instead. */
-    struct text fit = {0};
+    struct strs fit = strs_of(settings->items, settings->count);
     struct error first, later;
-    const enum trial at_first = check_and_suggest_overrides(plan, file, settings, &fit, &first);
-    enum trial trial = at_first;
-    if (at_first == TRIAL_FITTED)
-        trial = collect_needed_overrides(plan, file, settings, &fit, &later);
+    enum trial trial = check_and_suggest_overrides(plan, file, &fit, &first);
+    if (trial != TRIAL_FITTED)
+        return trial == TRIAL_ACCEPTED ? NULL : str("%s", first.text);
+    trial = collect_needed_overrides(plan, file, &fit, &later);
     /* Resetting options one by one failed, as it can when one option depends on another. Start
      * again: drop all of cluster.raft and use the server's preset. */
-    if (at_first == TRIAL_FITTED && trial != TRIAL_ACCEPTED && *plan->server->preset) {
-        text_clear(&fit);
-        add_setting_override(&fit, "cluster.raft", "", "null");
-        add_setting_override(&fit, "cluster.raft", "preset", plan->server->preset);
-        trial = collect_needed_overrides(plan, file, settings, &fit, &later);
+    if (trial != TRIAL_ACCEPTED && *plan->server->preset) {
+        fit = strs_of(settings->items, settings->count);
+        strs_add(&fit, "cluster.raft=null");
+        strs_add(&fit, str("cluster.raft.preset=%s", plan->server->preset));
+        trial = collect_needed_overrides(plan, file, &fit, &later);
     }
-    if (at_first != TRIAL_ACCEPTED)
-        text_add(refusal, "%s",
-                 at_first == TRIAL_FITTED && trial == TRIAL_REFUSED ? later.text : first.text);
-    if (at_first == TRIAL_FITTED && trial == TRIAL_ACCEPTED) {
-        uint32_t count;
-        const char **items = list_overrides(&(struct settings){.count = 0}, &fit, &count);
-        text_add(refusal, ". The scenario would run with%s",
-                 settings_flags(&(struct settings){count, items}));
-        free(items);
-    }
-    text_close(&fit);
-    return at_first == TRIAL_ACCEPTED;
+    /* If the suggested flags only uncover a problem that no flag fixes, report that problem. */
+    if (trial != TRIAL_ACCEPTED)
+        return str("%s", trial == TRIAL_REFUSED ? later.text : first.text);
+    struct settings added = {(uint32_t)fit.count - settings->count, fit.items + settings->count};
+    return str("%s. The scenario would run with%s", first.text, settings_flags(&added));
 }
 
 /* ---- matching the scenario to real processes ---- */
 
-/* Appends `change` if it is `needed`. Returns the number of overrides added, 0 or 1. */
-static uint32_t add_override_if(struct text *changes, bool needed, const char *change)
-{
-    if (needed)
-        text_bytes(changes, change, strlen(change) + 1);
-    return needed;
-}
-
 /* Appends overrides that turn off the preset's server features that built-in nodes lack, such as
- * BoltDB storage. Returns the number of overrides. */
-static uint32_t add_builtin_node_overrides(const struct scenario *scenario, struct text *changes)
+ * BoltDB storage. */
+static void add_builtin_node_overrides(const struct scenario *scenario, struct strs *changes)
 {
     const struct host_options *host = &scenario->nodes[1].host;
     bool stops = scenario_has_action_with_effect(scenario, EFFECT(SHUTS_DOWN));
-    uint32_t count =
-        add_override_if(changes, !scenario->connections.given, "network.connections.like=plain");
-    count += add_override_if(changes, !scenario->connections.given,
-                             "network.connections.dial_ahead=true");
-    count += add_override_if(changes, stops && host->hands_to_oldest,
-                             "cluster.raft.hand_over_to=longest-log");
-    count +=
-        add_override_if(changes, stops && host->parting_ns > 0, "cluster.raft.hand_over_after=0s");
-    count += add_override_if(changes, stops && host->closes_clients,
-                             "cluster.raft.stop_refuses_clients=false");
-    count += add_override_if(changes, scenario->startup_of_preset, "cluster.startup=0s");
-    count += add_override_if(changes, host->proxies, "cluster.raft.followers=forward");
-    count += add_override_if(changes, host->awaits_proxied, "cluster.raft.new_leader_drains=false");
-    count += add_override_if(changes, host->boltdb, "cluster.raft.log_store=wal");
-    count += add_override_if(changes, host->apply_syncs, "cluster.raft.apply_syncs=false");
+    strs_add(changes, IF(!scenario->connections.given, "network.connections.like=plain"));
+    strs_add(changes, IF(!scenario->connections.given, "network.connections.dial_ahead=true"));
+    strs_add(changes, IF(stops && host->hands_to_oldest, "cluster.raft.hand_over_to=longest-log"));
+    strs_add(changes, IF(stops && host->parting_ns > 0, "cluster.raft.hand_over_after=0s"));
+    strs_add(changes, IF(stops && host->closes_clients, "cluster.raft.stop_refuses_clients=false"));
+    strs_add(changes, IF(scenario->startup_of_preset, "cluster.startup=0s"));
+    strs_add(changes, IF(host->proxies, "cluster.raft.followers=forward"));
+    strs_add(changes, IF(host->awaits_proxied, "cluster.raft.new_leader_drains=false"));
+    strs_add(changes, IF(host->boltdb, "cluster.raft.log_store=wal"));
+    strs_add(changes, IF(host->apply_syncs, "cluster.raft.apply_syncs=false"));
     if (syncs_may_be_slow(scenario)) {
-        count +=
-            add_override_if(changes, host->batch_interval_ns > 0, "cluster.raft.batch_interval=0s");
-        count += add_override_if(changes, host->applies_between_writes,
-                                 "cluster.raft.applies_between_writes=false");
+        strs_add(changes, IF(host->batch_interval_ns > 0, "cluster.raft.batch_interval=0s"));
+        strs_add(changes,
+                 IF(host->applies_between_writes, "cluster.raft.applies_between_writes=false"));
     }
-    count += add_override_if(changes, host->takeover_ns > 0, "cluster.raft.new_leader_waits=0s");
-    return count + add_override_if(changes, host->restart_factor > 1,
-                                   "cluster.raft.restart_timeout_factor=0");
+    strs_add(changes, IF(host->takeover_ns > 0, "cluster.raft.new_leader_waits=0s"));
+    strs_add(changes, IF(host->restart_factor > 1, "cluster.raft.restart_timeout_factor=0"));
 }
 
-uint32_t live_add_required_overrides(const struct live_plan *plan, const struct scenario *scenario,
-                                     struct text *changes)
+void live_add_required_overrides(const struct live_plan *plan, const struct scenario *scenario,
+                                 struct strs *changes)
 {
     const struct node_plan *first = &scenario->nodes[1];
-    uint32_t count = add_override_if(changes, !scenario->tcp, "network.transport=tcp");
+    strs_add(changes, IF(!scenario->tcp, "network.transport=tcp"));
     if (server_reports_steps(plan->server))
-        count += add_builtin_node_overrides(scenario, changes);
-    count += add_override_if(changes,
-                             must_intercept_syncs(plan, scenario) &&
-                                 !lab_can_delay_syncs(&(struct error){.text = ""}),
-                             "disk.fsync=0s");
+        add_builtin_node_overrides(scenario, changes);
+    strs_add(changes, IF(must_intercept_syncs(plan, scenario) &&
+                             !lab_can_delay_syncs(&(struct error){.text = ""}),
+                         "disk.fsync=0s"));
     uint64_t dead_ns = first->host.dead_after_ns;
-    count += add_override_if(changes,
-                             dead_ns && dead_ns == preset_dead_after_ns(scenario) &&
-                                 (!scenario->duration_given || scenario->duration_ns > dead_ns),
-                             "cluster.raft.remove_dead_after=0s");
-    count +=
-        add_override_if(changes, !scenario->warm_start && distribution_high(&scenario->startup) > 0,
-                        "cluster.warm_start=true");
+    strs_add(changes, IF(dead_ns && dead_ns == preset_dead_after_ns(scenario) &&
+                             (!scenario->duration_given || scenario->duration_ns > dead_ns),
+                         "cluster.raft.remove_dead_after=0s"));
+    strs_add(changes, IF(!scenario->warm_start && distribution_high(&scenario->startup) > 0,
+                         "cluster.warm_start=true"));
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
-        char change[80];
-        snprintf(change, sizeof change, "clients[%u].timeout=%s", i,
-                 duration_write(client_timeout_ns(&first->host, &first->options)).text);
-        count +=
-            add_override_if(changes, client->kind == CLIENT_PROPOSES && !client->listens, change);
+        if (client->kind == CLIENT_PROPOSES && !client->listens)
+            strs_add(changes,
+                     str("clients[%u].timeout=%s", i,
+                         duration_write(client_timeout_ns(&first->host, &first->options)).text));
     }
-    return count;
 }

@@ -6,15 +6,8 @@
 struct fitting {
     const struct server *server;
     const char *key;
-    struct text *changes;
+    struct strs *changes;
 };
-
-void add_setting_override(struct text *changes, const char *path, const char *key,
-                          const char *value)
-{
-    text_add(changes, "%s%s%s=%s", path, *key ? "." : "", key, value);
-    text_bytes(changes, "", 1);
-}
 
 static bool is_raft_option(const char *key)
 {
@@ -42,16 +35,14 @@ static void suggest_option_reset(const struct fitting *fitting, const cJSON *opt
     for (const cJSON *option = options->child; option; option = option->next)
         keeps_any |= !is_reset_with(fitting->key, option->string);
     if (!keeps_any && strcmp(options->string, "set") == 0) {
-        add_setting_override(fitting->changes, path, "", "null");
+        strs_add(fitting->changes, str("%s=null", path));
         return;
     }
     for (const cJSON *option = options->child; option; option = option->next) {
         bool turns = cJSON_IsBool(option) && strcmp(path, "cluster.raft") == 0;
+        const char *value = !turns ? "null" : cJSON_IsTrue(option) ? "false" : "true";
         if (is_reset_with(fitting->key, option->string))
-            add_setting_override(fitting->changes, path, option->string,
-                                 !turns                 ? "null"
-                                 : cJSON_IsTrue(option) ? "false"
-                                                        : "true");
+            strs_add(fitting->changes, str("%s.%s=%s", path, option->string, value));
     }
 }
 
@@ -62,7 +53,7 @@ static void suggest_server_preset(const struct fitting *fitting, const cJSON *op
 {
     const char *given = cJSON_GetStringValue(json_member(options, "preset"));
     if (given && preset_find(given) != preset_find(fitting->server->preset))
-        add_setting_override(fitting->changes, path, "preset", fitting->server->preset);
+        strs_add(fitting->changes, str("%s.preset=%s", path, fitting->server->preset));
 }
 
 typedef void options_visitor(const struct fitting *fitting, const cJSON *options, const char *path);
@@ -74,28 +65,21 @@ static void visit_overrides(const struct fitting *fitting, const cJSON *root,
 {
     static const char *const lists[] = {"timeline", "chaos"};
     const cJSON *overrides = json_member(json_member(root, "cluster"), "overrides");
-    struct text path = {0};
-    for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next) {
-        text_clear(&path);
-        text_add(&path, strpbrk(one->string, ".[=") ? "%s[\"%s\"]" : "%s.%s", "cluster.overrides",
-                 one->string);
-        visit(fitting, one, text_of(&path));
-    }
+    for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next)
+        visit(fitting, one,
+              str(strpbrk(one->string, ".[=") ? "%s[\"%s\"]" : "%s.%s", "cluster.overrides",
+                  one->string));
     for (size_t i = 0; i < countof(lists); i++) {
         const cJSON *items = json_member(root, lists[i]);
         int index = 0;
-        for (const cJSON *entry = items ? items->child : NULL; entry; entry = entry->next) {
-            text_clear(&path);
-            text_add(&path, "%s[%d].set", lists[i], index++);
+        for (const cJSON *entry = items ? items->child : NULL; entry; entry = entry->next, index++)
             if (json_member(entry, "set"))
-                visit(fitting, json_member(entry, "set"), text_of(&path));
-        }
+                visit(fitting, json_member(entry, "set"), str("%s[%d].set", lists[i], index));
     }
-    text_close(&path);
 }
 
 void suggest_option_overrides(const struct server *server, const cJSON *root, const char *key,
-                              struct text *changes)
+                              struct strs *changes)
 {
     /* Try these fixes in order, and stop at the first that adds an override: add a missing preset;
      * reset the option in per-node overrides and timeline entries; reset it in cluster.raft; switch
@@ -107,7 +91,7 @@ void suggest_option_overrides(const struct server *server, const cJSON *root, co
     if (!is_raft_option(key))
         return;
     if (*server->preset && !preset)
-        add_setting_override(changes, "cluster.raft", "preset", server->preset);
+        strs_add(changes, str("cluster.raft.preset=%s", server->preset));
     if (changes->count == before)
         visit_overrides(&fitting, root, suggest_option_reset);
     if (changes->count == before && raft)

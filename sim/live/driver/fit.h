@@ -3,14 +3,12 @@
 #define SIM_LIVE_DRIVER_FIT_H
 
 #include "sim/base/json.h"
+#include "sim/base/str.h"
 #include "sim/live/servers/system.h"
 
-/* Appends PATH.KEY=VALUE (PATH=VALUE if `key` is empty) and a zero byte to `changes`. */
-void add_setting_override(struct text *changes, const char *path, const char *key,
-                          const char *value);
 /* Appends the changes that reset the `raft` option `key` to the server's own value, wherever `root`
  * sets it. Appends nothing if there is no such option, or nothing is left to change. */
 void suggest_option_overrides(const struct server *server, const struct cJSON *root,
-                              const char *key, struct text *changes);
+                              const char *key, struct strs *changes);
 
 #endif

@@ -86,7 +86,6 @@ void links_update(struct live *live)
     const struct scenario *scenario = live->world->state.scenario;
     struct lab_link links[(LAB_HOSTS_MAX + 1) * (LAB_HOSTS_MAX + 1)];
     uint32_t stride = live->host_count + 1;
-    uint64_t since_ns;
     for (uint32_t i = 0; i < stride * stride; i++) {
         uint32_t from = i / stride, to = i % stride, last = from > to ? from : to;
         links[i] = (struct lab_link){0};
@@ -99,6 +98,6 @@ void links_update(struct live *live)
         if (is_unpowered(live->world, from) || is_unpowered(live->world, to))
             links[i].packets = LINK_DROPS;
     }
-    if (!live->facts.failed && !lab_set_links(live->lab, links, &since_ns, &live->facts.failure))
+    if (!live->facts.failed && !lab_set_links(live->lab, links, &live->facts.failure))
         live_fail(live, 0);
 }

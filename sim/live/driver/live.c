@@ -86,23 +86,22 @@ static struct cluster_state *open_run(void *self, const struct scenario *scenari
     cluster_subscribe(&world->state, KINDS(RECORD_SERVING, RECORD_EFFECTIVE),
                       (struct subscription){.observe = clients_observe_leader, .state = live});
     start_measuring_process_times(live);
-    live->lab =
-        lab_open(&(struct lab_plan){.seed = seed,
-                                    .data = live->plan.data,
-                                    .host_count = live->host_count,
-                                    .delays = has_network_delays(scenario),
-                                    .holds_syncs = must_intercept_syncs(&live->plan, scenario),
-                                    .buffer_bytes = scenario->buffer_bytes},
-                 &live->facts.failure);
-    live->deployment =
-        (struct deployment){.server = server,
-                            .scenario = scenario,
-                            .lab = live->lab,
-                            .seed = seed,
-                            .holds_syncs = must_intercept_syncs(&live->plan, scenario),
-                            .state = allocate(1, server->system->state_size),
-                            .emit = server_apply_record,
-                            .context = live};
+    bool holds_syncs = must_intercept_syncs(&live->plan, scenario);
+    live->lab = lab_open(&(struct lab_plan){.seed = seed,
+                                            .data = live->plan.data,
+                                            .host_count = live->host_count,
+                                            .delays = has_network_delays(scenario),
+                                            .holds_syncs = holds_syncs,
+                                            .buffer_bytes = scenario->buffer_bytes},
+                         &live->facts.failure);
+    live->deployment = (struct deployment){.server = server,
+                                           .scenario = scenario,
+                                           .lab = live->lab,
+                                           .seed = seed,
+                                           .holds_syncs = holds_syncs,
+                                           .state = allocate(1, server->system->state_size),
+                                           .emit = server_apply_record,
+                                           .context = live};
     if (!live->lab)
         live_fail(live, 0);
     return &world->state;
@@ -148,7 +147,7 @@ static void step_warm_up(struct live *live)
     uint64_t limit_ns = system->start_ns;
     if (wall_ns() > live->opened_ns + limit_ns) {
         refuse(&live->facts.failure, "%s was not ready within %s",
-               awaited ? process_name(live, awaited).text : "the cluster",
+               awaited ? process_name(live, awaited) : "the cluster",
                short_duration(limit_ns).text);
         live_fail(live, awaited ? awaited : 1);
         return;

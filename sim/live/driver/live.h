@@ -12,7 +12,7 @@
 struct live;
 
 /* Creates the driver's state for one run. Use it only once per process, because the run moves the
- * process into new namespaces. The scenario must have passed live_can_run_scenario and include the
+ * process into new namespaces. The scenario must have no live_refusal, and must include the
  * changes from live_add_required_overrides. */
 struct live *live_new(const struct live_plan *plan);
 /* Returns the open, begin and step callbacks that run the scenario on real processes. They end the

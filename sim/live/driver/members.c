@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/str.h"
 #include "sim/cluster/world/members.h"
 #include "sim/cluster/world/node.h"
 #include "sim/live/driver/parts.h"
@@ -83,18 +84,7 @@ uint64_t members_start_added(struct live *live)
 
 void members_report_refused_request(struct live *live, uint32_t id, const char *why)
 {
-    struct live_facts *facts = &live->facts;
     struct unexpected_event denial = {.node = id, .refusal = DISCONNECT_REFUSED};
-    struct text words = {0};
-    text_add(&words, "refused ");
-    text_escape(&words, why);
-    snprintf(denial.words, sizeof denial.words, "%s", text_of(&words));
-    text_close(&words);
-    for (size_t i = 0; i < facts->unexpected_count; i++)
-        if (facts->unexpected_events[i].node == id &&
-            !strcmp(facts->unexpected_events[i].words, denial.words)) {
-            facts->unexpected_events[i].count++;
-            return;
-        }
-    live_add_unexpected_event(live, &denial);
+    snprintf(denial.words, sizeof denial.words, "refused %s", str_escaped(why));
+    live_count_unexpected_event(live, denial);
 }

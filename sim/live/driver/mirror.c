@@ -239,7 +239,9 @@ static void apply_reported_trace_event(struct mirror *mirror, const struct recor
     else if (record->kind == RECORD_PROPOSAL_DROPPED)
         complete_client_request(mirror, record->value, CALL_REFUSED);
     else if (record->kind == RECORD_DISCONNECTED && record->detail >= DISCONNECT_CERTIFICATE)
-        live_count_unexpected_event(live, record->node, record->peer, record->detail);
+        live_count_unexpected_event(live, (struct unexpected_event){.node = record->node,
+                                                                    .peer = record->peer,
+                                                                    .refusal = record->detail});
 }
 
 bool mirror_apply_report(struct mirror *mirror, const struct member_report *report)

@@ -16,7 +16,7 @@ void process_kill(void *live, uint32_t id);
 /* Handles a process's output, intercepted fsync or exit, or the user's Ctrl-C. */
 void processes_handle_event(struct live *live, const struct lab_event *event);
 /* Returns a name for messages, such as "n1" or "client 2". */
-struct short_text process_name(const struct live *live, uint32_t host);
+const char *process_name(const struct live *live, uint32_t host);
 
 /* ---- measure.c ---- */
 

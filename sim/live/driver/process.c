@@ -7,6 +7,7 @@
 
 #include "sim/base/rng.h"
 #include "sim/base/stopwatch.h"
+#include "sim/base/str.h"
 #include "sim/cluster/world/node.h"
 #include "sim/live/driver/parts.h"
 
@@ -15,17 +16,13 @@ static bool is_node(const struct live *live, uint32_t host)
     return host <= live->world->state.node_count;
 }
 
-struct short_text process_name(const struct live *live, uint32_t host)
+const char *process_name(const struct live *live, uint32_t host)
 {
     const struct scenario *scenario = live->world->state.scenario;
-    struct short_text name;
     if (is_node(live, host))
-        snprintf(name.text, sizeof name.text, "%s", scenario->nodes[host].name);
-    else if (host - scenario->node_count <= scenario->client_count)
-        snprintf(name.text, sizeof name.text, "client %u", host - scenario->node_count);
-    else
-        snprintf(name.text, sizeof name.text, "raftsim's own client");
-    return name;
+        return scenario->nodes[host].name;
+    uint32_t client = host - scenario->node_count;
+    return client <= scenario->client_count ? str("client %u", client) : "raftsim's own client";
 }
 
 /* ---- starting and signalling ---- */
@@ -72,6 +69,7 @@ static void launch_process(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
     uint32_t nodes = live->world->state.node_count;
+    struct str_scope scope = str_scope_begin();
     text_clear(&process->line);
     *process = (struct node_process){
         .phase = PROCESS_STARTS, .launched_ns = wall_ns(), .line = process->line};
@@ -81,6 +79,7 @@ static void launch_process(struct live *live, uint32_t host)
         links_update(live);
     else
         live_fail(live, 0);
+    str_scope_end(scope);
 }
 
 /* Launches the host's process if its launch time has come, and returns NS_MAX. Otherwise returns
@@ -178,14 +177,10 @@ static void handle_process_output(struct live *live, const struct lab_event *eve
     }
 }
 
-static struct short_text describe_exit(int status)
+static const char *describe_exit(int status)
 {
-    struct short_text words;
-    if (WIFSIGNALED(status))
-        snprintf(words.text, sizeof words.text, "was killed by signal %d", WTERMSIG(status));
-    else
-        snprintf(words.text, sizeof words.text, "exited with status %d", WEXITSTATUS(status));
-    return words;
+    return WIFSIGNALED(status) ? str("was killed by signal %d", WTERMSIG(status))
+                               : str("exited with status %d", WEXITSTATUS(status));
 }
 
 /* Marks the node as down after SIGTERM has ended its process. The `stop` action's duration may have
@@ -204,24 +199,20 @@ static void finish_graceful_stop(struct live *live, struct node *node)
 static void record_unexpected_exit(struct live *live, const struct lab_event *event)
 {
     const struct node_process *process = &live->processes[event->host];
-    struct text words = {0};
-    text_add(&words, "%s", describe_exit(event->status).text);
-    if (process->line_count > 0) {
-        text_add(&words, ": ");
-        text_escape(&words, process->last_lines[(process->line_count - 1) % LAST_LINES]);
-    }
+    const char *last_line = process->last_lines[(process->line_count - 1) % LAST_LINES];
+    const char *words = str("%s%s", describe_exit(event->status),
+                            IF(process->line_count, ": %s", str_escaped(last_line)));
     struct unexpected_event *unexpected =
-        live_count_unexpected_event(live, event->host, 0, DISCONNECT_NONE);
+        live_count_unexpected_event(live, (struct unexpected_event){.node = event->host});
     size_t size =
-        words.count < sizeof unexpected->words ? words.count : sizeof unexpected->words - 3;
-    while ((words.data[size] & 0xc0) == 0x80) /* do not cut within a UTF-8 character */
+        strlen(words) < sizeof unexpected->words ? strlen(words) : sizeof unexpected->words - 3;
+    while ((words[size] & 0xc0) == 0x80) /* do not cut within a UTF-8 character */
         size--;
-    snprintf(unexpected->words, sizeof unexpected->words, "%.*s%s", (int)size, words.data,
-             size < words.count ? ".." : "");
+    snprintf(unexpected->words, sizeof unexpected->words, "%.*s%s", (int)size, words,
+             words[size] ? ".." : "");
     if (server_reports_steps(live->plan.server))
         cluster_break(&live->world->state, LIBRARY_FAILED, event->host, 0, "%s %s",
-                      process_name(live, event->host).text, unexpected->words);
-    text_close(&words);
+                      process_name(live, event->host), unexpected->words);
     node_panic(live->world, event->host, CRASH_EXITED);
 }
 
@@ -237,8 +228,8 @@ static void handle_process_exit(struct live *live, const struct lab_event *event
     if (process->killed || live->facts.failed)
         return;
     if (!is_node(live, host) || !live->zero_ns) {
-        refuse(&live->facts.failure, "%s %s%s", process_name(live, host).text,
-               describe_exit(event->status).text, live->zero_ns ? "" : " before the run began");
+        refuse(&live->facts.failure, "%s %s%s", process_name(live, host),
+               describe_exit(event->status), live->zero_ns ? "" : " before the run began");
         live_fail(live, host);
         return;
     }

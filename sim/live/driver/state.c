@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "sim/cluster/world/node.h"
 
@@ -16,33 +17,24 @@ void live_fail(struct live *live, uint32_t host)
     live->facts.failed = live->world->stream.stopped = true;
 }
 
-struct unexpected_event *live_count_unexpected_event(struct live *live, uint32_t node,
-                                                     uint32_t peer, uint8_t refusal)
+struct unexpected_event *live_count_unexpected_event(struct live *live,
+                                                     struct unexpected_event event)
 {
     struct live_facts *facts = &live->facts;
-    struct unexpected_event *unexpected = facts->unexpected_events;
-    for (size_t i = 0; i < facts->unexpected_count; i++, unexpected++)
-        if (unexpected->node == node && unexpected->peer == peer &&
-            unexpected->refusal == refusal) {
-            unexpected->count++;
-            return unexpected;
+    struct unexpected_event *known = facts->unexpected_events;
+    for (size_t i = 0; i < facts->unexpected_count; i++, known++)
+        if (known->node == event.node && known->peer == event.peer &&
+            known->refusal == event.refusal &&
+            (!*event.words || strcmp(known->words, event.words) == 0)) {
+            known->count++;
+            return known;
         }
-    return live_add_unexpected_event(
-        live, &(struct unexpected_event){.node = node, .peer = peer, .refusal = refusal});
-}
-
-struct unexpected_event *live_add_unexpected_event(struct live *live,
-                                                   const struct unexpected_event *unexpected)
-{
-    struct live_facts *facts = &live->facts;
-    facts->unexpected_events =
-        make_room(facts->unexpected_events, &facts->unexpected_room, facts->unexpected_count + 1,
-                  sizeof *facts->unexpected_events);
-    struct unexpected_event *added = &facts->unexpected_events[facts->unexpected_count++];
-    *added = *unexpected;
-    added->at_ns = live->world->state.now_ns;
-    added->count = 1;
-    return added;
+    event.at_ns = live->world->state.now_ns;
+    event.count = 1;
+    facts->unexpected_events = make_room(facts->unexpected_events, &facts->unexpected_room,
+                                         facts->unexpected_count + 1, sizeof event);
+    facts->unexpected_events[facts->unexpected_count] = event;
+    return &facts->unexpected_events[facts->unexpected_count++];
 }
 
 void live_mark_host_started(struct live *live, uint32_t id)

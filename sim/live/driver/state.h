@@ -114,15 +114,10 @@ struct live {
 /* Aborts the run; the caller has put the reason in facts.failure. The last output of `host` is
  * saved with it, unless `host` is 0. */
 void live_fail(struct live *live, uint32_t host);
-/* Counts one occurrence of an unexpected event: `peer` refused a connection from `node`, or, if
- * `peer` is 0, `node` exited. Repeats with the same node, peer and reason share one entry in the
- * run's results. Returns that entry. */
-struct unexpected_event *live_count_unexpected_event(struct live *live, uint32_t node,
-                                                     uint32_t peer, uint8_t refusal);
-/* Appends a new entry to the run's unexpected events, with the current time and a count of 1.
- * Unlike live_count_unexpected_event, this does not look for an existing entry. */
-struct unexpected_event *live_add_unexpected_event(struct live *live,
-                                                   const struct unexpected_event *unexpected);
+/* Counts one occurrence of an unexpected event, and returns its entry in the run's results. Repeats
+ * with the same node, peer and reason share one entry, unless `event` has other words. */
+struct unexpected_event *live_count_unexpected_event(struct live *live,
+                                                     struct unexpected_event event);
 /* Records that a node's Raft is running, or that a client is ready. */
 void live_mark_host_started(struct live *live, uint32_t id);
 /* Sends "write ID TARGET BYTES" to a client's process. Returns false if the line could not be

@@ -5,6 +5,7 @@
 
 #include "sim/base/base.h"
 #include "sim/base/distribution.h"
+#include "sim/base/str.h"
 #include "sim/base/text.h"
 
 enum { LAB_HOSTS_MAX = 32, LINK_DELAYS_MAX = 4, LAB_MESSAGE_MAX = 65536 };
@@ -37,7 +38,7 @@ struct lab_link {
  * and returns the exit status. Standard input, output and error are one socket that preserves
  * message boundaries, so a read into too small a buffer loses the rest of the message. */
 struct lab_process {
-    char *const *argv;
+    struct strs argv;
     char *const *environment; /* NAME=VALUE entries; only PATH and HOME are set besides these */
     int (*function)(void *context, uint32_t host);
     void *context;

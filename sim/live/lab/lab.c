@@ -142,14 +142,12 @@ bool lab_clear_folder(struct lab *lab, uint32_t host, struct error *error)
     return folder_recreate(lab_folder(lab, host), error);
 }
 
-bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
-                   struct error *error)
+bool lab_set_links(struct lab *lab, const struct lab_link *links, struct error *error)
 {
     if (!firewall_set(lab->firewall, links, error))
         return false;
     if (lab->relay)
         relay_set(lab->relay, links);
-    *since_ns = wall_ns();
     return true;
 }
 

@@ -26,9 +26,8 @@ const char *lab_folder(const struct lab *lab, uint32_t host);
 bool lab_clear_folder(struct lab *lab, uint32_t host, struct error *error);
 
 /* Configures all links; `links` is indexed by from * (host_count + 1) + to. The new settings are in
- * effect on return. Sets `*since_ns` to the approximate time at which they took effect. */
-bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
-                   struct error *error);
+ * effect on return. */
+bool lab_set_links(struct lab *lab, const struct lab_link *links, struct error *error);
 
 /* Starts a process on the host. If the host had one before, lab_wait must have returned its
  * LAB_EXIT. */

@@ -98,7 +98,9 @@ static _Noreturn void run_child(const struct lab_process *what, struct process_p
         fflush(stdout);
         _exit(status);
     }
-    execvp(what->argv[0], what->argv);
+    char **argv = allocate(what->argv.count + 1, sizeof *argv);
+    memcpy(argv, what->argv.items, what->argv.count * sizeof *argv);
+    execvp(argv[0], argv);
     dup2(started, REPORT);
     report_errno_and_exit();
 }
@@ -171,7 +173,7 @@ bool process_start(struct child_process *process, const struct lab_process *what
         return true;
     }
     if (supervisor > 0)
-        refuse(error, "cannot start %s: %s", what->function ? "a process" : what->argv[0],
+        refuse(error, "cannot start %s: %s", what->function ? "a process" : what->argv.items[0],
                strerror(failure));
     process_close(process);
     return false;

@@ -39,10 +39,9 @@ bool lab_clear_folder(struct lab *lab, uint32_t host, struct error *error)
     return lab_is_supported(error);
 }
 
-bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
-                   struct error *error)
+bool lab_set_links(struct lab *lab, const struct lab_link *links, struct error *error)
 {
-    (void)lab, (void)links, (void)since_ns;
+    (void)lab, (void)links;
     return lab_is_supported(error);
 }
 

@@ -15,11 +15,9 @@
 /* Locates the etcd program, and fills in its path, version and preset. */
 static bool find_etcd(struct server *server, const char *path, struct error *error)
 {
-    struct version version;
-    if (!program_find(server->path, sizeof server->path, "etcd", path, error) ||
-        !program_query_version(server->path, "--version", "etcd Version: ", &version, error))
+    if (!program_identify(server, path, "--version", "etcd Version: ", error))
         return false;
-    snprintf(server->version, sizeof server->version, "%s", version.text);
+    struct version version = parse_version_after_label(server->version, "");
     snprintf(server->preset, sizeof server->preset, "etcd-%" PRIu32 ".%" PRIu32, version.major,
              version.minor);
     return preset_find(server->preset) ||
@@ -77,21 +75,14 @@ static bool etcd_supports_options(const struct server *server, const struct scen
     return etcd_accepts_timeouts(options, key, error) && http_client_accepts(scenario, key, error);
 }
 
-static void add_address_flags(struct arguments *flags, const struct raft_members *members,
-                              uint32_t id)
+static const char *initial_cluster(const struct raft_members *members)
 {
-    struct short_text own = lab_address(id);
-    struct text all = {0};
-    for (uint32_t peer = 1; peer <= LAB_HOSTS_MAX; peer++)
-        if (members_have(members, peer))
-            text_add(&all, "%sn%" PRIu32 "=http://%s:%d", all.count ? "," : "", peer,
-                     lab_address(peer).text, ETCD_PEER_PORT);
-    arguments_add(flags, "--initial-cluster=%s", text_of(&all));
-    arguments_add(flags, "--listen-peer-urls=http://%s:%d", own.text, ETCD_PEER_PORT);
-    arguments_add(flags, "--initial-advertise-peer-urls=http://%s:%d", own.text, ETCD_PEER_PORT);
-    arguments_add(flags, "--listen-client-urls=http://%s:%d", own.text, ETCD_CLIENT_PORT);
-    arguments_add(flags, "--advertise-client-urls=http://%s:%d", own.text, ETCD_CLIENT_PORT);
-    text_close(&all);
+    struct strs all = {0};
+    for (uint32_t id = 1; id <= LAB_HOSTS_MAX; id++)
+        if (members_have(members, id))
+            strs_add(&all,
+                     str("n%" PRIu32 "=http://%s:%d", id, lab_address(id).text, ETCD_PEER_PORT));
+    return strs_join(all, ",");
 }
 
 /* Starts an etcd member, with the same flags on every restart, as an init system would. As a
@@ -101,31 +92,28 @@ static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {
     uint64_t tick_ms = options->raft.tick_ns / NS_PER_MS;
-    struct arguments flags = {0};
-    arguments_add(&flags, "%s", deployment->server->path);
-    arguments_add(&flags, "--name=n%" PRIu32, id);
-    arguments_add(&flags, "--data-dir=data");
-    arguments_add(&flags, "--logger=zap");
-    arguments_add(&flags, "--log-outputs=stderr");
     bool joined = etcd_was_added_later(deployment, id);
-    add_address_flags(&flags, joined ? etcd_members(deployment) : &deployment->scenario->members,
-                      id);
-    if (joined)
-        arguments_add(&flags, "--initial-cluster-state=existing");
-    arguments_add(&flags, "--heartbeat-interval=%" PRIu64, tick_ms);
-    arguments_add(&flags, "--election-timeout=%" PRIu64, tick_ms * options->raft.election_base);
-    arguments_add(&flags, "--pre-vote=%s", options->raft.pre_vote ? "true" : "false");
-    arguments_add(&flags, "--initial-election-tick-advance=%s",
-                  options->host.skip_first_ticks ? "true" : "false");
+    const char *url = str("http://%s", lab_address(id).text);
+    const struct snapshot_options *own = &options->host.snapshot;
     const struct snapshot_options usual = server_preset_options(deployment->server).host.snapshot;
-    if (options->host.snapshot.every != usual.every)
-        arguments_add(&flags, "--snapshot-count=%" PRIu64, options->host.snapshot.every);
-    if (options->host.snapshot.keep != usual.keep)
-        arguments_add(&flags, "--snapshot-catchup-entries=%" PRIu64, options->host.snapshot.keep);
-    bool started =
-        start_logged_member(deployment, id, (struct lab_process){.argv = flags.items}, error);
-    arguments_close(&flags);
-    return started;
+    struct strs argv =
+        STRS(deployment->server->path, str("--name=n%" PRIu32, id), "--data-dir=data",
+             "--logger=zap", "--log-outputs=stderr",
+             str("--initial-cluster=%s", initial_cluster(joined ? etcd_members(deployment)
+                                                                : &deployment->scenario->members)),
+             str("--listen-peer-urls=%s:%d", url, ETCD_PEER_PORT),
+             str("--initial-advertise-peer-urls=%s:%d", url, ETCD_PEER_PORT),
+             str("--listen-client-urls=%s:%d", url, ETCD_CLIENT_PORT),
+             str("--advertise-client-urls=%s:%d", url, ETCD_CLIENT_PORT),
+             IF(joined, "--initial-cluster-state=existing"),
+             str("--heartbeat-interval=%" PRIu64, tick_ms),
+             str("--election-timeout=%" PRIu64, tick_ms * options->raft.election_base),
+             str("--pre-vote=%s", options->raft.pre_vote ? "true" : "false"),
+             str("--initial-election-tick-advance=%s",
+                 options->host.skip_first_ticks ? "true" : "false"),
+             IF(own->every != usual.every, "--snapshot-count=%" PRIu64, own->every),
+             IF(own->keep != usual.keep, "--snapshot-catchup-entries=%" PRIu64, own->keep));
+    return start_logged_member(deployment, id, (struct lab_process){.argv = argv}, error);
 }
 
 static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
@@ -263,8 +251,7 @@ static void read_log_line(struct deployment *deployment, uint32_t id, const char
 {
     read_snapshot_line(deployment, id, line);
     etcd_emit_membership_from_line(deployment, id, line);
-    match_member_log_line(deployment, id, line,
-                          &(struct log_reader){&log_etcd, emit_events_for_line});
+    match_member_log_line(deployment, id, line, &log_etcd, emit_events_for_line);
 }
 
 const struct system system_etcd = {

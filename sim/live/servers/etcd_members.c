@@ -214,35 +214,29 @@ static void request_membership_change(struct deployment *deployment, uint32_t id
     const struct raft_members *members = etcd_members(deployment);
     const struct raft_change change = raft_change_of(change_id);
     const struct raft_step *step = next_membership_step(members, &change);
-    char body[120];
     if (!step)
         return;
-    const char *path = "/v3/cluster/member/add";
-    if (step->kind == RAFT_REMOVE)
-        path = "/v3/cluster/member/remove";
-    else if (step->kind == RAFT_ADD_VOTER && raft_set_has(&members->learners, step->node))
-        path = "/v3/cluster/member/promote";
-    if (strstr(path, "/add"))
-        snprintf(body, sizeof body, "{\"peerURLs\":[%s],\"isLearner\":%s}",
-                 quoted_peer_url(step->node).text,
-                 step->kind == RAFT_ADD_LEARNER ? "true" : "false");
+    bool promotes = step->kind == RAFT_ADD_VOTER && raft_set_has(&members->learners, step->node);
+    if (promotes || step->kind == RAFT_REMOVE)
+        http_client_post(deployment, id,
+                         promotes ? "/v3/cluster/member/promote" : "/v3/cluster/member/remove",
+                         str("{\"ID\":\"%" PRIu64 "\"}", member_id_of(deployment, step->node)));
     else
-        snprintf(body, sizeof body, "{\"ID\":\"%" PRIu64 "\"}",
-                 member_id_of(deployment, step->node));
-    http_client_post(deployment, id, path, body);
+        http_client_post(deployment, id, "/v3/cluster/member/add",
+                         str("{\"peerURLs\":[%s],\"isLearner\":%s}",
+                             quoted_peer_url(step->node).text,
+                             step->kind == RAFT_ADD_LEARNER ? "true" : "false"));
 }
 
 void etcd_send_operator_request(struct deployment *deployment, uint32_t id,
                                 const struct raft_input *input)
 {
-    char body[60];
-    if (input->kind == RAFT_PROPOSE && raft_is_change(input->value)) {
+    if (input->kind == RAFT_PROPOSE && raft_is_change(input->value))
         request_membership_change(deployment, id, input->value);
-    } else if (input->kind == RAFT_TRANSFER) {
-        snprintf(body, sizeof body, "{\"targetID\":\"%" PRIu64 "\"}",
-                 member_id_of(deployment, input->node));
-        http_client_post(deployment, id, "/v3/maintenance/transfer-leadership", body);
-    }
+    else if (input->kind == RAFT_TRANSFER)
+        http_client_post(
+            deployment, id, "/v3/maintenance/transfer-leadership",
+            str("{\"targetID\":\"%" PRIu64 "\"}", member_id_of(deployment, input->node)));
 }
 
 void etcd_close(struct deployment *deployment)

@@ -245,6 +245,5 @@ static void emit_events_for_line(struct deployment *deployment, uint32_t id,
 
 void hashicorp_read_log_line(struct deployment *deployment, uint32_t id, const char *line)
 {
-    match_member_log_line(deployment, id, line,
-                          &(struct log_reader){&log_hashicorp, emit_events_for_line});
+    match_member_log_line(deployment, id, line, &log_hashicorp, emit_events_for_line);
 }

@@ -17,8 +17,6 @@
 #include "sim/live/servers/kafka_settings.h"
 #include "sim/live/servers/program.h"
 
-enum { PATH_SIZE = 4096 };
-
 /* The text of kafka_client.java, which scripts/compile/embed compiles in. */
 extern const char kafka_client_source[];
 
@@ -36,34 +34,31 @@ static bool is_kafka_4(const struct server *server)
 /* ---- what is installed ---- */
 
 /* Finds a Java program such as javac: in JAVA_HOME if that is set, otherwise in PATH. */
-static bool find_java(char path[PATH_SIZE], const char *name)
+static const char *find_java(const char *name)
 {
     const char *home = getenv("JAVA_HOME");
-    char folder[PATH_SIZE];
-    struct error ignored;
-    snprintf(folder, sizeof folder, "%s/bin", home ? home : "");
-    return program_find(path, PATH_SIZE, name, home && *home ? folder : NULL, &ignored);
+    return program_find(name, home && *home ? str("%s/bin", home) : NULL);
 }
 
-static bool require_java(char path[PATH_SIZE], struct error *error)
+static bool require_java(struct error *error)
 {
-    return find_java(path, "java") ||
+    return find_java("java") ||
            refuse(error, "Kafka needs Java: point JAVA_HOME at a Java installation, or unset it "
                          "and put java in PATH");
 }
 
 /* Returns the name, without ".jar", of the first jar that begins with `start`, or "" if there is
  * none. */
-static struct short_text find_jar(const char *folder, const char *start)
+static const char *find_jar(const char *folder, const char *start)
 {
-    struct short_text found = {""};
+    const char *found = "";
     struct paths files = {0};
     struct error ignored;
     paths_add_entries(&files, folder, &ignored);
-    for (size_t i = 0; i < files.count && !found.text[0]; i++) {
+    for (size_t i = 0; i < files.count && !*found; i++) {
         const char *name = strrchr(files.items[i], '/') + 1;
         if (starts_with(name, start) && ends_with(name, ".jar"))
-            snprintf(found.text, sizeof found.text, "%.*s", (int)(strrchr(name, '.') - name), name);
+            found = str("%.*s", (int)(strrchr(name, '.') - name), name);
     }
     paths_close(&files);
     return found;
@@ -72,12 +67,9 @@ static struct short_text find_jar(const char *folder, const char *start)
 /* Returns the Kafka installation whose start script is in PATH, or NULL. The caller frees it. */
 static char *find_kafka_home_in_path(void)
 {
-    char script[PATH_SIZE];
-    struct error ignored;
-    if (!program_find(script, sizeof script, "kafka-server-start.sh", NULL, &ignored) &&
-        !program_find(script, sizeof script, "kafka-server-start", NULL, &ignored))
-        return NULL;
-    char *home = realpath(script, NULL);
+    const char *script = program_find("kafka-server-start.sh", NULL);
+    script = script ? script : program_find("kafka-server-start", NULL);
+    char *home = script ? realpath(script, NULL) : NULL;
     for (int up = 0; up < 2 && home && strrchr(home, '/'); up++)
         *strrchr(home, '/') = '\0';
     return home;
@@ -89,14 +81,13 @@ static bool find_jars(struct server *server, const char *home, struct error *err
 {
     static const char *const places[] = {"/libs", "/libexec/libs" /* Homebrew */, ""};
     for (size_t i = 0; i < countof(places); i++) {
-        char folder[PATH_SIZE];
-        snprintf(folder, sizeof folder, "%s%s", home, places[i]);
+        const char *folder = str("%s%s", home, places[i]);
         /* In a name such as kafka_2.13-4.3.1.jar, Kafka's version follows Scala's. */
-        struct version version = parse_version_after_label(find_jar(folder, "kafka_2.").text, "-");
+        struct version version = parse_version_after_label(find_jar(folder, "kafka_2."), "-");
         if (!version.text[0])
             continue;
         snprintf(server->version, sizeof server->version, "%s", version.text);
-        if (version.major < 3 || (version.major == 3 && version.minor < 9))
+        if (version_is_before(server, 3, 9))
             return refuse(error, "raftsim cannot read the log of Kafka %s: use 3.9 or later",
                           version.text);
         return (make_path_absolute(server->path, sizeof server->path, folder) &&
@@ -127,11 +118,10 @@ static bool find_kafka(struct server *server, const char *path, struct error *er
     snprintf(server->preset, sizeof server->preset, "%s",
              preset_of_version("kraft", server->version));
     const char *binding = is_kafka_4(server) ? "log4j-slf4j" : "slf4j-reload4j";
-    if (!find_jar(server->path, binding).text[0])
+    if (!*find_jar(server->path, binding))
         return refuse(error, "Kafka would log nothing: add %s*.jar and its dependencies to %s",
                       binding, server->path);
-    char java[PATH_SIZE];
-    return require_java(java, error);
+    return require_java(error);
 }
 
 /* Returns true if Kafka can be configured like the scenario, and this machine has the javac that
@@ -141,25 +131,15 @@ static bool supports_settings_and_has_javac(const struct server *server,
                                             const struct node_options *options, const char **key,
                                             struct error *error)
 {
-    char javac[PATH_SIZE];
     if (!kafka_supports_settings(server, scenario, options, key, error))
         return false;
     *key = "topics";
-    return !scenario->layout.partition_count || find_java(javac, "javac") ||
+    return !scenario->layout.partition_count || find_java("javac") ||
            refuse(error, "Kafka's clients run from source, which needs a JDK, and this Java has no "
                          "javac: install a JDK, or set JAVA_HOME to one");
 }
 
 /* ---- a host's files ---- */
-
-/* Writes the text to a file, and frees the text. */
-static bool write_and_free_text(const char *folder, const char *name, struct text *text,
-                                struct error *error)
-{
-    bool written = program_write_file(folder, name, text_of(text), error);
-    text_close(text);
-    return written;
-}
 
 /* Writes the Log4j configuration. It uses Kafka's usual line layout, which `raftsim diagnose`
  * reads. */
@@ -204,7 +184,7 @@ static bool write_log4j_config(const struct deployment *deployment, const char *
         else
             text_add(&text, "log4j.logger.%s=%s\n", loggers[i].name, loggers[i].level);
     }
-    return write_and_free_text(folder, "logging.properties", &text, error);
+    return program_write_file(folder, "logging.properties", str_take(&text), error);
 }
 
 /* Writes a hosts file so that Java can resolve the machine's name. Log4j 2 prints a stack trace if
@@ -213,10 +193,9 @@ static bool write_hosts_file(const struct deployment *deployment, uint32_t host,
                              struct error *error)
 {
     struct utsname machine = {0};
-    struct text text = {0};
     uname(&machine);
-    text_add(&text, "127.0.0.1 localhost %s\n", machine.nodename);
-    return write_and_free_text(lab_folder(deployment->lab, host), "hosts", &text, error);
+    return program_write_file(lab_folder(deployment->lab, host), "hosts",
+                              str("127.0.0.1 localhost %s\n", machine.nodename), error);
 }
 
 /* Writes meta.properties directly, because running `kafka-storage format` would cost a JVM start.
@@ -224,25 +203,21 @@ static bool write_hosts_file(const struct deployment *deployment, uint32_t host,
  * features off. */
 static bool format_storage(const char *folder, uint32_t id, struct error *error)
 {
-    char data[PATH_SIZE], path[PATH_SIZE];
-    snprintf(data, sizeof data, "%s/" KAFKA_DATA, folder);
-    snprintf(path, sizeof path, "%s/meta.properties", data);
-    if (access(path, F_OK) == 0)
-        return true;
-    if (!directories_make(data, error))
-        return false;
-    struct text text = {0};
-    text_add(&text, "version=1\ncluster.id=raftsim0raftsim0raftsQ\nnode.id=%" PRIu32 "\n", id);
-    return write_and_free_text(data, "meta.properties", &text, error);
+    const char *data = str("%s/" KAFKA_DATA, folder);
+    const char *meta =
+        str("version=1\ncluster.id=raftsim0raftsim0raftsQ\nnode.id=%" PRIu32 "\n", id);
+    return access(str("%s/meta.properties", data), F_OK) == 0 ||
+           program_write_file(data, "meta.properties", meta, error);
 }
 
 /* ---- processes ---- */
 
-/* Starts a JVM on the host, with Kafka's jars. `arguments` must end with NULL. */
-static bool start_java(const struct deployment *deployment, uint32_t host,
-                       const char *const *arguments, struct error *error)
+/* Starts a JVM on the host, with Kafka's jars. */
+static bool start_java(const struct deployment *deployment, uint32_t host, struct strs arguments,
+                       struct error *error)
 {
-    static const char *const options[] = {
+    struct strs argv = STRS(
+        find_java("java"),
         /* Keep the JVM light: many share a few processors, and each runs for only a minute. */
         "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
         /* A smaller heap or metaspace would grow by full collections, which pause the process. */
@@ -251,51 +226,36 @@ static bool start_java(const struct deployment *deployment, uint32_t host,
         "-XX:-UsePerfData", "-Djava.io.tmpdir=.", "-Djdk.net.hosts.file=hosts",
         "-Djava.net.preferIPv4Stack=true",
         /* With its shutdown hook, Log4j 2 would stop before Kafka has logged its own shutdown. */
-        "-Dlog4j2.shutdownHookEnabled=false", "-Dlog4j2.disableJmx=true"};
-    char java[PATH_SIZE];
-    if (!require_java(java, error) || !write_hosts_file(deployment, host, error))
-        return false;
-    struct arguments argv = {0};
-    arguments_add(&argv, "%s", java);
-    for (size_t i = 0; i < countof(options); i++)
-        arguments_add(&argv, "%s", options[i]);
-    arguments_add(&argv, "-D%slogging.properties",
-                  is_kafka_4(deployment->server) ? "log4j2.configurationFile="
-                                                 : "log4j.configuration=file:");
-    arguments_add(&argv, "-cp");
-    arguments_add(&argv, "%s/*", deployment->server->path);
-    while (*arguments)
-        arguments_add(&argv, "%s", *arguments++);
-    bool started =
-        lab_start(deployment->lab, host, &(struct lab_process){.argv = argv.items}, error);
-    arguments_close(&argv);
-    return started;
+        "-Dlog4j2.shutdownHookEnabled=false", "-Dlog4j2.disableJmx=true",
+        is_kafka_4(deployment->server) ? "-Dlog4j2.configurationFile=logging.properties"
+                                       : "-Dlog4j.configuration=file:logging.properties",
+        "-cp", str("%s/*", deployment->server->path));
+    for (size_t i = 0; i < arguments.count; i++)
+        strs_add(&argv, arguments.items[i]);
+    return require_java(error) && write_hosts_file(deployment, host, error) &&
+           lab_start(deployment->lab, host, &(struct lab_process){.argv = argv}, error);
 }
 
 /* Writes the node's configuration files, formats its storage if that is new, and starts Kafka. */
 static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {
-    static const char *const arguments[] = {"-Xmx512m", "kafka.Kafka", "server.properties", NULL};
+    struct strs arguments = STRS("-Xmx512m", "kafka.Kafka", "server.properties");
     const char *folder = lab_folder(deployment->lab, id);
     struct text settings = {0};
     kafka_format_server_properties(&settings, deployment->scenario, id, options);
-    return write_and_free_text(folder, "server.properties", &settings, error) &&
+    return program_write_file(folder, "server.properties", str_take(&settings), error) &&
            write_log4j_config(deployment, folder, "INFO", error) &&
            format_storage(folder, id, error) && start_java(deployment, id, arguments, error);
 }
 
-static void add_producer_or_consumer_argument(struct arguments *arguments,
-                                              const struct scenario *scenario,
-                                              const struct client_plan *plan)
+static const char *client_argument(const struct scenario *scenario, const struct client_plan *plan)
 {
-    struct short_text topic = kafka_topic_name(scenario, plan->topic);
+    const char *topic = kafka_topic_name(scenario, plan->topic);
     if (plan->kind == CLIENT_PRODUCES)
-        arguments_add(arguments, "produce %s %" PRIu32, topic.text,
-                      scenario->topics[plan->topic].first);
-    else
-        arguments_add(arguments, "consume %s %" PRIu64 " %" PRIu64, topic.text,
-                      plan->from_ns / NS_PER_MS, plan->until_ns / NS_PER_MS);
+        return str("produce %s %" PRIu32, topic, scenario->topics[plan->topic].first);
+    return str("consume %s %" PRIu64 " %" PRIu64, topic, plan->from_ns / NS_PER_MS,
+               plan->until_ns / NS_PER_MS);
 }
 
 /* Starts the one JVM that runs all of the scenario's producers and consumers, and creates the
@@ -307,28 +267,23 @@ static bool start_jvm_for_all_clients(struct deployment *deployment, uint32_t nu
     uint32_t host = scenario->node_count + number;
     const char *folder = lab_folder(deployment->lab, host);
     struct text text = {0};
-    struct arguments arguments = {0};
     /* Let the heap grow to 50 % of RAM instead of the JVM's default 25 %, because it holds the
      * buffers of all producers. The memory is used only as the buffers fill. */
-    arguments_add(&arguments, "-XX:MaxRAMPercentage=50");
-    arguments_add(&arguments, "Client.java");
-    arguments_add(&arguments, "%s", scenario->elector_options.elr ? "true" : "false");
+    struct strs arguments = STRS("-XX:MaxRAMPercentage=50", "Client.java",
+                                 scenario->elector_options.elr ? "true" : "false");
     kafka_format_topics(&text, scenario);
-    bool ok = write_and_free_text(folder, "topics", &text, error) &&
+    bool ok = program_write_file(folder, "topics", str_take(&text), error) &&
               write_log4j_config(deployment, folder, "WARN", error) &&
               program_write_file(folder, "Client.java", kafka_client_source, error);
     for (uint32_t client = 0; ok && client <= scenario->client_count; client++) {
         const struct client_plan *plan = client ? &scenario->clients[client - 1] : NULL;
-        struct short_text name;
-        snprintf(name.text, sizeof name.text, "%" PRIu32 ".properties", client);
         kafka_format_client_properties(&text, scenario, plan);
-        ok = write_and_free_text(folder, name.text, &text, error);
+        ok = program_write_file(folder, str("%" PRIu32 ".properties", client), str_take(&text),
+                                error);
         if (plan)
-            add_producer_or_consumer_argument(&arguments, scenario, plan);
+            strs_add(&arguments, client_argument(scenario, plan));
     }
-    ok = ok && start_java(deployment, host, (const char *const *)arguments.items, error);
-    arguments_close(&arguments);
-    return ok;
+    return ok && start_java(deployment, host, arguments, error);
 }
 
 static void read_log_line(struct deployment *deployment, uint32_t id, const char *line)
@@ -347,10 +302,9 @@ static bool read_partition(const struct deployment *deployment, uint32_t id, uin
     uint32_t topic = 0;
     while (partition >= scenario->topics[topic].first + scenario->topics[topic].count)
         topic++;
-    char folder[PATH_SIZE];
-    snprintf(folder, sizeof folder, "%s/" KAFKA_DATA "/%s-%" PRIu32,
-             lab_folder(deployment->lab, id), kafka_topic_name(scenario, topic).text,
-             partition - scenario->topics[topic].first);
+    const char *folder =
+        str("%s/" KAFKA_DATA "/%s-%" PRIu32, lab_folder(deployment->lab, id),
+            kafka_topic_name(scenario, topic), partition - scenario->topics[topic].first);
     return &scenario->topics[topic] == scenario->offsets || kafka_read_segments(folder, ids, error);
 }
 

@@ -225,12 +225,9 @@ void kafka_format_client_properties(struct text *text, const struct scenario *sc
     text_add(text, "buffer.memory=%" PRIu64 "\n", plan->buffer_bytes);
 }
 
-struct short_text kafka_topic_name(const struct scenario *scenario, uint32_t topic)
+const char *kafka_topic_name(const struct scenario *scenario, uint32_t topic)
 {
-    struct short_text name = {OFFSETS_TOPIC};
-    if (&scenario->topics[topic] != scenario->offsets)
-        snprintf(name.text, sizeof name.text, "t%" PRIu32, topic);
-    return name;
+    return &scenario->topics[topic] == scenario->offsets ? OFFSETS_TOPIC : str("t%" PRIu32, topic);
 }
 
 void kafka_format_topics(struct text *text, const struct scenario *scenario)
@@ -239,7 +236,7 @@ void kafka_format_topics(struct text *text, const struct scenario *scenario)
     for (uint32_t number = 0; number < layout->topic_count; number++) {
         const struct metadata_topic *topic = &layout->topics[number];
         text_add(text, "%s min.insync.replicas=%" PRIu32 ",unclean.leader.election.enable=%s%s",
-                 kafka_topic_name(scenario, number).text, topic->min_insync,
+                 kafka_topic_name(scenario, number), topic->min_insync,
                  topic->unclean ? "true" : "false", topic->flushes ? ",flush.messages=1" : "");
         for (size_t partition = topic->first; partition < topic->first + topic->count; partition++)
             for (uint32_t i = 0; i < topic->replication_factor; i++)

@@ -24,7 +24,7 @@ void kafka_format_server_properties(struct text *text, const struct scenario *sc
 void kafka_format_client_properties(struct text *text, const struct scenario *scenario,
                                     const struct client_plan *plan);
 /* Returns the topic's name in Kafka: t<n> for topic number n, except for the offsets topic. */
-struct short_text kafka_topic_name(const struct scenario *scenario, uint32_t topic);
+const char *kafka_topic_name(const struct scenario *scenario, uint32_t topic);
 /* Appends one line per topic, in the format that kafka_client.java reads. */
 void kafka_format_topics(struct text *text, const struct scenario *scenario);
 

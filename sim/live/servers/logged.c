@@ -27,7 +27,7 @@ bool start_logged_member(struct deployment *deployment, uint32_t id, struct lab_
 
 struct reading {
     struct deployment *deployment;
-    const struct log_reader *reader;
+    match_handler *handle;
     uint32_t id;
 };
 
@@ -35,19 +35,18 @@ static void forward_match(void *context, const struct log_format *format, struct
 {
     const struct reading *reading = context;
     (void)format;
-    reading->reader->handle(reading->deployment, reading->id, match);
+    reading->handle(reading->deployment, reading->id, match);
     free(match->fact.text);
 }
 
-/* Matches a log line against the format's patterns, and passes each match to `reader`. */
 void match_member_log_line(struct deployment *deployment, uint32_t id, const char *line,
-                           const struct log_reader *reader)
+                           const struct log_format *format, match_handler *handle)
 {
     struct logged *logged = deployment->state;
-    struct reading reading = {deployment, reader, id};
+    struct reading reading = {deployment, handle, id};
     const char *at = line;
     if (!logged->matcher)
-        logged->matcher = matcher_new_for_live_run(reader->format);
+        logged->matcher = matcher_new_for_live_run(format);
     matcher_read(logged->matcher, line, &at,
                  &(struct matched){.take = forward_match, .context = &reading});
 }

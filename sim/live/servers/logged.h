@@ -40,14 +40,11 @@ struct logged_member *logged_member(const struct deployment *deployment, uint32_
 bool start_logged_member(struct deployment *deployment, uint32_t id, struct lab_process process,
                          struct error *error);
 
-/* A log format and its callback. match_member_log_line finds the first place in a line where a
- * pattern of the format matches, and calls the callback for each match there. */
-struct log_reader {
-    const struct log_format *format;
-    void (*handle)(struct deployment *deployment, uint32_t id, const struct match *match);
-};
+typedef void match_handler(struct deployment *deployment, uint32_t id, const struct match *match);
+/* Finds the first place in the line where a pattern of the format matches, and calls `handle` for
+ * each match there. */
 void match_member_log_line(struct deployment *deployment, uint32_t id, const char *line,
-                           const struct log_reader *reader);
+                           const struct log_format *format, match_handler *handle);
 
 /* Updates the member's state from the trace event, and passes the event to deployment->emit. Events
  * before the member's RECORD_STARTED are dropped. */

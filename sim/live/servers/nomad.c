@@ -12,14 +12,12 @@ enum { HTTP_PORT = 4646 };
 
 static bool find_nomad(struct server *server, const char *path, struct error *error)
 {
-    struct version version;
-    if (!program_find(server->path, sizeof server->path, "nomad", path, error) ||
-        !program_query_version(server->path, "version", "Nomad v", &version, error))
+    if (!program_identify(server, path, "version", "Nomad v", error))
         return false;
-    snprintf(server->version, sizeof server->version, "%s", version.text);
-    snprintf(server->preset, sizeof server->preset, "%s", preset_of_version("nomad", version.text));
-    return !version_is_before(&version, 1, 3) ||
-           refuse(error, "%s is Nomad %s: use 1.3 or later", server->path, version.text);
+    snprintf(server->preset, sizeof server->preset, "%s",
+             preset_of_version("nomad", server->version));
+    return !version_is_before(server, 1, 3) ||
+           refuse(error, "%s is Nomad %s: use 1.3 or later", server->path, server->version);
 }
 
 /* ---- settings ---- */
@@ -40,36 +38,34 @@ static bool nomad_supports_options(const struct server *server, const struct sce
     return hashicorp_accepts(server, scenario, key, error);
 }
 
-/* Appends a server's configuration. Every server tries to join all others, so each new server
+/* Returns a server's configuration. Every server tries to join all others, so each new server
  * reaches the running ones at once, without waiting for a retry. Schedulers, Consul and the removal
  * of dead servers are off. */
-static void append_nomad_config(struct text *config, const struct raft_set *voters, uint32_t id,
-                                uint64_t multiplier)
+static const char *nomad_config(const struct raft_set *voters, uint32_t id, uint64_t multiplier)
 {
     struct short_text own = lab_address(id);
-    text_add(config,
-             "name = \"n%" PRIu32 "\"\n"
-             "bind_addr = \"%s\"\n"
-             "log_level = \"debug\"\n"
-             "disable_update_check = true\n"
-             "advertise {\n  http = \"%s\"\n  rpc = \"%s\"\n  serf = \"%s\"\n}\n"
-             "autopilot {\n  cleanup_dead_servers = false\n}\n"
-             "consul {\n  auto_advertise = false\n  server_auto_join = false\n}\n"
-             "limits {\n  http_max_conns_per_client = 0\n}\n"
-             "telemetry {\n  collection_interval = \"1m\"\n}\n"
-             "server {\n"
-             "  enabled = true\n"
-             "  num_schedulers = 0\n"
-             "  bootstrap_expect = %" PRIu32 "\n"
-             "  raft_multiplier = %" PRIu64 "\n"
-             "  server_join {\n"
-             "    retry_interval = \"1s\"\n"
-             "    retry_join = [",
-             id, own.text, own.text, own.text, own.text, raft_set_count(voters), multiplier);
+    struct strs peers = {0};
     for (uint32_t peer = raft_set_next(voters, 0); peer; peer = raft_set_next(voters, peer))
-        if (peer != id)
-            text_add(config, "\"%s\", ", lab_address(peer).text);
-    text_add(config, "]\n  }\n}\n");
+        strs_add(&peers, IF(peer != id, "\"%s\", ", lab_address(peer).text));
+    return str("name = \"n%" PRIu32 "\"\n"
+               "bind_addr = \"%s\"\n"
+               "log_level = \"debug\"\n"
+               "disable_update_check = true\n"
+               "advertise {\n  http = \"%s\"\n  rpc = \"%s\"\n  serf = \"%s\"\n}\n"
+               "autopilot {\n  cleanup_dead_servers = false\n}\n"
+               "consul {\n  auto_advertise = false\n  server_auto_join = false\n}\n"
+               "limits {\n  http_max_conns_per_client = 0\n}\n"
+               "telemetry {\n  collection_interval = \"1m\"\n}\n"
+               "server {\n"
+               "  enabled = true\n"
+               "  num_schedulers = 0\n"
+               "  bootstrap_expect = %" PRIu32 "\n"
+               "  raft_multiplier = %" PRIu64 "\n"
+               "  server_join {\n"
+               "    retry_interval = \"1s\"\n"
+               "    retry_join = [%s]\n  }\n}\n",
+               id, own.text, own.text, own.text, own.text, raft_set_count(voters), multiplier,
+               strs_join(peers, ""));
 }
 
 /* Starts a server with a fixed node id. Otherwise Nomad would generate a new id after a wipe, and
@@ -78,24 +74,14 @@ static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {
     const char *folder = lab_folder(deployment->lab, id);
-    struct text config = {0}, server_folder = {0};
-    struct arguments command = {0};
-    append_nomad_config(&config, &deployment->scenario->members.voters, id,
-                        hashicorp_timeout_multiplier(options));
-    text_add(&server_folder, "%s/data/server", folder);
-    arguments_add(&command, "%s", deployment->server->path);
-    arguments_add(&command, "agent");
-    arguments_add(&command, "-config=nomad.hcl");
-    arguments_add(&command, "-data-dir=%s/data", folder);
-    bool started =
-        program_write_file(folder, "nomad.hcl", text_of(&config), error) &&
-        program_write_file(text_of(&server_folder), "node-id", hashicorp_server_id(id).text,
-                           error) &&
-        start_logged_member(deployment, id, (struct lab_process){.argv = command.items}, error);
-    arguments_close(&command);
-    text_close(&server_folder);
-    text_close(&config);
-    return started;
+    const char *config = nomad_config(&deployment->scenario->members.voters, id,
+                                      hashicorp_timeout_multiplier(options));
+    struct strs argv = STRS(deployment->server->path, "agent", "-config=nomad.hcl",
+                            str("-data-dir=%s/data", folder));
+    return program_write_file(folder, "nomad.hcl", config, error) &&
+           program_write_file(str("%s/data/server", folder), "node-id",
+                              hashicorp_server_id(id).text, error) &&
+           start_logged_member(deployment, id, (struct lab_process){.argv = argv}, error);
 }
 
 /* Starts one of the scenario's clients, or the probe: an extra client that sends test writes to

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "sim/base/file.h"
+#include "sim/base/paths.h"
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
 
@@ -28,38 +29,26 @@ bool make_path_absolute(char *absolute, size_t size, const char *path)
            (size_t)snprintf(absolute, size, "%s/%s", here, path) < size;
 }
 
-/* Writes the absolute path of `file` to `path`. Returns false unless `file` is an executable
- * file. */
-static bool resolve_executable(char *path, size_t size, const char *file)
+/* Returns the absolute path of `file`, or NULL unless it is an executable file. */
+static const char *resolve_executable(const char *file)
 {
-    struct stat status;
-    return stat(file, &status) == 0 && S_ISREG(status.st_mode) && access(file, X_OK) == 0 &&
-           make_path_absolute(path, size, file);
+    char path[PATH_SIZE];
+    bool found = path_is_regular(file) && access(file, X_OK) == 0 &&
+                 make_path_absolute(path, sizeof path, file);
+    return found ? str("%s", path) : NULL;
 }
 
-static bool find_in_folder(char *path, size_t size, const char *folder, size_t length,
-                           const char *name)
+const char *program_find(const char *name, const char *given)
 {
-    char file[PATH_SIZE];
-    return length > 0 && length < sizeof file &&
-           (size_t)snprintf(file, sizeof file, "%.*s/%s", (int)length, folder, name) <
-               sizeof file &&
-           resolve_executable(path, size, file);
-}
-
-bool program_find(char *path, size_t size, const char *name, const char *given, struct error *error)
-{
+    const char *found = given ? resolve_executable(given) : NULL;
     if (given)
-        return resolve_executable(path, size, given) ||
-               find_in_folder(path, size, given, strlen(given), name) ||
-               refuse(error, "cannot run %s: give the path to %s or to its folder", given, name);
-    for (const char *at = getenv("PATH"); at && *at; at += *at == ':') {
+        return found ? found : resolve_executable(str("%s/%s", given, name));
+    for (const char *at = getenv("PATH"); !found && at && *at; at += *at == ':') {
         size_t length = strcspn(at, ":");
-        if (find_in_folder(path, size, at, length, name))
-            return true;
+        found = length ? resolve_executable(str("%.*s/%s", (int)length, at, name)) : NULL;
         at += length;
     }
-    return refuse(error, "%s is not in PATH: install it, or add its folder to PATH", name);
+    return found;
 }
 
 /* Executes the program in a new process group, to die with its parent. Its standard output and
@@ -140,28 +129,6 @@ bool program_run_and_capture(char *const *argv, uint64_t limit_ns, struct text *
                   *printed ? " with " : "", (int)min_u64(strcspn(printed, "\n"), 200), printed);
 }
 
-void arguments_add(struct arguments *arguments, const char *format, ...)
-{
-    struct text word = {0};
-    va_list values;
-    va_start(values, format);
-    text_add_list(&word, format, values);
-    va_end(values);
-    arguments->items = make_room(arguments->items, &arguments->room, arguments->count + 2,
-                                 sizeof *arguments->items);
-    arguments->items[arguments->count++] = copy_text(text_of(&word));
-    arguments->items[arguments->count] = NULL;
-    text_close(&word);
-}
-
-void arguments_close(struct arguments *arguments)
-{
-    for (size_t i = 0; i < arguments->count; i++)
-        free(arguments->items[i]);
-    free(arguments->items);
-    *arguments = (struct arguments){0};
-}
-
 /* Parses a decimal number and advances `*at`. Returns false unless it has one to six digits. */
 static bool parse_number(const char **at, uint32_t *number)
 {
@@ -186,34 +153,39 @@ struct version parse_version_after_label(const char *text, const char *label)
     return version;
 }
 
-bool program_query_version(char *path, const char *argument, const char *label,
-                           struct version *version, struct error *error)
+bool program_identify(struct server *server, const char *given, const char *argument,
+                      const char *label, struct error *error)
 {
+    const char *name = server->system->name, *path = program_find(name, given);
+    if (!path || !make_path_absolute(server->path, sizeof server->path, path))
+        return given ? refuse(error, "cannot run %s: give the path to %s or to its folder", given,
+                              name)
+                     : refuse(error, "%s is not in PATH: install it, or add its folder to PATH",
+                              name);
     struct text output = {0};
-    char *argv[] = {path, copy_text(argument), NULL};
+    char *argv[] = {server->path, copy_text(argument), NULL};
     bool ran = program_run_and_capture(argv, VERSION_LIMIT_NS, &output, error);
-    *version = parse_version_after_label(text_of(&output), label);
-    text_close(&output);
+    struct version version = parse_version_after_label(str_take(&output), label);
+    snprintf(server->version, sizeof server->version, "%s", version.text);
     free(argv[1]);
-    return ran && (version->text[0] ||
+    return ran && (version.text[0] ||
                    refuse(error, "%s %s did not print \"%s\" and a version number: check the path",
                           path, argument, label));
 }
 
-bool version_is_before(const struct version *version, uint32_t major, uint32_t minor)
+bool version_is_before(const struct server *server, uint32_t major, uint32_t minor)
 {
-    return version->major < major || (version->major == major && version->minor < minor);
+    struct version version = parse_version_after_label(server->version, "");
+    return version.major < major || (version.major == major && version.minor < minor);
 }
 
 bool program_write_file(const char *folder, const char *name, const char *content,
                         struct error *error)
 {
-    struct text path = {0};
     struct file_out file = {0};
-    text_add(&path, "%s/%s", folder, name);
-    bool opened = directories_make(folder, error) && file_out_open(&file, text_of(&path), error);
-    text_close(&path);
-    if (opened)
-        fputs(content, file.stream);
-    return opened && file_out_keep(&file, error);
+    if (!directories_make(folder, error) ||
+        !file_out_open(&file, str("%s/%s", folder, name), error))
+        return false;
+    fputs(content, file.stream);
+    return file_out_keep(&file, error);
 }

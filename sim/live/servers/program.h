@@ -3,31 +3,21 @@
 #define SIM_LIVE_SERVERS_PROGRAM_H
 
 #include "sim/base/text.h"
+#include "sim/live/servers/system.h"
 
 /* Makes `path` absolute without resolving symbolic links. Returns false if the result does not fit
  * into `size`. */
 bool make_path_absolute(char *absolute, size_t size, const char *path);
 
-/* Finds the absolute path of the program `name`. `given` is its file or its folder; if it is NULL,
- * PATH is searched. */
-bool program_find(char *path, size_t size, const char *name, const char *given,
-                  struct error *error);
+/* Returns the absolute path of the program `name`, or NULL. `given` is its file or its folder; if
+ * it is NULL, PATH is searched. */
+const char *program_find(const char *name, const char *given);
 
 /* Runs `argv` without input; argv[0] must be a path. Appends the first 64 KiB of its output and
  * errors to `output`. Returns false if it failed, or ran longer than `limit_ns` and was killed with
  * its children. */
 bool program_run_and_capture(char *const *argv, uint64_t limit_ns, struct text *output,
                              struct error *error);
-
-/* A NULL-terminated argument list that owns its strings. A zeroed struct is empty. */
-struct arguments {
-    char **items;
-    size_t count, room;
-};
-
-void arguments_add(struct arguments *arguments, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-void arguments_close(struct arguments *arguments);
 
 struct version {
     uint32_t major, minor;
@@ -38,10 +28,11 @@ struct version {
  * the beginning. */
 struct version parse_version_after_label(const char *text, const char *label);
 
-/* Runs `path argument` and reads the version after `label`. */
-bool program_query_version(char *path, const char *argument, const char *label,
-                           struct version *version, struct error *error);
-bool version_is_before(const struct version *version, uint32_t major, uint32_t minor);
+/* Fills in the path and version of the program that is named like the server's system. `given` is
+ * as for program_find. The version follows `label` in the output of `PROGRAM argument`. */
+bool program_identify(struct server *server, const char *given, const char *argument,
+                      const char *label, struct error *error);
+bool version_is_before(const struct server *server, uint32_t major, uint32_t minor);
 
 /* Writes a file that a program reads, such as its settings. Creates the folder if needed. */
 bool program_write_file(const char *folder, const char *name, const char *content,

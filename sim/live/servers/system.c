@@ -11,31 +11,18 @@ static const struct system *const systems[] = {
 #undef ROW
 };
 
-size_t system_count(void)
-{
-    return countof(systems);
-}
-
-const struct system *system_at(size_t index)
-{
-    must(index < countof(systems));
-    return systems[index];
-}
-
 static const struct system *system_named(const char *name, struct error *error)
 {
     struct suggestion suggestion = {.word = name};
-    struct text known = {0};
-    for (size_t i = 0; i < countof(systems); i++)
+    struct strs known = {0};
+    for (size_t i = 0; i < countof(systems); i++) {
         if (strcmp(systems[i]->name, name) == 0)
             return systems[i];
-    for (size_t i = 0; i < countof(systems); i++) {
         suggest_try(&suggestion, systems[i]->name);
-        text_add(&known, "%s%s", i ? ", " : "", systems[i]->name);
+        strs_add(&known, systems[i]->name);
     }
     refuse(error, "unknown server \"%.80s\": expected NAME or NAME=PATH with one of %s%s", name,
-           text_of(&known), suggest_hint(&suggestion).text);
-    text_close(&known);
+           strs_join(known, ", "), suggest_hint(&suggestion).text);
     return NULL;
 }
 
@@ -43,10 +30,7 @@ bool server_find(struct server *server, const char *choice, struct error *error)
 {
     size_t length = strcspn(choice, "=");
     const char *path = choice[length] ? choice + length + 1 : NULL;
-    char *name = copy_text(choice);
-    name[length] = '\0';
-    *server = (struct server){.system = system_named(name, error)};
-    free(name);
+    *server = (struct server){.system = system_named(str("%.*s", (int)length, choice), error)};
     if (!server->system)
         return false;
     if (path && !*path)

@@ -116,10 +116,6 @@ struct system {
 #include "sim/live/servers/servers.def"
 #undef ROW
 
-/* These two list the systems in servers.def. */
-size_t system_count(void);
-const struct system *system_at(size_t index);
-
 /* Looks up the system and locates its installation. `choice` is NAME or NAME=PATH. */
 bool server_find(struct server *server, const char *choice, struct error *error);
 

@@ -33,15 +33,12 @@ struct vault {
 
 static bool find_vault(struct server *server, const char *path, struct error *error)
 {
-    struct version version;
-    if (!program_find(server->path, sizeof server->path, "vault", path, error) ||
-        !program_query_version(server->path, "version", "Vault v", &version, error))
+    if (!program_identify(server, path, "version", "Vault v", error))
         return false;
-    snprintf(server->version, sizeof server->version, "%s", version.text);
     snprintf(server->preset, sizeof server->preset, "vault");
-    return !version_is_before(&version, 1, 18) ||
+    return !version_is_before(server, 1, 18) ||
            refuse(error, "%s is Vault %s: use 1.18 or later, which has pre-vote", server->path,
-                  version.text);
+                  server->version);
 }
 
 /* ---- settings ---- */
@@ -61,27 +58,26 @@ static bool vault_supports_options(const struct server *server, const struct sce
     return hashicorp_accepts(server, scenario, key, error);
 }
 
-/* Appends a server's configuration. The log level is "trace", because only that level shows when
+/* Returns a server's configuration. The log level is "trace", because only that level shows when
  * Vault lowers its startup timeouts to the configured values. Autopilot runs every second instead
  * of every 10 s, to promote new servers sooner. By default, autopilot removes no servers. */
-static void append_vault_config(struct text *config, uint32_t id, uint64_t multiplier)
+static const char *vault_config(uint32_t id, uint64_t multiplier)
 {
     struct short_text own = lab_address(id);
-    text_add(config,
-             "log_level = \"trace\"\n"
-             "disable_mlock = true\n"
-             "api_addr = \"http://%s:%d\"\n"
-             "cluster_addr = \"https://%s:%d\"\n"
-             "listener \"tcp\" {\n  address = \"%s:%d\"\n  tls_disable = true\n}\n"
-             "storage \"raft\" {\n"
-             "  path = \".\"\n"
-             "  node_id = \"%s\"\n"
-             "  performance_multiplier = %" PRIu64 "\n"
-             "  autopilot_reconcile_interval = \"1s\"\n"
-             "  autopilot_update_interval = \"1s\"\n"
-             "}\n",
-             own.text, VAULT_API_PORT, own.text, VAULT_CLUSTER_PORT, own.text, VAULT_API_PORT,
-             hashicorp_server_id(id).text, multiplier);
+    return str("log_level = \"trace\"\n"
+               "disable_mlock = true\n"
+               "api_addr = \"http://%s:%d\"\n"
+               "cluster_addr = \"https://%s:%d\"\n"
+               "listener \"tcp\" {\n  address = \"%s:%d\"\n  tls_disable = true\n}\n"
+               "storage \"raft\" {\n"
+               "  path = \".\"\n"
+               "  node_id = \"%s\"\n"
+               "  performance_multiplier = %" PRIu64 "\n"
+               "  autopilot_reconcile_interval = \"1s\"\n"
+               "  autopilot_update_interval = \"1s\"\n"
+               "}\n",
+               own.text, VAULT_API_PORT, own.text, VAULT_CLUSTER_PORT, own.text, VAULT_API_PORT,
+               hashicorp_server_id(id).text, multiplier);
 }
 
 /* Forks a helper that initialises and unseals the server, then executes Vault in this process, so
@@ -117,43 +113,35 @@ static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {
     struct vault *vault = deployment->state;
-    struct text config = {0};
     vault->listens[id] = vault->settled[id] = false;
-    append_vault_config(&config, id, hashicorp_timeout_multiplier(options));
-    bool started =
-        (vault->secrets || map_shared_secrets(vault, error)) &&
-        program_write_file(lab_folder(deployment->lab, id), "vault.hcl", text_of(&config), error) &&
-        start_logged_member(
-            deployment, id,
-            (struct lab_process){.function = exec_vault_and_unseal, .context = deployment}, error);
-    text_close(&config);
-    return started;
+    const char *config = vault_config(id, hashicorp_timeout_multiplier(options));
+    struct lab_process process = {.function = exec_vault_and_unseal, .context = deployment};
+    return (vault->secrets || map_shared_secrets(vault, error)) &&
+           program_write_file(lab_folder(deployment->lab, id), "vault.hcl", config, error) &&
+           start_logged_member(deployment, id, process, error);
 }
 
 /* Starts a client that writes to the cubbyhole, the only secrets store that needs no mount. */
 static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
 {
     const struct vault *vault = deployment->state;
-    struct text headers = {0};
-    text_add(&headers, "X-Vault-Token: %s\r\n", vault->secrets ? vault->secrets->token : "");
     /* The extra client after the scenario's clients sends test writes to new leaders, and must not
      * be forwarded. A new leader acts as a standby until it has set itself up. It would forward the
      * test write to the old leader, which may hang. */
-    if (number > deployment->scenario->client_count)
-        text_add(&headers, "X-Vault-No-Request-Forwarding: true\r\n");
+    const char *headers = str(
+        "X-Vault-Token: %s\r\n%s", vault->secrets ? vault->secrets->token : "",
+        IF(number > deployment->scenario->client_count, "X-Vault-No-Request-Forwarding: true\r\n"));
     /* `numbered` gives concurrent writes different keys, because Vault locks a key while writing it
      * (sdk/physical/cache.go). Vault's library retries after a server error. */
     struct http_write write = {.method = "PUT",
                                .path = "/v1/cubbyhole/raftsim-",
                                .numbered = true,
-                               .headers = text_of(&headers),
+                               .headers = headers,
                                .before = "{\"value\":\"",
                                .after = "\"}",
                                .port = VAULT_API_PORT,
                                .retries_errors = true};
-    bool started = http_client_start(deployment, number, &write, error);
-    text_close(&headers);
-    return started;
+    return http_client_start(deployment, number, &write, error);
 }
 
 /* ---- log lines ---- */
