@@ -58,13 +58,11 @@ static struct time_range whole_second_containing(uint64_t at_ns)
     return (struct time_range){at_ns, at_ns + NS_PER_S - 1};
 }
 
-struct short_text date_range_text(const struct logs *logs)
+const char *date_range_text(const struct logs *logs)
 {
     struct time_range span = logged_time_span(logs);
-    struct short_text range;
-    snprintf(range.text, sizeof range.text, "%s%s", date_text(whole_second_containing(span.low_ns)),
-             IF(spans_days(logs), " to %s", date_text(whole_second_containing(span.high_ns))));
-    return range;
+    return str("%s%s", date_text(whole_second_containing(span.low_ns)),
+               IF(spans_days(logs), " to %s", date_text(whole_second_containing(span.high_ns))));
 }
 
 const char *since_and_until_flags(const struct logs *logs)

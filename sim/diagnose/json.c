@@ -33,7 +33,7 @@ static cJSON *outage_to_json(const struct incident *incident, const struct logge
     struct strs possible = {0};
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1)
-            strs_add(&possible, leader_loss_cause_name(cause));
+            strs_add(&possible, leader_loss_texts(cause)->name);
     cJSON *evidence = cJSON_CreateArray();
     for (uint32_t i = 0; i < outage->evidence_count; i++)
         ADD_ITEM(evidence, log_line_to_json(logs, &logs->facts[outage->evidence[i]]));
@@ -41,7 +41,7 @@ static cJSON *outage_to_json(const struct incident *incident, const struct logge
         KEY("leader", name_or_null(logs, outage->before->leader)),
         KEY("term", outage->before->term), KEY("at_earliest", timestamp_text(outage->earliest_ns)),
         KEY("at_latest", timestamp_text(outage->latest_ns)),
-        KEY_OR_NULL(sole != LOST_COUNT, "cause", leader_loss_cause_name(sole)),
+        KEY_OR_NULL(sole != LOST_COUNT, "cause", leader_loss_texts(sole)->name),
         KEY("sure", outage->is_proven), KEY("possible", possible),
         KEY("deposed_by", name_or_null(logs, outage->rival)),
         KEY_OR_NULL(next, "next_leader", name_or_null(logs, next->leader)),

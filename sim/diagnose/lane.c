@@ -100,17 +100,6 @@ static uint64_t leader_lost_at_ns(const struct logged_outage *outage)
     return outage->low_ns + (outage->high_ns - outage->low_ns) / 2;
 }
 
-/* Returns the time of the member's last log line of any kind, or 0 if it has no log. */
-static uint64_t last_logged_ns(const struct logs *logs, uint64_t node)
-{
-    uint64_t last_ns = 0;
-    for (size_t i = 0; i < logs->source_count; i++)
-        if (logs->sources[i].node == node)
-            last_ns =
-                max_u64(last_ns, logs->sources[i].last_ns - (uint64_t)logs->sources[i].ahead_ns);
-    return last_ns;
-}
-
 /* If the member lost its leadership before `until_ns` without logging that, ends its leader state
  * in the timeline. It is then drawn as a cut-off leader if its log continues, and otherwise as
  * unknown. */

@@ -64,8 +64,7 @@ const struct fact *loopback_listener(const struct incident *incident, const stru
     if (is_own_name)
         return has_remote && is_loopback(member->address) ? search_first(logs, &search) : NULL;
     const struct fact *loopback = NULL, *other = NULL;
-    for (const struct fact *fact = search_first(logs, &search); fact;
-         fact = search_next(logs, &search, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &search, fact));) {
         if (!fact->host_at || fact->packed || fact->host_at >= strlen(fact->text))
             continue;
         const char *address = fact->text + fact->host_at;

@@ -155,7 +155,7 @@ const char *describe_analysed_logs(const struct incident *incident, bool verbose
         str("Analysed %s of %s%s%s.", str_counted(logs->file_count, "log"),
             JOIN(" ", logs->program->name, logs->version),
             IF(members.count, " from %s", strs_join(members, ", ")),
-            IF(logs->count, " (%s, times %s)", date_range_text(logs).text,
+            IF(logs->count, " (%s, times %s)", date_range_text(logs),
                logs->has_zone ? "in UTC" : "as logged")),
         verbose ? describe_election_settings(incident) : "", group, clock_skew_notes(logs),
         IF(logs->format->hides_votes && logs->source_count > 1,

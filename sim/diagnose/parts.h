@@ -38,8 +38,7 @@ const char *outage_length_text(const struct incident *incident, const struct log
 /* Returns the longest outage that followed the loss of a leader, or NULL if no leader was lost. */
 const struct logged_outage *longest_outage(const struct incident *incident);
 
-/* These return members' names as sentences show them; tables shorten them. */
-const char *full_name(const struct logs *logs, uint64_t id);
+/* Returns members' names as sentences show them; tables shorten them. */
 struct strs full_names(const struct logs *logs, const uint64_t *ids, size_t count);
 
 /* Returns the summary of the diagnosis: the state at the end, then the outages. */

@@ -19,7 +19,7 @@ struct fault {
     uint64_t node;          /* the affected member, or 0 for the current leader */
     bool any_follower;      /* target any follower, as `node` may lead with another seed */
     const char *name;       /* the name of the action */
-    char more[60];          /* the action's other parameters, as JSON */
+    const char *more;       /* the action's other parameters, as JSON */
 };
 
 /* The time of one event, such as a campaign, in the logs (`logged_ns`) and in the scenario
@@ -57,8 +57,7 @@ static uint64_t scenario_time_ns(const struct replay *replay, uint64_t logged_ns
     const struct time_anchor *anchor = &replay->anchors[next - 1];
     uint64_t after_ns = logged_ns - anchor->logged_ns;
     uint64_t most_ns = QUIET_TIMEOUTS * replay->incident->election_ns;
-    after_ns = after_ns < most_ns ? after_ns : most_ns;
-    return (anchor->at_ns + after_ns) / NS_PER_MS * NS_PER_MS;
+    return (anchor->at_ns + min_u64(after_ns, most_ns)) / NS_PER_MS * NS_PER_MS;
 }
 
 static void add_time_anchor(struct replay *replay, uint64_t logged_ns)
@@ -150,7 +149,7 @@ static struct fault *add_fault(struct replay *replay, const char *name, uint64_t
     if (replay->fault_count == FAULTS_MAX || (node && !node_number_of(replay, node)))
         return NULL;
     struct fault *fault = &replay->faults[replay->fault_count++];
-    *fault = (struct fault){.at_ns = at_ns, .node = node, .name = name};
+    *fault = (struct fault){.at_ns = at_ns, .node = node, .name = name, .more = ""};
     if (to_ns)
         fault->for_ns = end_ns > at_ns ? end_ns - at_ns : NS_PER_MS;
     return fault;
@@ -226,8 +225,7 @@ static uint64_t heard_again_ns(const struct incident *incident, uint64_t node, u
                                           KIND(VOTED),
                                  .peer = node,
                                  .to = incident->logs->count};
-    for (const struct fact *fact = search_first(incident->logs, &heard); fact;
-         fact = search_next(incident->logs, &heard, fact))
+    for (const struct fact *fact = NULL; (fact = search_next(incident->logs, &heard, fact));)
         if (fact->low_ns > after_ns + incident->election_ns)
             return fact->low_ns;
     return 0;
@@ -274,14 +272,12 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
                     ? NULL
                     : add_fault(replay, "transfer", 0, at_ns, 0);
         if (fault)
-            snprintf(fault->more, sizeof fault->more, ", \"to\": \"n%u\"",
-                     node_number_of(replay, outage->after->leader));
+            fault->more = str(", \"to\": \"n%u\"", node_number_of(replay, outage->after->leader));
         break;
     case LOST_DISK:
         fault = add_fault(replay, "disk-slow", 0, at_ns, slow_writes_end_ns(incident, shown));
         if (fault)
-            snprintf(fault->more, sizeof fault->more, ", \"fsync\": \"%" PRIu64 "ms\"",
-                     shown->took_ns / NS_PER_MS);
+            fault->more = str(", \"fsync\": \"%" PRIu64 "ms\"", shown->took_ns / NS_PER_MS);
         break;
     case LOST_PAUSE:
         add_fault(replay, "pause", 0, at_ns, shown->low_ns);
@@ -440,9 +436,9 @@ static void add_scenario_description(const struct replay *replay, struct text *t
     text_add(text, "Based on the logs of %" PRIu64 "-%02u-%02u from %s;", day.year, day.month,
              day.day, clock_text((struct time_range){origin_ns, origin_ns}));
     for (uint32_t i = 0; i < replay->member_count; i++) {
-        struct name_text name = name_text(logs, replay->members[i]);
         text_add(text, "%s n%u is ", i ? "," : "", i + 1);
-        for (const char *at = name.text; *at; at++) /* control characters are escaped already */
+        /* Control characters are escaped already. */
+        for (const char *at = full_name(logs, replay->members[i]); *at; at++)
             text_add(text, "%s%c", *at == '"' || *at == '\\' ? "\\" : "", *at);
     }
 }
@@ -456,16 +452,15 @@ static size_t count_unknown_causes(const struct incident *incident)
     return count;
 }
 
-/* Appends a note if an outage has an unknown cause. The scenario needs some fault for it, and that
+/* Returns a note if an outage has an unknown cause. The scenario needs some fault for it, and that
  * guess must not be mistaken for a finding. */
-static void add_unknown_cause_note(const struct incident *incident, struct text *text)
+static const char *unknown_cause_note(const struct incident *incident)
 {
     size_t count = count_unknown_causes(incident);
-    if (count)
-        text_add(text,
-                 " The cause of %s outage%s is unknown. The scenario pauses the leader instead, so "
-                 "advice about pauses may not apply.",
-                 short_count(count).text, count > 1 ? "s" : "");
+    return IF(count,
+              " The cause of %s is unknown. The scenario pauses the leader instead, so advice "
+              "about pauses may not apply.",
+              str_counted(count, "outage"));
 }
 
 static void write_scenario(const struct replay *replay, uint64_t seed, struct text *text)
@@ -473,8 +468,8 @@ static void write_scenario(const struct replay *replay, uint64_t seed, struct te
     text_clear(text);
     text_add(text, "{\n  \"name\": \"" REPLAY_NAME "\",\n  \"description\": \"");
     add_scenario_description(replay, text);
-    text_add(text, "%s", count_unknown_causes(replay->incident) ? "." : "");
-    add_unknown_cause_note(replay->incident, text);
+    if (count_unknown_causes(replay->incident))
+        text_add(text, ".%s", unknown_cause_note(replay->incident));
     text_add(text, "\",\n  \"seed\": %" PRIu64 ",\n  \"duration\": \"%" PRIu64 "ms\",\n", seed,
              replay->duration_ns / NS_PER_MS);
     text_add(text, "  \"cluster\": {\"nodes\": %u, \"raft\": ", replay->member_count);
@@ -689,7 +684,7 @@ bool write_replay_scenario_json(const struct incident *incident, struct text *te
                  "No seed elected the same leaders in the same terms. The closest seed matches the "
                  "first %u of %zu leaders.",
                  likeness.alike, incident->leadership_count);
-    add_unknown_cause_note(incident, match_summary);
+    text_add(match_summary, "%s", unknown_cause_note(incident));
     free(replay->anchors);
     free(replay);
     return written;

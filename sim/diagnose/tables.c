@@ -66,10 +66,10 @@ const char *logged_cause_label(const struct incident *incident, const struct log
                : incident->logs->since.grain_ns ? "before --since"
                                                 : "before the logs";
     if (cause == LOST_RESTART || !outage->before->leader)
-        return leader_loss_table_label(LOST_RESTART);
+        return leader_loss_texts(LOST_RESTART)->row;
     bool names_rival = (cause == LOST_REJOIN || cause == LOST_STARTER) && outage->rival;
     return str(
-        "%s %s", cause == LOST_COUNT ? "loss of" : leader_loss_table_label(cause),
+        "%s %s", cause == LOST_COUNT ? "loss of" : leader_loss_texts(cause)->row,
         member_name(incident->logs, names_rival ? outage->rival : outage->before->leader).text);
 }
 

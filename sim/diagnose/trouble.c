@@ -24,8 +24,7 @@ static bool has_unanswered_vote_requests(const struct incident *incident, uint64
                                      .from = (size_t)(asker->since - logs->facts),
                                      .to = search_position_after(logs, incident->end.at_ns)};
     uint32_t requests = 0;
-    for (const struct fact *fact = search_first(logs, &exchanges); fact;
-         fact = search_next(logs, &exchanges, fact))
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &exchanges, fact));)
         requests = fact->kind == FACT_ASKED ? requests + 1 : 0;
     return requests >= REQUESTS;
 }
@@ -35,10 +34,8 @@ static bool has_unanswered_vote_requests(const struct incident *incident, uint64
 static bool cannot_reach_peer(const struct incident *incident, uint64_t node, uint64_t peer)
 {
     const struct end *end = &incident->end;
-    for (size_t i = 0; i < end->link_count; i++)
-        if (end->links[i].node == node && end->links[i].peer == peer)
-            return true;
-    return member_state_of(end, incident->logs, peer)->activity == ACTIVITY_DOWN ||
+    return is_link_broken(end, node, peer) ||
+           member_state_of(end, incident->logs, peer)->activity == ACTIVITY_DOWN ||
            has_unanswered_vote_requests(incident, node, peer);
 }
 
@@ -99,14 +96,6 @@ static bool has_logged_vote_requests(const struct incident *incident)
 {
     const struct search requests = {.kinds = KIND(ASKED), .to = incident->logs->count};
     return search_first(incident->logs, &requests) != NULL;
-}
-
-/* Returns true if this failure reason shows that the failing member still exists. Such a member
- * rejects requests, or logs why it exits. */
-static bool shows_member_exists(enum reason reason)
-{
-    return reason == REASON_ERROR ||
-           (reason_specificity(reason) == SPECIFICITY_CONFIG_ERROR && reason != REASON_NAME);
 }
 
 /* Returns whether a majority of voters is permanently lost, only missing for now, or not known to

@@ -131,11 +131,6 @@ const struct logged_outage *longest_outage(const struct incident *incident)
     return longest;
 }
 
-const char *full_name(const struct logs *logs, uint64_t id)
-{
-    return str("%s", name_text(logs, id).text);
-}
-
 struct strs full_names(const struct logs *logs, const uint64_t *ids, size_t count)
 {
     struct strs names = {0};
@@ -149,7 +144,7 @@ static const char *cause_phrase(const struct incident *incident, const struct lo
                                 enum lost_cause cause)
 {
     bool is_logged = member_log_covers(incident->logs, outage->before->leader, outage->high_ns, 0);
-    const char *sentence = leader_loss_phrase(cause), *at = strchr(sentence, '@');
+    const char *sentence = leader_loss_texts(cause)->sentence, *at = strchr(sentence, '@');
     if (cause == LOST_EXIT && (!is_logged || outage->may_hide_shutdown))
         return "crashed, was killed or was shut down";
     if (cause == LOST_TRANSFER && !outage->is_proven)
@@ -273,11 +268,11 @@ const char *cause_and_certainty(const struct logged_outage *outage)
         return "unknown: these logs do not cover the time when the leader was lost.";
     if (outage_sole_possible_cause(outage) != LOST_COUNT)
         return str("%s: %s", certainty_name(outage),
-                   leader_loss_cause_noun(outage_sole_possible_cause(outage)));
+                   leader_loss_texts(outage_sole_possible_cause(outage))->noun);
     struct strs causes = {0};
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1)
-            strs_add(&causes, leader_loss_cause_noun(cause));
+            strs_add(&causes, leader_loss_texts(cause)->noun);
     if (causes.count > LISTED_MAX)
         return "unknown: these logs are consistent with many different causes.";
     return str("unknown: the cause may be %s.", list_alternatives(causes));

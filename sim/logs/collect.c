@@ -327,31 +327,25 @@ static void apply_voter_list(struct logs *logs, const struct voter_list *list, b
     }
 }
 
-struct timed {
-    uint64_t at_ns;
-    const struct fact *fact;
-};
-
 static int compare_by_time(const void *a, const void *b)
 {
-    const struct timed *one = a, *other = b;
-    int order = compare_numbers(&one->at_ns, &other->at_ns);
-    return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
+    const struct fact *const *one = a, *const *other = b;
+    return compare_numbers(&(*one)->at_ns, &(*other)->at_ns);
 }
 
 /* Finds the members that are voters at the end of the logs, by applying the logged lists of voters
  * in time order. */
 static void find_voters(struct logs *logs)
 {
-    struct timed *timed = allocate(logs->count + 1, sizeof *timed);
+    const struct fact **timed = allocate(logs->count + 1, sizeof *timed);
     bool *replays = allocate(logs->source_count + 1, sizeof *replays);
     size_t count = 0;
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
         if (fact->kind == FACT_START || fact->kind == FACT_VOTER || fact->point_ns)
-            timed[count++] = (struct timed){fact->at_ns, fact};
+            timed[count++] = fact;
     stable_sort(timed, count, sizeof *timed, compare_by_time);
     for (size_t i = 0; i < count; i++) {
-        const struct fact *fact = timed[i].fact;
+        const struct fact *fact = timed[i];
         struct member *voter = fact->kind == FACT_VOTER ? logs_member(logs, fact->peer) : NULL;
         if (voter)
             voter->is_voter = true;

@@ -10,10 +10,6 @@
 
 enum { NAME_SIZE = 256 };
 
-struct name_text {
-    char text[NAME_SIZE];
-};
-
 /* The lines of one member in one file. A file of `docker compose logs` has several. */
 struct log_source {
     char *path;
@@ -147,9 +143,12 @@ void logs_close(struct logs *logs);
 /* Returns the member with this id, or NULL. */
 struct member *logs_member(const struct logs *logs, uint64_t id);
 /* Returns a member's name for sentences and JSON. Falls back to its address, then its id. */
-struct name_text name_text(const struct logs *logs, uint64_t id);
-/* Like name_text, but shortened for tables. Different names stay different. */
+const char *full_name(const struct logs *logs, uint64_t id);
+/* Like full_name, but shortened for tables. Different names stay different. */
 struct short_text member_name(const struct logs *logs, uint64_t id);
+/* Returns the corrected time of the member's last line of any kind, or 0 if it has no log. Id 0
+ * stands for all members. */
+uint64_t last_logged_ns(const struct logs *logs, uint64_t id);
 /* Returns true if one of the member's logs spans the whole interval, after correcting its clock. */
 bool member_log_covers(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns);
 

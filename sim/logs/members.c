@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/escape.h"
+#include "sim/base/str.h"
 
 enum { SHOWN_WIDTH = 9 };
 
@@ -247,8 +248,7 @@ static int by_name(const void *a, const void *b)
     const struct member *one = a, *other = b;
     if (!*one->name != !*other->name)
         return !*one->name - !*other->name;
-    int order =
-        strcmp(*one->name ? one->name : one->address, *other->name ? other->name : other->address);
+    int order = strcmp(name_or_address(one), name_or_address(other));
     return order ? order : (one->id > other->id) - (one->id < other->id);
 }
 
@@ -290,14 +290,21 @@ struct short_text member_name(const struct logs *logs, uint64_t id)
     return text;
 }
 
-struct name_text name_text(const struct logs *logs, uint64_t id)
+const char *full_name(const struct logs *logs, uint64_t id)
 {
     const struct member *member = logs_member(logs, id);
-    struct name_text name;
-    snprintf(name.text, sizeof name.text, "%s",
-             member && *name_or_address(member) ? name_or_address(member)
-                                                : member_name(logs, id).text);
-    return name;
+    return member && *name_or_address(member) ? name_or_address(member)
+                                              : str("%s", member_name(logs, id).text);
+}
+
+uint64_t last_logged_ns(const struct logs *logs, uint64_t id)
+{
+    uint64_t last_ns = 0;
+    for (size_t i = 0; i < logs->source_count; i++)
+        if (!id || logs->sources[i].node == id)
+            last_ns =
+                max_u64(last_ns, logs->sources[i].last_ns - (uint64_t)logs->sources[i].ahead_ns);
+    return last_ns;
 }
 
 bool member_log_covers(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns)

@@ -27,12 +27,17 @@ static uint64_t *find_or_add_cause_entry(struct map *map, enum cause_kind kind,
                    key[2] << 3 | (uint64_t)kind << 1 | prevote, NONE);
 }
 
-/* Stores `position` in *first unless an earlier line is already stored there. The same event can
- * appear twice: a member that restarts logs its term again, perhaps in another file. */
-static void keep_earliest_cause(uint64_t *first, const struct fact *facts, size_t position)
+/* Stores `position` as the line of this cause unless an earlier line is already stored. The same
+ * event can appear twice: a member that restarts logs its term again, perhaps in another file. */
+static void keep_earliest_cause(struct map *map, enum cause_kind kind, const struct fact *facts,
+                                size_t position)
 {
-    if (*first == NONE || (facts[position].source != facts[*first].source &&
-                           facts[position].at_ns < facts[*first].at_ns))
+    const struct fact *fact = &facts[position];
+    bool is_message = kind == CAUSE_ASKED || kind == CAUSE_ANSWERED;
+    uint64_t key[] = {fact->node, is_message ? fact->peer : 0, fact->term};
+    uint64_t *first = find_or_add_cause_entry(map, kind, key, is_message && fact->prevote);
+    if (*first == NONE ||
+        (fact->source != facts[*first].source && fact->at_ns < facts[*first].at_ns))
         *first = position;
 }
 
@@ -41,25 +46,19 @@ static void keep_earliest_cause(uint64_t *first, const struct fact *facts, size_
 static void index_possible_cause(struct map *map, const struct logs *logs, size_t position)
 {
     const struct fact *facts = logs->facts, *fact = &facts[position];
-    uint64_t key[] = {fact->node, fact->peer, fact->term};
     if (fact->kind == FACT_ASKED)
-        keep_earliest_cause(find_or_add_cause_entry(map, CAUSE_ASKED, key, fact->prevote), facts,
-                            position);
+        keep_earliest_cause(map, CAUSE_ASKED, facts, position);
     if (fact->kind == FACT_VOTED || fact->kind == FACT_REJECTED)
-        keep_earliest_cause(find_or_add_cause_entry(map, CAUSE_ANSWERED, key, fact->prevote), facts,
-                            position);
-    key[1] = 0;
+        keep_earliest_cause(map, CAUSE_ANSWERED, facts, position);
     if (fact->kind == FACT_LEADER)
-        keep_earliest_cause(find_or_add_cause_entry(map, CAUSE_ELECTED, key, false), facts,
-                            position);
+        keep_earliest_cause(map, CAUSE_ELECTED, facts, position);
     /* Treat "became follower" as entering a new term only if it directly follows a "higher term"
      * line. A member also logs "became follower" in an old term, such as when it starts. */
     bool enters = position > 0 && fact[-1].source == fact->source &&
                   fact[-1].kind == FACT_HIGHER_TERM && fact[-1].term == fact->term;
     if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE ||
         (fact->kind == FACT_FOLLOWER && enters))
-        keep_earliest_cause(find_or_add_cause_entry(map, CAUSE_IN_TERM, key, false), facts,
-                            position);
+        keep_earliest_cause(map, CAUSE_IN_TERM, facts, position);
 }
 
 /* Returns the position of the line that caused `fact`, or NONE. For example, the cause of a vote is

@@ -396,8 +396,7 @@ static int by_source_and_time(const void *a, const void *b)
     const struct placed *one = a, *other = b;
     if (one->fact->source != other->fact->source)
         return one->fact->source < other->fact->source ? -1 : 1;
-    int order = compare_numbers(&one->at_ns, &other->at_ns);
-    return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
+    return compare_numbers(&one->at_ns, &other->at_ns);
 }
 
 static int by_member_and_start_time(const void *a, const void *b)
@@ -405,8 +404,7 @@ static int by_member_and_start_time(const void *a, const void *b)
     const struct log_source *one = *(const struct log_source *const *)a;
     const struct log_source *other = *(const struct log_source *const *)b;
     int order = compare_numbers(&one->node, &other->node);
-    order = order ? order : compare_numbers(&one->first_ns, &other->first_ns);
-    return order ? order : (one > other) - (one < other);
+    return order ? order : compare_numbers(&one->first_ns, &other->first_ns);
 }
 
 /* Rebuilds logs->sources with one source per member and file, and sets each source's time span.

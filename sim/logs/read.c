@@ -14,6 +14,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/base/stopwatch.h"
+#include "sim/base/str.h"
 #include "sim/logs/collect.h"
 #include "sim/logs/container.h"
 #include "sim/logs/line.h"
@@ -392,29 +393,28 @@ static const char *why_unusable(const struct file *file)
 static bool report_no_usable_file(const struct log_reader *reader, struct error *error)
 {
     const struct file *file = reader->files;
-    struct text message = {0};
     if (reader->file_count == 0)
         return refuse(error, "found no file to read");
     for (const struct file *other = file; other < reader->files + reader->file_count; other++)
         file = other->known > file->known ? other : file;
-    if (reader->file_count > 1)
-        text_add(&message, "none of the %zu files is usable; ", reader->file_count);
-    text_add(&message, "%.150s: %s", file->path, why_unusable(file));
-    if (!file->problem && file->known)
-        text_add(&message,
-                 ", such as 2026-03-04T02:10:00 or Mar 04 02:10:00; for systemd, export the "
-                 "log with journalctl -o short-iso-precise");
-    if (!file->problem && !file->known) {
-        text_add(&message, ", so raftsim cannot tell whether there is a leader");
-        if (*file->first_line) /* JSON that is not a log has no first line */
-            text_add(&message, ". The first line is '%s'", file->first_line);
-        text_add(&message, ". raftsim can read logs from ");
-        for (size_t i = 0; i < log_format_count(); i++)
-            text_add(&message, "%s%s", i ? ", " : "", log_format_at(i)->help);
-    }
-    refuse(error, "%s", text_of(&message));
-    text_close(&message);
-    return false;
+    const char *why =
+        str("%s%.150s: %s",
+            IF(reader->file_count > 1, "none of the %zu files is usable; ", reader->file_count),
+            file->path, why_unusable(file));
+    if (file->problem || file->known)
+        return refuse(
+            error, "%s%s", why,
+            IF(!file->problem, ", such as 2026-03-04T02:10:00 or Mar 04 02:10:00; for systemd, "
+                               "export the log with journalctl -o short-iso-precise"));
+    struct strs formats = {0};
+    for (size_t i = 0; i < log_format_count(); i++)
+        strs_add(&formats, log_format_at(i)->help);
+    /* JSON that is not a log has no first line. */
+    return refuse(
+        error,
+        "%s, so raftsim cannot tell whether there is a leader%s. raftsim can read logs from %s",
+        why, IF(*file->first_line, ". The first line is '%s'", file->first_line),
+        strs_join(formats, ", "));
 }
 
 /* Adds each unusable file to logs->skipped with the reason, and counts the others in

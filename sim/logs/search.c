@@ -11,8 +11,10 @@ struct index_entry {
 };
 
 /* Orders two lines by kind, and then by node or peer if `index_key` selects one. */
-static int compare_keys(enum index_key index_key, const struct fact *one, const struct fact *other)
+static int compare_keys(enum index_key index_key, const struct index_entry *a,
+                        const struct index_entry *b)
 {
+    const struct fact *one = a->fact, *other = b->fact;
     if (one->kind != other->kind)
         return one->kind < other->kind ? -1 : 1;
     return index_key == BY_NODE   ? compare_numbers(&one->node, &other->node)
@@ -20,27 +22,19 @@ static int compare_keys(enum index_key index_key, const struct fact *one, const 
                                   : 0;
 }
 
-/* Orders two index entries by their keys, and then by their lines' positions in the logs. */
-static int compare_entries(enum index_key index_key, const struct index_entry *one,
-                           const struct index_entry *other)
-{
-    int order = compare_keys(index_key, one->fact, other->fact);
-    return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
-}
-
 static int by_kind(const void *a, const void *b)
 {
-    return compare_entries(BY_KIND, a, b);
+    return compare_keys(BY_KIND, a, b);
 }
 
 static int by_node(const void *a, const void *b)
 {
-    return compare_entries(BY_NODE, a, b);
+    return compare_keys(BY_NODE, a, b);
 }
 
 static int by_peer(const void *a, const void *b)
 {
-    return compare_entries(BY_PEER, a, b);
+    return compare_keys(BY_PEER, a, b);
 }
 
 void logs_index(struct logs *logs)
@@ -82,17 +76,18 @@ static size_t next_of_kind(const struct logs *logs, const struct search *search,
 {
     enum index_key index_key = search->node ? BY_NODE : search->peer ? BY_PEER : BY_KIND;
     const struct index_entry *entries = logs->index.entries + index_key * logs->count;
-    const struct fact key = {.kind = (uint8_t)kind, .node = search->node, .peer = search->peer};
+    const struct fact line = {.kind = (uint8_t)kind, .node = search->node, .peer = search->peer};
+    const struct index_entry key = {&line};
     size_t low = 0;
     for (size_t high = logs->count; low < high;) {
         size_t middle = low + (high - low) / 2;
-        int order = compare_keys(index_key, entries[middle].fact, &key);
+        int order = compare_keys(index_key, &entries[middle], &key);
         if (order ? order < 0 : entries[middle].fact < logs->facts + from)
             low = middle + 1;
         else
             high = middle;
     }
-    if (low == logs->count || compare_keys(index_key, entries[low].fact, &key) != 0)
+    if (low == logs->count || compare_keys(index_key, &entries[low], &key) != 0)
         return to;
     return min_u64((size_t)(entries[low].fact - logs->facts), to);
 }
@@ -125,7 +120,13 @@ const struct fact *search_first(const struct logs *logs, const struct search *se
 const struct fact *search_next(const struct logs *logs, const struct search *search,
                                const struct fact *fact)
 {
-    return search_from(logs, search, (size_t)(fact - logs->facts) + 1);
+    return search_from(logs, search, fact ? (size_t)(fact - logs->facts) + 1 : search->from);
+}
+
+const struct fact *first_line_of(const struct logs *logs, uint64_t node, uint64_t kinds,
+                                 size_t from, size_t to)
+{
+    return search_from(logs, &(struct search){.kinds = kinds, .node = node, .to = to}, from);
 }
 
 size_t search_position_after(const struct logs *logs, uint64_t until_ns)

@@ -20,9 +20,13 @@ struct search {
 };
 /* Returns the first parsed line that matches the query, or NULL. */
 const struct fact *search_first(const struct logs *logs, const struct search *search);
-/* Returns the next parsed line after `fact` that matches the query, or NULL. */
+/* Returns the next parsed line after `fact` that matches the query, or NULL. If `fact` is NULL,
+ * returns the first. */
 const struct fact *search_next(const struct logs *logs, const struct search *search,
                                const struct fact *fact);
+/* Returns the node's first line of these kinds in logs->facts[from..to), or NULL. */
+const struct fact *first_line_of(const struct logs *logs, uint64_t node, uint64_t kinds,
+                                 size_t from, size_t to);
 
 /* Returns the first index in logs->facts such that this line and all following lines are certainly
  * later than `until_ns`. */

@@ -382,24 +382,20 @@ void warning_table_count_repeat(struct warning_table *table, uint64_t group_key)
 
 /* ---- lines and their traces ---- */
 
-static bool has_prefix(const char *text, const char *words)
-{
-    return strncmp(text, words, strlen(words)) == 0;
-}
-
 /* Returns true for a Java exception such as "java.io.IOException: ..", also after "Caused by: ". */
 static bool is_exception(const char *text)
 {
-    text += has_prefix(text, "Caused by: ") ? strlen("Caused by: ") : 0;
+    text += starts_with(text, "Caused by: ") ? strlen("Caused by: ") : 0;
     size_t size = strcspn(text, ": \t\"{");
     return *text >= 'a' && *text <= 'z' && (!text[size] || text[size] == ':') &&
            memchr(text, '.', size) && size > 9 &&
-           (has_prefix(text + size - 9, "Exception") || has_prefix(text + size - 5, "Error"));
+           (starts_with(text + size - 9, "Exception") || starts_with(text + size - 5, "Error"));
 }
 
 static bool is_stack_frame(const char *text)
 {
-    return has_prefix(text, "at ") || has_prefix(text, "... ") || has_prefix(text, "Suppressed: ");
+    return starts_with(text, "at ") || starts_with(text, "... ") ||
+           starts_with(text, "Suppressed: ");
 }
 
 /* Adds a continuation line to the pending message. From a stack trace, only the exception and the
@@ -410,7 +406,7 @@ static void add_continuation_line(struct warning_table *table, const char *text)
     const char *before = table->text.count ? &table->text.data[table->text.count - 1] : "";
     bool is_announced = (*before == ':' || *before == '=') && table->trace_count < 3;
     text += strspn(text, "|* \t");
-    if (has_prefix(text, "Caused by")) {
+    if (starts_with(text, "Caused by")) {
         text_clear(&table->cause);
         text_add(&table->cause, "%s", text);
     } else if (*text && !is_stack_frame(text) &&

@@ -172,7 +172,7 @@ static bool has_events_in_window(const struct incident *incident)
 static bool refuse_empty_window(const struct logs *logs, struct error *error)
 {
     return refuse(error, "no election events were logged%s (--since, --until); the logs cover %s",
-                  since_and_until_flags(logs), date_range_text(logs).text);
+                  since_and_until_flags(logs), date_range_text(logs));
 }
 
 /* Reconstructs the cluster's history from the logs, prints the diagnosis, and writes the requested

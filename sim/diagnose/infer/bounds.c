@@ -36,8 +36,7 @@ static const struct fact *followed_leader_until(const struct incident *incident,
     const struct fact *until = NULL;
     bool still_follows =
         member_log_covers(logs, member, logs->facts[outage->before->at].high_ns + NS_PER_S, 0);
-    for (const struct fact *fact = search_first(logs, &signs); fact;
-         fact = search_next(logs, &signs, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &signs, fact));) {
         bool follows = fact->kind == FACT_FOLLOWS && fact->peer == outage->before->leader &&
                        fact->term == outage->before->term;
         bool is_old = (fact->kind == FACT_VOTED || fact->kind == FACT_HIGHER_TERM) &&

@@ -621,8 +621,7 @@ static const struct fact *find_failed_connection(const struct logs *logs,
         .peer = member_of_broker(fencing->broker),
         .from = search_position_after(logs, at_ns - min_u64(at_ns, SESSION_MOST_S * NS_PER_S)),
         .to = (size_t)(fencing->at - logs->facts)};
-    for (const struct fact *fact = search_first(logs, &links); fact;
-         fact = search_next(logs, &links, fact))
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &links, fact));)
         if ((fact->reason == REASON_FAILED || fact->reason == REASON_REFUSED) &&
             !member_log_covers(logs, links.peer, fact->low_ns, fact->low_ns))
             return fact;

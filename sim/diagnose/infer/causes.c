@@ -24,6 +24,13 @@ struct context {
     bool own;        /* the leader's own log covers the time when it was lost */
 };
 
+/* Returns the node's first line of these kinds since the leader's election and before `to`. */
+static const struct fact *first_since_election(const struct context *context, uint64_t node,
+                                               uint64_t kinds, size_t to)
+{
+    return first_line_of(context->logs, node, kinds, context->begin, to);
+}
+
 static size_t line_index(const struct context *context, const struct fact *fact)
 {
     return (size_t)(fact - context->logs->facts);
@@ -88,8 +95,7 @@ static const struct fact *next_line_near_leader_loss(const struct context *conte
 {
     const struct search search = {
         .kinds = kinds, .node = node, .from = context->begin, .to = context->near_end};
-    const struct fact *fact =
-        after ? search_next(context->logs, &search, after) : search_first(context->logs, &search);
+    const struct fact *fact = search_next(context->logs, &search, after);
     while (fact && (fact->high_ns < context->early_ns || fact->low_ns > context->late_ns))
         fact = search_next(context->logs, &search, fact);
     return fact;
@@ -120,20 +126,15 @@ static bool diagnose_as_leadership_transfer(const struct context *context)
                                .peer = context->leader,
                                .from = context->begin,
                                .to = context->end + 1};
-    const struct search begun = {.kinds = KIND(TRANSFER),
-                                 .node = context->leader,
-                                 .from = context->begin,
-                                 .to = context->end + 1};
-    const struct search failed = {.kinds = KIND(TRANSFER_FAILED),
-                                  .node = context->leader,
-                                  .from = context->begin,
-                                  .to = context->logs->count};
     const struct fact *received = search_first(context->logs, &now);
-    const struct fact *transfer = search_first(context->logs, &begun);
+    const struct fact *transfer =
+        first_since_election(context, context->leader, KIND(TRANSFER), context->end + 1);
     while (received && received->term != context->term)
         received = search_next(context->logs, &now, received);
-    bool done = transfer && !search_first(context->logs, &failed) && context->outage->after &&
-                transfer->peer == context->outage->after->leader;
+    bool done = transfer &&
+                !first_since_election(context, context->leader, KIND(TRANSFER_FAILED),
+                                      context->logs->count) &&
+                context->outage->after && transfer->peer == context->outage->after->leader;
     if (!received && !done)
         return false;
     /* etcd transfers leadership on SIGTERM. */
@@ -176,16 +177,13 @@ static bool was_down_when_leader_was_lost(const struct context *context, const s
                                  .node = start->node,
                                  .from = line_index(context, start),
                                  .to = context->end};
-    for (const struct fact *fact = search_first(context->logs, &signs); fact;
-         fact = search_next(context->logs, &signs, fact))
+    for (const struct fact *fact = NULL; (fact = search_next(context->logs, &signs, fact));)
         if (fact->kind == FACT_FOLLOWS ? fact->term == context->term : fact->old == context->leader)
             return false;
     /* The leader's own log may show that it was still running, as in a rolling restart. */
-    const struct search own = {.kinds = KIND(STOPPED) | KIND(START),
-                               .node = context->leader,
-                               .from = line_index(context, start),
-                               .to = context->end};
-    const struct fact *next = search_first(context->logs, &own);
+    const struct fact *next =
+        first_line_of(context->logs, context->leader, KIND(STOPPED) | KIND(START),
+                      line_index(context, start), context->end);
     if (next && next->kind == FACT_STOPPED)
         return false;
     return start->high_ns + TIMEOUTS * context->incident->election_ns > context->first->low_ns;
@@ -220,8 +218,7 @@ static bool diagnose_as_cluster_restart(const struct context *context)
     bool own = false;
     if (context->no_quorum)
         return false; /* the leader was still running, and logged the loss of its quorum */
-    for (const struct fact *fact = search_first(context->logs, &starts); fact;
-         fact = search_next(context->logs, &starts, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(context->logs, &starts, fact));) {
         bool again =
             !fact->count || count == VOTES_MAX || !was_down_when_leader_was_lost(context, fact);
         for (uint32_t i = 0; i < count; i++)
@@ -263,11 +260,8 @@ static bool diagnose_as_cluster_restart(const struct context *context)
  * leadership. */
 static bool diagnose_as_leader_shutdown(const struct context *context)
 {
-    const struct search signals = {.kinds = KIND(STOPPED) | KIND(START),
-                                   .node = context->leader,
-                                   .from = context->begin,
-                                   .to = context->own_end};
-    const struct fact *stopped = search_first(context->logs, &signals);
+    const struct fact *stopped = first_since_election(
+        context, context->leader, KIND(STOPPED) | KIND(START), context->own_end);
     if (!stopped || stopped->kind == FACT_START ||
         (context->no_quorum && stopped > context->no_quorum) ||
         (context->learns && stopped > context->learns) || stopped->low_ns > context->late_ns)
@@ -541,14 +535,11 @@ static const struct fact *find_closed_port(const struct context *context)
  * or port. */
 static bool diagnose_as_leader_exit(const struct context *context)
 {
-    const struct search again = {.kinds = KIND(START),
-                                 .node = context->leader,
-                                 .from = context->begin,
-                                 .to = context->own_end};
-    const struct search boots = {
-        .kinds = KIND(BOOT), .node = context->leader, .from = again.from, .to = again.to};
-    const struct fact *started = search_first(context->logs, &again);
-    started = started ? started : search_first(context->logs, &boots);
+    const struct fact *started =
+        first_since_election(context, context->leader, KIND(START), context->own_end);
+    started = started
+                  ? started
+                  : first_since_election(context, context->leader, KIND(BOOT), context->own_end);
     /* The process was still the leader when it ended, if its restart comes before any line in
      * which it learns of a later term. */
     bool ended_leading = started && (!context->learns || started < context->learns);
@@ -598,8 +589,7 @@ static bool diagnose_as_leader_stall(const struct context *context)
                                   .node = context->leader,
                                   .from = context->begin,
                                   .to = search_position_after(context->logs, until_ns)};
-    for (const struct fact *fact = search_first(context->logs, &stalls); fact;
-         fact = search_next(context->logs, &stalls, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(context->logs, &stalls, fact));) {
         bool disk = fact->kind == FACT_SYNC_SLOW;
         uint64_t begin_ns = fact->low_ns - fact->took_ns - (disk ? 0 : incident->heartbeat_ns);
         uint64_t least_ns = incident->election_ns / 10 * (disk ? 7 : 5);
@@ -645,12 +635,10 @@ static bool diagnose_as_paused_leader(const struct context *context)
 static bool was_leader_already_replaced(const struct context *context,
                                         const struct fact *higher_term_line)
 {
-    const struct search votes = {.kinds = KIND(VOTED),
-                                 .node = context->leader,
-                                 .from = line_index(context, higher_term_line),
-                                 .to = context->end};
     const struct logged_leadership *after = context->outage->after;
-    if (!after || after->term > higher_term_line->term || search_first(context->logs, &votes))
+    if (!after || after->term > higher_term_line->term ||
+        first_line_of(context->logs, context->leader, KIND(VOTED),
+                      line_index(context, higher_term_line), context->end))
         return false;
     const struct logged_campaign *won =
         campaign_of(context->incident, after->leader, after->term, false);
@@ -702,8 +690,7 @@ static bool diagnose_as_disruptive_candidate(const struct context *context)
                                   .from = context->begin,
                                   .to = context->end};
     const struct fact *higher_term_line = NULL;
-    for (const struct fact *fact = search_first(context->logs, &higher); fact;
-         fact = search_next(context->logs, &higher, fact))
+    for (const struct fact *fact = NULL; (fact = search_next(context->logs, &higher, fact));)
         if (!fact->by_leader && (fact->node == context->leader || !higher_term_line) &&
             (fact->node == context->leader || fact->old_term == context->term) &&
             (!higher_term_line || higher_term_line->node != context->leader))
@@ -712,21 +699,10 @@ static bool diagnose_as_disruptive_candidate(const struct context *context)
         (higher_term_line->by_reply && was_leader_already_replaced(context, higher_term_line)))
         return false;
     uint64_t rival = member_that_began_term(context, higher_term_line);
-    const struct search starts = {.kinds = KIND(START),
-                                  .node = rival,
-                                  .from = context->begin,
-                                  .to = line_index(context, higher_term_line)};
-    const struct search campaigns = {.kinds = KIND(CANDIDATE),
-                                     .node = rival,
-                                     .from = context->begin,
-                                     .to = line_index(context, higher_term_line)};
-    const struct search skips = {.kinds = KIND(TICKS_SKIPPED),
-                                 .node = rival,
-                                 .from = context->begin,
-                                 .to = line_index(context, higher_term_line)};
-    const struct fact *alone = search_first(context->logs, &campaigns);
-    const struct fact *started = search_first(context->logs, &starts);
-    const struct fact *skipped = search_first(context->logs, &skips);
+    size_t to = line_index(context, higher_term_line);
+    const struct fact *alone = first_since_election(context, rival, KIND(CANDIDATE), to);
+    const struct fact *started = first_since_election(context, rival, KIND(START), to);
+    const struct fact *skipped = first_since_election(context, rival, KIND(TICKS_SKIPPED), to);
     bool own = higher_term_line->node == context->leader;
     context->outage->rival = rival;
     /* With CheckQuorum, a leader ignores vote requests. So if a vote request raised the leader's
@@ -791,8 +767,7 @@ static bool diagnose_as_exit_seen_by_peers(const struct context *context)
     bool is_closed = false;
     if (member_log_covers(logs, context->leader, UINT64_MAX, 0))
         return false;
-    for (const struct fact *fact = search_first(logs, &failures); fact;
-         fact = search_next(logs, &failures, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &failures, fact));) {
         if (fact->reason == REASON_OTHER)
             continue;
         if (!suggests_peer_exited(fact) && fact->reason != REASON_FAILED)
@@ -870,11 +845,8 @@ static size_t find_leader_lines_end(const struct incident *incident,
     uint64_t elected_ns = logs->facts[outage->after->at].high_ns;
     if (outage->after + 1 < end && !member_log_covers(logs, outage->before->leader, elected_ns, 0))
         return outage->after[1].at;
-    const struct search again = {.kinds = KIND(LEADER),
-                                 .node = outage->before->leader,
-                                 .from = outage->after->at,
-                                 .to = logs->count};
-    const struct fact *won = search_first(logs, &again);
+    const struct fact *won =
+        first_line_of(logs, outage->before->leader, KIND(LEADER), outage->after->at, logs->count);
     return won ? (size_t)(won - logs->facts) : logs->count;
 }
 
@@ -934,22 +906,14 @@ void find_outage_cause(const struct incident *incident, struct logged_outage *ou
                               .own_end = find_leader_lines_end(incident, outage)};
     outage->may_hide_shutdown = incident->is_unfamiliar;
     context.learns = find_later_term_line(&context);
-    const struct search step_down = {.kinds = KIND(QUORUM_LOST),
-                                     .node = context.leader,
-                                     .from = context.begin,
-                                     .to = context.learns ? line_index(&context, context.learns)
-                                                          : context.own_end};
-    context.no_quorum = search_first(logs, &step_down);
+    size_t learns_at = context.learns ? line_index(&context, context.learns) : context.own_end;
+    context.no_quorum =
+        first_since_election(&context, context.leader, KIND(QUORUM_LOST), learns_at);
     context.first = first_line_of_election(&context);
     if (!context.first)
         context.first = context.no_quorum;
-    if (!context.first) {
-        const struct search stop = {.kinds = KIND(STOPPED),
-                                    .node = context.leader,
-                                    .from = context.begin,
-                                    .to = logs->count};
-        context.first = search_first(logs, &stop);
-    }
+    if (!context.first)
+        context.first = first_since_election(&context, context.leader, KIND(STOPPED), logs->count);
     if (!context.first && incident->end.leader_is_lost) {
         const struct member_state *state = member_state_of(&incident->end, logs, context.leader);
         context.first = state->activity == ACTIVITY_LEADING ? NULL : state->since;

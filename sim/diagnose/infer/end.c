@@ -538,15 +538,6 @@ static void mark_silent_followers(struct end *end, const struct incident *incide
     }
 }
 
-/* Returns true if the link's failure shows that the peer responds, if only to reject the
- * request. */
-static bool peer_responds(const struct broken_link *link)
-{
-    enum reason reason = link->shown->reason;
-    return reason_is_error_reply_from_peer(reason) ||
-           (reason_specificity(reason) == SPECIFICITY_CONFIG_ERROR && reason != REASON_NAME);
-}
-
 /* Determines whether the member is running, unreachable or down, and for how long. A member without
  * a log counts as absent for as long as others keep failing to reach it. */
 static void infer_presence(const struct end *end, const struct logs *logs,
@@ -557,7 +548,7 @@ static void infer_presence(const struct end *end, const struct logs *logs,
     for (const struct broken_link *link = end->links; link < end->links + end->link_count; link++) {
         if (link->peer != state->id)
             continue;
-        if (peer_responds(link) || own_ns > link->first->high_ns + NS_PER_S ||
+        if (shows_member_exists(link->shown->reason) || own_ns > link->first->high_ns + NS_PER_S ||
             was_peer_heard_later(end, logs, link)) {
             runs = true;
             continue;

@@ -27,6 +27,20 @@ bool reason_is_error_reply_from_peer(enum reason reason)
            reason == REASON_ERROR;
 }
 
+bool shows_member_exists(enum reason reason)
+{
+    return reason == REASON_ERROR ||
+           (reason_specificity(reason) == SPECIFICITY_CONFIG_ERROR && reason != REASON_NAME);
+}
+
+bool is_link_broken(const struct end *end, uint64_t node, uint64_t peer)
+{
+    for (size_t i = 0; i < end->link_count; i++)
+        if (end->links[i].node == node && end->links[i].peer == peer)
+            return true;
+    return false;
+}
+
 struct member_state *member_state_of(const struct end *end, const struct logs *logs, uint64_t id)
 {
     const struct member *member = logs_member(logs, id);
@@ -35,12 +49,7 @@ struct member_state *member_state_of(const struct end *end, const struct logs *l
 
 uint64_t last_line_ns(const struct end *end, const struct logs *logs, uint64_t id)
 {
-    uint64_t last_ns = 0;
-    for (size_t i = 0; i < logs->source_count; i++)
-        if (!id || logs->sources[i].node == id)
-            last_ns =
-                max_u64(last_ns, logs->sources[i].last_ns - (uint64_t)logs->sources[i].ahead_ns);
-    return min_u64(last_ns, end->at_ns);
+    return min_u64(last_logged_ns(logs, id), end->at_ns);
 }
 
 uint64_t last_unread_ns(const struct logs *logs, const struct line_writer *writer)

@@ -97,9 +97,8 @@ struct end {
 
 /* Returns the end state of the member with this id, or NULL if there is no such member. */
 struct member_state *member_state_of(const struct end *end, const struct logs *logs, uint64_t id);
-/* Returns the time of the member's last log line of any kind, or 0 if it has no log. With id 0, it
- * returns the time of the last line of all logs. The time is corrected for clock skew and capped at
- * end->at_ns. */
+bool is_link_broken(const struct end *end, uint64_t node, uint64_t peer);
+/* Returns last_logged_ns, capped at end->at_ns. */
 uint64_t last_line_ns(const struct end *end, const struct logs *logs, uint64_t id);
 /* Returns the time of the writer's last line in a group of unrecognised lines, corrected for clock
  * skew. */
@@ -111,5 +110,8 @@ enum { SPECIFICITY_CONFIG_ERROR = 4 };
 int reason_specificity(enum reason reason);
 /* Returns true if the peer received the request and answered with an error. */
 bool reason_is_error_reply_from_peer(enum reason reason);
+/* Returns true if this failure reason shows that the failing member still exists. Such a member
+ * rejects requests, or logs why it exits. */
+bool shows_member_exists(enum reason reason);
 
 #endif

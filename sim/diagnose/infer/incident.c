@@ -1,10 +1,6 @@
 #include "sim/diagnose/infer/incident.h"
 
-struct cause_texts {
-    const char *name, *row, *sentence, *noun;
-};
-
-static const struct cause_texts *cause_texts_of(enum lost_cause cause)
+const struct cause_texts *leader_loss_texts(enum lost_cause cause)
 {
     static const struct cause_texts all[] = {
 #define X(id, name, row, sentence, noun) {name, row, sentence, noun},
@@ -13,29 +9,6 @@ static const struct cause_texts *cause_texts_of(enum lost_cause cause)
     };
     must(cause < LOST_COUNT);
     return &all[cause];
-}
-
-const char *leader_loss_cause_name(enum lost_cause cause)
-{
-    return cause_texts_of(cause)->name;
-}
-
-/* Returns the words that tables print for this cause, such as "crash of". */
-const char *leader_loss_table_label(enum lost_cause cause)
-{
-    return cause_texts_of(cause)->row;
-}
-
-/* Returns what happened to the leader, as a phrase such as "was shut down". */
-const char *leader_loss_phrase(enum lost_cause cause)
-{
-    return cause_texts_of(cause)->sentence;
-}
-
-/* Returns this cause of a lost leader as a noun phrase, such as "a slow disk". */
-const char *leader_loss_cause_noun(enum lost_cause cause)
-{
-    return cause_texts_of(cause)->noun;
 }
 
 enum lost_cause outage_sole_possible_cause(const struct logged_outage *outage)

@@ -44,12 +44,11 @@ bool is_startup_preamble(const struct logs *logs, const struct fact *fact);
 /* Returns true if the line about a lost connection suggests that the peer's process has ended. */
 bool suggests_peer_exited(const struct fact *fact);
 
-/* These describe why a leader was lost. For a crash they return, in this order: "exit", "crash of",
- * "crashed or was killed", and "a crashed or killed process". */
-const char *leader_loss_cause_name(enum lost_cause cause);
-const char *leader_loss_table_label(enum lost_cause cause);
-const char *leader_loss_phrase(enum lost_cause cause);
-const char *leader_loss_cause_noun(enum lost_cause cause);
+/* A row of LOST_CAUSES. */
+struct cause_texts {
+    const char *name, *row, *sentence, *noun;
+};
+const struct cause_texts *leader_loss_texts(enum lost_cause cause);
 
 /* A leader and its term. */
 struct logged_leadership {

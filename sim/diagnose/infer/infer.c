@@ -187,11 +187,9 @@ static bool was_ended_by_higher_term(const struct incident *incident,
                                      const struct logged_campaign *campaign)
 {
     const struct logs *logs = incident->logs;
-    const struct search again = {.kinds = KIND(TIMEOUT) | KIND(START) | KIND(CANDIDATE),
-                                 .node = campaign->node,
-                                 .from = campaign->at + 1,
-                                 .to = logs->count};
-    const struct fact *next = search_first(logs, &again);
+    const struct fact *next =
+        first_line_of(logs, campaign->node, KIND(TIMEOUT) | KIND(START) | KIND(CANDIDATE),
+                      campaign->at + 1, logs->count);
     const struct search higher = {.kinds = KIND(HIGHER_TERM),
                                   .node = campaign->node,
                                   .above_term = campaign->term,
@@ -248,8 +246,7 @@ static void find_down_periods(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct search starts = {.kinds = KIND(START), .to = logs->count};
-    for (const struct fact *start = search_first(logs, &starts); start;
-         start = search_next(logs, &starts, start)) {
+    for (const struct fact *start = NULL; (start = search_next(logs, &starts, start));) {
         const struct fact *before = start;
         while (before > logs->facts && (before == start || before->node != start->node ||
                                         is_startup_preamble(logs, before)))
@@ -286,8 +283,7 @@ static void find_cold_start(struct incident *incident, struct logged_outage *out
                 : outage->after           ? outage->after->at
                                           : 0;
     const struct search starts = {.kinds = KIND(START), .to = to};
-    for (const struct fact *fact = search_first(logs, &starts); fact;
-         fact = search_next(logs, &starts, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &starts, fact));) {
         outage->low_ns = fact->low_ns;
         outage->high_ns = fact->high_ns;
         incident->begins_cold = true;
@@ -316,8 +312,7 @@ static void detect_restart_at_log_start(struct incident *incident, struct logged
     const struct search starts = {.kinds = KIND(START),
                                   .to = outage->after ? outage->after->at : logs->count};
     uint32_t count = 0;
-    for (const struct fact *fact = search_first(logs, &starts); fact;
-         fact = search_next(logs, &starts, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &starts, fact));) {
         bool known = !member_ran_before(incident, outage, fact) || count == QUOTED_MAX;
         for (uint32_t i = 0; i < count; i++)
             known |= logs->facts[outage->evidence[i]].node == fact->node;
@@ -361,12 +356,11 @@ static bool was_ignored_for_live_leader(const struct incident *incident,
                                         const struct logged_campaign *campaign, size_t to)
 {
     const struct fact *fact = &incident->logs->facts[campaign->at];
-    const struct search losses = {.kinds = KIND(LEADER_LOST) | KIND(QUORUM_LOST) | KIND(STOPPED),
-                                  .node = fact->node,
-                                  .from = campaign->at,
-                                  .to = to};
     const struct fact *lost =
-        fact->kind == FACT_IGNORED ? search_first(incident->logs, &losses) : NULL;
+        fact->kind == FACT_IGNORED
+            ? first_line_of(incident->logs, fact->node,
+                            KIND(LEADER_LOST) | KIND(QUORUM_LOST) | KIND(STOPPED), campaign->at, to)
+            : NULL;
     return lost && fact->high_ns + 3 * incident->election_ns < lost->low_ns;
 }
 
@@ -427,8 +421,7 @@ static const struct fact *find_later_leader_mention(const struct incident *incid
                                    .to = logs->count};
     const uint64_t noticed_ns = outage->latest_ns + 3 * incident->election_ns;
     const struct fact *last = NULL;
-    for (const struct fact *fact = search_first(logs, &namings); fact;
-         fact = search_next(logs, &namings, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &namings, fact));) {
         uint64_t leader = fact->kind == FACT_FOLLOWS ? fact->peer : fact->old;
         if (leader && (leader == outage->before->leader
                            ? fact->kind != FACT_LEADER_LOST && fact->low_ns > noticed_ns

@@ -136,8 +136,7 @@ static void diagnose_lone_resignation(const struct incident *incident, struct lo
     outage->high_ns = resigned->high_ns - fetch_ns / 2 * 3 + FETCH_WAIT_NS;
     struct map rejected = {0};
     const struct fact *first = NULL;
-    for (const struct fact *fact = search_first(logs, &links); fact;
-         fact = search_next(logs, &links, fact))
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &links, fact));)
         if (fact->low_ns >= outage->low_ns && fact->reason == REASON_FAILED) {
             first = first ? first : fact;
             map_put(&rejected, fact->peer, 0, 1);
@@ -160,8 +159,7 @@ static const struct fact *find_epoch_change(const struct logs *logs,
                                   .from = outage->before->at,
                                   .to = outage->after->at};
     bool follows = false;
-    for (const struct fact *fact = search_first(logs, &states); fact;
-         fact = search_next(logs, &states, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &states, fact));) {
         if (fact->term > outage->before->term)
             return follows && fact->kind == FACT_FOLLOWER ? fact : NULL;
         follows = fact->kind == FACT_FOLLOWS;
@@ -236,11 +234,9 @@ static void date_leader_loss_by_majority(const struct incident *incident,
  * also a broker keeps leading after the signal, until its partitions have moved. */
 static void date_leader_loss_by_resignation(const struct logs *logs, struct logged_outage *outage)
 {
-    const struct search resigns = {.kinds = KIND(LEADER_LOST),
-                                   .node = outage->before->leader,
-                                   .from = outage->before->at,
-                                   .to = outage->after ? outage->after->at : logs->count};
-    const struct fact *resigned = search_first(logs, &resigns);
+    const struct fact *resigned =
+        first_line_of(logs, outage->before->leader, KIND(LEADER_LOST), outage->before->at,
+                      outage->after ? outage->after->at : logs->count);
     if (resigned && resigned->low_ns > outage->high_ns + FETCH_WAIT_NS) {
         outage->low_ns = resigned->low_ns;
         outage->high_ns = resigned->high_ns;

@@ -189,8 +189,7 @@ static uint64_t term_of_lost_leader(const struct logs *logs, const struct fact *
         const struct fact *follower = lost->term ? lost : search_next(logs, &next, lost);
         return follower && follower->low_ns <= lost->high_ns + NS_PER_S ? follower->term : 0;
     }
-    for (const struct fact *fact = search_first(logs, &search); fact;
-         fact = search_next(logs, &search, fact))
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &search, fact));)
         if (fact->term && fact->term == lost->term)
             return fact->kind == FACT_CANDIDATE ? fact->term - 1 : fact->old_term;
     return lost->term;
@@ -206,8 +205,7 @@ static void add_earlier_leadership(struct incident *incident)
                                   .to = incident->era_count ? incident->eras[0] : logs->count};
     const struct logged_leadership *first =
         incident->leadership_count && !incident->leaderships[0].era ? incident->leaderships : NULL;
-    for (const struct fact *fact = search_first(logs, &losses); fact;
-         fact = search_next(logs, &losses, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &losses, fact));) {
         bool is_own = fact->kind == FACT_QUORUM_LOST || fact->kind == FACT_TRANSFER;
         uint64_t leader = is_own                           ? fact->node
                           : fact->kind == FACT_TIMEOUT_NOW ? fact->peer
@@ -274,8 +272,7 @@ static void infer_leaders_from_step_downs(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct search step_downs = {.kinds = KIND(QUORUM_LOST), .to = logs->count};
-    for (const struct fact *fact = search_first(logs, &step_downs); fact;
-         fact = search_next(logs, &step_downs, fact))
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &step_downs, fact));)
         if (!fact->term && term_of_lost_leader(logs, fact))
             add_leadership(incident, term_of_lost_leader(logs, fact), fact->node,
                            (size_t)(fact - logs->facts));
@@ -303,11 +300,9 @@ void find_leaderships(struct incident *incident)
     const struct search won = {.kinds = KIND(LEADER), .to = logs->count};
     const struct search followed = {.kinds = KIND(FOLLOWS), .to = logs->count};
     find_term_resets(incident);
-    for (const struct fact *fact = search_first(logs, &won); fact;
-         fact = search_next(logs, &won, fact))
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &won, fact));)
         add_leadership(incident, fact->term, fact->node, (size_t)(fact - logs->facts));
-    for (const struct fact *fact = search_first(logs, &followed); fact;
-         fact = search_next(logs, &followed, fact))
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &followed, fact));)
         add_leadership(incident, fact->term, fact->peer, (size_t)(fact - logs->facts));
     sort_leaderships(incident);
     add_earlier_leadership(incident);

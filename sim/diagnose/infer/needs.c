@@ -139,14 +139,6 @@ static bool logs_rule_out_unseen_leader(const struct incident *incident)
 
 /* ---- the last leader ---- */
 
-static bool is_link_broken(const struct end *end, uint64_t node, uint64_t peer)
-{
-    for (size_t i = 0; i < end->link_count; i++)
-        if (end->links[i].node == node && end->links[i].peer == peer)
-            return true;
-    return false;
-}
-
 static bool was_any_leader_elected(const struct incident *incident)
 {
     return last_leader(incident) != NULL;
@@ -258,8 +250,7 @@ static bool leader_outlasted_reported_loss(const struct incident *incident,
         .from = search_position_after(
             logs, doubt->low_ns - min_u64(doubt->low_ns, persistence_threshold_ns(incident))),
         .to = campaigns.to};
-    for (const struct fact *fact = search_first(logs, &signs); fact;
-         fact = search_next(logs, &signs, fact)) {
+    for (const struct fact *fact = NULL; (fact = search_next(logs, &signs, fact));) {
         const struct member_state *by = member_state_of(end, logs, fact->node);
         if (fact->kind == FACT_UNANSWERED
                 ? fact->node == end->leader
