@@ -2,7 +2,6 @@
  * it is recommended. */
 #include "sim/diagnose/parts.h"
 #include "sim/explain/advice/fix.h"
-#include "sim/explain/explain.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/scenario/system_tools.h"
 

@@ -8,7 +8,6 @@
 #include "sim/diagnose/dates.h"
 #include "sim/diagnose/infer/brokers.h"
 #include "sim/diagnose/parts.h"
-#include "sim/logs/stamp.h"
 
 enum { TEXT_COLUMN = 16, HANDOVERS_SHOWN = 8, PARTITIONS_SHOWN = 3, NAMES_SHOWN = 4 };
 

@@ -1,6 +1,5 @@
 #include "sim/diagnose/dates.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #define DAY_NS (86400 * NS_PER_S)

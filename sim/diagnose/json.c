@@ -3,7 +3,6 @@
 #include "sim/diagnose/dates.h"
 #include "sim/diagnose/parts.h"
 #include "sim/diagnose/unread_words.h"
-#include "sim/logs/stamp.h"
 #include "sim/show/json/tree.h"
 
 const char *null_if_empty(const char *words)

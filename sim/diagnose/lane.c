@@ -2,9 +2,7 @@
  * from the member's own log. If that log is missing, only the member's terms as leader are drawn.
  * The diagnosed outages and final state then override these roles, so that diagrams agree with the
  * text. `enum look` is the state in which a node is drawn, such as follower or down. */
-#include <stdlib.h>
 
-#include "sim/base/quantity.h"
 #include "sim/diagnose/parts.h"
 
 /* Returns the character and name with which a timeline of real logs shows this node state. */

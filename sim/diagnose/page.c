@@ -1,13 +1,11 @@
 /* Prints a diagnosis as text: a summary first, then the evidence for it. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/base/quantity.h"
 #include "sim/diagnose/broker_words.h"
 #include "sim/diagnose/dates.h"
 #include "sim/diagnose/parts.h"
 #include "sim/diagnose/unread_words.h"
-#include "sim/logs/stamp.h"
 
 void print_labelled(struct doc *doc, const char *label, const char *words)
 {

@@ -4,10 +4,8 @@
 #include "sim/show/browser/picture.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/map.h"
-#include "sim/base/quantity.h"
 #include "sim/diagnose/parts.h"
 #include "sim/diagnose/unread_words.h"
 #include "sim/observe/timeline/recording.h"

@@ -1,7 +1,6 @@
 /* Builds a scenario that replays a real cluster's logs: it injects the same faults at the same
  * times, and searches for a seed whose run elects the same leaders in the same terms. */
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

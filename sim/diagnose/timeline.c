@@ -1,7 +1,6 @@
 /* Draws a text timeline around an outage, with one line of roles per member. */
 #include <stdlib.h>
 
-#include "sim/base/quantity.h"
 #include "sim/diagnose/dates.h"
 #include "sim/diagnose/parts.h"
 

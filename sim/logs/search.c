@@ -1,7 +1,5 @@
 #include "sim/logs/search.h"
 
-#include <stdlib.h>
-
 /* The index holds three sorted lists of all parsed lines, one per lookup key. Each list is sorted
  * by kind of line, then by its key, then by position. */
 enum index_key { BY_KIND, BY_NODE, BY_PEER, INDEX_KEYS };

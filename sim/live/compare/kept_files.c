@@ -1,6 +1,5 @@
 #include "sim/live/compare/kept_files.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "sim/base/stopwatch.h"

@@ -1,8 +1,6 @@
 #include "sim/live/driver/accept.h"
 
 #include <cjson/cJSON.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/backends/ability.h"

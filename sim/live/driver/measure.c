@@ -1,5 +1,4 @@
 /* Measures how long real processes take to handle a message (a Raft step), to start and to stop. */
-#include <stdlib.h>
 
 #include "sim/base/stopwatch.h"
 #include "sim/cluster/faults.h"

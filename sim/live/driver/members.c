@@ -1,11 +1,9 @@
 /* Handles membership changes of real servers as an operator would: a node is first added, and then
  * started with an empty folder. */
 #include <stdio.h>
-#include <string.h>
 
 #include "sim/base/str.h"
 #include "sim/cluster/world/members.h"
-#include "sim/cluster/world/node.h"
 #include "sim/live/driver/parts.h"
 
 /* A new member exits unless it reaches a peer that already knows it was added. Restart the member

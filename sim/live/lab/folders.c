@@ -4,7 +4,6 @@
 
 #ifdef LAB_LINUX
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>

@@ -3,8 +3,6 @@
 #include <errno.h>
 #include <unistd.h>
 
-#include "sim/base/base.h"
-
 /* Sends reporter->report, but only up to the address `end`, so that the unused rest of the struct
  * is not sent. */
 static void send_report(struct reporter *reporter, enum member_report_kind kind, const void *end)

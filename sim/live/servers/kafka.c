@@ -9,7 +9,6 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include "sim/base/file.h"
 #include "sim/base/paths.h"
 #include "sim/live/servers/kafka_partitions.h"
 #include "sim/live/servers/kafka_quorum.h"

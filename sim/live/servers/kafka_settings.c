@@ -1,7 +1,6 @@
 #include "sim/live/servers/kafka_settings.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "sim/live/servers/possible.h"

@@ -1,6 +1,5 @@
 #include "sim/live/servers/system.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/suggest.h"

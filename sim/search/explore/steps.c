@@ -1,7 +1,6 @@
 #include "sim/search/explore/steps.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,13 +3,11 @@
 #include <string.h>
 
 #include "sim/base/json.h"
-#include "sim/base/quantity.h"
 #include "sim/base/str.h"
 #include "sim/base/text.h"
 #include "sim/cluster/faults.h"
 #include "sim/cluster/world/transport.h"
 #include "sim/observe/judge/health.h"
-#include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/account.h"
 #include "sim/search/explore/trial.h"
 #include "sim/search/schedule/draw.h"

@@ -1,10 +1,8 @@
-#include <stdio.h>
 #include <string.h>
 
 #include "sim/backends/backend.h"
 #include "sim/base/json.h"
 #include "sim/base/object.h"
-#include "sim/base/quantity.h"
 #include "sim/scenario/groups.h"
 #include "sim/scenario/preset.h"
 #include "sim/scenario/read.h"

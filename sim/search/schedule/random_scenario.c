@@ -3,7 +3,6 @@
 #include "sim/search/schedule/random_scenario.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/backends/ability.h"
 #include "sim/base/object.h"

@@ -1,8 +1,6 @@
 #include "sim/search/schedule/schedule.h"
 
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/backends/ability.h"
@@ -11,7 +9,6 @@
 #include "sim/base/json.h"
 #include "sim/base/object.h"
 #include "sim/base/quantity.h"
-#include "sim/cluster/world/deed.h"
 #include "sim/observe/judge/liveness.h"
 #include "sim/scenario/preset.h"
 #include "sim/scenario/settings.h"

@@ -1,6 +1,5 @@
 /* What was drawn becomes what happened: each turn of chaos an item of its own, with its time, its
  * nodes and its length. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

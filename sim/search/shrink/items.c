@@ -1,5 +1,4 @@
 /* Fewer faults, and fewer topics with all that is about them. */
-#include <stdio.h>
 #include <string.h>
 
 #include "sim/search/shrink/parts.h"

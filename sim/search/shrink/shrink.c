@@ -6,7 +6,6 @@
 
 #include "sim/backends/library.h"
 #include "sim/base/object.h"
-#include "sim/base/quantity.h"
 #include "sim/base/suggest.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"

@@ -1,6 +1,4 @@
 /* Shorter runs, and times that people would have written. */
-#include <stdio.h>
-#include <string.h>
 
 #include "sim/base/quantity.h"
 #include "sim/search/shrink/parts.h"

@@ -7,7 +7,6 @@
 #include <xxhash.h>
 
 #include "sim/base/object.h"
-#include "sim/base/str.h"
 #include "sim/base/workers.h"
 #include "sim/observe/run/account.h"
 #include "sim/search/shrink/parts.h"

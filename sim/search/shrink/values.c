@@ -1,6 +1,4 @@
 /* Simpler values: what can be left out, times that need not be drawn, smaller counts. */
-#include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "sim/base/object.h"
