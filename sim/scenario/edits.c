@@ -90,7 +90,8 @@ static void fill_kafka_value(const struct scenario *scenario, struct effective_k
         if (client->kind != CLIENT_PRODUCES)
             continue;
         fill_if_path_matches(key, prefix, "acks", acks[client->acks], "acks");
-        fill_if_path_matches(key, prefix, "give_up", duration_write(client->give_up_ns), NULL);
+        fill_if_path_matches(key, prefix, "give_up", duration_write(client->give_up_ns),
+                             "delivery.timeout.ms");
     }
 }
 
@@ -110,6 +111,17 @@ static struct effective_key find_effective_value(const struct scenario *scenario
     if (scenario->elector)
         fill_kafka_value(scenario, &key);
     return key;
+}
+
+const char *kafka_timer_text(const struct scenario *scenario, const char *change)
+{
+    const struct effective_key key =
+        find_effective_value(scenario, str("%.*s", (int)strcspn(change, "="), change));
+    uint64_t ns;
+    if (!key.kafka_name || !ends_with(key.kafka_name, ".ms") ||
+        !duration_parse(key.value.text, &ns))
+        return "";
+    return str("%s = %.0f", key.kafka_name, (double)ns / NS_PER_MS);
 }
 
 /* ---- keys ---- */

@@ -15,5 +15,8 @@ void describe_scenario_changes(const struct scenario *before, const struct scena
 /* The same for the servers' settings alone. Also adds the name of each line to `names`. */
 void describe_server_changes(const struct scenario *before, const struct scenario *after,
                              struct text *lines, struct paths *names);
+/* Returns the scenario's value for the key of `change` (PATH=VALUE) as a Kafka setting, such as
+ * "request.timeout.ms = 30000". Returns "" if the key is not one of Kafka's timers. */
+const char *kafka_timer_text(const struct scenario *scenario, const char *change);
 
 #endif
