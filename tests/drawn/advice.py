@@ -24,7 +24,7 @@ FRESH = range(1001, 1021)
 # The metrics that measure each harm, independently of its limit. Other harms are measured by the runs that have them.
 SIZES = {"data-lost": ["data.lost"], "term-churn": ["terms.begun"], "partitions-down": ["partition.leaderless"],
          "followers-behind": ["followers.behind"], "requests-failed": ["client.failed_share"],
-         "backlog": ["client.slowest_ms"], "long-outage": ["outage.total_ms", "partition.longest_outage_ms"],
+         "backlog": ["client.slowest_ms"], "long-outage": ["outage.total_ms"],
          "client-outage": ["client.unserved_ms", "partition.longest_outage_ms"]}
 SIDE_EFFECTS = {"requests-failed", "backlog", "not-survived", "records-dropped"}
 # Maps a harm to the harms that it implies. An implied harm does not count as new (see docs/measures.md).
@@ -101,7 +101,7 @@ def helpful_advice(explained: Json) -> list[str]:
     return [re.sub(rf"\b(n\d|{'|'.join(NAMES)})\b", "NODE", one["does"]) for one in explained["advice"] if one["helps"]]
 
 
-def harms_on_fresh_seeds(path: Path, sets: list[str], worst: str) -> tuple[Counter[str], Counter[str], float]:
+def harms_on_fresh_seeds(path: Path, sets: list[str], worst: Json) -> tuple[Counter[str], Counter[str], float]:
     """Runs the scenario, changed by the --set values `sets`, on seeds that `explain` did not use. Returns three values.
     The first counts the runs that have each harm. The second counts the runs that have or imply each harm. The third is
     the size of the harm `worst`, such as the outage time, summed over all runs."""
@@ -109,12 +109,15 @@ def harms_on_fresh_seeds(path: Path, sets: list[str], worst: str) -> tuple[Count
     had: Counter[str] = Counter()
     covered: Counter[str] = Counter()
     size = 0.0
+    of_partition = worst["name"] == "long-outage" and "t/" in worst["text"]
+    metrics = ["partition.longest_outage_ms"] if of_partition else SIZES.get(worst["name"], [])
     for seed in FRESH:
         run = run_json(path, "run", "--seed", str(seed), *flags)
         names = {harm["name"] for harm in run["harms"]}
         had.update(names)
         covered.update(names.union(*(IMPLIED.get(name, set()) for name in names)))
-        size += sum(run["metrics"].get(name) or 0 for name in SIZES[worst]) if worst in SIZES else worst in names
+        # A run with the harm counts at least once: a partition whose leader hangs is down, but not leaderless.
+        size += max(sum(run["metrics"].get(name) or 0 for name in metrics), worst["name"] in names)
     return had, covered, size
 
 
@@ -147,9 +150,9 @@ def check_seed(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
         counts["judged"] += 1
         counts["fixes"] += len(fixes)
         worst = harms[0]["name"]
-        before, covered, size_before = harms_on_fresh_seeds(path, [], worst)
+        before, covered, size_before = harms_on_fresh_seeds(path, [], harms[0])
         for fix in fixes:
-            after, _, size = harms_on_fresh_seeds(path, fix["set"], worst)
+            after, _, size = harms_on_fresh_seeds(path, fix["set"], harms[0])
             if before[worst] and size > 0.9 * size_before:
                 wrong.append(f"{fix['does']} leaves {size:g} of {size_before:g} {worst}: {after} instead of {before}")
             if any(after[name] > covered[name] * 1.25 + 1 for name in after):
