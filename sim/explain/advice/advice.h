@@ -76,6 +76,8 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
                             const struct fix *fix);
 /* Returns the harms that a fix is not blamed for, if the run without it had `harms`. */
 uint32_t harms_not_new_after(uint32_t harms);
+/* Returns true if clearly more of the runs have a harm with a fix than without it. */
+bool is_more_frequent(enum harm_id id, uint64_t without, uint64_t with, uint64_t runs);
 /* Sorts `numbers` in place and returns their lower median, or 0 if there are none. */
 uint64_t lower_median(uint64_t *numbers, uint32_t count);
 /* Returns true if fix `a` should be tried and listed before fix `b`. */

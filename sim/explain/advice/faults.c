@@ -1,6 +1,9 @@
 /* Proposes fixes that remove faults and permanent conditions: better disks, CPUs, clocks and links.
  * Each fix removes every fault of its kind, not only those on this run's leader, because other
  * seeds elect other leaders. */
+#include <stdlib.h>
+#include <string.h>
+
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/fix.h"
 #include "sim/scenario/system_tools.h"
@@ -119,6 +122,8 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
         accidents &=
             !fault || (splits_network(scenario, fault) && is_fault_temporary(fixes, entry));
         const char *path = timeline_entry_path(scenario, entry);
+        if (part == LINKS && action_does(entry->action, EFFECT(BLOCKS_DIALS)))
+            fix_format(fix, does, "Fix the network, so that firewalls and DNS let servers connect");
         if (part == ADDRESSES && entry->for_given)
             fix_set(fix, "%s.for=null", path);
         if (part == ADDRESSES) /* the server still restarts */
@@ -200,32 +205,67 @@ static void propose_better_cpus_and_clocks(struct fixes *fixes)
         }
 }
 
+/* Makes the fix lower the latency that one rule of the network sets, if it is slow. The fix for
+ * LINKS removes spikes, and the one for DISTANCE shortens a latency that is always long. */
+static void lower_latency(const struct fixes *fixes, struct fix *fix, const char *path,
+                          const cJSON *key)
+{
+    /* Read the rule's latency by making it the default of a copy of the scenario. */
+    bool is_rtt = strcmp(key->string, "rtt") == 0;
+    const char *other = is_rtt ? "latency" : "rtt";
+    struct trial_variant as_default = {0};
+    struct scenario copy = {0};
+    char *value = json_text(key);
+    if (json_member(json_member(fixes->tree, "network"), other))
+        variant_add_override(&as_default, "network.%s=null", other);
+    variant_add_override(&as_default, "network.%s=%s", key->string, value);
+    if (apply_variant(&as_default, fixes->scenario, &copy)) {
+        const struct distribution *latency = &copy.classes[0].latency;
+        bool spikes = has_spikes(fixes, latency);
+        uint64_t ns =
+            spikes ? distribution_median(latency) : min_election_timeout_ns(fixes->options) / 100;
+        if (is_delay_slow(fixes, latency) && (spikes || fix->kind == &kinds[DISTANCE]))
+            fix_set(fix, "%s.%s=%s", path, key->string,
+                    rounded_duration(is_rtt ? 2 * ns : ns).text);
+    }
+    free(value);
+    scenario_close(&copy);
+    variant_close(&as_default);
+}
+
+static void override_rule(const struct fixes *fixes, struct fix *fix, const char *path,
+                          const cJSON *key, const char *value)
+{
+    if (key && value)
+        fix_set(fix, "%s.%s=%s", path, key->string, value);
+    else if (key)
+        lower_latency(fixes, fix, path, key);
+}
+
 /* Overrides `key` everywhere that the scenario's "network" object sets it: at the top level, and in
- * the entries of "links" and "interfaces". */
+ * the entries of "links" and "interfaces". For a latency, `value` is NULL (see lower_latency). */
 static void override_network_key(const struct fixes *fixes, struct fix *fix, const char *key,
                                  const char *value)
 {
     static const char *const lists[] = {"links", "interfaces"};
     const cJSON *network = json_member(fixes->tree, "network");
-    if (json_member(network, key))
-        fix_set(fix, "network.%s=%s", key, value);
+    override_rule(fixes, fix, "network", json_member(network, key), value);
     for (size_t i = 0; i < countof(lists); i++) {
         const cJSON *list = json_member(network, lists[i]);
         uint32_t position = 0;
         for (const cJSON *rule = list ? list->child : NULL; rule; rule = rule->next, position++)
-            if (json_member(rule, key))
-                fix_set(fix, "network.%s[%u].%s=%s", lists[i], position, key, value);
+            override_rule(fixes, fix, str("network.%s[%u]", lists[i], position),
+                          json_member(rule, key), value);
     }
 }
 
-/* Makes the fix set the scenario's one-way latencies to `wanted_ns` and its round trips to twice
- * that. Also names the old `latency` as the cause that the fix removes. */
+/* Makes the fix speed up the slow links, and names the `slowest` latency as the cause. */
 static void override_network_latency(const struct fixes *fixes, struct fix *fix,
-                                     const struct distribution *latency, uint64_t wanted_ns)
+                                     const struct distribution *slowest)
 {
-    override_network_key(fixes, fix, "latency", rounded_duration(wanted_ns).text);
-    override_network_key(fixes, fix, "rtt", rounded_duration(2 * wanted_ns).text);
-    name_slowness_as_cause(fix, "messages", latency);
+    override_network_key(fixes, fix, "latency", NULL);
+    override_network_key(fixes, fix, "rtt", NULL);
+    name_slowness_as_cause(fix, "messages", slowest);
 }
 
 /* Proposes three fixes: removing link faults, packet loss and latency spikes; more bandwidth; and
@@ -253,13 +293,12 @@ static void propose_network_fixes(struct fixes *fixes)
                    short_number(100 * probability_number(loss), 1).text);
     }
     if (has_spikes(fixes, slowest))
-        override_network_latency(fixes, fix, slowest, distribution_median(slowest));
+        override_network_latency(fixes, fix, slowest);
     fix->only_mitigates &= !*fix->condition;
     override_network_key(fixes, fix_add(fixes, &wider), "bandwidth", "10Gbit/s");
     fix = add_fault_removal(fixes, DISTANCE);
     if (is_delay_slow(fixes, slowest) && !has_spikes(fixes, slowest))
-        override_network_latency(fixes, fix, slowest,
-                                 min_election_timeout_ns(fixes->options) / 100);
+        override_network_latency(fixes, fix, slowest);
 }
 
 /* Proposes one fix per kind of infrastructure, such as disks, which removes the faults of that

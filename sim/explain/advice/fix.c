@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/sets.h"
+#include "sim/scenario/edits.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/study/needless/fault_effect.h"
 #include "sim/study/needless/shorter.h"
@@ -40,6 +42,12 @@ const char *fix_reason(const struct fix *fix)
     return colon && !fix->second ? str_capital(colon + 2) : "";
 }
 
+const char *fix_price(const struct fix *fix)
+{
+    return JOIN("; ", fix->kind->price,
+                fix->second && fix->second != fix->kind ? fix->second->price : NULL);
+}
+
 void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
 {
     struct fix *pair = fix_add(pairs, first->kind);
@@ -53,6 +61,7 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
         does[i] = JOIN(". ", instructions[i], fix_reason(both[i]));
         pair->traits |= both[i]->traits;
         pair->shortens |= both[i]->shortens;
+        pair->lengthens |= both[i]->lengthens;
         pair->is_setting |= both[i]->is_setting;
         pair->only_mitigates |= both[i]->only_mitigates;
     }
@@ -69,13 +78,23 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
     fix_format(pair, condition, "%s", *first->condition ? first->condition : second->condition);
 }
 
-void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
-                   const struct raft_set *nodes)
+const char *node_list_json(const struct scenario *scenario, const struct raft_set *nodes)
 {
     struct strs names = {0};
-    for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
-        strs_add(&names, str("\"%s\"", scenario->nodes[id].name));
-    fix_set(fix, "%s=[%s]", path, strs_join(names, ","));
+    for (uint32_t id = 0; (id = raft_set_next(nodes, id));) {
+        const char *name = id <= scenario->node_count ? scenario->nodes[id].name : str("n%u", id);
+        while (id > scenario->node_count && scenario_node(scenario, name))
+            name = str("%sb", name);
+        strs_add(&names, str("\"%s\"", name));
+    }
+    return str("[%s]", strs_join(names, ","));
+}
+
+uint32_t count_common(const struct raft_set *set, const struct raft_set *other)
+{
+    struct raft_set common = *set;
+    set_intersect(&common, other);
+    return raft_set_count(&common);
 }
 
 /* ---- the scenario ---- */
@@ -142,10 +161,8 @@ struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed 
     const struct fault_query now = {.during = timespan_at(fault->began_ns)};
     struct raft_set nodes = fault->hit;
     for (const struct deed *other = NULL; (other = fault_next(fixes->run->cluster, &now, other));)
-        for (uint32_t id = 0; other->action == fault->action &&
-                              other->began_ns == fault->began_ns &&
-                              (id = raft_set_next(&other->hit, id));)
-            raft_set_add(&nodes, id);
+        if (other->action == fault->action && other->began_ns == fault->began_ns)
+            set_add_all(&nodes, &other->hit);
     return nodes;
 }
 
@@ -176,8 +193,10 @@ static bool system_allows_fix(const struct scenario *before, const struct scenar
     for (uint32_t id = 1; id <= before->node_count; id++) {
         struct node_options from = node_options_of(&before->nodes[id]),
                             to = node_options_of(&after->nodes[id]);
-        if (fix->by_command)
+        if (fix->by_command) {
             to.host.hands_over = from.host.hands_over;
+            to.host.dead_after_ns = from.host.dead_after_ns;
+        }
         if (!system_can_change(after->preset, &from, &to))
             return false;
     }
@@ -205,6 +224,9 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
                               to = node_options_of(typical_node(after));
     if (!*fix->own)
         fix_format(fix, own, "%s", system_describe_changes(after->preset, &from, &to));
+    for (size_t i = 0; before->elector == &elector_kraft && !*fix->own && i < fix->variant.count;
+         i++)
+        fix_format(fix, own, "%s", kafka_timer_text(after, fix->variant.sets[i]));
     fix->is_setting = is_configuration_change(fix);
     fix->shortens |= shortens_timeouts(before, after);
     fix->lengthens = min_election_timeout_ns(&to.raft) > min_election_timeout_ns(&from.raft);

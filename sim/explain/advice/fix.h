@@ -47,7 +47,8 @@ enum fix_trait {
     /* The fix avoids a state machine stall. No timeout ends such a stall, so only these fixes and
      * REMOVES_FAULTS fixes are tried on it. */
     AVOIDS_STALLS = 1 << 6,
-    TUNABLE = 1 << 7 /* `raftsim tune` can weigh the fix against its cost */
+    TUNABLE = 1 << 7,     /* `raftsim tune` can weigh the fix against its cost */
+    LOSES_SERVER = 1 << 8 /* the fix gives up a server, which a partial gain does not justify */
 };
 
 /* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only
@@ -102,7 +103,7 @@ struct fix {
     enum effort effort;
     uint32_t traits;
     bool names_version; /* `own` names another version, not a setting */
-    bool by_command;    /* leadership is transferred by an operator's command, not by a setting */
+    bool by_command;    /* an operator's command transfers leadership or configures autopilot */
     /* True if the fix must never be rated as a complete cure. Such a fix relies on luck, for
      * example that no network partition happens again. Or it only changes a timer to hide or
      * shorten the harm. */
@@ -113,8 +114,10 @@ struct fix {
     bool helps;      /* the fix is confirmed and will be advised */
     /* why the fix makes the scenario worse across seeds, or "" if it does not */
     char loss[FIX_TEXT];
-    char fatal_zone[FIX_TEXT]; /* a zone whose failure the fix's layout does not survive, or "" */
-    char misses[FIX_TEXT];     /* the objective that the fix misses, with value and limit, or "" */
+    char fatal_zone[FIX_TEXT];   /* a zone whose failure the fix's layout does not survive, or "" */
+    char misses[FIX_TEXT];       /* an objective or check that the fix makes worse, or "" */
+    bool misses_check;           /* `misses` names a check in "expect" */
+    char still_misses[FIX_TEXT]; /* an objective that is missed with and without the fix, or "" */
     struct fix_result judgement;
 };
 
@@ -161,6 +164,8 @@ struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind);
  * full stop. The whole text of a pair of fixes counts as the instruction. */
 const char *fix_instruction(const struct fix *fix);
 const char *fix_reason(const struct fix *fix);
+/* Returns the drawbacks of a fix or of both fixes of a pair, or "". */
+const char *fix_price(const struct fix *fix);
 /* Appends a fix that combines two others. `second` must have been listed for the scenario with
  * `first` applied. */
 void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second);
@@ -183,10 +188,11 @@ struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed 
 /* Returns the node that the fault isolated, or 0. The fault must cut all of that node's links in
  * both directions, and no others. It may be written as a partition, a cut or 100 % loss. */
 uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault);
-/* Adds an override to the fix that sets the scenario key `path`, such as "timeline[2].node", to a
- * list of these nodes' names. */
-void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
-                   const struct raft_set *nodes);
+/* Returns the nodes' names as a JSON list. A node that a fix adds is named "n" plus its id, with a
+ * suffix if that name is taken. */
+const char *node_list_json(const struct scenario *scenario, const struct raft_set *nodes);
+/* Returns the number of nodes that are in both sets. */
+uint32_t count_common(const struct raft_set *set, const struct raft_set *other);
 
 static inline uint64_t min_election_timeout_ns(const struct raft_options *options)
 {

@@ -13,6 +13,8 @@ struct sums {
      * unserved clients when there is no leader. The fix is then not blamed for a side effect that
      * remains. */
     uint32_t harmed[2][HARM_COUNT];
+    /* the runs that had no harm without the fix, and how many of them have each harm with it */
+    uint32_t harmless, spoiled[HARM_COUNT];
     uint32_t ordinary[2];
     uint64_t amount[2], leaderless_ns[2], wait_ns[2], failover_ns;
     uint64_t amounts[2][TRIALS_MAX];
@@ -23,6 +25,12 @@ uint32_t harms_not_new_after(uint32_t harms)
     /* A fix that ends the clients' endless wait leaves an outage, but did not cause it. */
     uint32_t ended = harms_have(harms, HARM_clients_unserved) ? HARM_BIT(client_outage) : 0;
     return harms | harms_implied(harms) | ended;
+}
+
+bool is_more_frequent(enum harm_id id, uint64_t without, uint64_t with, uint64_t runs)
+{
+    const struct harm_change change = {.runs = {without, with}, .against = {without, with}};
+    return is_harm_made_worse(&change, id, runs);
 }
 
 /* Adds one seed's runs, without and with the fix, to the totals. The quantity to reduce
@@ -43,6 +51,9 @@ static void add_run_pair_to_totals(struct sums *sums, const struct score *const 
         sums->leaderless_ns[with_fix] += scores[with_fix]->leaderless_ns;
         sums->wait_ns[with_fix] += scores[with_fix]->wait_ns;
     }
+    sums->harmless += !scores[0]->harms;
+    for (enum harm_id id = 0; id < HARM_COUNT && !scores[0]->harms; id++)
+        sums->spoiled[id] += harms_have(scores[1]->harms, id);
     sums->runs++;
     sums->failover_ns += scores[0]->failover_ns;
     sums->better += counts && scores[1]->amount < scores[0]->amount;
@@ -161,9 +172,10 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     judgement.median_before = lower_median(sums.amounts[0], judgement.seeds);
     judgement.median = lower_median(sums.amounts[1], judgement.seeds);
     for (enum harm_id id = HARM_COUNT; id-- > 0;) {
-        uint32_t with = sums.harmed[1][id], without = sums.harmed[0][id];
-        const struct harm_change change = {.runs = {without, with}, .against = {without, with}};
-        judgement.added = is_harm_made_worse(&change, id, sums.runs) ? id : judgement.added;
+        /* The totals hide a harm that the fix only moves to the runs that had none. */
+        bool moved = sums.spoiled[id] > 1 && sums.spoiled[id] * 2 > sums.harmless;
+        if (moved || is_more_frequent(id, sums.harmed[0][id], sums.harmed[1][id], sums.runs))
+            judgement.added = id;
         judgement.left = sums.harmed[1][id] * 2 > sums.runs ? id : judgement.left;
     }
     judgement.level = rate_remaining_harm(&sums, goal, &judgement);
@@ -173,6 +185,10 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     /* A partition with a leader may still refuse writes, so a partial gain must reach clients. */
     if (goal->gauge == GAUGE_PARTITION && judgement.level == LEVEL_LOWER &&
         !is_at_most_percent(sums.wait_ns, 85))
+        judgement.level = LEVEL_SAME;
+    /* If a cluster keeps losing its leader, other timers only change which runs end without one. */
+    if (goal->harm == HARM_no_leader && fix->traits & TIMERS && judgement.level == LEVEL_LOWER &&
+        judgement.left != HARM_COUNT)
         judgement.level = LEVEL_SAME;
     if (fix->only_mitigates && judgement.level == LEVEL_GONE)
         judgement.level = LEVEL_LOWER;

@@ -20,24 +20,11 @@ static struct shape initial_members_of(const struct scenario *scenario)
                           scenario->members.learners, scenario->brokers};
 }
 
-/* Returns the node's quoted name. A new node is named "n" plus its id, with a suffix if
- * that name is taken. */
-static const char *quoted_node_name(const struct scenario *scenario, uint32_t id)
-{
-    const char *name = id <= scenario->node_count ? scenario->nodes[id].name : str("n%u", id);
-    while (id > scenario->node_count && scenario_node(scenario, name))
-        name = str("%sb", name);
-    return str("\"%s\"", name);
-}
-
 /* Makes the fix set the scenario key cluster.`key` to a list of these nodes' names. */
 static void override_cluster_node_list(const struct fixes *fixes, struct fix *fix, const char *key,
                                        const struct raft_set *nodes)
 {
-    struct strs names = {0};
-    for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
-        strs_add(&names, quoted_node_name(fixes->scenario, id));
-    fix_set(fix, "cluster.%s=[%s]", key, strs_join(names, ","));
+    fix_set(fix, "cluster.%s=%s", key, node_list_json(fixes->scenario, nodes));
 }
 
 /* Adds overrides that give the cluster these voters, learners and brokers. Uses the keys that the
@@ -63,15 +50,6 @@ static void override_members(const struct fixes *fixes, struct fix *fix, const s
 }
 
 /* ---- zones ---- */
-
-/* Returns the number of nodes that are in both sets. */
-static uint32_t count_common(const struct raft_set *set, const struct raft_set *other)
-{
-    uint32_t count = 0;
-    for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
-        count += raft_set_has(other, id);
-    return count;
-}
 
 /* Puts a voter into the zone with the fewest voters, or a broker into the zone with the fewest
  * brokers. If there are only two zones, one of them would always hold at least half of the voters.
@@ -107,8 +85,7 @@ static void assign_zones_to_nodes(const struct fixes *fixes, struct fix *fix,
     struct raft_set *zones = allocate(scenario->zone_count, sizeof *zones);
     for (uint32_t zone = 0; zone < scenario->zone_count; zone++) {
         zones[zone] = scenario->zones[zone].nodes;
-        for (uint32_t id = 0; (id = raft_set_next(moved, id));)
-            raft_set_remove(&zones[zone], id);
+        set_remove_all(&zones[zone], moved);
     }
     for (uint32_t id = 1; id <= shape->count; id++)
         if (raft_set_has(moved, id) || id > scenario->node_count)
@@ -151,11 +128,11 @@ static void exempt_moved_voters(const struct fixes *fixes, struct fix *fix,
             continue;
         struct raft_set rest = fault->hit;
         set_remove_all(&rest, moved);
-        const char *path = str("%s.node", timeline_entry_path(scenario, &scenario->items[i]));
+        const char *path = timeline_entry_path(scenario, &scenario->items[i]);
         if (raft_set_count(&rest))
-            fix_set_nodes(fix, path, scenario, &rest);
+            fix_set(fix, "%s.node=%s", path, node_list_json(scenario, &rest));
         else
-            fix_set(fix, "%s=null", timeline_entry_path(scenario, &scenario->items[i]));
+            fix_set(fix, "%s=null", path);
     }
 }
 
@@ -229,7 +206,7 @@ static uint32_t outages_after_crash(struct trials *trials, const struct trial_va
     fix_set(&crash, "duration=%s", duration_write(duration_ns).text);
     fix_set(&crash, "timeline=[{\"at\": \"%s\", \"do\": \"crash\"}]",
             duration_write(duration_ns / 2).text);
-    fix_set_nodes(&crash, "timeline[0].node", layout, &nodes);
+    fix_set(&crash, "timeline[0].node=%s", node_list_json(layout, &nodes));
     trials_run(trials, &crash.variant, 1);
     uint32_t harms = crash.variant.scores->harms;
     variant_close(&crash.variant);
@@ -290,6 +267,7 @@ bool layout_fails_in_some_zone(struct trials *trials, struct run *run, struct fi
         !has_same_layout(trials->scenario, &changed)) {
         run_execute(run, trials->scenario, trials->seed,
                     &(struct run_options){.event_limit = trials->event_limit});
+        trials->spent += run->cluster->events;
         for (uint32_t zone = 0; zone < changed.zone_count && !*fix->fatal_zone; zone++) {
             if (!survives_zone_loss(trials, run, fix, &changed, zone))
                 fix_format(fix, fatal_zone, "zone %s", changed.zones[zone].name);
@@ -465,8 +443,7 @@ static void propose_promoting_learners(struct fixes *fixes)
     for (const struct deed *join = NULL; (join = fault_next(fixes->run->cluster, &adds, join));) {
         const struct item *entry = &scenario->items[join->item];
         const cJSON *as = json_member(timeline_entry_json(fixes, entry), "as");
-        for (uint32_t id = 0; (id = raft_set_next(&join->hit, id));)
-            raft_set_add(&added, id);
+        set_add_all(&added, &join->hit);
         if (!entry->chaos && as && strcmp(as->valuestring, "learner") == 0 &&
             count_common(&join->hit, &fixes->run->cluster->members.learners))
             fix_set(fix, "%s.as=voter", timeline_entry_path(scenario, entry));

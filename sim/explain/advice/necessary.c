@@ -34,13 +34,13 @@ static struct raft_set necessary_nodes(struct advice *advice, const struct deed 
     const struct item *entry = &scenario->items[fault->item];
     struct raft_set necessary = {0};
     uint32_t count = raft_set_count(&fault->hit);
-    const char *path = str("%s.node", timeline_entry_path(scenario, entry));
     for (uint32_t id = 0; !entry->chaos && count > 1 && count <= NODES_MAX &&
                           (id = raft_set_next(&fault->hit, id));) {
         struct raft_set others = fault->hit;
         struct fix fewer = {0};
         raft_set_remove(&others, id);
-        fix_set_nodes(&fewer, path, scenario, &others);
+        fix_set(&fewer, "%s.node=%s", timeline_entry_path(scenario, entry),
+                node_list_json(scenario, &others));
         if (is_harm_gone_in_variant(advice, fewer.variant, budget))
             raft_set_add(&necessary, id);
     }

@@ -9,6 +9,7 @@
 #include "sim/explain/advice/advice.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
+#include "sim/study/batch/checks.h"
 #include "sim/study/change/change.h"
 #include "sim/study/needless/shorter.h"
 #include "sim/study/sides/deposed.h"
@@ -26,10 +27,12 @@ enum { BROKEN_LEAST = 5 };
 struct search {
     const struct explain *explain;
     struct advice *advice;
-    struct run *run;  /* a rerun on the original seed; its memory is reused */
-    uint64_t budget;  /* the number of events that all reruns together may simulate */
-    struct goal goal; /* what the explanation reports about the original run */
-    struct objective_answers objectives; /* of the unchanged scenario, once they are needed */
+    struct run *run;         /* a rerun on the original seed; its memory is reused */
+    uint64_t budget;         /* the number of events that all reruns together may simulate */
+    struct goal goal;        /* what the explanation reports about the original run */
+    uint64_t staging_events; /* spent on choosing the run that the advice is about */
+    /* without a fix, once they are needed: of the user's scenario, and of advice->scenario */
+    struct objective_answers objectives[2];
 };
 
 /* ---- which run the advice is about ---- */
@@ -52,6 +55,7 @@ static bool try_basing_advice_on(struct search *search, struct trial_variant cha
         run_execute(search->run, &advice->scenario, original->seed,
                     &(struct run_options){.event_limit =
                                               search->budget / 4 + 2 * original->cluster->events});
+    search->staging_events += ok ? search->run->cluster->events : 0;
     if (ok && (!accepts || accepts(search->run, &search->goal))) {
         advice->staging = changes;
         return true;
@@ -343,8 +347,11 @@ static void try_fix_combinations(struct search *search)
                        advice->trials.spent < search->budget / 100 * PAIRS_SHARE;
          i++) {
         const struct fix *first = &advice->fixes.items[i];
+        /* A second fix could look good just by cancelling the first one's damage. */
+        bool only_damages = advice->trials.goal.harm == HARM_COUNT &&
+                            first->variant.scores->amount > advice->before.scores->amount;
         if (!may_be_paired(first, first) ||
-            (first->traits & TIMERS && !is_safe_improvement(&first->judgement)))
+            ((first->traits & TIMERS || only_damages) && !is_safe_improvement(&first->judgement)))
             continue;
         list_fix_combinations(search, first, &pairs);
         firsts++;
@@ -404,6 +411,8 @@ static bool is_fix_confirmed(struct advice *advice, const struct fix *fix)
         return false;
     if (advice->trials.goal.harm == HARM_safety)
         return judgement->better >= min_u64(BROKEN_LEAST, advice->trials.count / 2);
+    if (fix->traits & LOSES_SERVER && !gone && judgement->left == advice->trials.goal.harm)
+        return false;
     if (!judgement->seeds && (!gone || after->unended_ns || fix->traits & TIMERS))
         return false;
     struct deposals deposals = {0};
@@ -423,8 +432,7 @@ static enum harm_id find_more_frequent_harm(const struct change_trial *trial)
             uint32_t had = trial->runs.sides[0].facts[job].account.harms;
             without += harms_have(harms_not_new_after(had), id);
         }
-        const struct harm_change change = {.runs = {without, with}, .against = {without, with}};
-        if (!harms_have(HARMS_OF_SCENARIO, id) && is_harm_made_worse(&change, id, harms->seeds))
+        if (!harms_have(HARMS_OF_SCENARIO, id) && is_more_frequent(id, without, with, harms->seeds))
             return id;
     }
     return HARM_COUNT;
@@ -483,28 +491,63 @@ static double excess_over_limit(const struct objective_answer *answer)
 
 /* Returns true if the fix misses an objective by more than the unchanged scenario does. Stores that
  * objective in fix->misses. Applies the fix to the user's original scenario. That fails if the fix
- * changes a client that exists only in advice->scenario, which is then used instead. */
+ * changes a client that exists only in advice->scenario, which is then used for both sides. */
 static bool worsens_objective(struct search *search, struct fix *fix)
 {
-    const struct scenario *own = search->explain->run->scenario;
+    const struct scenario *base = search->explain->run->scenario;
+    struct objective_answers *before = search->objectives;
     struct scenario changed;
-    if (!own->objectives.count)
+    if (!base->objectives.count)
         return false;
-    if (!apply_variant(&fix->variant, own, &changed)) {
+    if (!apply_variant(&fix->variant, base, &changed)) {
         scenario_close(&changed);
-        bool valid = apply_variant(&fix->variant, &search->advice->scenario, &changed);
+        base = &search->advice->scenario;
+        before = &search->objectives[1];
+        bool valid = apply_variant(&fix->variant, base, &changed);
         must(valid);
     }
-    if (!search->objectives.count)
-        search->objectives = sample_objectives(search, own);
+    if (!before->count)
+        *before = sample_objectives(search, base);
     const struct objective_answers answers = sample_objectives(search, &changed);
     for (uint32_t i = 0; i < answers.count && !*fix->misses; i++) {
         const struct objective_answer *after = &answers.items[i];
-        if (excess_over_limit(after) > excess_over_limit(&search->objectives.items[i]))
+        if (excess_over_limit(after) > excess_over_limit(&before->items[i]))
             fix_format(fix, misses, "%s (%s)", objective_name_text(after), after->value_text);
+        else if (excess_over_limit(after) >= 0)
+            fix_format(fix, still_misses, "%s", objective_name_text(after));
     }
     scenario_close(&changed);
     return *fix->misses;
+}
+
+/* The same for the checks that the explained run fails. A check that passes does not count, because
+ * it often asserts the very problem that the fix ends. */
+static bool worsens_failed_check(struct search *search, struct fix *fix)
+{
+    const struct run *own = search->explain->run;
+    struct trials *trials = &search->advice->trials;
+    struct scenario changed = {0};
+    uint32_t count = 0;
+    if (own->missed_count && apply_variant(&fix->variant, own->scenario, &changed)) {
+        run_execute(
+            search->run, &changed, own->seed,
+            &(struct run_options){.event_limit = trials->event_limit + own->cluster->events});
+        trials->spent += search->run->cluster->events;
+        count = (uint32_t)min_u64(own->finding_count, search->run->finding_count);
+    }
+    for (uint32_t i = 0; i < count && !fix->misses_check; i++) {
+        const struct expectation_result *before = &own->findings[i],
+                                        *after = &search->run->findings[i];
+        if (!before->bound || before->held || after->held || before->at_least ||
+            !before->got.known || !after->got.known || check_side(after) == CHECK_BETTER)
+            continue;
+        double limit = before->bound->number;
+        fix->misses_check = fabs(after->got.number - limit) > fabs(before->got.number - limit);
+        if (fix->misses_check)
+            fix_format(fix, misses, "%s %s", before->expectation->text, before->bound->text);
+    }
+    scenario_close(&changed);
+    return fix->misses_check;
 }
 
 /* A harm that a fix added on the first few seeds does not rule it out: that may be chance. */
@@ -538,6 +581,7 @@ static void confirm_fixes(struct search *search)
     struct advice *advice = search->advice;
     struct trials *trials = &advice->trials;
     bool has_fix[FIX_GROUP_COUNT] = {0};
+    trials->spent += search->staging_events;
     share_remaining_budget(search);
     for (size_t i = 0; i < advice->fixes.count; i++) {
         struct fix *fix = &advice->fixes.items[i];
@@ -552,10 +596,11 @@ static void confirm_fixes(struct search *search)
         fix->judgement = judge_fix(trials, &advice->before, fix);
         fix->helps = is_fix_confirmed(advice, fix) &&
                      !layout_fails_in_some_zone(trials, search->run, fix) &&
-                     !is_worse_across_seeds(advice, fix) && !worsens_objective(search, fix);
+                     !is_worse_across_seeds(advice, fix) && !worsens_objective(search, fix) &&
+                     !worsens_failed_check(search, fix);
         has_fix[fix_group_of(fix)] |= fix->helps;
     }
-    advice->objective_seeds = search->objectives.runs;
+    advice->objective_seeds = max_u64(search->objectives[0].runs, search->objectives[1].runs);
     sort_by_rank(&advice->fixes);
 }
 
@@ -569,17 +614,31 @@ static void add_conditions_as_causes(struct advice *advice)
             !*fix->condition || fix->second || (i > 0 && !(fix->traits & REMOVES_FAULTS)))
             continue;
         if (advice->needs_faults && !advice->necessary.count)
-            strs_add(&advice->necessary, "the combination of faults");
-        strs_add(&advice->necessary, str("%s", fix->condition));
+            strs_add(&advice->necessary, "the faults");
+        if (!strstr(strs_join(advice->necessary, "\n"), fix->condition))
+            strs_add(&advice->necessary, str("%s", fix->condition));
     }
+}
+
+/* Returns the number of events that the search may simulate. Every node applies a record for each
+ * new partition and each of its failovers. These records come in batches, so they are charged here,
+ * as one event each. */
+static uint64_t event_budget(const struct explain *explain)
+{
+    const struct run *run = explain->run;
+    const struct partition_episode *failovers;
+    uint64_t events = run->cluster->events + 1;
+    uint64_t records = (uint64_t)run->scenario->layout.partition_count +
+                       measures_partitions(run->measures, &failovers);
+    uint64_t budget =
+        max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_PER_SEED);
+    return budget * events / (events + records * run->scenario->node_count);
 }
 
 void advice_find(const struct explain *explain, struct advice *advice)
 {
-    struct search search = {
-        explain, advice, run_new(),
-        max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_PER_SEED),
-        .goal = goal_of(explain->run, harmless_gauge(explain))};
+    struct search search = {explain, advice, run_new(), event_budget(explain),
+                            .goal = goal_of(explain->run, harmless_gauge(explain))};
     struct goal goal = {0};
     struct fixes singles;
     const struct run *run = explain->run;

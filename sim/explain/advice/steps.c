@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/cluster/sets.h"
 #include "sim/explain/advice/fix.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/scenario/system_tools.h"
@@ -82,10 +83,10 @@ static void pin_fault_to_nodes_hit(const struct fixes *fixes, struct fix *fix,
                                    const struct deed *fault)
 {
     const struct targets *targets = timeline_entry_of(fixes, fault)->subject;
-    const char *path = str("%s.node", entry_path_of(fixes, fault));
     if (raft_set_count(&fault->hit) && targets && targets->count &&
         targets->items[0].kind != TARGET_NODES)
-        fix_set_nodes(fix, path, fixes->scenario, &fault->hit);
+        fix_set(fix, "%s.node=%s", entry_path_of(fixes, fault),
+                node_list_json(fixes->scenario, &fault->hit));
 }
 
 /* ---- which faults were planned operations ---- */
@@ -190,7 +191,9 @@ static void propose_graceful_shutdown(struct fixes *fixes, bool transfers)
          (operation = next_timeline_action(fixes, EFFECTS_ENDING_PROCESS, operation));) {
         bool kills = action_crashes(operation->action) || action_restarts(operation->action);
         const char *path = entry_path_of(fixes, operation);
+        const struct fault_query same_entry = {.item = operation->item + 1};
         if (!is_planned_operation(fixes, operation) ||
+            fault_previous(fixes->run->cluster, &same_entry, operation) ||
             !(kills || action_does(operation->action, EFFECT(SHUTS_DOWN))))
             continue;
         any = true;
@@ -229,18 +232,15 @@ static void reassign_from_retiring_brokers(const struct fixes *fixes,
 {
     const struct scenario *scenario = fixes->scenario;
     struct raft_set staying = scenario->brokers;
-    struct strs names = {0};
     for (const struct deed *operation = NULL;
          (operation = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), operation));)
-        for (uint32_t id = 0;
-             is_permanent_stop(operation) && (id = raft_set_next(&operation->hit, id));)
-            raft_set_remove(&staying, id);
-    for (uint32_t id = 0; (id = raft_set_next(&staying, id));)
-        strs_add(&names, str("\"%s\"", scenario->nodes[id].name));
+        if (is_permanent_stop(operation))
+            set_remove_all(&staying, &operation->hit);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
-        append_timeline_entry(fixes, schedule->fix, schedule->free_ns,
-                              str("\"do\": \"reassign\", \"topic\": \"%s\", \"to\": [%s]",
-                                  scenario->topic_names[i], strs_join(names, ", ")));
+        append_timeline_entry(
+            fixes, schedule->fix, schedule->free_ns,
+            str("\"do\": \"reassign\", \"topic\": \"%s\", \"to\": %s, \"optional\": true",
+                scenario->topic_names[i], node_list_json(scenario, &staying)));
     schedule->moved = true;
     schedule->free_ns += 2 * schedule->wait_ns;
     fix_format(schedule->fix, own, "kafka-reassign-partitions.sh");
@@ -573,59 +573,49 @@ static void propose_starting_intact_nodes_first(struct fixes *fixes)
 
 /* ---- transfers ---- */
 
-/* Proposes a leadership transfer shortly before the leader is removed. */
-static void propose_transfer_before_removal(struct fixes *fixes)
+/* Returns the target of a transfer before `operation`: the healthy voters that it spares. On
+ * another seed, a random follower could be the very node that the operation hits. */
+static const char *successors_json(const struct fixes *fixes, const struct deed *operation)
 {
-    static const struct fix_kind first = {
-        EFFORT_STEP, MOVES_LEADER, .does = "Transfer leadership before you remove the leader"};
-    const struct episode *outages;
-    uint64_t lead_ns = min_election_timeout_ns(fixes->options);
-    uint32_t count = measures_episodes(fixes->run->measures, &outages);
-    if (!real_system_commands(fixes).hand_over &&
-        !system_allows_any_option(fixes->scenario->preset))
-        return;
-    struct fix *fix = fix_add(fixes, &first);
-    set_operator_command(fix, real_system_commands(fixes).hand_over);
-    for (uint32_t i = 1; i < count; i++) {
-        const struct deed *operation = NULL;
-        while ((operation = next_timeline_action(fixes, EFFECT(REMOVES_MEMBER), operation)) &&
-               operation->item + 1 != outages[i].item)
-            continue;
-        if (!operation || operation->began_ns < lead_ns ||
-            !raft_set_has(&operation->hit, outages[i].lost))
-            continue;
-        pin_fault_to_nodes_hit(fixes, fix, operation);
-        append_timeline_entry(fixes, fix, operation->began_ns - lead_ns,
-                              "\"do\": \"transfer\", \"to\": \"follower\"");
-    }
+    struct raft_set voters = fixes->scenario->members.voters;
+    for (const struct deed *fault = NULL;
+         (fault = next_timeline_action(fixes, 0, fault)) && fault->began_ns <= operation->began_ns;)
+        if (fault_end_ns(fault) >= operation->began_ns ||
+            action_does(fault->action, EFFECT(REMOVES_MEMBER)))
+            set_remove_all(&voters, &fault->hit);
+    return set_empty(&voters) ? "\"follower\"" : node_list_json(fixes->scenario, &voters);
 }
 
-/* Proposes a leadership transfer shortly before the leader's state machine stalls. */
-static void propose_transfer_before_stall(struct fixes *fixes)
+/* Proposes a leadership transfer shortly before the leader's state machine stalls (`stalls`), or
+ * before the leader is removed. */
+static void propose_transfer_first(struct fixes *fixes, bool stalls)
 {
-    static const struct fix_kind before = {
-        EFFORT_STEP, MOVES_LEADER | AVOIDS_STALLS,
-        .does = "Transfer leadership before maintenance that stalls the leader: a follower can "
-                "safely stall while it serves no clients"};
+    static const struct fix_kind kinds[] = {
+        {EFFORT_STEP, MOVES_LEADER, .does = "Transfer leadership before you remove the leader"},
+        {EFFORT_STEP, MOVES_LEADER | AVOIDS_STALLS,
+         .does = "Transfer leadership before maintenance that stalls the leader: a follower can "
+                 "safely stall while it serves no clients"}};
     const struct episode *outages;
+    uint64_t effect = stalls ? EFFECT(STALLS_APPLY) : EFFECT(REMOVES_MEMBER);
     uint64_t lead_ns = min_u64(min_election_timeout_ns(fixes->options), NS_PER_S);
     uint32_t count = measures_episodes(fixes->run->measures, &outages), at = 0;
     if (!real_system_commands(fixes).hand_over &&
         !system_allows_any_option(fixes->scenario->preset))
         return;
-    struct fix *fix = fix_add(fixes, &before);
+    struct fix *fix = fix_add(fixes, &kinds[stalls]);
     set_operator_command(fix, real_system_commands(fixes).hand_over);
-    for (const struct deed *fault = NULL;
-         (fault = next_timeline_action(fixes, EFFECT(STALLS_APPLY), fault));) {
+    for (const struct deed *fault = NULL; (fault = next_timeline_action(fixes, effect, fault));) {
         const struct item *entry = timeline_entry_of(fixes, fault);
-        while (at + 1 < count && outages[at + 1].begin_ns <= fault->began_ns)
+        while (at + 1 < count && outages[at + 1].begin_ns < fault->began_ns)
             at++;
         if (fault->began_ns < lead_ns || (entry->planned_given && !entry->planned) ||
-            raft_set_count(&fault->hit) != 1 || !raft_set_has(&fault->hit, outages[at].leader))
+            (stalls && raft_set_count(&fault->hit) != 1) ||
+            !raft_set_has(&fault->hit, outages[at].leader))
             continue;
         pin_fault_to_nodes_hit(fixes, fix, fault);
-        append_timeline_entry(fixes, fix, fault->began_ns - lead_ns,
-                              "\"do\": \"transfer\", \"to\": \"follower\"");
+        append_timeline_entry(
+            fixes, fix, fault->began_ns - lead_ns,
+            str("\"do\": \"transfer\", \"to\": %s", successors_json(fixes, fault)));
     }
 }
 
@@ -712,7 +702,9 @@ static void propose_replacing_lost_machines(struct fixes *fixes)
 static void propose_stopping_faulty_node(struct fixes *fixes)
 {
     enum { TRIED_MAX = 3 };
-    static const struct fix_kind stopped = {EFFORT_RESCUE, MOVES_LEADER, .does = ""};
+    static const struct fix_kind stopped = {
+        EFFORT_RESCUE, MOVES_LEADER | LOSES_SERVER, "",
+        .price = "the cluster survives fewer failures until the node is back"};
     uint64_t alert_ns = fixes->scenario->elector ? 10 * NS_PER_S : settling_ns(fixes->scenario);
     uint32_t tried = 0;
     for (const struct deed *fault = NULL;
@@ -726,8 +718,8 @@ static void propose_stopping_faulty_node(struct fixes *fixes)
         pin_fault_to_nodes_hit(fixes, fix, fault);
         append_node_action_to_timeline(fixes, fix, fault->began_ns + alert_ns, "crash", id);
         fix_format(fix, does,
-                   "Stop the faulty node, %s, with SIGKILL within %s: the rest of the cluster then "
-                   "carries on",
+                   "Stop the faulty node, %s, with SIGKILL within %s of its fault: the rest of the "
+                   "cluster then carries on",
                    fixes->scenario->nodes[id].name, str_duration(alert_ns));
         tried++;
     }
@@ -745,8 +737,8 @@ void propose_procedure_fixes(struct fixes *fixes)
     if (!typical_node(fixes->scenario)->host.hands_over)
         propose_graceful_shutdown(fixes, true);
     propose_one_server_at_a_time(fixes);
-    propose_transfer_before_removal(fixes);
-    propose_transfer_before_stall(fixes);
+    propose_transfer_first(fixes, false);
+    propose_transfer_first(fixes, true);
     propose_other_transfer_target(fixes);
     propose_early_restarts(fixes);
     propose_replacing_lost_machines(fixes);

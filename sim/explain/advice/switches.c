@@ -1,6 +1,7 @@
 /* Proposes fixes that turn a Raft option on or off. Options that the real system does not offer are
  * dropped later, using its table of settings. */
 #include <stddef.h>
+#include <string.h>
 
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/fix.h"
@@ -109,7 +110,7 @@ static void propose_application_fixes(struct fixes *fixes)
         faults |= scenario->nodes[id].host.faults;
     struct fix *fix = fix_add(fixes, &repaired);
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
-        if (faults >> fault & 1)
+        if (faults >> fault & 1 || is_set_for_some_node(fixes, host_fault_key(fault)))
             fix_set(fix, "cluster.raft.%s=false", host_fault_key(fault));
     if (any_action_had_effect(fixes, EFFECT(REMOVES_MEMBER)) && !typical_node(scenario)->host.exits)
         fix_set(fix_add(fixes, &stopped), "cluster.raft.exit_on_removal=0s");
@@ -156,8 +157,8 @@ static uint64_t dead_server_removal_delay_ns(const char *preset)
     return 0;
 }
 
-/* If the leader removes dead servers, proposes a minimum number of voters. Otherwise proposes to
- * turn that removal on, if the system offers it. */
+/* If the leader removes dead servers, proposes a minimum number of voters, and a delay of one
+ * minute. Otherwise proposes to turn that removal on, if the system offers it. */
 static void propose_dead_server_settings(struct fixes *fixes)
 {
     static const struct fix_kind keeps = {
@@ -175,6 +176,13 @@ static void propose_dead_server_settings(struct fixes *fixes)
     uint32_t voters = raft_set_count(&scenario->members.voters);
     if (host->dead_after_ns && host->min_voters < voters)
         fix_set(fix_add(fixes, &keeps), "cluster.raft.min_voters=%u", voters);
+    if (host->dead_after_ns > 60 * NS_PER_S) {
+        struct fix *fix = fix_add(fixes, &removes);
+        fix_set(fix, "cluster.raft.remove_dead_after=60s");
+        fix_format(fix, does, "Let the leader remove dead servers sooner%s",
+                   strchr(removes.does, ':'));
+        fix->by_command = true;
+    }
     if (!host->dead_after_ns && dead_server_removal_delay_ns(scenario->preset))
         fix_set(fix_add(fixes, &removes), "cluster.raft.remove_dead_after=%s",
                 duration_write(dead_server_removal_delay_ns(scenario->preset)).text);

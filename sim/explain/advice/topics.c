@@ -17,23 +17,20 @@ static bool is_kafka(const struct scenario *scenario)
 
 #define ELECTOR(member) offsetof(struct elector_options, member)
 
-/* The broker timers that a fix may multiply by the fraction by/of. `key` is the timer's name in a
- * scenario, and `name` is its name in Kafka. */
+/* The broker timers that a fix may multiply by the fraction by/of. */
 static const struct time_row {
-    const char *key, *name;
+    const char *key;
     size_t offset;
     uint64_t by, of;
     struct fix_kind kind;
 } times[] = {
     {"timeout",
-     "broker.session.timeout.ms",
      ELECTOR(timeout_ns),
      1,
      2,
      {EFFORT_SHORTER, TIMERS, "Halve the session timeout: a failed broker is then detected sooner",
       .price = "a slow broker loses its partitions sooner"}},
     {"timeout",
-     "broker.session.timeout.ms",
      ELECTOR(timeout_ns),
      3,
      1,
@@ -43,7 +40,6 @@ static const struct time_row {
       .price = "a broker crash takes longer to detect, and a restarted broker may have to wait "
                "longer for its old session to expire"}},
     {"heartbeat",
-     "broker.heartbeat.interval.ms",
      ELECTOR(heartbeat_ns),
      1,
      4,
@@ -51,7 +47,6 @@ static const struct time_row {
       "Send broker heartbeats more often: a lost heartbeat then does not end the session",
       .price = "more requests to the controller"}},
     {"replica_lag",
-     "replica.lag.time.max.ms",
      ELECTOR(lag_ns),
      1,
      3,
@@ -60,7 +55,6 @@ static const struct time_row {
       "that follower",
       .price = "a follower that is slow only briefly also drops out of the ISR"}},
     {"replica_lag",
-     "replica.lag.time.max.ms",
      ELECTOR(lag_ns),
      3,
      1,
@@ -74,12 +68,8 @@ static void propose_broker_timer_changes(struct fixes *fixes)
         uint64_t ns;
         memcpy(&ns, (const char *)&fixes->scenario->elector_options + row->offset, sizeof ns);
         ns = round_near(ns * row->by / row->of, 2);
-        if (ns < NS_PER_MS)
-            continue;
-        struct fix *fix = fix_add(fixes, &row->kind);
-        fix_set(fix, "elector.%s=%s", row->key, duration_write(ns).text);
-        if (is_kafka(fixes->scenario))
-            fix_format(fix, own, "%s = %" PRIu64, row->name, ns / NS_PER_MS);
+        if (ns >= NS_PER_MS)
+            fix_set(fix_add(fixes, &row->kind), "elector.%s=%s", row->key, duration_write(ns).text);
     }
 }
 
@@ -321,8 +311,6 @@ static void propose_client_timeouts(struct fixes *fixes, bool longer)
                        "does not reply");
             fix_format(fix, condition, "clients without a request timeout");
         }
-        if (*part && is_kafka(scenario))
-            fix_format(fix, own, "request.timeout.ms = %" PRIu64, seconds * 1000);
     }
 }
 

@@ -58,16 +58,12 @@ static bool repair_ends_outage(const struct explain *explain, const struct raft_
                 max_u64(scenario->duration_given ? scenario->duration_ns : original->duration_ns,
                         when.from_ns + 1))
                 .text);
-    fix_set(&repair, "timeline[%u]={\"at\": \"%s\", \"do\": \"heal\"}", timeline_count(scenario),
-            at.text);
-    fix_set_nodes(&repair, str("timeline[%u].node", timeline_count(scenario)), scenario, nodes);
+    fix_set(&repair, "timeline[%u]={\"at\": \"%s\", \"do\": \"heal\", \"node\": %s}",
+            timeline_count(scenario), at.text, node_list_json(scenario, nodes));
     const struct raft_set exited = exited_brokers(explain, *nodes, when.from_ns);
-    if (!set_empty(&exited)) { /* no fault keeps them down, so "heal" does not start them */
-        fix_set(&repair, "timeline[%u]={\"at\": \"%s\", \"do\": \"restart\"}",
-                timeline_count(scenario) + 1, at.text);
-        fix_set_nodes(&repair, str("timeline[%u].node", timeline_count(scenario) + 1), scenario,
-                      &exited);
-    }
+    if (!set_empty(&exited)) /* no fault keeps them down, so "heal" does not start them */
+        fix_set(&repair, "timeline[%u]={\"at\": \"%s\", \"do\": \"restart\", \"node\": %s}",
+                timeline_count(scenario) + 1, at.text, node_list_json(scenario, &exited));
     for (uint32_t id = 0; (id = raft_set_next(nodes, id));)
         if (!explain->cluster->nodes[id]->incarnation ||
             (scenario->nodes[id].start != NODE_NEVER &&
@@ -125,17 +121,8 @@ static const struct no_quorum *lasting_quorum_loss(const struct explain *explain
 static struct raft_set absent_voters(const struct no_quorum *missing)
 {
     struct raft_set absent = missing->members.voters;
-    for (uint32_t id = raft_set_next(&missing->most, 0); id; id = raft_set_next(&missing->most, id))
-        raft_set_remove(&absent, id);
+    set_remove_all(&absent, &missing->most);
     return absent;
-}
-
-static uint32_t count_common(const struct raft_set *set, const struct raft_set *other)
-{
-    uint32_t count = 0;
-    for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
-        count += raft_set_has(other, id);
-    return count;
 }
 
 /* Advises the operator to fix the disks, if the worst outage was a leader that stayed in place
@@ -249,7 +236,7 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
                                     struct recovery_steps *advice)
 {
     const struct scenario *scenario = explain->page.scenario;
-    const char *system = scenario->nodes[1].backend.build ? NULL : scenario->preset;
+    const char *system = system_of(scenario);
     const char *dash = system ? strrchr(system, '-') : NULL;
     struct raft_set absent = absent_voters(missing);
     const struct raft_set erased = extract_erased_nodes(explain, missing->from_ns, &absent);

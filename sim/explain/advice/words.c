@@ -155,9 +155,10 @@ static const char *other_reruns_text(const struct advice *advice, const struct f
 /* Returns sentences on the harm that remains with the fix, and on what the fix costs. */
 static const char *drawbacks_text(const struct fix *fix)
 {
-    const char *cost = JOIN("; ", fix->kind->price, fix->second ? fix->second->price : NULL);
+    const char *cost = fix_price(fix);
     return SENTENCES(IF(fix->judgement.left != HARM_COUNT, "Even with %s, most runs %s.",
                         changes_phrase(fix), harm_at(fix->judgement.left)->predicate),
+                     IF(*fix->still_misses, "It still misses the objective %s.", fix->still_misses),
                      IF(*cost, "Cost: %s.", cost));
 }
 
@@ -197,6 +198,15 @@ static uint64_t median_wait_ns(const struct trial_variant *variant)
     return lower_median(waits, variant->tried - 1);
 }
 
+/* Returns ">= " if `wait_ns` is a wait that never ended in one of the variant's runs. */
+static const char *lower_bound_sign(const struct trial_variant *variant, uint64_t wait_ns)
+{
+    for (uint32_t i = 0; i < variant->tried; i++)
+        if (variant->scores[i].wait_ns == wait_ns && variant->scores[i].unended_ns)
+            return ">= ";
+    return "";
+}
+
 /* Compares the clients' wait without and with the fix. Uses the other seeds, which add a client,
  * if this run has none, or if the wait rises only there. */
 static const char *wait_change_text(const struct advice *advice, const struct fix *fix)
@@ -209,8 +219,9 @@ static const char *wait_change_text(const struct advice *advice, const struct fi
     to_ns = of_run ? after->wait_ns : to_ns;
     const char *from = str_span(from_ns), *to = str_span(to_ns);
     return IF(from_ns || to_ns, "%swait %s%s%s -> %s%s", IF(!of_run, "median "),
-              IF(to_ns > from_ns && strcmp(from, to) != 0, "RISES "), IF(before->unended_ns, ">= "),
-              from, IF(after->unended_ns, ">= "), to);
+              IF(to_ns > from_ns && strcmp(from, to) != 0, "RISES "),
+              lower_bound_sign(&advice->before, from_ns), from,
+              lower_bound_sign(&fix->variant, to_ns), to);
 }
 
 /* Returns the fix's instruction and figures, and any warning that must not wait for -v. */
@@ -231,8 +242,9 @@ static const char *brief_fix_text(const struct advice *advice, const struct fix 
         str("%s: %s.", fix->second ? fix->both_instructions : instruction_text(advice, fix),
             JOIN("; ", strcmp(wait, str("wait %s", harm)) != 0 ? harm : "", wait,
                  IF(!judgement->seeds, "on this seed only"),
-                 IF(judgement->left != HARM_COUNT, "leaves %s", harm_at(judgement->left)->name))),
-        IF(fix->effort == EFFORT_RISKY, "Cost: %s.", fix->kind->price));
+                 IF(judgement->left != HARM_COUNT, "leaves %s", harm_at(judgement->left)->name),
+                 IF(*fix->still_misses, "still misses %s", fix->still_misses))),
+        IF(fix->effort == EFFORT_RISKY, "Cost: %s.", fix_price(fix)));
 }
 
 static const char *full_fix_text(const struct advice *advice, const struct fix *fix)
@@ -353,8 +365,9 @@ static bool add_objective_conflict_line(const struct advice *advice, struct line
             continue;
         lines_add(lines, "trade-off",
                   str("The following change helps, but is not advised because it misses the "
-                      "objective %s. %s",
-                      fix->misses, describe_fix(advice, fix)));
+                      "%s %s. %s",
+                      fix->misses_check ? "check" : "objective", fix->misses,
+                      describe_fix(advice, fix)));
         return true;
     }
     return false;
@@ -441,7 +454,7 @@ static const char *no_harm_text(const struct advice *advice, bool any)
     return str("This run had no harm%s. %s",
                IF(losses > 1, ", but the cluster lost its leader %s", str_counted(losses, "time")),
                any ? "These changes would shorten the wait."
-                   : "No change that raftsim tried shortens the wait.");
+                   : "raftsim found no change to advise.");
 }
 
 static const char *why_no_fix_text(const struct advice *advice)

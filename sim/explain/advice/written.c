@@ -1,4 +1,5 @@
 /* Finds the settings that a scenario contains, wherever they are, and changes or undoes them. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"
@@ -96,7 +97,7 @@ void extend_fixes_to_all_nodes(struct fixes *fixes)
 }
 
 /* Facts about the system and its load are not choices. Protections, which include all settings of
- * topics, and timeouts have fixes of their own that state the risk of each direction. */
+ * topics, buffers and timeouts have fixes of their own that state the risk of each direction. */
 static bool may_undo(const struct fixes *fixes, const struct settings_object *object,
                      const cJSON *key)
 {
@@ -104,7 +105,7 @@ static bool may_undo(const struct fixes *fixes, const struct settings_object *ob
                                 "tick_phase topic group every from until size keys one_at_a_time "
                                 "make restore delays_syncs snapshot propose produce consume ";
     static const char protections[] = " pre_vote check_quorum step_down_on_removal read read_lease "
-                                      "min_voters elr acks consistency ";
+                                      "min_voters elr acks consistency buffer ";
     const char *word = str(" %s ", key->string), *path = str("%s.%s", object->path, key->string);
     for (size_t i = 0; cJSON_IsBool(key) && i < fixes->count; i++)
         if (changes_key(&fixes->items[i], path))
@@ -131,7 +132,10 @@ static void propose_undoing(struct fixes *fixes, enum settings_owner owner, cons
     }
     fix->traits = cJSON_IsBool(key) ? KEEPS_SAFE | KEEPS_DATA : owner == OF_ELECTOR ? TIMERS : 0;
     fix_format(fix, condition, "%s setting \"%s\"", owners[owner], key->string);
-    fix_format(fix, does, "Undo %s setting \"%s\"", owners[owner], key->string);
+    char *value = json_text(key);
+    fix_format(fix, does, "Undo %s setting %s%s", owners[owner], key->string,
+               IF(!key->child, " = %s", value));
+    free(value);
     fix->undone = name_hash(fix->condition);
 }
 

@@ -119,7 +119,7 @@ static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
         OBJECT(KEY("set", sets_of(&fix->variant)), KEY("own_names", *fix->own ? fix->own : NULL),
                KEY("helps", fix->helps), KEY("setting", fix->is_setting),
                KEY("same_faults", (bool)(!judgement->other_faults && !judgement->other_roles)),
-               KEY("does", fix->does), KEY("price", fix->kind->price),
+               KEY("does", fix->does), KEY("price", or_null(fix_price(fix))),
                KEY("leaves", harm_name_or_null(judgement->left)),
                KEY("adds", harm_name_or_null(judgement->added)),
                KEY("worse", *fix->loss ? fix->loss : NULL),
