@@ -32,7 +32,8 @@ explain_timeline paper '{"at": "5s", '"$isolation"': "n2"}, {"at": "15s", '"$iso
 claim "a server is not stopped if the churn would stay" 'fix("pre-vote") and [fix("Stop the faulty")] == []'
 explain_timeline redpanda '{"at": "20s", "do": "remove-node", "node": "leader"}' --set cluster.nodes=4 \
     --set 'objectives={"client.wait_ms": "<= 1s"}'
-claim "leadership is not transferred to the node that is removed next" 'fix("before you remove the leader")'
+claim "leadership is not transferred to the node that is removed next" \
+    'fix("before you remove the leader").set | map(split("=")[1] | fromjson) | .[1].to - .[0] | length == 3'
 holds "a fix says that it still misses an objective" grep -q "still misses.*client.wait_ms" "$folder/out"
 explain_timeline nomad '{"at": "8s", "do": "disk-stall", "node": "leader"}' --set 'expect={"terms.begun": "<= 0"}'
 claim "a fix may not make a failed check worse" 'any(.advice[]; .misses == "terms.begun <= 0" and (.helps | not))'

@@ -264,6 +264,8 @@ static bool check_and_fill_in_fix(const struct fixes *fixes, size_t kept, struct
         ok = changed.clients[i].listens || !fixes->scenario->clients[i].listens;
     if (ok)
         fill_in_flags_and_real_settings(fixes->scenario, &changed, fix);
+    for (size_t i = 0; ok && fix->undone && *fix->own && i < kept; i++)
+        ok = strcmp(fixes->items[i].own, fix->own) != 0;
     scenario_close(&changed);
     return ok;
 }
