@@ -29,8 +29,7 @@ static void save(struct fixture *fixture)
     snprintf(fixture->path, sizeof fixture->path, "/tmp/raftsim-baseline-%ld", (long)getpid());
     ck_assert(scenario_parse(&fixture->plan, "plan", plan_text, sizeof plan_text - 1, &error));
     fixture->baseline = (struct baseline){.plan = fixture->plan.digest};
-    fixture->runs = allocate(1, sizeof *fixture->runs);
-    runs_open(fixture->runs, 1, SEEDS);
+    fixture->runs = runs_new(1, SEEDS);
     runs_add_side(fixture->runs, &fixture->plan);
     runs_execute(fixture->runs, 1, "seeds");
     baseline_gates(fixture->runs->sides, &fixture->baseline);
@@ -41,8 +40,7 @@ static void save(struct fixture *fixture)
 static void drop(struct fixture *fixture)
 {
     unlink(fixture->path);
-    runs_close(fixture->runs);
-    free(fixture->runs);
+    runs_free(fixture->runs);
     baseline_close(&fixture->baseline);
     scenario_close(&fixture->plan);
 }
@@ -52,7 +50,6 @@ static bool load(const char *path, struct baseline *baseline, struct runs *runs)
 {
     struct error error;
     uint32_t metrics[GATED_MAX];
-    runs_open(runs, 1, SEEDS);
     if (!baseline_open(baseline, path, &error))
         return false;
     if (baseline->first != 1 || baseline->last != SEEDS)
@@ -75,7 +72,7 @@ TEST(what_is_read_is_what_was_saved)
     now = fixture.runs;
     baseline_round(now, 0);
     ck_assert_uint_eq(then->metric_count, now->metric_count);
-    ck_assert_uint_eq(then->sides[0].hash, now->sides[0].hash);
+    ck_assert_uint_eq(then->sides[0].sweep.hash, now->sides[0].sweep.hash);
     for (uint32_t metric = 0; metric < now->metric_count; metric++)
         for (uint64_t seed = 1; seed <= SEEDS; seed++) {
             ck_assert_uint_eq(runs_rows(then, 0, metric, seed), runs_rows(now, 0, metric, seed));
@@ -87,8 +84,7 @@ TEST(what_is_read_is_what_was_saved)
             }
         }
     ck_assert_uint_ge(never, SEEDS);
-    runs_close(then);
-    free(then);
+    runs_free(then);
     baseline_close(&baseline);
     drop(&fixture);
 }
@@ -121,24 +117,22 @@ TEST(a_damaged_file_is_refused_wherever_the_damage_is)
     ck_assert_uint_lt(size, ROOM);
     for (size_t at = 0; at < size; at++) {
         struct baseline baseline;
-        struct runs *runs = allocate(1, sizeof *runs);
+        struct runs *runs = runs_new(1, SEEDS);
         bytes[at] ^= 0x11;
         write_bytes(fixture.path, bytes, size);
         bool good = load(fixture.path, &baseline, runs);
         /* In the head a digest or a version may have become another one. */
         ck_assert_msg(!good || at < head, "byte %zu", at);
         bytes[at] ^= 0x11;
-        runs_close(runs);
-        free(runs);
+        runs_free(runs);
         baseline_close(&baseline);
     }
     for (size_t cut = 0; cut < size; cut += 13) {
         struct baseline baseline;
-        struct runs *runs = allocate(1, sizeof *runs);
+        struct runs *runs = runs_new(1, SEEDS);
         write_bytes(fixture.path, bytes, cut);
         ck_assert_msg(!load(fixture.path, &baseline, runs), "cut at %zu", cut);
-        runs_close(runs);
-        free(runs);
+        runs_free(runs);
         baseline_close(&baseline);
     }
     free(bytes);

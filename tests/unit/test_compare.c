@@ -148,9 +148,9 @@ static void put(struct runs *runs, uint32_t side, uint64_t seed, const double *t
 }
 
 /* Values of seed n are seeds[n % count], plus n % 97 so that they differ. */
-static void make(struct runs *runs, const struct seed_values *seeds, size_t count, uint64_t all)
+static struct runs *make(const struct seed_values *seeds, size_t count, uint64_t all)
 {
-    runs_open(runs, 0, all - 1);
+    struct runs *runs = runs_new(0, all - 1);
     compare_ask(runs, "failover[crash].total_ms");
     runs_add_side(runs, NULL);
     runs_add_side(runs, NULL);
@@ -175,6 +175,7 @@ static void make(struct runs *runs, const struct seed_values *seeds, size_t coun
             put(runs, side, seed, totals, side ? one->b_terms : one->a_terms);
         }
     }
+    return runs;
 }
 
 TEST(episodes_are_pairs_by_their_order_within_a_seed)
@@ -184,9 +185,8 @@ TEST(episodes_are_pairs_by_their_order_within_a_seed)
         {.a = {100}, .b = {100, 300}},                    /* one has no partner */
         {.a = {100}, .b = {(double)INFINITY}},
     };
-    struct runs *runs = allocate(1, sizeof *runs);
     struct comparison c;
-    make(runs, seeds, countof(seeds), 3);
+    struct runs *runs = make(seeds, countof(seeds), 3);
     compare_sides(&c, runs, 0, (const uint32_t[2]){0, 1}, (struct tolerance){0});
     ck_assert_uint_eq(c.seeds, 3);
     ck_assert_uint_eq(c.pairs, 4);
@@ -207,8 +207,7 @@ TEST(episodes_are_pairs_by_their_order_within_a_seed)
     ck_assert_uint_eq(c.fell.seed, 0);
     ck_assert_uint_eq(c.rose.seed, 2);
     compare_close(&c);
-    runs_close(runs);
-    free(runs);
+    runs_free(runs);
 }
 
 /* 400 seeds: of ten, so many are `other`, the rest `one`. */
@@ -280,12 +279,11 @@ static const struct {
 
 TEST_EACH(a_verdict_is_what_an_operator_would_say, 0, countof(verdicts))
 {
-    struct runs *runs = allocate(1, sizeof *runs);
     struct comparison c;
     struct seed_values seeds[10];
     for (int i = 0; i < 10; i++)
         seeds[i] = i < verdicts[_i].others ? verdicts[_i].other : verdicts[_i].one;
-    make(runs, seeds, countof(seeds), 400);
+    struct runs *runs = make(seeds, countof(seeds), 400);
     compare_sides(&c, runs, 0, (const uint32_t[2]){0, 1}, (struct tolerance){.title = "failover"});
     const char *sentence = change_sentence(
         &(struct change_verdict){.rating = c.verdict, .of_criteria = c.verdict, .deciding = &c},
@@ -294,16 +292,14 @@ TEST_EACH(a_verdict_is_what_an_operator_would_say, 0, countof(verdicts))
     ck_assert_msg(strncmp(sentence, verdicts[_i].sentence, strlen(verdicts[_i].sentence)) == 0,
                   "%s: %s", verdicts[_i].name, sentence);
     compare_close(&c);
-    runs_close(runs);
-    free(runs);
+    runs_free(runs);
 }
 
 TEST(pairs_find_what_samples_of_their_own_would_not)
 {
     static const struct seed_values seeds[] = {{.a = {500}, .b = {501}}};
-    struct runs *runs = allocate(1, sizeof *runs);
     struct comparison c;
-    make(runs, seeds, 1, 400);
+    struct runs *runs = make(seeds, 1, 400);
     compare_sides(&c, runs, 0, (const uint32_t[2]){0, 1}, (struct tolerance){0});
     const struct change *median = &c.changes[CHANGE_P50], *mean = &c.changes[CHANGE_MEAN];
     ck_assert_double_eq_tol(median->paired.low, 1, 1e-9);
@@ -313,8 +309,7 @@ TEST(pairs_find_what_samples_of_their_own_would_not)
     ck_assert_double_gt(mean->paired.low, 0.999);
     ck_assert_double_lt(mean->apart.low, -2);
     compare_close(&c);
-    runs_close(runs);
-    free(runs);
+    runs_free(runs);
 }
 
 /* ---- several criteria ---- */
@@ -414,9 +409,8 @@ TEST(runs_are_the_same_however_many_workers_there_are)
     double sum = 0;
     ck_assert(scenario_parse(&plan, "plan", plan_text, sizeof plan_text - 1, &error));
     for (uint32_t jobs = 1; jobs <= 3; jobs++) {
-        struct runs *runs = allocate(1, sizeof *runs);
         double here = 0;
-        runs_open(runs, 5, 5 + SEEDS - 1);
+        struct runs *runs = runs_new(5, 5 + SEEDS - 1);
         runs_add_side(runs, &plan);
         uint32_t metric = runs_ask(runs, "failover[crash].total_ms");
         uint32_t terms = runs_ask(runs, "term.last");
@@ -429,13 +423,12 @@ TEST(runs_are_the_same_however_many_workers_there_are)
             here += runs_value(runs, 0, metric, seed, 0) * (double)seed;
         }
         if (jobs == 1) {
-            hash = runs->sides[0].hash;
+            hash = runs->sides[0].sweep.hash;
             sum = here;
         }
-        ck_assert_uint_eq(runs->sides[0].hash, hash);
+        ck_assert_uint_eq(runs->sides[0].sweep.hash, hash);
         ck_assert(here == sum);
-        runs_close(runs);
-        free(runs);
+        runs_free(runs);
     }
     scenario_close(&plan);
 }

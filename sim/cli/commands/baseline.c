@@ -246,14 +246,12 @@ static int save(struct job *job, struct baseline_output *output)
     if (!runs_can_hold(seeds.first, seeds.last, &job->error))
         return refused(job, STATUS_USAGE);
     struct baseline baseline = {.plan = job->scenario.digest};
-    struct runs *runs = allocate(1, sizeof *runs);
     uint32_t metrics[GATED_MAX];
     char *path = baseline_path(job->file);
     struct baseline old;
     struct error ignored;
     bool replaces = baseline_open(&old, path, &ignored);
-    runs_open(runs, seeds.first, seeds.last);
-    runs_add_side(runs, &job->scenario);
+    struct runs *runs = runs_new_of(&job->scenario, seeds.first, seeds.last);
     if (job->given->metric)
         runs_ask(runs, job->given->metric);
     objectives_warn_of_too_few_runs(&job->scenario, seeds.last - seeds.first + 1);
@@ -282,8 +280,7 @@ static int save(struct job *job, struct baseline_output *output)
         if (replaces)
             warn_if_weaker(job, &old, runs->done);
     }
-    runs_close(runs);
-    free(runs);
+    runs_free(runs);
     baseline_close(&old);
     baseline_close(&baseline);
     free(path);

@@ -429,7 +429,7 @@ static enum harm_id find_more_frequent_harm(const struct change_trial *trial)
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         uint64_t without = 0, with = harms->rows[id].runs[1];
         for (uint64_t job = 0; job < harms->seeds; job++) {
-            uint32_t had = trial->runs.sides[0].facts[job].account.harms;
+            uint32_t had = trial->runs->sides[0].facts[job].account.harms;
             without += harms_have(harms_not_new_after(had), id);
         }
         if (!harms_have(HARMS_OF_SCENARIO, id) && is_more_frequent(id, without, with, harms->seeds))
@@ -469,15 +469,13 @@ static struct objective_answers sample_objectives(const struct search *search,
                                                   const struct scenario *scenario)
 {
     struct advice *advice = search->advice;
-    struct runs *runs = allocate(1, sizeof *runs);
-    runs_open_as_test(runs, scenario);
+    struct runs *runs = runs_new_as_test(scenario);
     advice->objective_seeds = min_u64(advice->objective_seeds, runs->last - runs->first + 1);
     runs->last = runs->first + advice->objective_seeds - 1;
     runs_execute(runs, advice->trials.jobs, "seeds for the objectives");
     advice->trials.spent += advice->objective_seeds * search->explain->run->cluster->events;
     const struct objective_answers answers = runs_objectives(runs, 0);
-    runs_close(runs);
-    free(runs);
+    runs_free(runs);
     return answers;
 }
 

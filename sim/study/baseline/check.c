@@ -179,8 +179,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
     bool runs_saved = check->is_fresh || (baseline->plan != check->now->digest && !same_text);
     if (runs_saved && !read_saved_scenario(check, error))
         return false;
-    check->runs = allocate(1, sizeof *check->runs);
-    runs_open(check->runs, baseline->first, baseline->last);
+    check->runs = runs_new(baseline->first, baseline->last);
     runs_add_side(check->runs, NULL);
     runs_add_side(check->runs, runs_saved ? check->now : check->given);
     check->runs->exercised = check->exercised;
@@ -198,9 +197,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
 
 void baseline_check_close(struct baseline_check *check)
 {
-    if (check->runs)
-        runs_close(check->runs);
-    free(check->runs);
+    runs_free(check->runs);
     change_close(&check->change);
     baseline_close(&check->baseline);
     scenario_close(&check->saved);
@@ -253,7 +250,7 @@ static bool has_baseline_harms(const struct runs *runs, uint32_t side)
 static bool reproduces_baseline(const struct baseline_check *check, uint32_t side)
 {
     return has_baseline_harms(check->runs, side) &&
-           (check->runs->sides[side].hash == check->baseline.trace_hash ||
+           (check->runs->sides[side].sweep.hash == check->baseline.trace_hash ||
             has_baseline_metric_values(check, side));
 }
 
@@ -316,14 +313,12 @@ static struct objective_answers evaluate_objectives(struct runs *runs, uint32_t 
         return objectives_test(scenario, runs->jobs);
     if (runs->sides[side].plan->digest == scenario->digest)
         return runs_objectives(runs, side);
-    struct runs *again = allocate(1, sizeof *again);
-    runs_open(again, runs->first + runs->sides[side].shift, runs->last + runs->sides[side].shift);
-    runs_add_side(again, scenario);
+    struct runs *again = runs_new_of(scenario, runs->first + runs->sides[side].shift,
+                                     runs->last + runs->sides[side].shift);
     again->look = runs->look;
     runs_execute(again, runs->jobs, "seeds for the objectives");
     struct objective_answers answers = runs_objectives(again, 0);
-    runs_close(again);
-    free(again);
+    runs_free(again);
     return answers;
 }
 
@@ -362,9 +357,9 @@ static void choose_reference(struct baseline_check *check)
     /* The saved amounts say nothing about another scenario, or about other seeds. */
     check->runs->sides[SAVED_VALUES].has_amounts &= rerun == NOW;
     check->before = rerun; /* an unchanged scenario is compared with itself */
-    check->same_runs = rerun == SAVED_AGAIN
-                           ? runs_are_identical(runs, rerun, NOW)
-                           : same && runs->sides[SAVED_VALUES].hash == runs->sides[NOW].hash;
+    check->same_runs = rerun == SAVED_AGAIN ? runs_are_identical(runs, rerun, NOW)
+                                            : same && runs->sides[SAVED_VALUES].sweep.hash ==
+                                                          runs->sides[NOW].sweep.hash;
     if (baseline_is_from_other_version(check)) {
         baseline_describe_upgrade(check, rerun, same);
         check->same_runs &= !check->upgrade.count;

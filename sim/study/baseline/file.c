@@ -102,12 +102,12 @@ static void print_head(const struct baseline *baseline, const struct runs *runs,
         strs_add(&kept, runs->metrics[i].name);
     for (uint32_t row = 0; row < HARM_ROWS; row++)
         strs_add(&harms, harm_row_name(row));
-    cJSON *head =
-        OBJECT(KEY("plan", tree_of_hash(baseline->plan)), KEY("raftsim", RAFTSIM_VERSION),
-               KEY("seeds", str("%" PRIu64 "..%" PRIu64, runs->first, runs->last)),
-               KEY("trace_hash", tree_of_hash(side->hash)), KEY("gated", gated), KEY("kept", kept),
-               KEY("harms", harms), KEY("amounts", (bool)true), KEY("size", baseline->size),
-               KEY("packed", baseline->packed), KEY("scenario", cJSON_CreateRaw(side->plan->text)));
+    cJSON *head = OBJECT(KEY("plan", tree_of_hash(baseline->plan)), KEY("raftsim", RAFTSIM_VERSION),
+                         KEY("seeds", str("%" PRIu64 "..%" PRIu64, runs->first, runs->last)),
+                         KEY("trace_hash", tree_of_hash(side->sweep.hash)), KEY("gated", gated),
+                         KEY("kept", kept), KEY("harms", harms), KEY("amounts", (bool)true),
+                         KEY("size", baseline->size), KEY("packed", baseline->packed),
+                         KEY("scenario", cJSON_CreateRaw(side->plan->text)));
     char *line = cJSON_PrintUnformatted(head);
     must(line != NULL);
     fprintf(out, "%s%s\n", magic, line);
@@ -387,7 +387,7 @@ bool baseline_read(const struct baseline *baseline, const char *path, struct run
     unpack_facts(&source, baseline, runs);
     if (!source.bad)
         unpack_rows(&source, runs, baseline->kept_count);
-    runs->sides[0].hash = baseline->trace_hash;
+    runs->sides[0].sweep.hash = baseline->trace_hash;
     free(values);
     return (!source.bad && source.at == source.size) ||
            refuse_file(error, path, "the baseline is damaged");

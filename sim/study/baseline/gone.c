@@ -70,9 +70,7 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
 {
     if (!check || !check->saved.sweep_expect.count || !any_fails_by_improvement(findings, count))
         return;
-    struct runs *runs = allocate(1, sizeof *runs);
-    runs_open(runs, range->first, range->last);
-    runs_add_side(runs, &check->saved);
+    struct runs *runs = runs_new_of(&check->saved, range->first, range->last);
     runs->with_results = true;
     runs_execute(runs, check->jobs, "seeds of the saved scenario");
 
@@ -82,6 +80,5 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
     pass_checks_of_fixed_symptoms(findings, count, saved,
                                   sweep_findings(&runs->sides[0].sweep, saved));
     free(saved);
-    runs_close(runs);
-    free(runs);
+    runs_free(runs);
 }

@@ -312,10 +312,8 @@ struct change_trial *run_change_trial(const struct scenario *const plans[2], uin
                                       uint64_t seeds, uint32_t jobs, double tolerance)
 {
     struct change_trial *trial = allocate(1, sizeof *trial);
-    struct runs *runs = &trial->runs;
     struct criteria criteria = {0};
-    runs_open(runs, first_seed, first_seed + seeds - 1);
-    runs_add_side(runs, plans[0]);
+    struct runs *runs = trial->runs = runs_new_of(plans[0], first_seed, first_seed + seeds - 1);
     if (plans[1] != plans[0])
         runs_add_side(runs, plans[1]);
     runs_execute(runs, jobs, "seeds with and without a change");
@@ -329,7 +327,7 @@ struct change_trial *run_change_trial(const struct scenario *const plans[2], uin
 void change_trial_free(struct change_trial *trial)
 {
     change_close(&trial->verdict);
-    runs_close(&trial->runs);
+    runs_free(trial->runs);
     free(trial);
 }
 

@@ -104,7 +104,7 @@ void change_close(struct change_verdict *verdict);
  * weigh_timeout_risk finds, changed settings that no run tested, and the scenario's checks. The
  * checks may expect the very failure that is being fixed. The scenarios must outlive the trial. */
 struct change_trial {
-    struct runs runs;
+    struct runs *runs;
     struct change_verdict verdict;
 };
 struct change_trial *run_change_trial(const struct scenario *const plans[2], uint64_t first_seed,

@@ -93,8 +93,5 @@ void compare_print_failures(const struct compare_report *report, enum verdict st
 
 bool compare_is_unsafe(const struct runs *runs)
 {
-    for (uint32_t side = 0; side < runs->side_count; side++)
-        if (side_failure(runs, side, VERDICT_SAFETY).runs > 0)
-            return true;
-    return false;
+    return runs->sides[example_side(runs, VERDICT_SAFETY)].sweep.unsafe > 0;
 }

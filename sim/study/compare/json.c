@@ -11,7 +11,7 @@ static cJSON *tree_of_side(const struct compare_report *report, uint32_t side)
     cJSON *object = OBJECT(KEY("name", side_id(report, side)), KEY("file", variant->file),
                            KEY("settings", strs_of(variant->items, variant->settings.count)),
                            KEY("plan", tree_of_hash(variant->scenario.digest)),
-                           KEY("trace_hash", tree_of_hash(report->runs->sides[side].hash)));
+                           KEY("trace_hash", tree_of_hash(report->runs->sides[side].sweep.hash)));
     objectives_add_json(object, &variant->objectives);
     ADD_KEYS(object, KEY_IF(*variant->missed.name, "misses", variant->missed.name));
     notes_add_json(object, &variant->scenario);

@@ -168,8 +168,7 @@ bool read_all_compared_scenarios(struct compare_report *report, const struct sid
 static struct runs *open_comparison_runs(struct compare_report *report, uint64_t first,
                                          uint64_t last)
 {
-    struct runs *runs = allocate(1, sizeof *runs);
-    runs_open(runs, first, last);
+    struct runs *runs = runs_new(first, last);
     for (uint32_t side = 0; side < report->side_count; side++)
         runs_add_side(runs, &report->variants[side].scenario);
     runs->with_results = true;
@@ -248,9 +247,7 @@ void close_compared_scenarios(struct compare_report *report)
 {
     for (uint32_t side = 0; report->variants && side < report->side_count; side++)
         change_close(&report->variants[side].change);
-    if (report->runs)
-        runs_close(report->runs);
-    free(report->runs);
+    runs_free(report->runs);
     for (uint32_t side = 0; report->variants && side < report->side_count; side++)
         scenario_close(&report->variants[side].scenario);
     for (uint32_t i = 0; i < report->axis_count; i++)

@@ -22,13 +22,15 @@ bool runs_can_hold(uint64_t first, uint64_t last, struct error *error)
            refuse(error, "expected at most %s seeds", short_count(BATCH_SEEDS_MAX).text);
 }
 
-void runs_open(struct runs *runs, uint64_t first, uint64_t last)
+struct runs *runs_new(uint64_t first, uint64_t last)
 {
+    struct runs *runs = allocate_unset(1, sizeof *runs);
     *runs = (struct runs){.first = first, .last = last, .jobs = 1};
     runs->failed_terms = metric_named("terms.failed");
     runs->unplanned = metric_named("elections.unplanned");
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         runs->harm_metrics[id] = metric_named(harm_at(id)->metric);
+    return runs;
 }
 
 void runs_add_side(struct runs *runs, const struct scenario *plan)
@@ -50,15 +52,21 @@ void runs_add_side(struct runs *runs, const struct scenario *plan)
         runs->yardstick = plan;
 }
 
-void runs_open_as_test(struct runs *runs, const struct scenario *plan)
+struct runs *runs_new_of(const struct scenario *plan, uint64_t first, uint64_t last)
+{
+    struct runs *runs = runs_new(first, last);
+    runs_add_side(runs, plan);
+    return runs;
+}
+
+struct runs *runs_new_as_test(const struct scenario *plan)
 {
     enum { SEEDS_MAX = 100000 };
     uint64_t most = objectives_default_runs(plan, SEEDS_MAX);
     if (plan->seeds_given)
-        runs_open(runs, plan->sweep_first, min_u64(plan->sweep_last, plan->sweep_first + most - 1));
-    else
-        runs_open(runs, 1, objectives_default_runs(plan, SWEEP_DEFAULT_SEEDS));
-    runs_add_side(runs, plan);
+        return runs_new_of(plan, plan->sweep_first,
+                           min_u64(plan->sweep_last, plan->sweep_first + most - 1));
+    return runs_new_of(plan, 1, objectives_default_runs(plan, SWEEP_DEFAULT_SEEDS));
 }
 
 static bool same_group(const struct metric_ref *a, const struct metric_ref *b)
@@ -248,20 +256,11 @@ static void judge_side(const struct runs *runs, const struct side *side, const s
     take_verdict(spare, judged);
 }
 
-struct seed_job {
-    uint64_t number;
-    struct run *done; /* the caller's run of that seed, or NULL */
-};
-
-static void run_side(const struct runs *runs, const struct side *side, struct run *world,
-                     struct seed_job job, struct bytes *result)
+static void pack_side(const struct runs *runs, const struct side *side, struct run *run,
+                      struct run *world, struct bytes *result)
 {
     struct judged judged;
     memset(&judged, 0, sizeof judged); /* its padding is sent too */
-    uint64_t seed = runs->first + side->shift + job.number;
-    struct run *run = job.done ? job.done : world;
-    if (!job.done)
-        run_execute(run, side->plan, seed, &(struct run_options){.yardstick = runs->yardstick});
     judged.hidden = run->yardstick.hidden;
     if (!runs->metrics_only) {
         judged.fingerprint = run_fingerprint(run, &side->columns);
@@ -273,9 +272,8 @@ static void run_side(const struct runs *runs, const struct side *side, struct ru
     bytes_add(result, &judged, sizeof judged);
 }
 
-/* A world of its own for each side: it finds its memory as it left it. */
-static void run_sides(const struct runs *runs, struct run **worlds, struct seed_job job,
-                      struct bytes *result)
+void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struct run *done,
+               struct bytes *result)
 {
     for (uint32_t i = 0; i < runs->side_count; i++) {
         const struct side *side = &runs->sides[i];
@@ -284,24 +282,16 @@ static void run_sides(const struct runs *runs, struct run **worlds, struct seed_
         if (!side->plan || side->repeats_first)
             continue;
         bytes_add(result, &size, sizeof size);
-        if (!worlds[i])
+        if (!worlds[i]) /* each side has its own, and finds its memory as it left it */
             worlds[i] = run_new();
-        run_side(runs, side, worlds[i], job, result);
-        job.done = NULL;
+        if (!done)
+            run_execute(worlds[i], side->plan, runs->first + side->shift + job,
+                        &(struct run_options){.yardstick = runs->yardstick});
+        pack_side(runs, side, done ? done : worlds[i], worlds[i], result);
+        done = NULL;
         size = result->size - head - sizeof size;
         memcpy(result->data + head, &size, sizeof size);
     }
-}
-
-void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struct bytes *result)
-{
-    run_sides(runs, worlds, (struct seed_job){job, NULL}, result);
-}
-
-void runs_reuse(const struct runs *runs, struct run **worlds, struct run *done,
-                struct bytes *result)
-{
-    run_sides(runs, worlds, (struct seed_job){done->seed - runs->first, done}, result);
 }
 
 /* The seeds that have not run yet. */
@@ -313,7 +303,7 @@ struct batch {
 static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
     const struct batch *batch = context;
-    runs_work(batch->runs, worlds, batch->first_job + job, result);
+    runs_work(batch->runs, worlds, batch->first_job + job, NULL, result);
 }
 
 /* ---- in the parent ---- */
@@ -369,12 +359,10 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
                                           .broken = run->broken,
                                           .absent = judged.absent,
                                           .verdict = judged.verdict,
-                                          .hash = run->trace_hash,
                                           .simulated_ns = run->end_ns,
                                           .fingerprint = judged.fingerprint,
                                           .account = judged.account};
     side->library_failures += judged.library_failed;
-    side->hash += chance_mix(run->trace_hash ^ chance_mix(run->seed));
     if (run->rule[0] && (!side->rule[0] || run->seed < side->broken_seed)) {
         side->broken_seed = run->seed;
         snprintf(side->rule, sizeof side->rule, "%s", run->rule);
@@ -502,8 +490,10 @@ bool runs_objectives_need_seeds(const struct runs *runs, uint32_t side)
     return objectives_need_seeds(&answers) || (runs->look && open && open->runs_needed);
 }
 
-void runs_close(struct runs *runs)
+void runs_free(struct runs *runs)
 {
+    if (!runs)
+        return;
     for (uint32_t i = 0; i < runs->side_count; i++) {
         struct side *side = &runs->sides[i];
         for (uint32_t metric = 0; metric < runs->metric_count; metric++)
@@ -522,7 +512,7 @@ void runs_close(struct runs *runs)
     for (uint32_t i = 0; i < runs->metric_count; i++)
         free(runs->metrics[i].name);
     unpack_close(&runs->unpacking);
-    *runs = (struct runs){0};
+    free(runs);
 }
 
 bool runs_are_identical(const struct runs *runs, uint32_t one, uint32_t other)
@@ -587,12 +577,10 @@ void runs_decide_objectives(struct runs *runs, uint32_t jobs)
 
 struct objective_answers objectives_test(const struct scenario *plan, uint32_t jobs)
 {
-    struct runs *runs = allocate(1, sizeof *runs);
-    runs_open_as_test(runs, plan);
+    struct runs *runs = runs_new_as_test(plan);
     runs_decide_objectives(runs, jobs);
     struct objective_answers answers = runs_objectives(runs, 0);
-    runs_close(runs);
-    free(runs);
+    runs_free(runs);
     return answers;
 }
 

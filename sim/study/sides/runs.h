@@ -66,7 +66,7 @@ struct run_facts {
     uint32_t unplanned;
     uint32_t deposed;      /* see deposed.h */
     uint32_t failed_terms; /* that elected no leader */
-    uint64_t hash, simulated_ns;
+    uint64_t simulated_ns;
     uint64_t fingerprint;
     struct run_account account;
 };
@@ -79,7 +79,6 @@ struct side {
     struct run_facts *facts; /* [seed - first] */
     struct pool *measured;   /* the runs, with their hidden outages */
     struct values_by_seed *values; /* [METRICS_MAX]: the asked metrics, from `measured` or given */
-    uint64_t hash;                 /* of all its runs */
     double *largest;               /* [columns.run_count]: of all its runs; at least 0 */
     uint32_t lacks; /* of a given side: harms that it has no record of; bit HARM_COUNT: `missed` */
     bool has_amounts;     /* of a given side: it records how much of each harm a run had */
@@ -89,8 +88,8 @@ struct side {
     struct last_output last_output; /* of that failure */
     uint64_t library_failures;      /* runs that are `broken` only because the user's code failed */
     struct totals *totals;          /* NULL for a given side */
-    struct sweep sweep;             /* their snapshot at the last runs_finish */
-    struct pool *pool; /* of the totals; has only the objectives, unless `with_results` */
+    struct sweep sweep; /* their snapshot at the last runs_finish; a given side has only `hash` */
+    struct pool *pool;  /* of the totals; has only the objectives, unless `with_results` */
     struct result_curves *curves; /* after runs_execute, `with_results` */
 };
 
@@ -129,10 +128,12 @@ struct runs {
 /* Are seeds first..last few enough to keep their values in memory? */
 bool runs_can_hold(uint64_t first, uint64_t last, struct error *error);
 /* Of seeds first..last; the plans must outlive it. */
-void runs_open(struct runs *runs, uint64_t first, uint64_t last);
+struct runs *runs_new(uint64_t first, uint64_t last);
 void runs_add_side(struct runs *runs, const struct scenario *plan);
-/* Opens runs of one side, on the seeds with which `raftsim test` judges its objectives. */
-void runs_open_as_test(struct runs *runs, const struct scenario *plan);
+/* Returns runs that have this scenario as their first side. */
+struct runs *runs_new_of(const struct scenario *plan, uint64_t first, uint64_t last);
+/* The same on the seeds with which `raftsim test` judges its objectives. */
+struct runs *runs_new_as_test(const struct scenario *plan);
 /* Room for the results of all sides; runs_execute sees to it. */
 void runs_prepare(struct runs *runs);
 /* Asks for a metric, before or after the runs; returns its position in `metrics`. The name must be
@@ -145,16 +146,16 @@ void runs_execute(struct runs *runs, uint32_t jobs, const char *what);
 /* Runs further seeds by the rule of seeds_after_look. Returns false if the cap is reached, or if a
  * run is missing. A given side has no values for them. */
 bool runs_add_seeds(struct runs *runs);
-void runs_close(struct runs *runs);
+/* `runs` may be NULL. */
+void runs_free(struct runs *runs);
 
 /* The two halves of runs_execute, for callers with workers of their own. In a worker: runs seed
- * first + job of each side. `worlds` has SIDES_MAX places, NULL at first; the worker keeps them. */
-void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struct bytes *result);
-/* Replaces runs_work if the caller has already executed the first side that runs, with the
- * yardstick, and with or without --strict. This packs `done`, and runs_reused_columns finds those
- * bytes in the result. */
-void runs_reuse(const struct runs *runs, struct run **worlds, struct run *done,
-                struct bytes *result);
+ * first + job of each side. `worlds` has SIDES_MAX places, NULL at first; the worker keeps them.
+ * `done` is NULL, or the caller's own run of the first side that runs, with the yardstick, and with
+ * or without --strict. */
+void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struct run *done,
+               struct bytes *result);
+/* Returns the packed columns of `done` in that result. */
 struct bytes runs_reused_columns(const struct bytes *result);
 /* In the parent, after runs_prepare. */
 void runs_take(struct runs *runs, uint64_t job, const struct bytes *result);

@@ -35,9 +35,7 @@ struct fault_outcome run_fault_scenario(const struct scenario *scenario, struct 
 {
     if (interrupt_signal())
         return (struct fault_outcome){.sweep.range.first = seeds.first};
-    struct runs *runs = allocate(1, sizeof *runs);
-    runs_open(runs, seeds.first, seeds.first + seeds.count - 1);
-    runs_add_side(runs, scenario);
+    struct runs *runs = runs_new_of(scenario, seeds.first, seeds.first + seeds.count - 1);
     runs->with_results = true;
     runs->yardstick = NULL;
     runs_execute(runs, seeds.jobs, str("seeds of %s", scenario->file));
@@ -45,7 +43,6 @@ struct fault_outcome run_fault_scenario(const struct scenario *scenario, struct 
         continue;
     runs_objectives(runs, 0);
     struct fault_outcome outcome = fault_outcome_of(runs, 0);
-    runs_close(runs);
-    free(runs);
+    runs_free(runs);
     return outcome;
 }

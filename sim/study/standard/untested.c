@@ -40,16 +40,14 @@ enum { PROBE_SEEDS = 2 };
 static void probe_row(struct untested_search *search, const struct scenario *usual,
                       const struct standard_row *row, uint32_t jobs)
 {
-    struct runs *runs = allocate(1, sizeof *runs);
     uint64_t first = row->outcome.sweep.range.first;
-    runs_open(runs, first, first + min_u64(PROBE_SEEDS, row->outcome.sweep.runs) - 1);
-    runs_add_side(runs, usual);
+    struct runs *runs =
+        runs_new_of(usual, first, first + min_u64(PROBE_SEEDS, row->outcome.sweep.runs) - 1);
     runs_add_side(runs, &row->scenario);
     runs->yardstick = NULL;
     runs_execute(runs, jobs, "seeds with default settings");
     untested_search_add(search, runs, !row->fault.exceeds_redundancy);
-    runs_close(runs);
-    free(runs);
+    runs_free(runs);
 }
 
 /* All settings of snapshots share one key, which does not even change for some of their values.

@@ -113,10 +113,8 @@ void suite_add_seeds_for_objectives(const struct suite *suite, struct suite_case
                                     uint32_t workers)
 {
     uint64_t first = suite_seed_of(one, one->first_job + 1);
-    struct runs *runs = allocate(1, sizeof *runs);
+    struct runs *runs = runs_new_of(&one->scenario, first, first + one->seeds - 1);
     const struct added_runs added = {suite, one, runs, runs->sides};
-    runs_open(runs, first, first + one->seeds - 1);
-    runs_add_side(runs, &one->scenario);
     runs_decide_objectives(runs, workers);
     if (runs->done > runs->last - runs->first)
         one->objectives = objectives_judge(&runs->sides->pool->objectives);
@@ -127,6 +125,5 @@ void suite_add_seeds_for_objectives(const struct suite *suite, struct suite_case
                                   side_failure(runs, 0, verdict).seed);
     if (runs->lost)
         add_failure_once_per_kind(&added, SUITE_FAULT, runs->lost_why, runs->lost_seed);
-    runs_close(runs);
-    free(runs);
+    runs_free(runs);
 }

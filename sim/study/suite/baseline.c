@@ -58,13 +58,8 @@ void suite_baseline_close(struct suite_case *one)
 static uint64_t worst_seed(const struct baseline_check *check)
 {
     const struct harm_comparison *harms = &check->change.harms;
-    const struct runs *runs = check->runs;
-    if (check->verdict == VERDICT_SAFETY || check->verdict == VERDICT_LIVENESS) {
-        uint64_t seed = runs->first;
-        while (runs->sides[1].facts[seed - runs->first].verdict != (uint32_t)check->verdict)
-            seed++;
-        return seed;
-    }
+    if (check->verdict == VERDICT_SAFETY || check->verdict == VERDICT_LIVENESS)
+        return check->runs->sides[NOW].sweep.first_seeds[check->verdict];
     if (harms->verdict == RATING_WORSE || harms->verdict == RATING_UNSURE)
         return harms->rows[harms_headline_row(harms)].seed;
     const struct comparison *deciding = check->change.deciding;

@@ -153,7 +153,7 @@ static void work_baseline(struct worker_state *state, const struct suite_case *o
     struct suite_result head = {.kind = SUITE_PASSED};
     struct bytes values = {0};
     uint64_t began_ns = wall_ns();
-    runs_work(one->baseline->runs, state->worlds, number, &values);
+    runs_work(one->baseline->runs, state->worlds, number, NULL, &values);
     head.work_ns = wall_ns() - began_ns;
     pack(result, &head, "", "", NULL);
     bytes_add(result, values.data, values.size);
@@ -215,7 +215,8 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
         pack_results(run, result);
     pack_harms(run, head.harms, result);
     if (suite_job_counts_for_baseline(one, job))
-        runs_reuse(one->baseline->runs, state->worlds, run, result);
+        runs_work(one->baseline->runs, state->worlds, run->seed - one->baseline->runs->first, run,
+                  result);
     else if (!head.own && !one->swarm)
         columns_pack(&one->columns, run, result);
     uint64_t work_ns = wall_ns() - began_ns; /* with the runs that a baseline added */

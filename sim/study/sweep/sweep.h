@@ -107,7 +107,7 @@ struct sweep {
     struct seed_range range; /* that were asked for */
     uint64_t runs, verdicts[VERDICT_DIED + 1];
     uint64_t first_seeds[VERDICT_DIED + 1]; /* the lowest with each verdict other than a pass */
-    uint64_t unsafe, absent;
+    uint64_t unsafe;
     uint64_t live;   /* decided, with a leader at the end, and without a lasting harm */
     uint64_t judged; /* runs in which liveness held or was absent */
     /* Runs in which it was neither, and that end without a leader although that is not expected. */

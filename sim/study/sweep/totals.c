@@ -130,7 +130,6 @@ static void add_run_metrics(struct totals *totals, const struct result *run)
 {
     struct sweep *sweep = &totals->sweep;
     sweep->unsafe += run->broken;
-    sweep->absent += run->absent;
     sweep->hash += chance_mix(run->trace_hash ^ chance_mix(run->seed));
     totals->whole_ms += run->end_ns / NS_PER_MS;
     totals->rest_ns += run->end_ns % NS_PER_MS;

@@ -46,13 +46,12 @@ static double longest_ns(const struct raft_options *timers)
 
 enum { TOTAL, SPLIT }; /* metrics, in the order in which they are asked for */
 
-static void count_broken_runs(struct tune *tune, const struct runs *runs, const struct side *side)
+static void count_broken_runs(struct tune *tune, const struct side *side)
 {
     if (!*tune->rule && strcmp(side->rule, LIBRARY_FAILED) != 0)
         snprintf(tune->rule, sizeof tune->rule, "%s", side->rule);
     tune->library_failures += side->library_failures;
-    for (uint64_t i = 0; i <= runs->last - runs->first; i++)
-        tune->broken += side->facts[i].broken;
+    tune->broken += side->sweep.unsafe;
 }
 
 static void execute(struct tune *tune, struct runs *runs, const char *what)
@@ -61,7 +60,7 @@ static void execute(struct tune *tune, struct runs *runs, const char *what)
     runs_execute(runs, tune->jobs, what);
     tune->lost += runs->lost;
     for (uint32_t side = 0; side < runs->side_count; side++)
-        count_broken_runs(tune, runs, &runs->sides[side]);
+        count_broken_runs(tune, &runs->sides[side]);
 }
 
 /* ---- crashes ---- */
@@ -111,7 +110,6 @@ static void run_crashes(struct tune *tune, uint32_t from)
     struct candidate *candidates = tune->candidates + from;
     uint32_t count = tune->count - from;
     struct scenario *plans = allocate(count, sizeof *plans);
-    struct runs runs;
     for (uint32_t i = 0; i < count; i++) {
         uint64_t most_ns = (uint64_t)(CRASH_TIMEOUTS * longest_ns(&candidates[i].timers));
         bool ok =
@@ -122,15 +120,15 @@ static void run_crashes(struct tune *tune, uint32_t from)
         tune->seeds_given ? tune->last : tune->first + crash_seeds(tune, plans, count) - 1;
     if (from == 0)
         tune->last = last;
-    runs_open(&runs, tune->first, min_u64(last, tune->last));
-    runs_ask(&runs, "failover[crash].total_ms");
-    runs_ask(&runs, "failover[crash].split_votes");
+    struct runs *runs = runs_new(tune->first, min_u64(last, tune->last));
+    runs_ask(runs, "failover[crash].total_ms");
+    runs_ask(runs, "failover[crash].split_votes");
     for (uint32_t i = 0; i < count; i++)
-        runs_add_side(&runs, &plans[i]);
-    execute(tune, &runs, "crashes");
+        runs_add_side(runs, &plans[i]);
+    execute(tune, runs, "crashes");
     for (uint32_t i = 0; i < count; i++)
-        count_crashes(&runs, i, &candidates[i]);
-    runs_close(&runs);
+        count_crashes(runs, i, &candidates[i]);
+    runs_free(runs);
     for (uint32_t i = 0; i < count; i++)
         scenario_close(&plans[i]);
     free(plans);
@@ -196,26 +194,21 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
 {
     if (!plan->objectives.count && !sweep_checks_exist(plan))
         return;
-    struct runs runs;
-    runs_open_as_test(&runs, plan);
-    const uint64_t first = runs.first;
+    struct runs *runs = runs_new_as_test(plan);
+    const uint64_t first = runs->first;
     candidate->test_seeds =
-        plan->seeds_given ? plan->sweep_last - first + 1 : runs.last - first + 1;
-    candidate->checked_seeds = min_u64(seeds, runs.last - first + 1);
-    if (is_partly_checked(candidate)) {
-        runs_close(&runs);
-        runs_open(&runs, first, first + candidate->checked_seeds - 1);
-        runs_add_side(&runs, plan);
-    }
-    runs.with_results = true;
-    sweep_checks_execute(&runs, tune->jobs, &candidate->missed);
-    runs.sides[0].pool->objectives.scenario =
+        plan->seeds_given ? plan->sweep_last - first + 1 : runs->last - first + 1;
+    candidate->checked_seeds = min_u64(seeds, runs->last - first + 1);
+    runs->last = first + candidate->checked_seeds - 1;
+    runs->with_results = true;
+    sweep_checks_execute(runs, tune->jobs, &candidate->missed);
+    runs->sides[0].pool->objectives.scenario =
         tune->scenario; /* the answers must outlive the plan */
-    candidate->objectives = runs_objectives(&runs, 0);
-    tune->lost += runs.lost;
-    if (candidate->present && !tune->broken && runs_verdict(&runs, 0) == VERDICT_SAFETY)
-        count_broken_runs(tune, &runs, runs.sides);
-    runs_close(&runs);
+    candidate->objectives = runs_objectives(runs, 0);
+    tune->lost += runs->lost;
+    if (candidate->present && !tune->broken && runs_verdict(runs, 0) == VERDICT_SAFETY)
+        count_broken_runs(tune, runs->sides);
+    runs_free(runs);
     if (is_partly_checked(candidate))
         leave_objectives_to_test(candidate);
     /* Too many needless elections have their own flaw, which makes tune try longer timeouts. */
@@ -240,7 +233,7 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
                                              candidate->present ? tune->scenario : &plan};
     struct change_trial *trial = run_change_trial(plans, tune->first, seeds, tune->jobs, 0);
     const struct harm_comparison *harms = &trial->verdict.harms;
-    tune->lost += trial->runs.lost;
+    tune->lost += trial->runs->lost;
     candidate->adds = harms_added(harms);
     candidate->ends = harms->harms[0] & ~harms->harms[1];
     candidate->undecides = harms->undecided.rating == RATING_UNSURE ||
@@ -248,11 +241,11 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     if (candidate->present) {
         tune->whole_runs = harms->seeds;
         tune->outweighed = harms->outweighed;
-        if (runs_verdict(&trial->runs, 0) == VERDICT_SAFETY)
-            count_broken_runs(tune, &trial->runs, trial->runs.sides);
+        if (runs_verdict(trial->runs, 0) == VERDICT_SAFETY)
+            count_broken_runs(tune, trial->runs->sides);
         memcpy(tune->harms, harms->rows, sizeof tune->harms);
     } else if (shortens_timeouts(tune->scenario, &plan) && !candidate->adds) {
-        veto_deposing(&trial->runs, candidate);
+        veto_deposing(trial->runs, candidate);
     }
     if (trial->verdict.rating == RATING_WORSE)
         snprintf(candidate->loss, sizeof candidate->loss, "%s",
