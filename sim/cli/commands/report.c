@@ -265,15 +265,15 @@ static void print_verdict(const struct study *study)
     DOC_SAY(&doc, settings_caveat(&study->own.scenario));
     print_results_briefly(study->sweep.results, sweep_harms(&study->sweep), &doc);
     sweep_harm_commands(&study->report, &doc);
-    for (uint32_t i = 0; i < study->report.finding_count; i++) {
-        const struct expectation_result *finding = &study->findings[i];
+    for (uint32_t i = 0; i < study->sweep.finding_count; i++) {
+        const struct expectation_result *finding = &study->sweep.findings[i];
         if (!finding->held)
             doc_print(&doc, "  %s  %s  wanted %s  got %s\n",
                       finding->in_doubt ? "not judged" : "failed", finding->expectation->text,
                       finding->bound ? finding->bound->text : finding->expectation->word,
                       finding->got_text);
     }
-    suggest_objectives_if_no_failover(study->findings, study->report.finding_count, &doc);
+    suggest_objectives_if_no_failover(study->sweep.findings, study->sweep.finding_count, &doc);
     doc_write(&doc, stderr);
 }
 
@@ -309,7 +309,7 @@ static int write_report(struct request *request, struct error *error)
     print_verdict(study);
     print_files(request);
     fputs(draw_advice(drawn, request->folder.path, "*.gp"), stderr);
-    return sweep_status(&study->sweep, study->findings, study->report.finding_count);
+    return sweep_status(&study->sweep);
 }
 
 static int close_request(struct request *request, int status, struct error *error)

@@ -143,14 +143,11 @@ bool baseline_runs_user_code(const struct scenario *scenario);
 
 /* ---- gone.c ---- */
 
-struct seed_range;
-
 /* A check may expect a symptom, such as a slow failover, and fail once the symptom is fixed. If the
  * scenario was changed, these functions mark such a check as passed, provided that the saved
  * scenario passes it on the same seeds. `check` may be NULL. */
 void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed);
-void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
-                           struct expectation_result *findings, uint32_t count);
+void baseline_excuse_sweep(const struct baseline_check *check, struct sweep *sweep);
 
 /* ---- findings.c ---- */
 

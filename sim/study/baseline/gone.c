@@ -62,23 +62,17 @@ void baseline_excuse_run(const struct baseline_check *check, struct run *run, ui
     verdict_find(run);
 }
 
-/* A check may expect a symptom, such as a slow failover, and fail once the symptom is fixed. Marks
- * such checks of a sweep as passed, if a rerun of the saved scenario on the same seeds passes
- * them. */
-void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
-                           struct expectation_result *findings, uint32_t count)
+void baseline_excuse_sweep(const struct baseline_check *check, struct sweep *sweep)
 {
-    if (!check || !check->saved.sweep_expect.count || !any_fails_by_improvement(findings, count))
+    if (!check || !check->saved.sweep_expect.count ||
+        !any_fails_by_improvement(sweep->findings, sweep->finding_count))
         return;
-    struct runs *runs = runs_new_of(&check->saved, range->first, range->last);
+    struct runs *runs = runs_new_of(&check->saved, sweep->range.first, sweep->range.last);
     runs->with_results = true;
     runs_execute(runs, check->jobs, "seeds of the saved scenario");
 
-    const struct expectations *checks = &check->saved.sweep_expect;
-    struct expectation_result *saved =
-        allocate(checks->count * countof(checks->items->bounds), sizeof *saved);
-    pass_checks_of_fixed_symptoms(findings, count, saved,
-                                  sweep_findings(&runs->sides[0].sweep, saved));
-    free(saved);
+    const struct sweep *saved = &runs->sides[0].sweep;
+    pass_checks_of_fixed_symptoms(sweep->findings, sweep->finding_count, saved->findings,
+                                  saved->finding_count);
     runs_free(runs);
 }

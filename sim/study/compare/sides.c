@@ -212,14 +212,15 @@ static bool any_side_needs_seeds(const struct compare_report *report,
 void run_compared_scenarios(struct compare_report *report, const struct comparison_request *request)
 {
     struct runs *runs = open_comparison_runs(report, request->first, request->last);
-    struct missed_limit checks[SIDES_MAX] = {0};
     if (!report->is_part)
         objectives_warn_of_too_few_runs(runs->sides[runs->side_count - 1].plan,
                                         runs->last - runs->first + 1);
     report->criteria.ignores_start_times = report->is_part;
     for (uint32_t i = 0; i < request->metrics.count; i++)
         criteria_add_named(&report->criteria, runs, request->metrics.items[i]);
-    sweep_checks_execute(runs, request->jobs, checks);
+    runs_execute(runs, request->jobs, "seeds");
+    for (uint32_t side = 0; side < report->side_count; side++)
+        report->variants[side].missed = describe_first_failed_check(&runs->sides[side].sweep);
     if (!report->criteria.count)
         criteria_add_defaults(&report->criteria, runs, leading_causes_in(report));
     if (request->for_csv)
@@ -234,9 +235,8 @@ void run_compared_scenarios(struct compare_report *report, const struct comparis
              * verdict. In a CI gate, an undecided objective must count, so clear the mark. */
             variant->objectives.items[i].needs_sweep = false;
         runs->sides[side].sweep.objectives = variant->objectives;
-        variant->missed = describe_first_missed_objective(&variant->objectives);
-        if (!*variant->missed.name)
-            variant->missed = checks[side];
+        if (objectives_find(&variant->objectives, OBJECTIVE_MISSED))
+            variant->missed = describe_first_missed_objective(&variant->objectives);
     }
     if (report->judged)
         judge_compared_scenarios(report, request->tolerance);

@@ -11,10 +11,9 @@ struct missed_limit {
     char value[48];
 };
 
-bool sweep_checks_exist(const struct scenario *scenario);
-/* Executes the runs, and fills `missed` with the first failed check of each scenario. The runs
- * must have `with_results` set. */
-void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit *missed);
+/* Returns the first check whose value is clearly worse than its limit; its name is empty if there
+ * is none. */
+struct missed_limit describe_first_failed_check(const struct sweep *sweep);
 /* Returns the first missed objective; its name is empty if there is none. */
 struct missed_limit describe_first_missed_objective(const struct objective_answers *answers);
 

@@ -69,8 +69,8 @@ static const char *describe_row_count(uint32_t rows, size_t all, enum judgement_
 static const char *row_reason(const struct matrix *matrix, uint32_t row)
 {
     const struct missed_limit *missed = &matrix_row_variant(matrix, row)->missed;
-    const struct judgement own =
-        sweep_judgement(&(struct sweep_report){.sweep = row_sweep(matrix, row)});
+    const struct sweep sweep = row_sweep_without_checks(matrix, row);
+    const struct judgement own = sweep_judgement(&(struct sweep_report){.sweep = &sweep});
     const char *reason = own.reason;
     if (own.word == JUDGED_PASS && *missed->name)
         return str("%s fails (%s).", missed->name, missed->value);

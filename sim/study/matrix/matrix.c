@@ -34,8 +34,8 @@ static const char *const verdict_labels[VERDICT_COUNT] = {
 /* A failed check in sweep.expect does not change the exit status, so it is only a warning. */
 static enum light row_light(const struct matrix *matrix, uint32_t row)
 {
-    const struct sweep *sweep = row_sweep(matrix, row);
-    enum light light = sweep->runs ? sweep_light(sweep, sweep_status(sweep, NULL, 0)) : LIGHT_RED;
+    const struct sweep sweep = row_sweep_without_checks(matrix, row);
+    enum light light = sweep.runs ? sweep_light(&sweep, sweep_status(&sweep)) : LIGHT_RED;
     return light == LIGHT_GREEN && row_misses_limit(matrix, row) ? LIGHT_AMBER : light;
 }
 

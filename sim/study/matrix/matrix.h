@@ -147,6 +147,14 @@ static inline const struct sweep *row_sweep(const struct matrix *matrix, uint32_
 {
     return &matrix->report->runs->sides[matrix->report->first_row + row].sweep;
 }
+
+/* Returns a shallow copy without the results of sweep.expect, which do not decide a row. */
+static inline struct sweep row_sweep_without_checks(const struct matrix *matrix, uint32_t row)
+{
+    struct sweep sweep = *row_sweep(matrix, row);
+    sweep.finding_count = 0;
+    return sweep;
+}
 static inline uint32_t row_harms(const struct matrix *matrix, uint32_t row)
 {
     return sweep_primary_harms(row_sweep(matrix, row));

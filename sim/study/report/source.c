@@ -80,8 +80,7 @@ enum store_end source_make(struct source *source, const char *path, struct run_c
 bool source_close(struct source *source, struct error *error)
 {
     bool ok = !source->store || store_close(source->store, error);
-    if (source->sweep.scenario)
-        sweep_close(&source->sweep);
+    sweep_close(&source->sweep);
     columns_close(&source->columns);
     scenario_close(&source->scenario);
     store_plan_close(&source->plan);

@@ -139,14 +139,10 @@ bool study_compare(struct study *study, struct error *error)
 bool study_read(struct study *study)
 {
     struct source *own = &study->own;
-    struct sweep_report *report = &study->report;
     bool summed = study->sweep.scenario != NULL;
     if (!summed && !sweep_read(&study->sweep, &own->columns, own->store, &own->range))
         return false;
-    study->findings = allocate(own->scenario.sweep_expect.count * 4 + 1, sizeof *study->findings);
-    report->sweep = &study->sweep;
-    report->finding_count = sweep_findings(&study->sweep, study->findings);
-    report->findings = study->findings;
+    study->report.sweep = &study->sweep;
     find_groups(study);
     return true;
 }
@@ -222,7 +218,5 @@ void study_close(struct study *study)
         strip_free(study->strip);
         run_free(study->worst);
     }
-    if (study->sweep.scenario)
-        sweep_close(&study->sweep);
-    free(study->findings);
+    sweep_close(&study->sweep);
 }

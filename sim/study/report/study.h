@@ -52,8 +52,7 @@ struct study {
     uint32_t other_count;
     struct sweep sweep;
     struct sweep_report report;
-    struct expectation_result *findings; /* of the report */
-    struct group groups[GROUPS_MAX];     /* of partitions, then of the cluster; the slowest first */
+    struct group groups[GROUPS_MAX]; /* of partitions, then of the cluster; the slowest first */
     uint32_t group_count;
     struct short_text compared; /* the metric that `others` are compared by; "": none */
     const char *compared_words; /* "after a crash" */

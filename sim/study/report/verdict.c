@@ -61,7 +61,7 @@ void part_verdict(const struct report_page *report_page, struct doc *doc)
     struct judgement judgement = sweep_judgement(&report_page->study->report);
     judgement_print(&judgement, doc);
     doc_print(doc, "<div class=\"also\">");
-    sweep_print_other_harms(&report_page->study->report, doc);
+    sweep_print_other_harms(&report_page->study->sweep, doc);
     doc_print(doc, "</div>\n");
     notes_print(&report_page->study->own.scenario, NULL, doc);
 }

@@ -125,15 +125,14 @@ static struct suite_failure *add_check(const struct suite *suite, struct suite_c
 /* ---- all of them ---- */
 
 /* All missed bounds are one failure. A missed word is a failure of single runs. */
-static void add_missed(const struct suite *suite, struct suite_case *one, const struct sweep *sweep,
-                       const struct expectation_result *findings, uint32_t count)
+static void add_missed(const struct suite *suite, struct suite_case *one, const struct sweep *sweep)
 {
     enum { SHOWN = 3 };
-    const struct expectation_result *first = NULL;
+    const struct expectation_result *findings = sweep->findings, *first = NULL;
     struct doc doc = {.columns = COLUMNS_USUAL};
     uint64_t worst_seed = UINT64_MAX;
     uint32_t missed = 0;
-    for (uint32_t i = 0; i < count; i++) {
+    for (uint32_t i = 0; i < sweep->finding_count; i++) {
         if (findings[i].held || findings[i].in_doubt || !findings[i].bound || missed++ >= SHOWN)
             continue;
         const struct blame *blame = blames_find(&sweep->blames, findings[i].bound);
@@ -202,19 +201,15 @@ void suite_sweep_finish(const struct suite *suite, struct suite_case *one)
         return;
     totals_finish(one->totals, &sweep);
     one->totals = NULL;
-    struct expectation_result *findings =
-        allocate(one->scenario.sweep_expect.count * 4 + 1, sizeof *findings);
-    uint32_t count = sweep_findings(&sweep, findings);
-    baseline_excuse_sweep(one->baseline, &sweep.range, findings, count);
+    baseline_excuse_sweep(one->baseline, &sweep);
     if (sweep.results.runs)
         one->results = sweep.results;
     one->objectives = sweep.objectives;
     keep_harms(one, &sweep);
     add_unjudged(suite, one, &sweep);
-    for (uint32_t i = 0; i < count; i++)
-        if (findings[i].in_doubt)
-            add_doubt(suite, one, &findings[i]);
-    add_missed(suite, one, &sweep, findings, count);
+    for (uint32_t i = 0; i < sweep.finding_count; i++)
+        if (sweep.findings[i].in_doubt)
+            add_doubt(suite, one, &sweep.findings[i]);
+    add_missed(suite, one, &sweep);
     sweep_close(&sweep);
-    free(findings);
 }

@@ -68,12 +68,11 @@ const struct failure_group *sweep_deciding_group(const struct sweep *sweep, int 
 }
 
 /* Returns the first failed check, or the undecided check that needs the most runs. */
-static const struct expectation_result *deciding_check(const struct sweep_report *report,
-                                                       bool in_doubt)
+static const struct expectation_result *deciding_check(const struct sweep *sweep, bool in_doubt)
 {
     const struct expectation_result *found = NULL;
-    for (uint32_t i = 0; i < report->finding_count; i++) {
-        const struct expectation_result *finding = &report->findings[i];
+    for (uint32_t i = 0; i < sweep->finding_count; i++) {
+        const struct expectation_result *finding = &sweep->findings[i];
         if (!finding->held && finding->in_doubt == in_doubt &&
             (!found || finding->runs_needed > found->runs_needed))
             found = finding;
@@ -81,12 +80,11 @@ static const struct expectation_result *deciding_check(const struct sweep_report
     return found;
 }
 
-static struct sweep_grounds failure_grounds(const struct sweep_report *report, int status)
+static struct sweep_grounds failure_grounds(const struct sweep *sweep, int status)
 {
-    const struct sweep *sweep = report->sweep;
     const struct failure_group *group = sweep_deciding_group(sweep, status);
     const struct expectation_result *check =
-        deciding_check(report, status == verdict_status(VERDICT_UNDECIDED));
+        deciding_check(sweep, status == verdict_status(VERDICT_UNDECIDED));
     bool missed = status == verdict_status(VERDICT_EXPECTATION) &&
                   objectives_find(&sweep->objectives, OBJECTIVE_MISSED);
     const struct objective_answer *objective = deciding_objective(&sweep->objectives);
@@ -98,12 +96,11 @@ static struct sweep_grounds failure_grounds(const struct sweep_report *report, i
                  : (struct sweep_grounds){.check = check, .harm = HARM_COUNT};
 }
 
-struct sweep_grounds sweep_grounds(const struct sweep_report *report)
+struct sweep_grounds sweep_grounds(const struct sweep *sweep)
 {
-    const struct sweep *sweep = report->sweep;
-    int status = sweep_status(sweep, report->findings, report->finding_count);
+    int status = sweep_status(sweep);
     if (sweep_light(sweep, status) == LIGHT_RED)
-        return failure_grounds(report, status);
+        return failure_grounds(sweep, status);
     struct sweep_grounds grounds = {
         .harm = harms_most_serious(sweep_primary_harms(sweep), sweep->outweighed)};
     if (grounds.harm == HARM_COUNT && objectives_amber_reason(&sweep->objectives))
@@ -111,11 +108,11 @@ struct sweep_grounds sweep_grounds(const struct sweep_report *report)
     return grounds;
 }
 
-static const char *failure_reason(const struct sweep_report *report, int status)
+static const char *failure_reason(const struct sweep *sweep, int status)
 {
-    const struct sweep_grounds grounds = failure_grounds(report, status);
+    const struct sweep_grounds grounds = failure_grounds(sweep, status);
     if (grounds.group)
-        return group_reason(report->sweep, grounds.group);
+        return group_reason(sweep, grounds.group);
     return grounds.check ? sweep_check_reason(grounds.check)
                          : objective_reason_text(grounds.objective);
 }
@@ -138,11 +135,11 @@ static const char *pass_reason(const struct sweep *sweep)
 struct judgement sweep_judgement(const struct sweep_report *report)
 {
     const struct sweep *sweep = report->sweep;
-    int status = sweep_status(sweep, report->findings, report->finding_count);
+    int status = sweep_status(sweep);
     enum light light = sweep_light(sweep, status);
     uint64_t all = range_count(&sweep->range);
     bool whole = sweep->runs >= all && !report->signal_status;
-    const char *reason = light == LIGHT_RED     ? failure_reason(report, status)
+    const char *reason = light == LIGHT_RED     ? failure_reason(sweep, status)
                          : light == LIGHT_AMBER ? sweep_describe_pass_warning(sweep)
                                                 : pass_reason(sweep);
     if (whole)

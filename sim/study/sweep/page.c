@@ -56,12 +56,12 @@ struct unmet {
     uint32_t missed, in_doubt;
 };
 
-static struct unmet sweep_unmet(const struct sweep_report *report)
+static struct unmet sweep_unmet(const struct sweep *sweep)
 {
     struct unmet unmet = {0};
-    for (uint32_t i = 0; i < report->finding_count; i++) {
-        unmet.missed += !report->findings[i].held && !report->findings[i].in_doubt;
-        unmet.in_doubt += report->findings[i].in_doubt;
+    for (uint32_t i = 0; i < sweep->finding_count; i++) {
+        unmet.missed += !sweep->findings[i].held && !sweep->findings[i].in_doubt;
+        unmet.in_doubt += sweep->findings[i].in_doubt;
     }
     return unmet;
 }
@@ -79,10 +79,9 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
     }
 }
 
-void sweep_print_other_harms(const struct sweep_report *report, struct doc *doc)
+void sweep_print_other_harms(const struct sweep *sweep, struct doc *doc)
 {
-    const struct sweep *sweep = report->sweep;
-    int status = sweep_status(sweep, report->findings, report->finding_count);
+    int status = sweep_status(sweep);
     uint32_t harms = sweep_primary_harms(sweep);
     const struct failure_group *group = sweep_deciding_group(sweep, status);
     if (group && group->verdict == VERDICT_SAFETY && group->runs == sweep->news[HARM_safety].runs)
@@ -97,7 +96,7 @@ void sweep_print_verdict(const struct sweep_report *report, struct doc *doc)
 {
     struct judgement judgement = sweep_judgement(report);
     judgement_print(&judgement, doc);
-    sweep_print_other_harms(report, doc);
+    sweep_print_other_harms(report->sweep, doc);
     objectives_write(&report->sweep->objectives, NULL, doc);
 }
 
@@ -203,9 +202,10 @@ const char *sweep_unplanned(const struct sweep *sweep)
 
 void sweep_expected(const struct sweep_report *report, struct doc *doc)
 {
-    struct unmet unmet = sweep_unmet(report);
+    const struct sweep *sweep = report->sweep;
+    struct unmet unmet = sweep_unmet(sweep);
     bool with_passed = report->verbose || doc->format != DOC_TEXT;
-    if (report->finding_count == 0 || (!with_passed && unmet.missed + unmet.in_doubt == 0))
+    if (sweep->finding_count == 0 || (!with_passed && unmet.missed + unmet.in_doubt == 0))
         return;
     struct grid grid = {
         .indent = 2,
@@ -213,11 +213,11 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc)
         .columns = {
             {.title = "SWEEP CHECKS"}, {.title = ""}, {.title = "wanted"}, {.title = "got"}}};
     for (int held = 0; held <= with_passed; held++)
-        for (uint32_t i = 0; i < report->finding_count; i++)
-            if (report->findings[i].held == (held == 1))
-                finding_cells(&report->findings[i], &grid);
+        for (uint32_t i = 0; i < sweep->finding_count; i++)
+            if (sweep->findings[i].held == (held == 1))
+                finding_cells(&sweep->findings[i], &grid);
     doc_grid(doc, &grid);
-    suggest_objectives_if_no_failover(report->findings, report->finding_count, doc);
+    suggest_objectives_if_no_failover(sweep->findings, sweep->finding_count, doc);
 }
 
 const char *sweep_group_text(const struct failure_group *group)
@@ -321,15 +321,14 @@ static void print_details(const struct sweep *sweep, struct doc *doc)
 static void print_findings(const struct sweep_report *report, struct doc *doc)
 {
     const struct sweep *sweep = report->sweep;
-    struct unmet unmet = sweep_unmet(report);
-    uint32_t passed = report->finding_count - unmet.missed - unmet.in_doubt;
+    struct unmet unmet = sweep_unmet(sweep);
+    uint32_t passed = sweep->finding_count - unmet.missed - unmet.in_doubt;
     sweep_print_verdict(report, doc);
     print_title(sweep, doc);
-    int status = sweep_status(sweep, report->findings, report->finding_count);
     notes_print(sweep->scenario, NULL, doc);
     if (report->verbose)
-        print_default_limit_if_green(sweep->scenario, &sweep->results, sweep_light(sweep, status),
-                                     doc);
+        print_default_limit_if_green(sweep->scenario, &sweep->results,
+                                     sweep_light(sweep, sweep_status(sweep)), doc);
     if (sweep->results.runs)
         doc_print(doc, "\n");
     if (report->verbose)
@@ -338,7 +337,7 @@ static void print_findings(const struct sweep_report *report, struct doc *doc)
         print_results_briefly(sweep->results, sweep_harms(sweep), doc);
     print_counts(sweep, doc);
     if (passed && !report->verbose)
-        doc_print(doc, "%u of %u sweep checks passed.\n", passed, report->finding_count);
+        doc_print(doc, "%u of %u sweep checks passed.\n", passed, sweep->finding_count);
     if (report->verbose || !sweep->group_count)
         sweep_harm_commands(report, doc);
     (report->verbose ? sweep_print_outages : sweep_print_outages_briefly)(sweep, doc);
@@ -380,8 +379,7 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
 static void print_csv(const struct sweep_report *report)
 {
     struct doc doc = doc_terminal();
-    if (sweep_status(report->sweep, report->findings, report->finding_count) !=
-            verdict_status(VERDICT_PASS) ||
+    if (sweep_status(report->sweep) != verdict_status(VERDICT_PASS) ||
         report->sweep->objectives.count || report->sweep->runs < range_count(&report->sweep->range))
         sweep_print_verdict(report, &doc);
     notes_print(report->sweep->scenario, NULL, &doc);
@@ -391,11 +389,7 @@ static void print_csv(const struct sweep_report *report)
 
 int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format)
 {
-    size_t expectations = sweep->scenario->sweep_expect.count;
-    struct expectation_result *findings = allocate(expectations * 4 + 1, sizeof *findings);
     report.sweep = sweep;
-    report.findings = findings;
-    report.finding_count = sweep_findings(sweep, findings);
     if (format == SWEEP_CSV) {
         print_csv(&report);
     } else if (format == SWEEP_JSON) {
@@ -413,7 +407,5 @@ int sweep_print(const struct sweep *sweep, struct sweep_report report, enum swee
     if (sweep->lacking_starts && format != SWEEP_CSV)
         fprintf(stderr, "note: partition[start] is left out: a report stored %s without it\n",
                 str_counted(sweep->lacking_starts, "run"));
-    int status = sweep_status(sweep, findings, report.finding_count);
-    free(findings);
-    return status;
+    return sweep_status(sweep);
 }

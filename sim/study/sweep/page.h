@@ -11,8 +11,6 @@
 
 struct sweep_report {
     const struct sweep *sweep;
-    const struct expectation_result *findings;
-    uint32_t finding_count;
     const char *program, *file; /* as commands that are printed name them */
     const struct settings *settings;
     double elapsed_s;
@@ -38,7 +36,7 @@ const char *sweep_seed_command(const struct sweep_report *report, const char *co
 /* Prints the judgement, the harms that it does not name, and the objectives. */
 void sweep_print_verdict(const struct sweep_report *report, struct doc *doc);
 /* Prints the harms that the judgement does not name. */
-void sweep_print_other_harms(const struct sweep_report *report, struct doc *doc);
+void sweep_print_other_harms(const struct sweep *sweep, struct doc *doc);
 /* For each harm that is no mere consequence of another, the command that replays a run with it. */
 void sweep_harm_commands(const struct sweep_report *report, struct doc *doc);
 /* Returns the rule or the harm that the runs of a group share, after ": "; or nothing. */
@@ -56,8 +54,7 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc);
 const char *sweep_unplanned(const struct sweep *sweep);
 
 enum sweep_format { SWEEP_TEXT, SWEEP_JSON, SWEEP_CSV };
-/* Prints the sweep, and returns the exit status. Fills in the sweep and the findings of the report.
- */
+/* Prints the sweep, and returns the exit status. Fills in the sweep of the report. */
 int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format);
 /* A row for each stored run of the range. If the store fails, store_close says so. */
 void sweep_write_csv(const struct columns *columns, struct store *store,
@@ -72,7 +69,7 @@ struct sweep_grounds {
     const struct failure_group *group;
     enum harm_id harm; /* or HARM_COUNT */
 };
-struct sweep_grounds sweep_grounds(const struct sweep_report *report);
+struct sweep_grounds sweep_grounds(const struct sweep *sweep);
 /* Returns the check that the runs of a group failed, or NULL. */
 const struct expectation *sweep_group_check(const struct sweep *sweep,
                                             const struct failure_group *group);

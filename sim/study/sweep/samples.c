@@ -97,4 +97,5 @@ void sweep_summarise(struct sweep *sweep, const struct totals *totals)
         if (columns_count(totals->columns, kind))
             metric_names(summarise, &(struct summarising){sweep, totals, kind});
     count_terms(sweep->pool, &sweep->terms);
+    sweep_judge_checks(sweep);
 }

@@ -1,5 +1,6 @@
 #include "sim/study/sweep/sweep.h"
 
+#include "sim/study/sweep/parts.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -41,6 +42,7 @@ void sweep_close(struct sweep *sweep)
     free(sweep->summaries);
     free(sweep->groups);
     free(sweep->answers);
+    free(sweep->findings);
     free(sweep->blames.items);
     pool_free(sweep->pool);
 }
@@ -50,6 +52,8 @@ struct sweep sweep_without_lists(const struct sweep *sweep)
     struct sweep copy = *sweep;
     copy.pool = NULL;
     copy.answers = NULL;
+    copy.findings = NULL;
+    copy.finding_count = 0;
     copy.blames = (struct blames){0};
     copy.summaries = NULL;
     copy.groups = NULL;
@@ -82,9 +86,11 @@ static void doubt(struct expectation_result *finding)
 }
 
 /* "safety": "holds" and "liveness": "holds", of all runs. */
-static void find_word(const struct sweep *sweep, struct expectation_result *finding)
+static void find_word(struct sweep *sweep, const struct expectation *check)
 {
-    bool safety = strcmp(finding->expectation->metric, "safety") == 0;
+    struct expectation_result *finding = &sweep->findings[sweep->finding_count++];
+    finding->expectation = check;
+    bool safety = strcmp(check->metric, "safety") == 0;
     uint64_t runs = sweep->verdicts[safety ? VERDICT_SAFETY : VERDICT_LIVENESS];
     const char *got = "holds";
     finding->held = runs == 0;
@@ -112,8 +118,7 @@ static uint64_t runs_needed(const struct sweep *sweep, const struct answer *answ
     return (samples * sweep->runs + answer->samples - 1) / answer->samples;
 }
 
-static uint32_t find_bounds(const struct sweep *sweep, uint32_t number,
-                            struct expectation_result *findings)
+static void find_bounds(struct sweep *sweep, uint32_t number)
 {
     const struct expectation *expectation = &sweep->scenario->sweep_expect.items[number];
     const struct answer *answer = &sweep->answers[number];
@@ -131,7 +136,7 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number,
         null_reason_text(got, sizeof got, &ref, total ? total->count + total->unended : 0, unended);
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
         const struct bound *bound = &expectation->bounds[i];
-        struct expectation_result *finding = &findings[i];
+        struct expectation_result *finding = &sweep->findings[sweep->finding_count++];
         *finding = (struct expectation_result){.expectation = expectation,
                                                .bound = bound,
                                                .got = answer->got,
@@ -155,40 +160,35 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number,
             doubt(finding);
         }
     }
-    return expectation->bound_count;
 }
 
-uint32_t sweep_findings(const struct sweep *sweep, struct expectation_result *findings)
+void sweep_judge_checks(struct sweep *sweep)
 {
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < sweep->scenario->sweep_expect.count; i++) {
-        const struct expectation *expectation = &sweep->scenario->sweep_expect.items[i];
-        if (!expectation->word) {
-            count += find_bounds(sweep, i, &findings[count]);
-            continue;
-        }
-        findings[count] = (struct expectation_result){.expectation = expectation};
-        find_word(sweep, &findings[count++]);
-    }
-    return count;
+    const struct expectations *checks = &sweep->scenario->sweep_expect;
+    sweep->findings =
+        allocate(checks->count * countof(checks->items->bounds), sizeof *sweep->findings);
+    for (uint32_t i = 0; i < checks->count; i++)
+        if (checks->items[i].word)
+            find_word(sweep, &checks->items[i]);
+        else
+            find_bounds(sweep, i);
 }
 
-int sweep_status(const struct sweep *sweep, const struct expectation_result *findings,
-                 uint32_t count)
+int sweep_status(const struct sweep *sweep)
 {
+    const struct expectation_result *findings = sweep->findings;
     bool missed = sweep->verdicts[VERDICT_EXPECTATION] > 0;
     bool undecided = sweep->verdicts[VERDICT_UNDECIDED] > 0;
     if (sweep->verdicts[VERDICT_DIED] > 0)
         return MUST_STATUS;
-    for (uint32_t i = 0; i < count; i++) {
+    for (uint32_t i = 0; i < sweep->finding_count; i++) {
         missed = missed || (!findings[i].held && !findings[i].in_doubt);
         /* An older store is amber already and takes no more runs: it keeps its exit status. */
         bool excused = findings[i].runs_needed && sweep->predates_doubt;
         undecided = undecided || (findings[i].in_doubt && !excused);
     }
-    for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)
-        if (sweep->verdicts[verdict] > 0 && verdict < VERDICT_EXPECTATION)
-            return verdict_status(verdict);
+    if (sweep_worst_run(sweep) < VERDICT_EXPECTATION)
+        return verdict_status(sweep_worst_run(sweep));
     if (missed)
         return verdict_status(VERDICT_EXPECTATION);
     return verdict_status(

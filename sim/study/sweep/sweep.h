@@ -133,6 +133,9 @@ struct sweep {
     struct summary *summaries; /* in the order of the table of metrics */
     size_t summary_count, summary_room;
     struct answer *answers; /* [position in sweep.expect] */
+    /* One for each bound of sweep.expect. One that is `in_doubt` is neither held nor missed. */
+    struct expectation_result *findings;
+    uint32_t finding_count;
     struct blames blames;
     struct objective_answers objectives;
     /* [verdict]: the runs that fail no check, but are beyond the limit of a missed objective. */
@@ -157,12 +160,8 @@ enum verdict sweep_worst_run(const struct sweep *sweep);
 
 /* The summary of that full name, or NULL. */
 const struct summary *sweep_find(const struct sweep *sweep, const char *name);
-/* How sweep.expect came out: one for each bound; `findings` has room for 4 an expectation. One
- * that is `in_doubt` is neither held nor missed. */
-uint32_t sweep_findings(const struct sweep *sweep, struct expectation_result *findings);
 /* The exit status: the gravest of all runs and of what was expected of them together. */
-int sweep_status(const struct sweep *sweep, const struct expectation_result *findings,
-                 uint32_t count);
+int sweep_status(const struct sweep *sweep);
 
 /* ---- harms.c ---- */
 

@@ -36,8 +36,7 @@ static cJSON *tree_of_group(const struct sweep_report *report, const struct fail
 static void add_harms(cJSON *object, const struct sweep_report *report)
 {
     const struct sweep *sweep = report->sweep;
-    sweep_add_harms_to_json(object, sweep,
-                            sweep_status(sweep, report->findings, report->finding_count));
+    sweep_add_harms_to_json(object, sweep, sweep_status(sweep));
     cJSON *item = cJSON_GetObjectItemCaseSensitive(object, "harms")->child;
     for (uint32_t left = sweep_harms(sweep); left; item = item->next) {
         uint64_t seed = sweep->harms[harms_pop_most_serious(&left, sweep->outweighed)].seed;
@@ -75,8 +74,8 @@ cJSON *sweep_tree(const struct sweep_report *report)
     for (uint32_t verdict = 0; verdict <= VERDICT_DIED; verdict++)
         if (verdict < VERDICT_DIED || sweep->verdicts[verdict] > 0)
             ADD_KEYS(verdicts, KEY(store_verdict(verdict), sweep->verdicts[verdict]));
-    for (uint32_t i = 0; i < report->finding_count; i++)
-        ADD_ITEM(findings, tree_of_finding(&report->findings[i]));
+    for (uint32_t i = 0; i < sweep->finding_count; i++)
+        ADD_ITEM(findings, tree_of_finding(&sweep->findings[i]));
     for (size_t i = 0; i < sweep->summary_count; i++)
         ADD_KEYS(metrics, KEY(sweep->summaries[i].name, tree_of_summary(&sweep->summaries[i])));
     for (size_t i = 0; i < sweep->group_count; i++)

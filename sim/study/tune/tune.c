@@ -192,7 +192,7 @@ static void leave_objectives_to_test(struct candidate *candidate)
 static void judge_objectives(struct tune *tune, struct candidate *candidate,
                              const struct scenario *plan, uint64_t seeds)
 {
-    if (!plan->objectives.count && !sweep_checks_exist(plan))
+    if (!plan->objectives.count && !plan->sweep_expect.count)
         return;
     struct runs *runs = runs_new_as_test(plan);
     const uint64_t first = runs->first;
@@ -201,7 +201,8 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
     candidate->checked_seeds = min_u64(seeds, runs->last - first + 1);
     runs->last = first + candidate->checked_seeds - 1;
     runs->with_results = true;
-    sweep_checks_execute(runs, tune->jobs, &candidate->missed);
+    runs_execute(runs, tune->jobs, "seeds");
+    candidate->missed = describe_first_failed_check(&runs->sides[0].sweep);
     runs->sides[0].pool->objectives.scenario =
         tune->scenario; /* the answers must outlive the plan */
     candidate->objectives = runs_objectives(runs, 0);

@@ -43,7 +43,7 @@ static struct subject subject_of_harm(const struct study *study, enum harm_id id
 static struct subject find_subject(const struct study *study)
 {
     const struct sweep *sweep = &study->sweep;
-    const struct sweep_grounds grounds = sweep_grounds(&study->report);
+    const struct sweep_grounds grounds = sweep_grounds(&study->sweep);
     const struct objective_answer *objective = grounds.objective;
     const struct expectation_result *check = grounds.check;
     if (grounds.harm < HARM_COUNT)
