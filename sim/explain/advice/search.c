@@ -231,18 +231,16 @@ static void sort_by_rank(struct fixes *fixes)
 static bool shortens_timeout_too_much(struct advice *advice, const struct fix *fix, bool cheaply)
 {
     struct scenario changed = {0};
-    struct text why = {0};
+    const char *why = NULL;
     if (fix->traits & NEEDS_DELAYS && delays_are_placeholders(&advice->scenario))
-        text_add(&why, "%s", placeholders_text(&advice->scenario));
+        why = placeholders_text(&advice->scenario);
     else if (fix->shortens && apply_variant(&fix->variant, &advice->scenario, &changed))
-        (cheaply ? shorter_timeout_is_ruled_out : shorter_is_vetoed)(&advice->scenario, &changed,
-                                                                     &why);
-    bool rejected = why.count > 0;
-    if (!advice->why_not_shorter.count)
-        text_add(&advice->why_not_shorter, "%s", text_of(&why));
-    text_close(&why);
+        why = (cheaply ? why_shorter_is_ruled_out : why_shorter_is_vetoed)(&advice->scenario,
+                                                                           &changed);
+    if (why && !advice->why_not_shorter.count)
+        text_add(&advice->why_not_shorter, "%s", why);
     scenario_close(&changed);
-    return rejected;
+    return why != NULL;
 }
 
 /* Returns true if the fix is not worth a rerun. Only a harm justifies giving up a

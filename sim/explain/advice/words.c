@@ -435,16 +435,14 @@ static void list_unhelpful_fixes(const struct advice *advice, const struct fix_k
  * that occurs once per week. */
 static bool warn_of_rare_delays(const struct advice *advice, struct lines *lines)
 {
-    struct text why = {0};
-    bool at_risk = has_too_many_needless_elections(&advice->scenario, &why);
-    if (at_risk)
+    const char *why = why_too_many_needless(&advice->scenario);
+    if (why)
         lines_add(
             lines, "risk",
             str("This failover was normal, but rare delays can depose a healthy leader. %s Remove "
                 "these delays, for example with a dedicated disk, and do not shorten any timeout.",
-                text_of(&why)));
-    text_close(&why);
-    return at_risk;
+                why));
+    return why != NULL;
 }
 
 /* Describes a run whose failovers were normal. `any` says whether fixes follow. */

@@ -14,12 +14,13 @@ enum rating weigh_timeout_margin(struct change_verdict *verdict, enum rating rat
     bool faster = rating == RATING_BETTER; /* 1 if B is faster, 0 if A is */
     if ((rating != RATING_BETTER && rating != RATING_WORSE) || verdict->harms.verdict == rating ||
         !verdict->deciding->tolerance.title ||
-        isinf(faster ? verdict->deciding->gain : verdict->deciding->loss))
+        isinf(faster ? verdict->deciding->gain : verdict->deciding->loss) ||
+        !tightens_timers(plans[!faster], plans[faster]))
         return rating;
-    if (tightens_timers(plans[!faster], plans[faster]) &&
-        timers_are_too_tight(plans[faster], plans[!faster], &verdict->too_short))
-        return RATING_MIXED;
-    return rating;
+    const char *why = why_timers_are_tight(plans[faster], plans[!faster]);
+    if (why)
+        text_add(&verdict->too_short, "%s", why);
+    return why ? RATING_MIXED : rating;
 }
 
 /* Returns `rating`, and gives as the reason how the rate of needless elections changes.
@@ -122,8 +123,9 @@ static enum rating weigh_needless_elections(struct change_verdict *verdict, enum
 enum rating weigh_timeout_risk(struct change_verdict *verdict, enum rating rating,
                                const struct scenario *before, const struct scenario *after)
 {
-    if (!shorter_is_vetoed(before, after, &verdict->veto) && verdict->of_criteria == RATING_BETTER)
-        text_add(&verdict->veto, "%s", text_of(&verdict->too_short));
+    const char *why = why_shorter_is_vetoed(before, after);
+    if (why || verdict->of_criteria == RATING_BETTER)
+        text_add(&verdict->veto, "%s", why ? why : text_of(&verdict->too_short));
     const struct rate *broken = &verdict->deciding->rates[RATE_BROKEN];
     return broken->sides[0].hits || broken->sides[1].hits
                ? rating

@@ -117,6 +117,15 @@ static void name_columns(struct matrix *matrix, const struct runs *runs)
     }
 }
 
+static void mark_too_short(struct matrix *matrix, uint32_t row, const char *why)
+{
+    matrix->too_short |= row_bit(row);
+    if (!matrix->timeout_warning)
+        matrix->timeout_warning = why;
+    if (!matrix->report->judged)
+        text_add(&matrix->table.rows[row].change, "vetoed");
+}
+
 /* Adds the table row of the parameter combination `side`, and stores its percentile
  * curve in `matrix`. Also marks it as vetoed if its timeouts are too short. */
 static void add_combination_to_table(struct matrix *matrix, uint32_t side,
@@ -134,17 +143,13 @@ static void add_combination_to_table(struct matrix *matrix, uint32_t side,
     text_add(&row->verdict, "%s", row_label(matrix, at));
     text_add(&row->details, "%s", row_details(matrix, at));
     text_add(&row->command, "%s", replay_command(report, side));
-    struct text *why = matrix->timeout_warning.count ? NULL : &matrix->timeout_warning;
-    bool too_short = base ? shorter_timeout_is_ruled_out(base, &variant->scenario, why)
-                          : variant->change.veto.count > 0;
+    const char *why =
+        base ? why_shorter_is_ruled_out(base, &variant->scenario) : text_of(&variant->change.veto);
+    if (why && *why)
+        mark_too_short(matrix, at, why);
     matrix->harmed |= runs->sweep.harmed ? row_bit(at) : 0;
-    matrix->too_short |= too_short ? row_bit(at) : 0;
     if (!base && side > 0)
         text_add(&row->change, "%s", comparison_label_of(&variant->change));
-    else if (too_short)
-        text_add(&row->change, "vetoed");
-    if (!base && too_short && !matrix->timeout_warning.count)
-        text_add(&matrix->timeout_warning, "%s", text_of(&variant->change.veto));
     if (!matrix->of_cold_starts && !report->axes[0].of_files &&
         runs->sweep.results.only_cold_starts && !runs->sweep.results.topics)
         memset(row->figures[QUANTITY_CONVERGENCE], 0, sizeof row->figures[QUANTITY_CONVERGENCE]);
@@ -188,27 +193,21 @@ static struct scale parameter_scale(const struct parameter *axis)
  * call tested them. */
 static bool reject_best_with_short_timeouts(struct matrix *matrix, uint64_t *checked)
 {
-    bool any_rejected = false;
+    const uint64_t before = matrix->too_short;
     for (uint64_t left = matrix->extremes.best & ~*checked; left; left &= left - 1) {
         uint32_t row = first_row_in_set(left);
         const struct scenario *own = &matrix_row_variant(matrix, row)->scenario;
-        struct text why = {0};
         /* The test needs extra runs, so it is done only if some other combination has a longer
          * timeout or was already rejected. */
         bool varies = matrix->too_short != 0;
         for (uint32_t other = 0; other < matrix->table.count; other++)
             varies |= shortens_timeouts(&matrix_row_variant(matrix, other)->scenario, own);
-        if (varies && timeouts_are_too_short(
-                          own, matrix->timeout_warning.count ? &why : &matrix->timeout_warning)) {
-            any_rejected = true;
-            matrix->too_short |= row_bit(row);
-            if (!matrix->report->judged)
-                text_add(&matrix->table.rows[row].change, "vetoed");
-        }
-        text_close(&why);
+        const char *why = varies ? why_timers_are_tight(own, own) : NULL;
+        if (why)
+            mark_too_short(matrix, row, why);
     }
     *checked |= matrix->extremes.best;
-    return any_rejected;
+    return matrix->too_short != before;
 }
 
 /* Compares the parameter combinations. Finds the effect of each parameter, the metric to show first
@@ -266,7 +265,6 @@ void matrix_free(struct matrix *matrix)
         free(matrix->changes[i]);
     free(matrix->changes);
     table_close(&matrix->table);
-    text_close(&matrix->timeout_warning);
     free(matrix);
 }
 

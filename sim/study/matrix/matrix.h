@@ -119,7 +119,7 @@ struct matrix {
     bool has_named;        /* the user gave --metric; `metrics` omits one that has no values */
     bool has_placeholders; /* the original scenario's delays were not measured */
     /* Explains why the timeouts are too short, for the first row in `too_short`. */
-    struct text timeout_warning;
+    const char *timeout_warning;
 };
 
 /* Analyses the finished runs of all parameter combinations. `base` is the original scenario without

@@ -203,9 +203,9 @@ static void print_seeds_and_caveats(const struct matrix *matrix, struct doc *doc
     DOC_SAY(doc, SENTENCES(
                      str("Each row ran the same %s (%" PRIu64 "..%" PRIu64 ").",
                          str_counted(runs->done, "seed"), runs->first, runs->last),
-                     IF(matrix->timeout_warning.count,
+                     IF(matrix->timeout_warning,
                         "\"Not advised\" marks a short timeout, which may depose healthy leaders."),
-                     text_of(&matrix->timeout_warning)));
+                     matrix->timeout_warning));
     DOC_SAY(doc, compare_caveat(report));
     if (report->judged)
         compare_limits(report, doc);

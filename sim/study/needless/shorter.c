@@ -134,8 +134,7 @@ bool shortens_timeouts(const struct scenario *before, const struct scenario *aft
 
 /* ---- the system's recommended minimum ---- */
 
-bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t timeout_ns,
-                                  struct text *why)
+const char *why_below_recommended(const struct scenario *scenario, uint64_t timeout_ns)
 {
     const struct raft_set *voters = &scenario->members.voters;
     uint32_t trips = preset_least_round_trips(scenario->preset), ends[2] = {0};
@@ -150,35 +149,30 @@ bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t time
     /* A round trip is a sum of median latencies, which are not exact to the nanosecond. */
     slowest_ns = round_near(slowest_ns, 3);
     if (!trips || timeout_ns / trips >= slowest_ns)
-        return false;
-    if (why)
-        text_add(why,
-                 "A timeout of %s is too short: %s recommends at least %u round trips, and a round "
-                 "trip between %s and %s takes %s.",
-                 str_duration(timeout_ns), preset_floor_source(scenario->preset), trips,
-                 scenario->nodes[ends[0]].name, scenario->nodes[ends[1]].name,
-                 str_span(slowest_ns));
-    return true;
+        return NULL;
+    return str("A timeout of %s is too short: %s recommends at least %u round trips, and a round "
+               "trip between %s and %s takes %s.",
+               str_duration(timeout_ns), preset_floor_source(scenario->preset), trips,
+               scenario->nodes[ends[0]].name, scenario->nodes[ends[1]].name, str_span(slowest_ns));
 }
 
 /* ---- faults of the timeline ---- */
 
-/* Returns true if a fault delays heartbeats for longer than the shortened timeout tolerates.
+/* Tests whether a fault delays heartbeats for longer than the shortened timeout tolerates.
  * Delays that outlast even the old timeout are ignored, because they cause an election anyway. */
-static bool fault_outlasts_timeout(const struct scenario *before,
-                                   const struct reduced_timeout *reduced, struct text *why)
+static const char *why_fault_outlasts(const struct scenario *before,
+                                      const struct reduced_timeout *reduced)
 {
     const struct fault_silence found = silence_find(
         before, (struct silence_query){reduced->of_elector, reduced->old_heartbeat_ns,
                                        tolerated_delay_ns(reduced),
                                        reduced->old_longest_ns + reduced->old_heartbeat_ns});
-    if (found.fault && why)
-        text_add(why,
-                 "A timeout of %s would be too short, because the scenario's %s\"%s\" fault "
-                 "delayed heartbeats by %s.",
-                 str_duration(reduced->timeout_ns), found.fault->chaos ? "recurring " : "",
-                 found.fault->action->name, str_span(found.delay_ns));
-    return found.fault != NULL;
+    if (!found.fault)
+        return NULL;
+    return str("A timeout of %s would be too short, because the scenario's %s\"%s\" fault "
+               "delayed heartbeats by %s.",
+               str_duration(reduced->timeout_ns), found.fault->chaos ? "recurring " : "",
+               found.fault->action->name, str_span(found.delay_ns));
 }
 
 /* ---- needless elections ---- */
@@ -191,15 +185,9 @@ static struct needless estimate_needless_elections(const struct scenario *scenar
         scenario, of_elector, needless_limit(scenario), .events = NEEDLESS_EVENTS, .seed = 1});
 }
 
-/* Appends to `why`, if given, how many needless elections a rejected timeout causes. Always returns
- * true, so that a caller can explain and reject the timeout in one expression. */
-static bool explain_rejected_timeout(uint64_t timeout_ns, const struct needless *needless,
-                                     struct text *why)
+static const char *rejected_timeout_text(uint64_t timeout_ns, const struct needless *needless)
 {
-    if (why)
-        text_add(why, "A timeout of %s %s", str_duration(timeout_ns),
-                 needless_text(needless, true));
-    return true;
+    return str("A timeout of %s %s", str_duration(timeout_ns), needless_text(needless, true));
 }
 
 static const struct raft_options *first_voter_timers(const struct scenario *scenario)
@@ -229,27 +217,21 @@ bool tightens_timers(const struct scenario *before, const struct scenario *after
                tolerated_pause_ns(after, first_voter_timers(before));
 }
 
-bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
-                          struct text *why)
+const char *why_timers_are_tight(const struct scenario *scenario, const struct scenario *relaxed)
 {
-    if (timeout_is_below_recommended(scenario, first_voter_timeout_ns(scenario), why))
-        return true;
+    const char *why = why_below_recommended(scenario, first_voter_timeout_ns(scenario));
+    if (why)
+        return why;
     const struct needless found = estimate_needless_elections(scenario, false);
     enum needless_verdict verdict = needless_verdict(&found, needless_limit(scenario));
     if (verdict == NEEDLESS_TOO_MANY ||
         (verdict == NEEDLESS_CANNOT_TELL && relaxed != scenario && timeouts_suffice(relaxed)))
-        return explain_rejected_timeout(first_voter_timeout_ns(scenario), &found, why);
+        return rejected_timeout_text(first_voter_timeout_ns(scenario), &found);
     uint64_t relaxed_ns = tolerated_pause_ns(relaxed, first_voter_timers(relaxed));
     if (tolerated_pause_ns(scenario, first_voter_timers(scenario)) >= USUAL_PAUSE_NS ||
         relaxed_ns < USUAL_PAUSE_NS || relaxed_ns >= 2 * USUAL_PAUSE_NS)
-        return false;
-    text_add(why, "A pause of %s can depose the leader.", str_duration(USUAL_PAUSE_NS));
-    return true;
-}
-
-bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
-{
-    return timers_are_too_tight(scenario, scenario, why);
+        return NULL;
+    return str("A pause of %s can depose the leader.", str_duration(USUAL_PAUSE_NS));
 }
 
 /* Estimates the rate of needless elections like estimate_needless_elections, but with more runs,
@@ -324,7 +306,7 @@ enum needless_trend compare_needless_elections(const struct scenario *before,
 
 bool timeouts_suffice(const struct scenario *scenario)
 {
-    if (timeout_is_below_recommended(scenario, first_voter_timeout_ns(scenario), NULL))
+    if (why_below_recommended(scenario, first_voter_timeout_ns(scenario)))
         return false;
     const struct needless found = estimate_needless_elections(scenario, false);
     return (needless_is_measured(&found) ? found.rate : found.bounds.high) <=
@@ -371,11 +353,11 @@ bool timeouts_are_excessive(const struct scenario *before, const struct scenario
     return excessive;
 }
 
-bool has_too_many_needless_elections(const struct scenario *scenario, struct text *why)
+const char *why_too_many_needless(const struct scenario *scenario)
 {
     const struct needless found = estimate_needless_elections(scenario, false);
-    return found.bounds.low > needless_limit(scenario) &&
-           explain_rejected_timeout(first_voter_timeout_ns(scenario), &found, why);
+    bool too_many = found.bounds.low > needless_limit(scenario);
+    return too_many ? rejected_timeout_text(first_voter_timeout_ns(scenario), &found) : NULL;
 }
 
 /* ---- a long run ---- */
@@ -428,10 +410,8 @@ static enum harm_id added_harm(const struct long_run *old_run, const struct long
     return HARM_COUNT;
 }
 
-/* Runs both scenarios without crashes for up to a simulated day. Returns true if `after` has a harm
- * that `before` lacks, and then names it in `why`, if given. */
-static bool long_run_shows_new_harm(const struct scenario *before, const struct scenario *after,
-                                    struct text *why)
+/* Runs both scenarios without crashes for up to a simulated day, to find a harm of `after` only. */
+static const char *why_long_run_fails(const struct scenario *before, const struct scenario *after)
 {
     struct quiet_plan plan = {
         .duration_ns = DAY_NS, .standing = true, .topics = shortens_elector_timeout(before, after)};
@@ -440,50 +420,44 @@ static bool long_run_shows_new_harm(const struct scenario *before, const struct 
         plan.duration_ns = round_down(pilot_ns * PILOTS + 1, 2);
     const struct long_run new_run = run_without_crashes(after, &plan, LONG_EVENTS);
     if (!new_run.harms)
-        return false;
+        return NULL;
     plan.duration_ns = min_u64(plan.duration_ns, new_run.simulated_ns + 1);
     const struct long_run old_run = run_without_crashes(before, &plan, LONG_EVENTS);
     enum harm_id harm = added_harm(&old_run, &new_run);
-    if (harm != HARM_COUNT && why)
-        text_add(why, "With a timeout of %s, a crash-free run of %s showed a new harm: %s.",
-                 str_duration(tightest_reduced_timeout(before, after).timeout_ns),
-                 str_span(plan.duration_ns), harm_at(harm)->title);
-    return harm != HARM_COUNT;
+    if (harm == HARM_COUNT)
+        return NULL;
+    return str("With a timeout of %s, a crash-free run of %s showed a new harm: %s.",
+               str_duration(tightest_reduced_timeout(before, after).timeout_ns),
+               str_span(plan.duration_ns), harm_at(harm)->title);
 }
 
 /* ---- rejecting a risky shorter timeout ---- */
 
-bool shorter_fails_quick_checks(const struct scenario *before, const struct scenario *after,
-                                struct text *why)
+const char *why_quick_checks_fail(const struct scenario *before, const struct scenario *after)
 {
     const struct reduced_timeout reduced = tightest_reduced_timeout(before, after);
     if (!reduced.timeout_ns)
-        return false;
-    if (!delays_are_placeholders(before))
-        return timeout_is_below_recommended(after, reduced.timeout_ns, why) ||
-               fault_outlasts_timeout(before, &reduced, why);
-    if (why)
-        text_add(why, "%s", placeholders_text(before));
-    return true;
+        return NULL;
+    if (delays_are_placeholders(before))
+        return placeholders_text(before);
+    const char *why = why_below_recommended(after, reduced.timeout_ns);
+    return why ? why : why_fault_outlasts(before, &reduced);
 }
 
-bool shorter_timeout_is_ruled_out(const struct scenario *before, const struct scenario *after,
-                                  struct text *why)
+const char *why_shorter_is_ruled_out(const struct scenario *before, const struct scenario *after)
 {
-    if (!shortens_timeouts(before, after))
-        return false;
-    if (shorter_fails_quick_checks(before, after, why))
-        return true;
+    const char *why = why_quick_checks_fail(before, after);
+    if (why || !shortens_timeouts(before, after))
+        return why;
     const struct needless found =
         estimate_needless_elections(after, shortens_elector_timeout(before, after));
-    return found.bounds.high > needless_limit(after) &&
-           explain_rejected_timeout(tightest_reduced_timeout(before, after).timeout_ns, &found,
-                                    why);
+    return found.bounds.high > needless_limit(after)
+               ? rejected_timeout_text(tightest_reduced_timeout(before, after).timeout_ns, &found)
+               : NULL;
 }
 
-bool shorter_is_vetoed(const struct scenario *before, const struct scenario *after,
-                       struct text *why)
+const char *why_shorter_is_vetoed(const struct scenario *before, const struct scenario *after)
 {
-    return shorter_timeout_is_ruled_out(before, after, why) ||
-           (shortens_timeouts(before, after) && long_run_shows_new_harm(before, after, why));
+    const char *why = why_shorter_is_ruled_out(before, after);
+    return why || !shortens_timeouts(before, after) ? why : why_long_run_fails(before, after);
 }

@@ -20,21 +20,20 @@ const char *placeholders_text(const struct scenario *scenario);
 
 /* Returns true if any node, or the elector, has a shorter timeout in `after` than in `before`. */
 bool shortens_timeouts(const struct scenario *before, const struct scenario *after);
-/* Returns true if `after` shortens a timeout and that is too risky. This is the full test: it
- * includes the two functions below, and a long run that looks for new harms. The reason is appended
- * to `why`, which may be NULL. The result does not depend on the user's seed. */
-bool shorter_is_vetoed(const struct scenario *before, const struct scenario *after,
-                       struct text *why);
 
-/* Returns true if `after` shortens a timeout, and either the cheap checks below reject the timeout
+/* Each why_ function returns a sentence, or NULL if it finds no risk. */
+
+/* Tests whether `after` shortens a timeout and that is too risky. This is the full test: it
+ * includes the two functions below, and a long run that looks for new harms. The result does not
+ * depend on the user's seed. */
+const char *why_shorter_is_vetoed(const struct scenario *before, const struct scenario *after);
+/* Tests whether `after` shortens a timeout, and either the cheap checks below reject the timeout
  * or it may cause too many needless elections. Does no long run to look for new harms. */
-bool shorter_timeout_is_ruled_out(const struct scenario *before, const struct scenario *after,
-                                  struct text *why);
-/* Returns true if `after` shortens a timeout and one of three cheap checks rejects it: the
+const char *why_shorter_is_ruled_out(const struct scenario *before, const struct scenario *after);
+/* Tests whether `after` shortens a timeout and one of three cheap checks rejects it: the
  * scenario's delays were not measured, the timeout is below the system's recommended minimum, or a
  * fault delays heartbeats for longer than the timeout tolerates. */
-bool shorter_fails_quick_checks(const struct scenario *before, const struct scenario *after,
-                                struct text *why);
+const char *why_quick_checks_fail(const struct scenario *before, const struct scenario *after);
 
 /* Any host may pause for this long, for example for a garbage collection. */
 #define USUAL_PAUSE_NS (100 * NS_PER_MS)
@@ -44,20 +43,15 @@ uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_o
 /* Returns true if `after` shortens a timeout, or if its timers tolerate a shorter leader pause than
  * those of `before`, as with less frequent heartbeats. Both pauses use the delays of `after`. */
 bool tightens_timers(const struct scenario *before, const struct scenario *after);
-/* Returns true if the scenario's timeouts are too short by the default rules of `tune`, and appends
- * the reason to `why`. They are too short if they are below the recommended minimum, or cause too
- * many needless elections. Two weaker signs count only if longer timers would help, which the
- * scenario `relaxed` shows. The first is an unknown rate of needless elections, where `relaxed` has
- * a low rate. The second is a leader that is lost to a pause of USUAL_PAUSE_NS, where `relaxed`
- * survives that pause, though not one twice as long. */
-bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
-                          struct text *why);
-/* Returns true if the election timeout is below the system's recommended minimum or causes too
- * many needless elections. Appends the reason to `why`. */
-bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
-/* Returns true if the rate of needless elections is significantly above needless_limit. Then
- * appends the rate to `why`, which may be NULL. */
-bool has_too_many_needless_elections(const struct scenario *scenario, struct text *why);
+/* Tests whether the scenario's timeouts are too short by the default rules of `tune`.
+ * They are too short if they are below the recommended minimum, or cause too many needless
+ * elections. Two weaker signs count only if longer timers would help, which the scenario `relaxed`
+ * shows. The first is an unknown rate of needless elections, where `relaxed` has a low rate. The
+ * second is a leader that is lost to a pause of USUAL_PAUSE_NS, where `relaxed` survives that
+ * pause, though not one twice as long. Neither counts if `relaxed` is `scenario`. */
+const char *why_timers_are_tight(const struct scenario *scenario, const struct scenario *relaxed);
+/* Tests whether the rate of needless elections is significantly above needless_limit. */
+const char *why_too_many_needless(const struct scenario *scenario);
 /* How a change affects the rate of needless elections, relative to the allowed rate
  * (needless_limit). A rate based on unmeasured delays never counts as too high. */
 enum needless_trend {
@@ -81,10 +75,8 @@ bool copy_scenario_with_timers_of(struct scenario *variant, const struct scenari
 bool timeouts_suffice(const struct scenario *scenario);
 /* Returns true if the change makes the election timeouts far longer than necessary. */
 bool timeouts_are_excessive(const struct scenario *before, const struct scenario *after);
-/* Returns true if the election timeout is below the minimum number of round trips that the
- * simulated system recommends, on the slowest link between voters. Then appends the reason to
- * `why`, which may be NULL. */
-bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t timeout_ns,
-                                  struct text *why);
+/* Tests whether the election timeout is below the minimum number of round trips that the
+ * simulated system recommends, on the slowest link between voters. */
+const char *why_below_recommended(const struct scenario *scenario, uint64_t timeout_ns);
 
 #endif

@@ -261,18 +261,15 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
 
 /* Keeps the sentence of one of the vetoes of shorter.h. */
 static bool ask_veto(const struct tune *tune, struct candidate *candidate,
-                     bool (*vetoes)(const struct scenario *, const struct scenario *,
-                                    struct text *))
+                     const char *(*veto)(const struct scenario *, const struct scenario *))
 {
     struct scenario plan;
-    struct text why = {0};
     bool ok = experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &plan);
     must(ok);
-    bool vetoed = vetoes(tune->scenario, &plan, &why);
-    snprintf(candidate->veto, sizeof candidate->veto, "%s", text_of(&why));
-    text_close(&why);
+    const char *why = veto(tune->scenario, &plan);
+    snprintf(candidate->veto, sizeof candidate->veto, "%s", why ? why : "");
     scenario_close(&plan);
-    return vetoed;
+    return why != NULL;
 }
 
 /* The best of those that pass the veto and that the judge of a change lets pass. The present timers
@@ -285,7 +282,7 @@ static uint32_t choose_harmless(struct tune *tune)
         if (candidate->present || candidate->tried || interrupt_signal())
             return best;
         candidate->tried = true;
-        if (!ask_veto(tune, candidate, shorter_is_vetoed))
+        if (!ask_veto(tune, candidate, why_shorter_is_vetoed))
             run_whole(tune, candidate);
     }
 }
@@ -346,11 +343,10 @@ static uint32_t screen(struct tune *tune, uint32_t from)
         struct candidate *one = &tune->candidates[i];
         if (!one->present && (ended || !can_be_read(tune, one)))
             continue;
-        if (ask_veto(tune, one, shorter_fails_quick_checks) && tune->placeholders)
+        if (ask_veto(tune, one, why_quick_checks_fail) && tune->placeholders)
             continue;
         one->tolerated_pause_ns = tolerated_pause_ns(tune->scenario, &one->timers);
-        one->below_floor =
-            timeout_is_below_recommended(tune->scenario, least_timeout_ns(&one->timers), NULL);
+        one->below_floor = why_below_recommended(tune->scenario, least_timeout_ns(&one->timers));
         measure_needless(tune, one);
         bool out = is_ruled_out(tune, one),
              meets = one->needless.bounds.high <= tune->demands.a_day;

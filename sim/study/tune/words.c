@@ -76,11 +76,8 @@ const char *tune_flaw(const struct tune *tune, const struct candidate *one)
         return "";
     if (one->flaw == FLAW_VETOED)
         return one->veto;
-    if (one->flaw == FLAW_FLOOR) {
-        struct text why = {0};
-        timeout_is_below_recommended(tune->scenario, least_timeout_ns(&one->timers), &why);
-        return str_take(&why);
-    }
+    if (one->flaw == FLAW_FLOOR)
+        return why_below_recommended(tune->scenario, least_timeout_ns(&one->timers));
     const char *timeout = timeout_words(&one->timers);
     if (one->flaw == FLAW_UNPLANNED || one->flaw == FLAW_UNKNOWN)
         return str("A timeout of %s %s", timeout, needless_text(&one->needless, true));
