@@ -224,8 +224,7 @@ TEST(a_baseline_is_beside_its_scenario)
                                            {"plan", "plan.baseline"},
                                            {".json", ".json.baseline"}};
     for (size_t i = 0; i < countof(cases); i++) {
-        char *path = baseline_path(cases[i][0]);
+        const char *path = baseline_path(cases[i][0]);
         ck_assert_str_eq(path, cases[i][1]);
-        free(path);
     }
 }

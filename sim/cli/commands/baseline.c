@@ -247,7 +247,7 @@ static int save(struct job *job, struct baseline_output *output)
         return refused(job, STATUS_USAGE);
     struct baseline baseline = {.plan = job->scenario.digest};
     uint32_t metrics[GATED_MAX];
-    char *path = baseline_path(job->file);
+    const char *path = baseline_path(job->file);
     struct baseline old;
     struct error ignored;
     bool replaces = baseline_open(&old, path, &ignored);
@@ -283,7 +283,6 @@ static int save(struct job *job, struct baseline_output *output)
     runs_free(runs);
     baseline_close(&old);
     baseline_close(&baseline);
-    free(path);
     return status;
 }
 
@@ -514,7 +513,7 @@ static bool add_files(struct paths *files, struct suite_files found, bool saves,
 /* Returns the exit status that saving the scenario's baseline would end with, before any run. */
 static int check_destination(const char *scenario)
 {
-    char *path = baseline_path(scenario);
+    const char *path = baseline_path(scenario);
     struct file_out probe = {0};
     struct error error;
     struct stat old;
@@ -529,7 +528,6 @@ static int check_destination(const char *scenario)
     if (status != STATUS_HELD)
         fprintf(stderr, "%s\n", error.text);
     file_out_drop(&probe);
-    free(path);
     return status;
 }
 

@@ -4,12 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-char *baseline_path(const char *scenario)
+const char *baseline_path(const char *scenario)
 {
-    size_t size = strlen(scenario);
-    if (size > 5 && strcmp(scenario + size - 5, ".json") == 0)
-        size -= 5;
-    return copy_text(str("%.*s.baseline", (int)size, scenario));
+    size_t size = strlen(scenario) - (ends_with(scenario, ".json") ? strlen(".json") : 0);
+    return str("%.*s.baseline", (int)size, scenario);
 }
 
 _Static_assert(3 + 1 + PHASE_COUNT <= GATED_MAX, "the default gates fit");

@@ -37,8 +37,8 @@ struct baseline {
     long values_at;        /* where they begin in it */
 };
 
-/* scenarios/NAME.baseline of scenarios/NAME.json. The caller frees it. */
-char *baseline_path(const char *scenario);
+/* scenarios/NAME.baseline of scenarios/NAME.json. */
+const char *baseline_path(const char *scenario);
 /* Does the file begin as a baseline does? */
 bool baseline_file_exists(const char *path);
 
@@ -91,7 +91,7 @@ struct baseline_check {
     const struct scenario *given; /* `now` at first; see baseline_check_open */
     struct scenario unedited;
     struct objective_answers objectives; /* after baseline_check_objectives; not in `verdict` */
-    char *path;
+    const char *path;                    /* belongs to the scope in which the check was opened */
     struct baseline baseline;
     struct scenario saved; /* as it was saved; runs only if `now` or its seeds are others */
     struct runs *runs;     /* sides: saved values, `now`, `saved` */

@@ -10,10 +10,8 @@
 
 bool baseline_exists(const char *scenario)
 {
-    char *path = baseline_path(scenario);
-    bool exists = lstat(path, &(struct stat){0}) == 0; /* a broken link must fail the check */
-    free(path);
-    return exists;
+    /* A broken link must fail the check. */
+    return lstat(baseline_path(scenario), &(struct stat){0}) == 0;
 }
 
 /* ---- the saved scenario ---- */
@@ -202,7 +200,6 @@ void baseline_check_close(struct baseline_check *check)
     baseline_close(&check->baseline);
     scenario_close(&check->saved);
     scenario_close(&check->unedited);
-    free(check->path);
     text_close(&check->upgrade);
     *check = (struct baseline_check){0};
 }

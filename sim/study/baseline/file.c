@@ -217,11 +217,6 @@ static bool read_head(struct baseline *baseline, const cJSON *head)
                     false);
 }
 
-static bool refuse_file(struct error *error, const char *path, const char *why)
-{
-    return refuse(error, "%s: %s", path, why);
-}
-
 bool baseline_open(struct baseline *baseline, const char *path, struct error *error)
 {
     struct json json;
@@ -245,7 +240,7 @@ bool baseline_open(struct baseline *baseline, const char *path, struct error *er
     baseline->values_at = ftell(stream);
     fclose(stream);
     free(line);
-    return good || refuse_file(error, path, "not a baseline that this version of raftsim can read");
+    return good || refuse(error, "%s: not a baseline that this version of raftsim can read", path);
 }
 
 /* ---- the values ---- */
@@ -380,7 +375,7 @@ bool baseline_read(const struct baseline *baseline, const char *path, struct run
 {
     unsigned char *values = inflate_values(baseline, path);
     if (!values)
-        return refuse_file(error, path, "the baseline is damaged");
+        return refuse(error, "%s: the baseline is damaged", path);
     struct source source = {.data = values, .size = (size_t)baseline->size};
     must(!runs->sides[0].plan);
     runs_prepare(runs);
@@ -390,7 +385,7 @@ bool baseline_read(const struct baseline *baseline, const char *path, struct run
     runs->sides[0].sweep.hash = baseline->trace_hash;
     free(values);
     return (!source.bad && source.at == source.size) ||
-           refuse_file(error, path, "the baseline is damaged");
+           refuse(error, "%s: the baseline is damaged", path);
 }
 
 bool baseline_file_exists(const char *path)

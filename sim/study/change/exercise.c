@@ -77,16 +77,13 @@ static bool event_never_happened(const struct runs *runs, const struct side *sid
 /* ---- the other scenarios of a suite ---- */
 
 /* Returns a string that identifies the change across scenarios: the preset, the key and the value.
- * List positions are left out, so a change to all topics is one setting. The caller frees the
- * result. */
-static char *change_identity(const struct scenario *changed,
-                             const struct key_difference *difference)
+ * List positions are left out, so a change to all topics is one setting. */
+static const char *change_identity(const struct scenario *changed,
+                                   const struct key_difference *difference)
 {
     const char *in_item = strrchr(difference->path, ']');
-    struct text text = {0};
-    text_add(&text, "%s %s=%s", changed->preset ? changed->preset : "",
-             in_item ? in_item : difference->path, difference->value ? difference->value : "");
-    return text.data;
+    return str("%s %s=%s", changed->preset ? changed->preset : "",
+               in_item ? in_item : difference->path, difference->value ? difference->value : "");
 }
 
 /* Returns true if this changed setting is in `exercised`, the list of the settings that some run
@@ -94,10 +91,7 @@ static char *change_identity(const struct scenario *changed,
 static bool is_setting_known_tested(const struct paths *exercised, const struct scenario *changed,
                                     const struct key_difference *difference)
 {
-    char *identity = change_identity(changed, difference);
-    bool listed = paths_contain(exercised, identity);
-    free(identity);
-    return listed;
+    return paths_contain(exercised, change_identity(changed, difference));
 }
 
 bool is_any_setting_tested_elsewhere(const struct runs *runs, uint32_t after,
@@ -138,12 +132,11 @@ static struct key_effect test_changed_key(const struct runs *runs, uint32_t befo
         .event_never_happened = event_never_happened(runs, &runs->sides[before], event_metrics) &&
                                 event_never_happened(runs, &runs->sides[after], event_metrics),
         .setting = valid && exercise ? system_setting_for_difference(&undone, changed) : NULL};
-    char *identity = change_identity(changed, difference);
+    const char *identity = change_identity(changed, difference);
     if (!effect.only_respelled && !effect.event_never_happened &&
         !paths_contain(exercised, identity) && !runs_are_identical(runs, before, after) &&
         (!valid || any_run_differs(runs, after, &undone)))
         paths_add(exercised, identity);
-    free(identity);
     scenario_close(&undone);
     return effect;
 }
@@ -225,7 +218,7 @@ static void add_untested_give_ups(const struct runs *runs, uint32_t before, uint
                                                 copy_text(str("clients[%u].produce.give_up", i)),
                                             .field = &give_up,
                                             .value = copy_text(duration_write(limit_ns).text)};
-        char *identity = change_identity(second, &difference);
+        const char *identity = change_identity(second, &difference);
         if (runs_largest(runs, "client.wait_ms") >= value_ms(needed_ns).number)
             paths_add(exercised, identity);
         if (paths_contain(exercised, identity)) {
@@ -235,7 +228,6 @@ static void add_untested_give_ups(const struct runs *runs, uint32_t before, uint
                 make_room(found->items, &found->room, found->count + 1, sizeof difference);
             found->items[found->count++] = difference;
         }
-        free(identity);
     }
     free(partners);
 }
@@ -256,13 +248,13 @@ void add_unsimulated_settings(struct differences *found, const struct cluster_sh
         (struct key_difference){.path = list.data, .field = &unsimulated};
 }
 
-struct text list_other_changes(const struct cluster_shape *first,
+const char *list_other_changes(const struct cluster_shape *first,
                                const struct cluster_shape *second)
 {
     struct text list = {0};
     if (first && second)
         shape_add_differences(first, second, SHAPE_OTHER_DIFFERENCES, &list);
-    return list;
+    return str_take(&list);
 }
 
 struct differences find_untested_settings(const struct runs *runs, uint32_t before, uint32_t after)

@@ -18,7 +18,7 @@ struct differences find_untested_settings(const struct runs *runs, uint32_t befo
 void add_unsimulated_settings(struct differences *found, const struct cluster_shape *first,
                               const struct cluster_shape *second);
 /* Lists the changed settings that are neither simulated nor dangerous. A shape may be NULL. */
-struct text list_other_changes(const struct cluster_shape *first,
+const char *list_other_changes(const struct cluster_shape *first,
                                const struct cluster_shape *second);
 /* Returns true if another scenario of the test suite has tested one of the `unexercised` settings.
  * The scenarios share their tested settings in runs->exercised. `after` is the index of the changed

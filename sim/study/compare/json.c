@@ -199,9 +199,8 @@ static cJSON *tree_of_verdict(const struct compare_report *report)
                                    side_id(report, side));
     if (report->side_count != 2 || report->is_part)
         return object;
-    struct text others = list_other_changes(report->variants[0].scenario.deployed_shape,
-                                            report->variants[1].scenario.deployed_shape);
-    const char *words = str_take(&others);
+    const char *words = list_other_changes(report->variants[0].scenario.deployed_shape,
+                                           report->variants[1].scenario.deployed_shape);
     return ADD_KEYS(object, KEY_OR_NULL(*words, "other_changes", words));
 }
 

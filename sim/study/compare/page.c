@@ -106,10 +106,10 @@ const char *compare_caveat(const struct compare_report *report)
                      has_tcp ? "" : transport);
 }
 
-void print_other_changes(const struct text *others, struct doc *doc)
+void print_other_changes(const char *others, struct doc *doc)
 {
     const char *also = IF(doc->format != DOC_TEXT, "Also ");
-    DOC_SAY(doc, IF(others->count, "%schanged, but not simulated: %s", also, text_of(others)),
+    DOC_SAY(doc, IF(others && *others, "%schanged, but not simulated: %s", also, others),
             .label = "Also", .indent = 12);
 }
 
@@ -125,10 +125,9 @@ void compare_notes(const struct compare_report *report, struct doc *doc)
     notes_print_all(scenarios, names, count, doc);
     if (report->side_count != 2)
         return;
-    struct text others = list_other_changes(report->variants[0].scenario.deployed_shape,
+    const char *others = list_other_changes(report->variants[0].scenario.deployed_shape,
                                             report->variants[1].scenario.deployed_shape);
-    print_other_changes(&others, doc);
-    text_close(&others);
+    print_other_changes(others, doc);
 }
 
 void compare_settings(const struct compare_report *report, struct doc *doc)

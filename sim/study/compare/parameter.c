@@ -16,27 +16,23 @@ enum { USUAL_STEPS = 8 };
 /* Parses a plain number, a percentage or a time. The unit is AMOUNT_NONE for other text. */
 struct amount amount_read(const char *text, size_t size)
 {
-    struct text bare = {0};
     struct amount amount = {AMOUNT_NONE, 0};
     size_t quotes = size >= 2 && *text == '"' && text[size - 1] == '"';
     bool time = false;
-    text_bytes(&bare, text + quotes, size - 2 * quotes);
-    bool percent = is_percent(text_of(&bare));
+    const char *bare = str("%.*s", (int)(size - 2 * quotes), text + quotes);
+    bool percent = is_percent(bare);
     if (percent)
-        bare.data[strcspn(bare.data, " %")] = '\0';
-    if (measure_parse(text_of(&bare), &amount.number, &time))
+        bare = str("%.*s", (int)strcspn(bare, " %"), bare);
+    if (measure_parse(bare, &amount.number, &time))
         amount.unit = percent ? AMOUNT_PERCENT : time ? AMOUNT_TIME : AMOUNT_PLAIN;
-    text_close(&bare);
     return amount;
 }
 
-bool parameter_add_value(struct parameter *parameter, const char *value, size_t size)
+bool parameter_add_value(struct parameter *parameter, const char *value)
 {
-    struct text setting = {0};
     if (parameter->count == SIDES_MAX - 1)
         return false;
-    text_add(&setting, "%s=%.*s", parameter->path, (int)size, value);
-    parameter->settings[parameter->count++] = setting.data;
+    parameter->settings[parameter->count++] = str("%s=%s", parameter->path, value);
     return true;
 }
 
@@ -44,14 +40,6 @@ const char *parameter_value(const struct parameter *parameter, uint32_t index)
 {
     must(index < parameter->count);
     return parameter->settings[index] + strlen(parameter->path) + 1;
-}
-
-void parameter_close(struct parameter *parameter)
-{
-    while (parameter->count)
-        free(parameter->settings[--parameter->count]);
-    free(parameter->path);
-    text_close(&parameter->title);
 }
 
 /* ---- ranges ---- */
@@ -146,7 +134,7 @@ static bool add_amount_as_value(struct parameter *parameter, struct amount amoun
         amount.unit == AMOUNT_TIME
             ? str("%s", duration_write((uint64_t)(amount.number * NS_PER_MS + .5)).text)
             : str("%.10g%s", amount.number, suffix);
-    return parameter_add_value(parameter, value, strlen(value));
+    return parameter_add_value(parameter, value);
 }
 
 /* Adds all values of a range to the parameter. If the range has no step, the values between its
@@ -210,19 +198,16 @@ bool parameter_read(struct parameter *parameter, const char *text, struct error 
     size_t head = strcspn(text, "=");
     const char *value = text + head + 1;
     must(text[head] == '=');
-    parameter->path = copy_text(text);
-    parameter->path[head] = '\0';
+    parameter->path = str("%.*s", (int)head, text);
     do {
-        struct text item = {0};
         struct range range;
-        text_bytes(&item, value, list_item_length(value));
-        size_t size = item.count;
-        bool is_range = parse_range(text_of(&item), &range);
-        text_close(&item);
+        size_t size = list_item_length(value);
+        const char *item = str("%.*s", (int)size, value);
+        bool is_range = parse_range(item, &range);
         if (is_range && range_error(&range))
             return refuse(error, "--matrix %.200s: %s", text, range_error(&range));
-        if (!size || !(is_range ? add_range(parameter, &range)
-                                : parameter_add_value(parameter, value, size)))
+        if (!size ||
+            !(is_range ? add_range(parameter, &range) : parameter_add_value(parameter, item)))
             return refuse(error,
                           "--matrix %.200s: expected values separated by commas, for at most %d "
                           "combinations",

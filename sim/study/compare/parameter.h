@@ -5,21 +5,20 @@
 #include "sim/study/batch/batch.h"
 
 struct parameter {
-    char *path;
-    struct text title;         /* readable name, such as "disk-slow fsync" */
-    char *settings[SIDES_MAX]; /* one "PATH=VALUE" per value */
+    const char *path;
+    const char *title;               /* readable name, such as "disk-slow fsync" */
+    const char *settings[SIDES_MAX]; /* one "PATH=VALUE" per value */
     uint32_t count;
     bool of_files; /* the values are scenario files, not settings */
     bool in_ms;    /* all values are plain numbers that mean milliseconds */
 };
 
 /* Parses "PATH=V1,V2". A value may be a range: FROM..TO, FROM..TO:STEP or FROM..TO:xFACTOR. The
- * caller closes `parameter` even on failure. */
+ * strings belong to the scope of str.h. */
 bool parameter_read(struct parameter *parameter, const char *text, struct error *error);
 /* Adds a value. Returns false if there is no room. */
-bool parameter_add_value(struct parameter *parameter, const char *value, size_t size);
+bool parameter_add_value(struct parameter *parameter, const char *value);
 const char *parameter_value(const struct parameter *parameter, uint32_t index);
-void parameter_close(struct parameter *parameter);
 
 /* A value parsed as a number with a unit. Times are in ms. amount_read parses times, percentages
  * and plain numbers. Sizes and bandwidths are recognised only within a --matrix range, such as

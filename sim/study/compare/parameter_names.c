@@ -80,8 +80,8 @@ void parameter_set_title(struct parameter *parameter, const struct scenario *sce
             path += size;
         }
     }
-    text_escape(&parameter->title, words.count ? text_of(&words) : parameter->path);
-    text_close(&words);
+    const char *title = str_take(&words);
+    parameter->title = str_escaped(*title ? title : parameter->path);
 }
 
 /* Returns true if this value of a parameter is "true" or "false". */
@@ -131,7 +131,7 @@ const char *parameter_plain_value_text(const char *value)
 const char *parameter_label_text(const struct parameter *parameter, const char *value)
 {
     const char *nodes = strcmp(value, "1") == 0 ? "node" : "nodes";
-    return JOIN(" ", parameter_is_boolean(value) ? text_of(&parameter->title) : "",
+    return JOIN(" ", parameter_is_boolean(value) ? parameter->title : "",
                 str_escaped(parameter_plain_value_text(value)),
                 is_node_count(parameter) ? nodes : IF(parameter->in_ms, "ms"));
 }

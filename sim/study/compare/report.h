@@ -99,7 +99,7 @@ const char *compare_caveat(const struct compare_report *report);
 /* The part that a comment never folds: sides that would not start, and ignored options. */
 const char *compare_warnings(const struct compare_report *report);
 /* Prints the result of list_other_changes, unless it is empty. */
-void print_other_changes(const struct text *others, struct doc *doc);
+void print_other_changes(const char *others, struct doc *doc);
 /* The notes of each side, and the other changes between two sides. */
 void compare_notes(const struct compare_report *report, struct doc *doc);
 /* Returns true if this KEY=VALUE setting only names a real cluster's configuration file, as

@@ -16,14 +16,13 @@ static bool add_files_parameter(struct compare_report *report, const struct side
 {
     struct parameter *files = &report->axes[report->axis_count++];
     bool fits = true;
-    *files = (struct parameter){.path = copy_text("scenario"), .of_files = true};
+    *files = (struct parameter){.path = "scenario", .of_files = true};
     if (!request->matrix->count) {
         report->first_row = 0;
-        parameter_add_value(files, request->file, strlen(request->file));
+        parameter_add_value(files, request->file);
     }
     for (uint32_t i = 0; i < request->files->count; i++)
-        fits = fits && parameter_add_value(files, request->files->items[i],
-                                           strlen(request->files->items[i]));
+        fits = fits && parameter_add_value(files, request->files->items[i]);
     return fits;
 }
 
@@ -250,8 +249,6 @@ void close_compared_scenarios(struct compare_report *report)
     runs_free(report->runs);
     for (uint32_t side = 0; report->variants && side < report->side_count; side++)
         scenario_close(&report->variants[side].scenario);
-    for (uint32_t i = 0; i < report->axis_count; i++)
-        parameter_close(&report->axes[i]);
     free(report->variants);
 }
 

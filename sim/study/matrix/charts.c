@@ -29,16 +29,20 @@ static bool has_harm_or_failure(const struct canvas *canvas, uint32_t row)
     return canvas->matrix->table.rows[row].light != LIGHT_GREEN;
 }
 
+static const char *chart_file_name(const char *name, const char *suffix)
+{
+    struct text safe = {0};
+    text_file_name(&safe, suffix);
+    return str("%s-%s", name, str_take(&safe));
+}
+
 /* Draws the current diagram and adds it to the page. An empty diagram produces no files. First adds
  * the scenario and seeds to the chart's note, and afterwards frees the diagram. */
 static void draw_chart_into_page(struct canvas *canvas, const char *suffix, const char *caption)
 {
     struct diagram *diagram = &canvas->diagram;
     const struct runs *runs = canvas->report->runs;
-    struct text file = {0};
-    text_add(&file, "%s%s", canvas->name, *suffix ? "-" : "");
-    if (*suffix)
-        text_file_name(&file, suffix);
+    const char *file = *suffix ? chart_file_name(canvas->name, suffix) : canvas->name;
     if (!matrix_is_complete(canvas->matrix))
         text_add(&diagram->title, " (incomplete)");
     strs_add(&canvas->notes, compare_is_unsafe(runs) ? compare_unsafe_words(runs) : "");
@@ -46,14 +50,13 @@ static void draw_chart_into_page(struct canvas *canvas, const char *suffix, cons
     text_add(&diagram->note, "%s, seeds %" PRIu64 "..%" PRIu64, strs_join(canvas->notes, "; "),
              runs->first, runs->last);
     if (diagram->count && canvas->drawn != DRAWN_FAILED) {
-        enum drawn drawn = diagram_draw(diagram, canvas->folder, text_of(&file), canvas->error);
+        enum drawn drawn = diagram_draw(diagram, canvas->folder, file, canvas->error);
         canvas->drawn = drawn > canvas->drawn ? drawn : canvas->drawn;
-        web_figure(canvas->page, &(struct web_figure){canvas->folder, text_of(&file),
-                                                      text_of(&diagram->title), caption});
+        web_figure(canvas->page,
+                   &(struct web_figure){canvas->folder, file, text_of(&diagram->title), caption});
     }
     diagram_close(diagram);
     canvas->notes = (struct strs){0};
-    text_close(&file);
 }
 
 /* Sets a title such as "failover p99 by network loss". */
@@ -61,8 +64,7 @@ static void set_title(struct canvas *canvas, const char *what, const char *stati
 {
     text_add(&canvas->diagram.title, "%s%s%s by", what, *statistic ? " " : "", statistic);
     for (uint32_t i = 0; i < canvas->report->axis_count; i++)
-        text_add(&canvas->diagram.title, "%s %s", i ? " and" : "",
-                 text_of(&canvas->report->axes[i].title));
+        text_add(&canvas->diagram.title, "%s %s", i ? " and" : "", canvas->report->axes[i].title);
 }
 
 /* ---- axes ---- */
@@ -149,7 +151,7 @@ static struct axis parameter_axis(struct canvas *canvas)
     bool log =
         extent.least > 0 && extent.most >= LOG_FROM * extent.least && 2 * low > parameter->count;
     double margin = span > 0 ? span / 30 : 1;
-    const char *title = str_shortened(text_of(&parameter->title), NAME_COLUMNS - 10);
+    const char *title = str_shortened(parameter->title, NAME_COLUMNS - 10);
     return (struct axis){.label = scale->is_percent ? str("%s (%%)", title) : title,
                          .time = scale->is_time,
                          .log = log,
@@ -577,14 +579,11 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
 static void declare_chart_file_names(struct paths *names, const char *name, const char *key,
                                      const char *tail)
 {
-    struct text suffix = {0};
-    text_file_name(&suffix, key);
-    draw_file_names(names, "%s-%s", name, text_of(&suffix));
+    draw_file_names(names, "%s", chart_file_name(name, key));
     if (tail) {
         draw_file_names(names, "%s-%s", name, tail);
-        draw_file_names(names, "%s-%s-%s", name, text_of(&suffix), tail);
+        draw_file_names(names, "%s-%s", chart_file_name(name, key), tail);
     }
-    text_close(&suffix);
 }
 
 void matrix_declare_files(struct out_folder *folder, const char *name, const char *const *metrics,

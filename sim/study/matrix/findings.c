@@ -41,7 +41,7 @@ static const char *value_set(const struct matrix *matrix, uint32_t axis, uint64_
                              ? str("%s to %s", from, nth_lowest_value_label(matrix, axis, last))
                              : strs_or(labels);
     if (!is_parameter_named_in_labels(parameter) && !(is_alone && is_named))
-        return str("%s%s %s", preposition, text_of(&parameter->title), values);
+        return str("%s%s %s", preposition, parameter->title, values);
     return is_range && first == 0 && is_alone ? values : str("%s%s", preposition, values);
 }
 
@@ -80,7 +80,7 @@ const char *matrix_describe_rows(const struct matrix *matrix, uint64_t rows, con
 {
     if (rows == matrix_all_rows_mask(matrix))
         return "in every row";
-    bool is_named = strstr(earlier, text_of(&matrix->report->axes[0].title));
+    bool is_named = strstr(earlier, matrix->report->axes[0].title);
     const char *values = identify_rows(matrix, rows, "with ", is_named);
     return *values ? values : str("in %u of %zu rows", rows_count(rows), matrix->table.count);
 }
@@ -199,7 +199,7 @@ static const char *side_effects(const struct matrix *matrix, const struct metric
 static const char *describe_effect_on_harm(const struct matrix *matrix, uint32_t axis)
 {
     const struct metric_delta *delta = matrix->trends[axis].delta;
-    return str("When %s changes from %s to %s%s, %s%s.", text_of(&matrix->report->axes[axis].title),
+    return str("When %s changes from %s to %s%s, %s%s.", matrix->report->axes[axis].title,
                bare_value(matrix, delta->rows[0], axis), bare_value(matrix, delta->rows[1], axis),
                other_parameters(matrix, delta->rows[0], axis), describe_change(delta),
                side_effects(matrix, delta, axis));
@@ -226,7 +226,7 @@ static const char *describe_parameter_effect(const struct matrix *matrix, uint32
                                              : (second ? "falls and rises with" : "falls with");
     const char *effect =
         str("%s %s %s: %s%s goes %s", capitalised_metric_title(first->metric), moves,
-            text_of(&matrix->report->axes[axis].title), IF(*first->statistic != 'p', "the "),
+            matrix->report->axes[axis].title, IF(*first->statistic != 'p', "the "),
             first->statistic, from_to_phrase(matrix, first, axis));
     if (!second)
         return str("%s%s.", effect, side_effects(matrix, first, axis));
@@ -250,7 +250,7 @@ static bool parameter_leaves_runs_identical(const struct matrix *matrix, uint32_
 
 static const char *describe_lack_of_effect(const struct matrix *matrix, uint32_t axis)
 {
-    const char *title = text_of(&matrix->report->axes[axis].title);
+    const char *title = matrix->report->axes[axis].title;
     enum rating rating = matrix->trends[axis].rating;
     if ((rating == RATING_SAME || rating == RATING_UNSURE) &&
         parameter_leaves_runs_identical(matrix, axis))

@@ -246,7 +246,7 @@ struct matrix *matrix_new(const struct compare_report *report, const struct scen
     matrix->table.change_title = base ? "advice" : "against A";
     for (uint32_t i = 0; i < report->axis_count; i++) {
         matrix->table.keys[i] = report->axes[i].path;
-        text_add(&matrix->table.titles[i], "%s%s", text_of(&report->axes[i].title),
+        text_add(&matrix->table.titles[i], "%s%s", report->axes[i].title,
                  report->axes[i].in_ms && !ends_with(report->axes[i].path, ".ms") ? " (ms)" : "");
         matrix->scales[i] = parameter_scale(&report->axes[i]);
     }

@@ -295,7 +295,7 @@ static void add_largest_change_tile(const struct matrix *matrix, const struct me
 {
     struct web_tile tile = {.title = delta->metric->title,
                             .note = str("%s; the largest change with %s", delta->statistic,
-                                        text_of(&matrix->report->axes[axis].title))};
+                                        matrix->report->axes[axis].title)};
     for (int end = 0; end < 2; end++) {
         uint64_t harmed = row_sweep(matrix, delta->rows[end])->harmed;
         tile.numbers[end] = (struct web_number){

@@ -124,7 +124,7 @@ void needless_evaluate_objective(struct objective_answers *answers, const struct
 
 const char *needless_method_name(enum needless_method method);
 /* Formats a daily rate as a monthly one with two significant digits, such as "0.44" or "1,200". */
-struct short_text per_month(double a_day);
+const char *per_month(double a_day);
 /* Returns the monthly rate, such as "4.7 [3.1, 6.8]", "at most 0.3" or "unknown". */
 const char *needless_rate_text(const struct needless *needless);
 /* Returns a phrase such as "causes at most 0.3 needless elections per month." The caller writes

@@ -12,17 +12,17 @@ const char *needless_method_name(enum needless_method method)
     return names[method];
 }
 
-struct short_text per_month(double a_day)
+const char *per_month(double a_day)
 {
     double rate = a_day * DAYS_A_MONTH;
     if (rate >= 10)
-        return short_count(round_near((uint64_t)fmin(rate + 0.5, 1e18), 2));
-    return short_number(rate, rate >= 1 ? 1 : rate >= 0.1 ? 2 : 3);
+        return str_count(round_near((uint64_t)fmin(rate + 0.5, 1e18), 2));
+    return str_number(rate, rate >= 1 ? 1 : rate >= 0.1 ? 2 : 3);
 }
 
 /* Formats the upper bound as a monthly rate of at least 0.001, because "at most 0" would claim
  * too much. */
-static struct short_text upper_bound_text(const struct needless *needless)
+static const char *upper_bound_text(const struct needless *needless)
 {
     return per_month(fmax(needless->bounds.high, 0.001 / DAYS_A_MONTH));
 }
@@ -41,20 +41,20 @@ static bool should_report_lower_bound(const struct needless *needless)
 const char *needless_rate_text(const struct needless *needless)
 {
     if (should_report_lower_bound(needless))
-        return str("at least %s", per_month(needless->bounds.low).text);
+        return str("at least %s", per_month(needless->bounds.low));
     if (needless->method == NEEDLESS_UNKNOWN)
         return "unknown";
     if (!needless_is_measured(needless) || is_rate_negligible(needless))
-        return str("at most %s", upper_bound_text(needless).text);
-    return str("%s [%s, %s]", per_month(needless->rate).text, per_month(needless->bounds.low).text,
-               upper_bound_text(needless).text);
+        return str("at most %s", upper_bound_text(needless));
+    return str("%s [%s, %s]", per_month(needless->rate), per_month(needless->bounds.low),
+               upper_bound_text(needless));
 }
 
 const char *needless_text(const struct needless *needless, bool with_cause)
 {
     if (should_report_lower_bound(needless))
         return str("causes at least %s needless elections per month.",
-                   per_month(needless->bounds.low).text);
+                   per_month(needless->bounds.low));
     if (needless->method == NEEDLESS_UNKNOWN)
         return str("may cause needless elections. Their rate cannot be measured because %s.",
                    needless->obstacle);
@@ -63,10 +63,10 @@ const char *needless_text(const struct needless *needless, bool with_cause)
     bool of_loss = needless->method == NEEDLESS_LOSS_BOUND && !is_rate_negligible(needless);
     if (!needless_is_measured(needless) || is_rate_negligible(needless))
         return str("causes at most %s needless elections per month%s%s.",
-                   upper_bound_text(needless).text,
+                   upper_bound_text(needless),
                    IF(of_loss, " (an upper bound calculated from packet loss)"), left_out);
     return str("causes %s needless elections per month (95 %% interval: %s to %s)%s%s.",
-               per_month(needless->rate).text, per_month(needless->bounds.low).text,
-               upper_bound_text(needless).text,
+               per_month(needless->rate), per_month(needless->bounds.low),
+               upper_bound_text(needless),
                IF(with_cause && *needless->cause, ", mostly due to %s", needless->cause), left_out);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/json.h"
+#include "sim/base/object.h"
 #include "sim/base/quantity.h"
 #include "sim/study/batch/batch.h"
 #include "sim/study/needless/fault_effect.h"
@@ -115,14 +116,13 @@ static bool have_same_kind_and_timing(const struct item *a, const struct item *b
  * fault's random draws, so reordering or renaming then leaves the estimate unchanged. */
 static void assign_stable_id(const struct scenario *scenario, const struct item *fault, cJSON *tree)
 {
-    struct text id = {0};
     uint32_t before = 0;
     for (const struct item *other = scenario->items; other < fault; other++)
         before += have_same_kind_and_timing(fault, other);
-    text_add(&id, "%s %" PRIu64 " %" PRIu64 " %u", fault_kind_name(fault),
-             distribution_median(&fault->every), distribution_median(&fault->length), before);
-    set_json_key(tree, "id", cJSON_CreateString(text_of(&id)));
-    text_close(&id);
+    const char *id =
+        str("%s %" PRIu64 " %" PRIu64 " %u", fault_kind_name(fault),
+            distribution_median(&fault->every), distribution_median(&fault->length), before);
+    set_json_key(tree, "id", TREE(id));
 }
 
 /* Removes all faults except recurring slowdowns from the scenario's JSON. If `keeps_everyday` is

@@ -12,9 +12,8 @@
  * file is its own. */
 static bool is_store_named_in_page(const char *folder, const char *path)
 {
-    char *page = file_text(path_join(folder, "index.html").text), stated[32];
-    snprintf(stated, sizeof stated, "<code>%016" PRIx64, hash_of_stored_runs(path));
-    bool belongs = page && strstr(page, stated);
+    char *page = file_text(path_join(folder, "index.html").text);
+    bool belongs = page && strstr(page, str("<code>%016" PRIx64, hash_of_stored_runs(path)));
     free(page);
     return belongs;
 }
@@ -83,16 +82,13 @@ static bool add_scenario_hash_to_manifest(struct run_cache *cache, const struct 
 /* Renames the results file at `path` to the first free runs-N.db, and says so on stderr. */
 static bool rename_old_store(const char *folder, const char *path, struct error *error)
 {
-    struct short_text name;
-    unsigned number = 1;
-    do
-        snprintf(name.text, sizeof name.text, "runs-%u.db", number++);
-    while (file_mode(path_join(folder, name.text).text));
-    if (rename(path, path_join(folder, name.text).text) != 0)
+    const char *name = "runs-1.db";
+    for (unsigned number = 2; file_mode(path_join(folder, name).text); number++)
+        name = str("runs-%u.db", number);
+    if (rename(path, path_join(folder, name).text) != 0)
         return refuse(error, "cannot rename %.300s: %s", path, strerror(errno));
     fprintf(stderr,
-            "note: the earlier " RUN_CACHE_NAME " does not fit this report, and is now %s\n",
-            name.text);
+            "note: the earlier " RUN_CACHE_NAME " does not fit this report, and is now %s\n", name);
     return true;
 }
 

@@ -150,13 +150,12 @@ static struct latency latency_of_main_cause(const struct study *study)
     struct latency latency = {.title = str("First election%s", IF(results->topics, " of the %s",
                                                                   raft_leader_name(study))),
                               .metric = cause ? "" : "startup.total_ms",
-                              .name = {"cold start"}};
+                              .name = "cold start"};
     if (cause) {
         latency.title = partitions            ? "Partition failover"
                         : results->controller ? "Controller failover"
                                               : "Failovers of one cause";
-        snprintf(latency.name.text, sizeof latency.name.text, "%s: %s",
-                 partitions ? "partitions" : "cause", cause->name);
+        latency.name = str("%s: %s", partitions ? "partitions" : "cause", cause->name);
     }
     latency.samples = cause ? failover_samples(study, cause->name, partitions)
                             : chart_samples(&study->sweep, "startup.total_ms");
@@ -166,7 +165,7 @@ static struct latency latency_of_main_cause(const struct study *study)
 struct latency chart_latency(const struct study *study)
 {
     struct latency latency = {
-        .title = "Failover time", .metric = "failover_ms", .name = {"each run's longest"}};
+        .title = "Failover time", .metric = "failover_ms", .name = "each run's longest"};
     size_t runs = (size_t)study->sweep.results.run_failover.count;
     if (study->sweep.results.topics)
         latency.title = str("Failover time of partitions or the %s", raft_leader_name(study));
@@ -186,32 +185,32 @@ struct latency chart_latency(const struct study *study)
 /* ---- curves ---- */
 
 /* With the settings that differ, if the key has room for them. */
-static void add_name(const struct study *study, const struct source *source, struct text *name)
+static const char *curve_name(const struct study *study, const struct source *source)
 {
+    struct text name = {0};
     const char *difference = plan_difference(&study->own.scenario, &source->scenario);
-    draw_clipped(text_of(&source->name), NAME_COLUMNS, name);
-    if (source != &study->own && study->other_count == 1 && strlen(difference) <= NAME_COLUMNS)
-        text_add(name, " (%s)", difference);
+    bool has_room =
+        source != &study->own && study->other_count == 1 && strlen(difference) <= NAME_COLUMNS;
+    draw_clipped(source->name, NAME_COLUMNS, &name);
+    return str("%s%s", str_take(&name), IF(has_room, " (%s)", difference));
 }
 
 void curves_open(struct curves *curves, const struct study *study)
 {
     *curves = (struct curves){.count = 0};
-    for (uint32_t i = 0; study->compared.text[0] && i <= study->other_count; i++) {
+    for (uint32_t i = 0; study->compared && i <= study->other_count; i++) {
         const struct source *source = i ? &study->others[i - 1] : &study->own;
         struct drawn_samples samples =
-            chart_samples(i ? &source->sweep : &study->sweep, study->compared.text);
+            chart_samples(i ? &source->sweep : &study->sweep, study->compared);
         if (!samples.count)
             continue;
-        add_name(study, source, &curves->names[curves->count]);
+        curves->names[curves->count] = curve_name(study, source);
         curves->samples[curves->count++] = samples;
     }
 }
 
 void curves_close(struct curves *curves)
 {
-    for (uint32_t i = 0; i < curves->count; i++) {
+    for (uint32_t i = 0; i < curves->count; i++)
         free(curves->samples[i].items);
-        text_close(&curves->names[i]);
-    }
 }

@@ -61,7 +61,7 @@ void chart_faults(const struct study *study, struct diagram *diagram);
 struct latency {
     struct drawn_samples samples; /* the caller frees the items */
     const char *title, *metric;
-    struct short_text name; /* in a key: "cause: crash" */
+    const char *name; /* in a key: "cause: crash" */
     struct axis axis;
 };
 struct latency chart_latency(const struct study *study);
@@ -77,7 +77,7 @@ double sample_at(const struct drawn_samples *samples, uint64_t percent);
 /* The main group of the study, and that of each store it is compared with. */
 struct curves {
     struct drawn_samples samples[OTHERS_MAX + 1];
-    struct text names[OTHERS_MAX + 1];
+    const char *names[OTHERS_MAX + 1];
     uint32_t count;
 };
 void curves_open(struct curves *curves, const struct study *study);

@@ -6,13 +6,12 @@ static void add_source(const struct study *study, const struct source *source,
 {
     enum { TOLD = 3 }; /* p50, p90, p99 */
     const struct sweep *sweep = source == &study->own ? &study->sweep : &source->sweep;
-    const struct summary *summary = sweep_find(sweep, study->compared.text);
+    const struct summary *summary = sweep_find(sweep, study->compared);
     must(summary != NULL);
     const char *failure =
         sweep_only_library_failed(sweep) ? "your code failed" : sweep_failure_words(VERDICT_SAFETY);
     const char *unsafe = IF(sweep->unsafe, "%s in %s", failure, str_counted(sweep->unsafe, "run"));
-    GRID_ROW(grid, JOIN(": ", text_of(&source->name), unsafe),
-             str_count(summary->count + summary->unended));
+    GRID_ROW(grid, JOIN(": ", source->name, unsafe), str_count(summary->count + summary->unended));
     for (size_t i = 0; i < TOLD; i++)
         grid_add_cell(grid, sweep_grid_cell(sweep_quantile(summary, i), doc));
     GRID_CELL(grid, source == &study->own
@@ -26,7 +25,7 @@ static void add_source(const struct study *study, const struct source *source,
 void part_compared(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;
-    if (!study->compared.text[0])
+    if (!study->compared)
         return;
     struct grid grid = {.caption = str("Compared: %s", study->compared_words),
                         .columns = {{.title = "ms"},

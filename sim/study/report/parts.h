@@ -10,40 +10,26 @@
 struct picture {
     const struct chart *chart;
     enum chart_place place;
-    struct text words; /* what it shows; none: there is no such picture */
-};
-struct pictures {
-    const char *folder;    /* set before pictures_draw */
-    struct picture *items; /* [chart_count()] */
-    bool drawn;            /* else gnuplot is missing */
-};
-
-/* Pages of single runs, in runs/ beside the report. */
-struct run_pages {
-    struct run_page {
-        uint64_t seed;
-        struct text name; /* of its file */
-    } items[KEPT_MAX];
-    uint32_t count;
+    const char *words; /* what it shows */
 };
 
 /* What the parts of the page are about. */
 struct report_page {
     const struct study *study;
-    const struct pictures *pictures;
-    const struct run_pages *runs;
+    const char *folder;
+    struct picture *pictures; /* those that have something to show; in the scope of str.h */
+    size_t picture_count;
+    bool drawn;                      /* else gnuplot is missing */
+    const char *run_files[KEPT_MAX]; /* the pages of study->kept, in runs/ beside the report */
 };
 
-enum drawn pictures_draw(struct pictures *pictures, const struct study *study, struct error *error);
-void pictures_close(struct pictures *pictures);
+enum drawn pictures_draw(struct report_page *page, struct error *error);
 /* The charts of that place, one after the other; or side by side. */
 void add_figures(const struct report_page *report_page, enum chart_place place, struct doc *doc);
 void add_pictures(const struct report_page *report_page, enum chart_place place, struct doc *doc);
 
-/* Writes a timeline page for each selected run (study->kept) into PARENT/runs. */
-bool run_pages_write(struct run_pages *pages, const struct study *study, const char *parent,
-                     struct error *error);
-void run_pages_close(struct run_pages *pages);
+/* Writes a timeline page for each selected run. */
+bool run_pages_write(struct report_page *page, struct error *error);
 /* "seed 7", as a link if that run has a page. */
 void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *doc);
 

@@ -32,7 +32,7 @@ static bool write_page(const struct report_page *report_page, struct error *erro
             DOC_SECTION(&doc, parts[i].title, .anchor = parts[i].id);
         parts[i].add(report_page, &doc);
     }
-    const char *path = str("%s/index.html", report_page->pictures->folder);
+    const char *path = str("%s/index.html", report_page->folder);
     struct web_page page = {path, "report", scenario->name, scenario->description};
     return web_write(&page, &doc, error);
 }
@@ -64,17 +64,9 @@ void report_declare_files(struct out_folder *folder, const struct scenario *scen
 enum drawn report_write(const void *of, const char *folder, const char *name, struct error *error)
 {
     (void)name; /* The charts of a report have fixed names. */
-    const struct study *study = of;
-    struct pictures pictures = {.folder = folder};
-    struct run_pages runs = {.count = 0};
-    enum drawn drawn = pictures_draw(&pictures, study, error);
-    if (drawn != DRAWN_FAILED &&
-        (!run_pages_write(&runs, study, folder, error) ||
-         !write_page(&(struct report_page){study, &pictures, &runs}, error)))
-        drawn = DRAWN_FAILED;
-    if (drawn != DRAWN_FAILED && !check_store_errors(study, error))
-        drawn = DRAWN_FAILED;
-    pictures_close(&pictures);
-    run_pages_close(&runs);
-    return drawn;
+    struct report_page page = {.study = of, .folder = folder};
+    enum drawn drawn = pictures_draw(&page, error);
+    bool written = drawn != DRAWN_FAILED && run_pages_write(&page, error) &&
+                   write_page(&page, error) && check_store_errors(page.study, error);
+    return written ? drawn : DRAWN_FAILED;
 }

@@ -7,48 +7,34 @@
 #include "sim/explain/page/picture/run.h"
 #include "sim/study/report/parts.h"
 
-static const struct run_page *find_page(const struct run_pages *pages, uint64_t seed)
+bool run_pages_write(struct report_page *page, struct error *error)
 {
-    for (uint32_t i = 0; i < pages->count; i++)
-        if (pages->items[i].seed == seed)
-            return &pages->items[i];
-    return NULL;
-}
-
-bool run_pages_write(struct run_pages *pages, const struct study *study, const char *parent,
-                     struct error *error)
-{
-    const char *folder = str("%s/runs", parent);
+    const struct study *study = page->study;
+    const char *folder = str("%s/runs", page->folder);
     bool ok = directories_make(folder, error);
-    while (ok && pages->count < study->kept_count) {
-        struct run_page *page = &pages->items[pages->count];
-        page->seed = study->kept[pages->count++];
+    for (uint32_t i = 0; ok && i < study->kept_count; i++) {
+        struct text file = {0};
         struct picture_plan plan = {.scenario = &study->own.scenario,
-                                    .seed = page->seed,
+                                    .seed = study->kept[i],
                                     .program = study->report.program,
                                     .settings = study->report.settings,
                                     .folder = folder,
                                     .name = study->own.scenario.given_name};
         struct str_scope scope = str_scope_begin();
-        ok = picture_write(&plan, &page->name, error);
+        ok = picture_write(&plan, &file, error);
         str_scope_end(scope);
+        page->run_files[i] = str_take(&file);
     }
     return ok;
 }
 
-void run_pages_close(struct run_pages *pages)
-{
-    for (uint32_t i = 0; i < pages->count; i++)
-        text_close(&pages->items[i].name);
-}
-
 void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *doc)
 {
-    const struct run_page *page = find_page(report_page->runs, seed);
-    if (page)
-        doc_print(doc, "<a href=\"runs/%s\">seed %" PRIu64 "</a>", text_of(&page->name), seed);
-    else
-        doc_print(doc, "seed %" PRIu64, seed);
+    const char *words = str("seed %" PRIu64, seed);
+    for (uint32_t i = 0; i < report_page->study->kept_count; i++)
+        if (report_page->study->kept[i] == seed)
+            words = str("<a href=\"runs/%s\">%s</a>", report_page->run_files[i], words);
+    doc_print(doc, "%s", words);
 }
 
 /* ---- the scatter plot ---- */
@@ -98,7 +84,7 @@ void part_runs(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;
     struct scatter scatter = load_scatter_plot_dots(study);
-    bool drawn = report_page->pictures->drawn && scatter.count;
+    bool drawn = report_page->drawn && scatter.count;
     if (drawn)
         add_run_picker(report_page, &scatter, doc);
     doc_print(doc, "<h3>Runs with a timeline</h3>\n<ul>\n");

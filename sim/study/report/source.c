@@ -50,7 +50,7 @@ enum store_end source_open(struct source *source, const char *path, struct error
 {
     const struct store_plan *plan = &source->plan;
     const char *name = path_basename(path), *end = strstr(name, ".db");
-    text_bytes(&source->name, name, end ? (size_t)(end - name) : strlen(name));
+    source->name = end ? str("%.*s", (int)(end - name), name) : name;
     if (!store_plan_read(&source->plan, path, error) ||
         !scenario_parse(&source->scenario, plan->file, plan->plan, strlen(plan->plan), error) ||
         !restore_elector(source, error) || !expectations_check(&source->scenario, error))
@@ -65,7 +65,7 @@ enum store_end source_open(struct source *source, const char *path, struct error
 enum store_end source_make(struct source *source, const char *path, struct run_cache *cache,
                            const struct settings *settings, struct error *error)
 {
-    text_add(&source->name, "%s", source->scenario.name);
+    source->name = source->scenario.name;
     source->path = path;
     columns_open(&source->columns, &source->scenario);
     enum store_end end =
@@ -84,6 +84,5 @@ bool source_close(struct source *source, struct error *error)
     columns_close(&source->columns);
     scenario_close(&source->scenario);
     store_plan_close(&source->plan);
-    text_close(&source->name);
     return ok;
 }

@@ -34,7 +34,7 @@ static bool comes_before(const struct group *group, const struct group *other)
 
 static void add_group(struct study *study, const char *kind, const char *cause, struct group group)
 {
-    snprintf(group.name, sizeof group.name, *cause ? "%s[%s]" : "%s", kind, cause);
+    group.name = *cause ? str("%s[%s]", kind, cause) : kind;
     const struct elector_rules *rules = study->own.scenario.elector;
     group.what = group.partitions             ? "Partition failover"
                  : rules && rules->controller ? "Time without a controller"
@@ -107,7 +107,7 @@ const struct group *study_main_group(const struct study *study)
 static const struct source *without(const struct study *study)
 {
     for (uint32_t i = 0; i < study->other_count; i++) {
-        const struct summary *summary = sweep_find(&study->others[i].sweep, study->compared.text);
+        const struct summary *summary = sweep_find(&study->others[i].sweep, study->compared);
         if (!summary || !summary->count)
             return &study->others[i];
     }
@@ -117,21 +117,19 @@ static const struct source *without(const struct study *study)
 bool study_compare(struct study *study, struct error *error)
 {
     const struct group *group = study_main_group(study);
-    char *metric = study->compared.text;
     if (!group || !study->other_count)
         return true;
     /* report_write finds a store that has failed. */
     for (struct source *other = study->others; other < study->others + study->other_count; other++)
         sweep_read(&other->sweep, &other->columns, other->store, &other->range);
-    snprintf(metric, sizeof study->compared.text, "%s.total_ms", group->name);
+    study->compared = group->total->name;
     study->compared_words = group->words;
     if (!without(study))
         return true;
-    snprintf(metric, sizeof study->compared.text, "%s.total_ms",
-             study_group(study, true) ? "partition" : "failover");
+    study->compared = study_group(study, true) ? "partition.total_ms" : "failover.total_ms";
     study->compared_words = "all outages";
     const struct source *none = without(study);
-    return !none || refuse(error, "%s has no %s to compare with", none->path, metric);
+    return !none || refuse(error, "%s has no %s to compare with", none->path, study->compared);
 }
 
 /* ---- the whole ---- */

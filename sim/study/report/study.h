@@ -11,7 +11,7 @@
 /* A store with the plan of its runs. It must not be moved while it is open. */
 struct source {
     const char *path; /* as it was given */
-    struct text name; /* in keys and tables */
+    const char *name; /* in keys and tables */
     struct store_plan plan;
     struct scenario scenario;
     struct columns columns;
@@ -34,7 +34,7 @@ const char *shown_path(const char *path);
 
 /* Times without a leader that are told of together: "failover[crash]", "partition[crash]". */
 struct group {
-    char name[40];
+    const char *name;
     const char *what, *words; /* "Without a leader", "after a crash" */
     bool partitions;          /* of partitions, not of the cluster */
     bool loss;                /* else a leader that served was replaced */
@@ -54,7 +54,7 @@ struct study {
     struct sweep_report report;
     struct group groups[GROUPS_MAX]; /* of partitions, then of the cluster; the slowest first */
     uint32_t group_count;
-    struct short_text compared; /* the metric that `others` are compared by; "": none */
+    const char *compared;       /* the metric that `others` are compared by, or NULL */
     const char *compared_words; /* "after a crash" */
     struct run *worst;          /* the least seed of the gravest failure, else the longest outage */
     const char *worst_name;     /* why it is the worst: "longest outage" */

@@ -33,10 +33,9 @@ static void add_outage_lines(const struct study *study, struct doc *doc)
 {
     struct doc lines = {.columns = COLUMNS_USUAL};
     sweep_print_outages(&study->sweep, &lines);
-    char *text = doc_take(&lines);
+    const char *text = str_take(doc_text(&lines));
     if (*text)
         html_element(doc_text(doc), "pre", text);
-    free(text);
 }
 
 /* ---- phases and quantiles ---- */

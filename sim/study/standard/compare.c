@@ -348,5 +348,4 @@ void fault_comparison_close(struct fault_comparison *all)
     text_close(&all->edits);
     paths_close(&all->edited);
     differences_close(&all->unexercised);
-    text_close(&all->others);
 }

@@ -34,7 +34,7 @@ struct fault_comparison {
     /* A warning if the new cluster tolerates fewer failures than the old one, else empty. */
     const char *lost_reserve;
     const char *unjudged; /* sentences on all that prevents a pass outside the rows */
-    struct text others;   /* changed settings that are neither simulated nor dangerous */
+    const char *others;   /* changed settings that are neither simulated nor dangerous */
     /* The fault with the most serious result, which the report names first, or NULL. */
     const struct compared_fault *leading;
     enum rating rating;

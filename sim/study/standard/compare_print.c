@@ -171,7 +171,7 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
     } else {
         print_fault_note(doc, "Changed", strs_join(changes, "; "));
     }
-    print_other_changes(&all->others, doc);
+    print_other_changes(all->others, doc);
     print_fault_note(doc, "Both use", strs_join(all->b->change_flags, " "));
 }
 
@@ -312,5 +312,6 @@ cJSON *fault_comparison_to_json(const struct fault_comparison *all)
     add_untested_settings_json(object, &all->unexercised, NULL);
     return ADD_KEYS(object, KEY_OR_NULL(*all->lost_reserve, "lost_reserve", all->lost_reserve),
                     KEY_OR_NULL(*all->unjudged, "why_not_judged", all->unjudged),
-                    KEY("other_changes", all->others.data), KEY("faults", faults));
+                    KEY_OR_NULL(all->others && *all->others, "other_changes", all->others),
+                    KEY("faults", faults));
 }

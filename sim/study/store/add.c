@@ -36,11 +36,6 @@ static bool insert(struct store *store, sqlite3_stmt *statement)
     return !store->failed;
 }
 
-static double ms_of(uint64_t ns)
-{
-    return (double)ns / (double)NS_PER_MS;
-}
-
 const char *store_verdict(uint32_t verdict)
 {
     return verdict == VERDICT_DIED ? "died" : verdict_name((enum verdict)verdict);
@@ -73,7 +68,7 @@ static bool add_run(struct store *store, const struct result *result)
     sqlite3_bind_int(run, 5, !result->broken);
     sqlite3_bind_int(run, 6, !result->absent);
     bind_text(run, 7, hash);
-    bind_number(run, 8, ms_of(result->simulated_ns));
+    bind_number(run, 8, value_ms(result->simulated_ns).number);
     bind_text(run, 9, result->later);
     must(result->harms_known);
     bind_harms(run, 10, result->harms, result->outweighed);
@@ -101,7 +96,7 @@ static bool add_episode(struct store *store, const struct result *run, uint32_t 
     sqlite3_bind_int64(episode, 2, number);
     bind_text(episode, 3, cause_name((enum cause)result.cause));
     bind_text(episode, 4, store_outcome(result.outcome));
-    bind_number(episode, 5, ms_of(result.begin_ns));
+    bind_number(episode, 5, value_ms(result.begin_ns).number);
     sqlite3_bind_int64(episode, 6, result.lost);
     sqlite3_bind_int64(episode, 7, result.leader);
     sqlite3_bind_int64(episode, 8, (sqlite3_int64)result.term);

@@ -130,13 +130,10 @@ bool copy_partition_blocks(struct store *store, const char *where)
         else
             text_add(&numbers, ", NULL, ''");
     }
-    bool ok =
-        store_exec(store,
-                   "INSERT INTO main.partition_block SELECT seed, number, 1, cause, outcome%s "
-                   "FROM part.partition_episode p %s",
-                   text_of(&numbers), where);
-    text_close(&numbers);
-    return ok;
+    return store_exec(store,
+                      "INSERT INTO main.partition_block SELECT seed, number, 1, cause, outcome%s "
+                      "FROM part.partition_episode p %s",
+                      str_take(&numbers), where);
 }
 
 /* ---- writing ---- */

@@ -26,12 +26,6 @@ static bool read_settings(struct store_plan *plan, const char *text)
     return true;
 }
 
-static char *column_copy(sqlite3_stmt *statement, int column)
-{
-    const char *text = (const char *)sqlite3_column_text(statement, column);
-    return copy_text(text ? text : "");
-}
-
 /* Reads what a store says of itself, of whatever version it is. */
 static bool read_row(struct store_plan *plan, sqlite3 *handle)
 {
@@ -42,13 +36,12 @@ static bool read_row(struct store_plan *plan, sqlite3 *handle)
     bool ok = sqlite3_prepare_v2(handle, sql, -1, &statement, NULL) == SQLITE_OK &&
               sqlite3_step(statement) == SQLITE_ROW;
     if (ok) {
-        const char *settings = (const char *)sqlite3_column_text(statement, 2);
-        plan->file = column_copy(statement, 0);
-        plan->plan = column_copy(statement, 1);
-        plan->kind = column_copy(statement, 5);
+        plan->file = copy_text(store_text(statement, 0));
+        plan->plan = copy_text(store_text(statement, 1));
+        plan->kind = copy_text(store_text(statement, 5));
         plan->first = (uint64_t)sqlite3_column_int64(statement, 3);
         plan->last = (uint64_t)sqlite3_column_int64(statement, 4);
-        ok = read_settings(plan, settings ? settings : "");
+        ok = read_settings(plan, store_text(statement, 2));
     }
     sqlite3_finalize(statement);
     return ok;

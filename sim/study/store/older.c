@@ -9,8 +9,8 @@
 #include "sim/study/store/sql.h"
 #include "sim/study/store/store.h"
 
-/* Returns an SQL list of the table's columns that both stores have. The caller frees it. */
-static char *shared_columns(struct store *store, const char *table)
+/* Returns an SQL list of the table's columns that both stores have. */
+static const char *shared_columns(struct store *store, const char *table)
 {
     struct text list = {0};
     sqlite3_stmt *row = store_prepare(store,
@@ -19,21 +19,16 @@ static char *shared_columns(struct store *store, const char *table)
                                       "ON m.name = p.name ORDER BY m.cid",
                                       table, table);
     while (store_step(store, row))
-        text_add(&list, "%s\"%s\"", list.count ? ", " : "",
-                 (const char *)sqlite3_column_text(row, 0));
+        text_add(&list, "%s\"%s\"", list.count ? ", " : "", store_text(row, 0));
     sqlite3_finalize(row);
-    char *columns = copy_text(text_of(&list));
-    text_close(&list);
-    return columns;
+    return str_take(&list);
 }
 
 bool store_copy_table(struct store *store, const char *table, const char *where)
 {
-    char *columns = shared_columns(store, table);
-    bool ok = *columns && store_exec(store, "INSERT INTO main.%s (%s) SELECT %s FROM part.%s p %s",
-                                     table, columns, columns, table, where);
-    free(columns);
-    return ok;
+    const char *columns = shared_columns(store, table);
+    return *columns && store_exec(store, "INSERT INTO main.%s (%s) SELECT %s FROM part.%s p %s",
+                                  table, columns, columns, table, where);
 }
 
 /* Returns true if the store has no column for this metric. The scenario decides which metrics

@@ -13,28 +13,22 @@ const char *store_error(const struct store *store)
 
 /* Prefixes a relative path with "./", so that SQLite does not read "file:x.db" as a URI or
  * ":memory:" as an in-memory database. */
-static char *literal_path(const char *path)
+static const char *literal_path(const char *path)
 {
-    char *literal = sqlite3_mprintf("%s%s", *path == '/' ? "" : "./", path);
-    must(literal != NULL);
-    return literal;
+    return *path == '/' ? path : str("./%s", path);
 }
 
-/* Opens the SQLite database at `path`, or a temporary one if `path` is NULL. The connection waits
- * up to STORE_WAIT_S seconds for a lock. */
 bool store_connect(sqlite3 **handle, const char *path, int flags)
 {
-    char *literal = path ? literal_path(path) : NULL;
+    const char *literal = path ? literal_path(path) : "";
     /* Only one thread uses the connection, so it needs no mutex. */
-    int code = sqlite3_open_v2(literal ? literal : "", handle, flags | SQLITE_OPEN_NOMUTEX, NULL);
-    sqlite3_free(literal);
+    int code = sqlite3_open_v2(literal, handle, flags | SQLITE_OPEN_NOMUTEX, NULL);
     return code == SQLITE_OK && sqlite3_busy_timeout(*handle, STORE_WAIT_S * 1000) == SQLITE_OK;
 }
 
 bool store_attach(struct store *store, const char *path)
 {
-    char *literal = literal_path(path), *sql = sqlite3_mprintf("ATTACH %Q AS part", literal);
-    sqlite3_free(literal);
+    char *sql = sqlite3_mprintf("ATTACH %Q AS part", literal_path(path));
     must(sql != NULL);
     bool ok = store_exec(store, "%s", sql);
     sqlite3_free(sql);
@@ -76,39 +70,29 @@ bool store_fail(struct store *store)
     return false;
 }
 
-static char *format_sql(const char *format, va_list arguments)
-{
-    va_list again;
-    va_copy(again, arguments);
-    int size = vsnprintf(NULL, 0, format, again);
-    va_end(again);
-    must(size >= 0);
-    char *sql = allocate((size_t)size + 1, 1);
-    vsnprintf(sql, (size_t)size + 1, format, arguments);
-    return sql;
-}
-
 bool store_exec(struct store *store, const char *format, ...)
 {
+    struct text sql = {0};
     va_list arguments;
     va_start(arguments, format);
-    char *sql = format_sql(format, arguments);
+    text_add_list(&sql, format, arguments);
     va_end(arguments);
-    int code = sqlite3_exec(store->handle, sql, NULL, NULL, NULL);
-    free(sql);
+    int code = sqlite3_exec(store->handle, text_of(&sql), NULL, NULL, NULL);
+    text_close(&sql);
     return code == SQLITE_OK || store_fail(store);
 }
 
 sqlite3_stmt *store_prepare(struct store *store, const char *format, ...)
 {
     sqlite3_stmt *statement = NULL;
+    struct text sql = {0};
     va_list arguments;
     va_start(arguments, format);
-    char *sql = format_sql(format, arguments);
+    text_add_list(&sql, format, arguments);
     va_end(arguments);
-    if (sqlite3_prepare_v2(store->handle, sql, -1, &statement, NULL) != SQLITE_OK)
+    if (sqlite3_prepare_v2(store->handle, text_of(&sql), -1, &statement, NULL) != SQLITE_OK)
         store_fail(store);
-    free(sql);
+    text_close(&sql);
     return statement;
 }
 

@@ -10,6 +10,7 @@
 #include <xxhash.h>
 
 #include "sim/base/file.h"
+#include "sim/base/paths.h"
 #include "sim/show/json/tree.h"
 #include "sim/study/store/parts.h"
 
@@ -205,8 +206,7 @@ static enum store_end open_store(struct store **opened, struct store *store,
     int flags = SQLITE_OPEN_READWRITE | (store->only_reads ? 0 : SQLITE_OPEN_CREATE);
     *opened = NULL;
     if (!store_connect(&store->handle, path, flags) || !set_up(store)) {
-        if (!store->failed)
-            store_fail(store);
+        store_fail(store);
         end = blame(store, error);
     } else if (is_new(store)) {
         if (store->failed || !make_tables(store, settings))
@@ -255,7 +255,6 @@ bool store_close(struct store *store, struct error *error)
 
 bool store_file_exists(const char *path)
 {
-    struct stat status; /* reading from a pipe would take its text away */
-    return stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
-           file_starts_with(path, "SQLite format 3");
+    /* Reading from a pipe would take its text away. */
+    return path_is_regular(path) && file_starts_with(path, "SQLite format 3");
 }

@@ -131,11 +131,10 @@ static void write_account(const struct page *page)
     struct text account = {0};
     account_text(page->report->run, &account);
     doc_print(page->doc, "    On seed %" PRIu64 ":\n", page->report->run->seed);
-    for (const char *at = text_of(&account), *end; *at; at = *end ? end + 2 : end) {
+    for (const char *at = str_take(&account), *end; *at; at = *end ? end + 2 : end) {
         end = strstr(at, "; ") ? strstr(at, "; ") : strchr(at, '\0');
         DOC_SAY(page->doc, str("%.*s", (int)(end - at), at), .label = "    -", .indent = 6);
     }
-    text_close(&account);
 }
 
 static void write_harms(const struct page *page)

@@ -20,10 +20,9 @@ static bool is_baseline(const char *path)
 static void add_baselines_of(struct paths *baselines, const struct paths *scenarios)
 {
     for (size_t i = 0; i < scenarios->count; i++) {
-        char *baseline = baseline_path(scenarios->items[i]);
+        const char *baseline = baseline_path(scenarios->items[i]);
         if (is_baseline(baseline) && !path_is_folder(scenarios->items[i]))
             paths_add(baselines, baseline);
-        free(baseline);
     }
 }
 
@@ -58,17 +57,13 @@ static bool check_no_orphan_baseline(const char *name, struct error *error)
 {
     static const char *const folders[] = {"", "scenarios/"}, *const endings[] = {"",
                                                                                  ".scenario.yaml"};
-    struct text path = {0};
-    bool ok = true;
     for (size_t i = 0; i < countof(folders); i++)
-        for (size_t k = 0; ok && k < countof(endings); k++) {
-            text_clear(&path);
-            text_add(&path, "%s%s%s.baseline", folders[i], name, endings[k]);
-            if (is_baseline(text_of(&path)))
-                ok = refuse(error, "%s", suite_orphan_advice(text_of(&path)).text);
+        for (size_t k = 0; k < countof(endings); k++) {
+            const char *path = str("%s%s%s.baseline", folders[i], name, endings[k]);
+            if (is_baseline(path))
+                return refuse(error, "%s", suite_orphan_advice(path).text);
         }
-    text_close(&path);
-    return ok;
+    return true;
 }
 
 static bool refuse_empty_folder(const struct suite_files *files, struct error *error)

@@ -234,12 +234,11 @@ bool suite_select(struct suite *suite, const struct selection *selection, struct
             selection_why_skipped(selection, names.items[2 * i], names.items[2 * i + 1]);
         if (!why)
             continue;
-        char *path = copy_text(one->scenario.file);
+        const char *path = str("%s", one->scenario.file);
         free(one->refusal);
         free(one->errors);
         *one = (struct suite_case){.scenario = one->scenario, .deselected = true};
         set_aside(one, path, SUITE_SKIPPED, why);
-        free(path);
     }
     paths_close(&names);
     return known;

@@ -73,16 +73,13 @@ static bool read_earlier(const struct suite *suite, const struct suite_case *one
 {
     const char *file = one->scenario.file;
     struct error ignored;
-    struct stat status;
     if (!one->has_baseline)
-        return settings_change_runs(suite->settings) && stat(file, &status) == 0 &&
-               S_ISREG(status.st_mode) && variant_read(earlier, file, NULL, NULL, &ignored);
+        return settings_change_runs(suite->settings) && path_is_regular(file) &&
+               variant_read(earlier, file, NULL, NULL, &ignored);
     struct baseline baseline = {0};
-    char *path = baseline_path(file);
-    bool read = baseline_open(&baseline, path, &ignored) && baseline.text &&
+    bool read = baseline_open(&baseline, baseline_path(file), &ignored) && baseline.text &&
                 variant_read(earlier, file, baseline.text, NULL, &ignored);
     baseline_close(&baseline);
-    free(path);
     return read;
 }
 

@@ -6,6 +6,7 @@
 #include "sim/backends/library.h"
 #include "sim/base/file.h"
 #include "sim/base/json.h"
+#include "sim/base/object.h"
 #include "sim/search/schedule/random_scenario.h"
 #include "sim/show/folder/writer.h"
 #include "sim/show/json/tree.h"
@@ -19,6 +20,13 @@ enum {
     ELECTOR_SCENARIOS = 100
 };
 
+/* Returns the library that --backend FILE gives to all nodes, or NULL. */
+static const struct raft_backend *suite_user_library(const struct settings *settings)
+{
+    const char *name = swarm_of_settings(SUITE_SWARM, settings).backend;
+    return name ? library_find(name) : NULL;
+}
+
 /* Gives the scenario a description such as "Schedule 17: nodes: 3, raft: {preset: paper}". */
 static void add_description(cJSON *plan, uint64_t seed)
 {
@@ -29,33 +37,26 @@ static void add_description(cJSON *plan, uint64_t seed)
         text_bytes(&text, at, *at != '"');
         text_bytes(&text, " ", *at == ',' || *at == ':');
     }
-    cJSON_AddStringToObject(plan, "description", text_of(&text));
-    text_close(&text);
+    ADD_KEYS(plan, KEY("description", str_take(&text)));
     free(cluster);
 }
 
-/* Appends the JSON of this seed's random scenario to `text`. A `brief` scenario ends soon after its
+/* Returns the JSON of this seed's random scenario, or NULL. A `brief` scenario ends soon after its
  * faults. */
-static bool generate_scenario_text(const struct settings *settings, uint64_t seed, bool brief,
-                                   struct text *text, struct error *error)
+static const char *generate_scenario_text(const struct settings *settings, uint64_t seed,
+                                          bool brief, struct error *error)
 {
+    struct text text = {0};
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
     cJSON *plan = random_scenario_generate(&swarm, seed, brief, error);
     if (!plan)
-        return false;
+        return NULL;
     if (suite_user_library(settings)) /* --backend already names the library */
         cJSON_DeleteItemFromObjectCaseSensitive(json_member(plan, "cluster"), "backend");
     add_description(plan, seed);
-    tree_write_plan(plan, text);
-    text_add(text, "\n");
+    tree_write_plan(plan, &text);
     cJSON_Delete(plan);
-    return true;
-}
-
-const struct raft_backend *suite_user_library(const struct settings *settings)
-{
-    const char *name = swarm_of_settings(SUITE_SWARM, settings).backend;
-    return name ? library_find(name) : NULL;
+    return str("%s\n", str_take(&text));
 }
 
 const char *suite_folder_for_user_code(const struct settings *settings)
@@ -79,40 +80,31 @@ bool suite_seed_allows_brief_run(const struct settings *settings, uint64_t seed)
     return random_scenario_allows_brief_run(&swarm, seed);
 }
 
-struct short_text suite_random_scenario_file(uint64_t seed)
+const char *suite_random_scenario_file(uint64_t seed)
 {
-    struct short_text file;
-    snprintf(file.text, sizeof file.text, SUITE_SWARM "-%" PRIu64 ".json", seed);
-    return file;
+    return str(SUITE_SWARM "-%" PRIu64 ".json", seed);
 }
 
 bool suite_generate_random_scenario(const struct settings *settings, uint64_t seed, bool brief,
                                     struct scenario *scenario, struct error *error)
 {
-    struct text text = {0};
+    const char *text = generate_scenario_text(settings, seed, brief, error);
     *scenario = (struct scenario){0};
-    bool read =
-        generate_scenario_text(settings, seed, brief, &text, error) &&
-        variant_read(scenario, suite_random_scenario_file(seed).text, text.data, settings, error);
-    text_close(&text);
-    return read;
+    return text && variant_read(scenario, suite_random_scenario_file(seed), text, settings, error);
 }
 
 bool suite_save_random_scenario(const struct settings *settings, uint64_t seed, struct error *error)
 {
-    struct text text = {0};
+    const char *text = generate_scenario_text(settings, seed, false, error);
     struct file_out file = {0};
     struct out_folder folder = {.path = "."};
-    const char *stage = generate_scenario_text(settings, seed, false, &text, error)
-                            ? out_folder_begin(&folder, error)
-                            : NULL;
+    const char *stage = text ? out_folder_begin(&folder, error) : NULL;
     bool opened =
         stage &&
-        file_out_open(&file, path_join(stage, suite_random_scenario_file(seed).text).text, error);
+        file_out_open(&file, path_join(stage, suite_random_scenario_file(seed)).text, error);
     if (opened)
-        fputs(text_of(&text), file.stream);
+        fputs(text, file.stream);
     bool written = out_folder_end(&folder, opened && file_out_keep(&file, error), error);
     out_folder_close(&folder);
-    text_close(&text);
     return written;
 }

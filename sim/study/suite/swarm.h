@@ -8,8 +8,6 @@
 /* The name of this test case on the command line and in output. */
 #define SUITE_SWARM "swarm"
 
-/* Returns the library that --backend FILE gives to all nodes, or NULL. */
-const struct raft_backend *suite_user_library(const struct settings *settings);
 /* Returns "/scenarios/elector/" if the user tests an elector, "/scenarios/library/" if the user
  * tests a Raft library, or else NULL. Testing a folder whose path contains this string also runs
  * the random scenarios. */
@@ -17,7 +15,7 @@ const char *suite_folder_for_user_code(const struct settings *settings);
 /* Returns how many random scenarios to run if --runs is not given. */
 uint64_t suite_random_scenario_count(const struct settings *settings);
 /* Returns the file name for this seed's random scenario, such as "swarm-17.json". */
-struct short_text suite_random_scenario_file(uint64_t seed);
+const char *suite_random_scenario_file(uint64_t seed);
 /* Generates and parses this seed's random scenario, with the settings applied. Returns false if
  * no random cluster accepts the settings. The caller closes the scenario in either case. */
 bool suite_generate_random_scenario(const struct settings *settings, uint64_t seed, bool brief,

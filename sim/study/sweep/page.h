@@ -103,7 +103,7 @@ const struct summary *sweep_phase(const struct sweep *sweep, const char *group, 
 struct estimate sweep_quantile(const struct summary *summary, size_t which);
 struct estimate sweep_max(const struct summary *summary);
 /* "1,083", "6.4": three digits and no more than one decimal. */
-struct short_text sweep_number(double number);
+const char *sweep_number(double number);
 
 /* Prints what the three main results omit: lost records, snapshot catch-up, and the times in which
  * partitions could not acknowledge writes, even with a leader. */

@@ -9,21 +9,20 @@ struct group_row {
     const char *title, *metric;
 };
 
-struct short_text sweep_number(double number)
+const char *sweep_number(double number)
 {
-    return short_number(number, fabs(number) < 100 ? 1 : 0);
+    return str_number(number, fabs(number) < 100 ? 1 : 0);
 }
 
 struct grid_cell sweep_grid_cell(struct estimate estimate, const struct doc *doc)
 {
     const char *least = !estimate.at_least ? "" : doc->format == DOC_TEXT ? ">=" : "at least ";
-    struct grid_cell cell = {
-        .words =
-            estimate.at.known ? str("%s%s", least, sweep_number(estimate.at.number).text) : "-"};
+    struct grid_cell cell = {.words = "-"};
+    if (estimate.at.known)
+        cell.words = str("%s%s", least, sweep_number(estimate.at.number));
     if (estimate.bounded)
-        cell.below =
-            grid_interval(doc, sweep_number(estimate.low).text,
-                          isfinite(estimate.high) ? sweep_number(estimate.high).text : "never");
+        cell.below = grid_interval(doc, sweep_number(estimate.low),
+                                   isfinite(estimate.high) ? sweep_number(estimate.high) : "never");
     return cell;
 }
 
@@ -250,7 +249,7 @@ void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
             continue;
         if (!grid.caption)
             grid.caption = str("partition health per run, n = %s", str_count(summary->count));
-        GRID_ROW(&grid, rows[i].title, IF(means, "%s", sweep_number(summary->mean.number).text));
+        GRID_ROW(&grid, rows[i].title, IF(means, "%s", sweep_number(summary->mean.number)));
         add_quantiles(&grid, summary, false, doc);
         cut_short |= summary->max_at_least || summary->quantiles[QUANTILES - 1].at_least;
     }

@@ -292,14 +292,6 @@ static int compare_seeds(const void *a, const void *b)
     return (x->seed > y->seed) - (x->seed < y->seed);
 }
 
-/* Returns a copy that is escaped for output, because a results file is untrusted input. */
-static char *copy_escaped(const char *raw)
-{
-    struct text words = {0};
-    text_escape(&words, raw);
-    return words.data;
-}
-
 /* Decides the verdict of the runs that passed although their liveness could not be checked. Until
  * now they are kept among the failure groups, as the only group with VERDICT_PASS. If every run of
  * the sweep is in that group, the runs become undecided. Otherwise they count as passed, and the
@@ -332,8 +324,9 @@ static void copy_failure_groups(struct sweep *sweep, const struct sweep *counted
     stable_sort(sweep->groups, sweep->group_count, sizeof *sweep->groups, compare_seeds);
     for (size_t i = sweep->group_count; i-- > 0;) {
         struct failure_group *group = &sweep->groups[i];
-        group->detail = copy_escaped(group->detail);
-        group->rule = group->rule[0] ? copy_escaped(group->rule) : NULL;
+        /* A results file is untrusted input. */
+        group->detail = copy_text(str_escaped(group->detail));
+        group->rule = group->rule[0] ? copy_text(str_escaped(group->rule)) : NULL;
         sweep->first_seeds[group->verdict] = group->seed;
     }
 }
@@ -353,7 +346,7 @@ static void copy_later_violations(struct sweep *sweep, const struct sweep *count
         sweep->later[sweep->later_count++] = counted->later[i];
     stable_sort(sweep->later, sweep->later_count, sizeof *sweep->later, compare_run_counts);
     for (size_t i = 0; i < sweep->later_count; i++)
-        sweep->later[i].rule = copy_escaped(sweep->later[i].rule);
+        sweep->later[i].rule = copy_text(str_escaped(sweep->later[i].rule));
 }
 
 /* Returns the list of worst runs to show, ranked either by partition outages or by controller

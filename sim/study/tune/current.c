@@ -15,7 +15,7 @@ struct example {
     struct strip *strip;
     struct evidence *evidence;
     const struct tune_report *report;
-    struct text delays;
+    const char *delays;
     char *page; /* the rendered example run, or NULL if no run had an election */
 };
 
@@ -34,7 +34,7 @@ static void render_example_run(void *context, const char *delays)
     size_t size = 0;
     FILE *out = open_memstream(&example->page, &size);
     must(out);
-    text_add(&example->delays, "%s", delays);
+    example->delays = delays;
     output_page.write(&(struct report){.run = example->run,
                                        .strip = example->strip,
                                        .evidence = example->evidence,
@@ -66,7 +66,7 @@ static struct judgement judge_rate(const struct tune *tune, const struct needles
         passes ? JUDGED_PASS : JUDGED_FAIL,
         str("%sa timeout of %s %s The limit is %s per month%s.", caveat,
             timeout_words(&tune->scenario->nodes[1].options), needless_text(needless, true),
-            per_month(limit).text,
+            per_month(limit),
             IF(may_exceed && !exceeds, ", and the true rate may be above or below it")));
 }
 
@@ -84,8 +84,7 @@ static void print_election_rate_text(const struct needless *needless, const stru
     DOC_SAY(&doc, tune_few_samples(tune), .gap = true);
     if (example->page)
         DOC_SAY(&doc,
-                str("In the run below, these delays caused an election: %s.",
-                    text_of(&example->delays)),
+                str("In the run below, these delays caused an election: %s.", example->delays),
                 .gap = true);
     doc_write(&doc, out);
     if (example->page)
@@ -102,7 +101,7 @@ static void print_election_rate_json(const struct needless *needless, const stru
                          KEY("placeholder_delays", tune->placeholders),
                          KEY("allowed_per_month", tune->demands.a_day * DAYS_A_MONTH),
                          KEY("needless", tree_of_needless(needless)),
-                         KEY_OR_NULL(example->page, "example", text_of(&example->delays)));
+                         KEY_OR_NULL(example->page, "example", example->delays));
     tree_print(tree, out);
     cJSON_Delete(tree);
 }
@@ -121,7 +120,6 @@ struct needless tune_report_current_timeouts(const struct tune_report *report, b
     if (!interrupt_signal())
         (json ? print_election_rate_json : print_election_rate_text)(&needless, &example, out);
     free(example.page);
-    text_close(&example.delays);
     run_free(example.run);
     strip_free(example.strip);
     evidence_free(example.evidence);

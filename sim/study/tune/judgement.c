@@ -75,7 +75,7 @@ static const char *drawback(const struct tune *tune)
     if (chosen->flaw != FLAW_NONE && chosen->flaw != FLAW_UNDECIDED)
         return SENTENCES(tune_flaw(tune, chosen),
                          IF(chosen->flaw == FLAW_UNPLANNED, "The limit is %s per month.",
-                            per_month(tune->demands.a_day).text));
+                            per_month(tune->demands.a_day)));
     if (first_unmet_objective(&chosen->objectives) || objectives_amber_reason(&chosen->objectives))
         return str("With it, %s.", objective_reason_text(deciding_objective(&chosen->objectives)));
     if (harm != HARM_COUNT)

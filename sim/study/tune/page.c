@@ -157,15 +157,11 @@ static double ms_of(const struct raft_options *timers, uint64_t units)
 }
 
 /* The terminal has room for one interval, that of the needless elections. */
-static struct grid_cell estimate_cell(const struct estimate *estimate, const struct doc *doc)
+static struct grid_cell estimate_cell(struct estimate estimate, const struct doc *doc)
 {
-    struct grid_cell cell = {
-        .words = estimate->at.known ? str("%s", sweep_number(estimate->at.number).text) : "never"};
-    if (doc->format == DOC_HTML && estimate->bounded)
-        cell.below =
-            grid_interval(doc, sweep_number(estimate->low).text,
-                          isfinite(estimate->high) ? sweep_number(estimate->high).text : "never");
-    return cell;
+    estimate.bounded &= doc->format == DOC_HTML;
+    return estimate.at.known ? sweep_grid_cell(estimate, doc)
+                             : (struct grid_cell){.words = "never"};
 }
 
 static bool is_main_row(const struct tune *tune, uint32_t row)
@@ -191,14 +187,14 @@ static void print_table(const struct tune *tune, bool all, struct doc *doc)
         if (!all && !is_main_row(tune, i))
             continue;
         const char *marks = marks_of(tune, i, doc);
-        const char *range = str("%s%s", sweep_number(ms_of(timers, timers->election_min)).text,
+        const char *range = str("%s%s", sweep_number(ms_of(timers, timers->election_min)),
                                 IF(timers->election_max > timers->election_min, "-%s",
-                                   sweep_number(ms_of(timers, timers->election_max)).text));
+                                   sweep_number(ms_of(timers, timers->election_max))));
         struct grid_cell *cells = GRID_ROW(&grid, marks, html ? JOIN(": ", range, marks) : range,
                                            str_number(ms_of(timers, timers->heartbeat), 2));
         cells[html ? 1 : 0].paint = i == tune->chosen ? PAINT_TITLE : PAINT_NONE;
-        grid_add_cell(&grid, estimate_cell(&one->p50, doc));
-        grid_add_cell(&grid, estimate_cell(&one->p99, doc));
+        grid_add_cell(&grid, estimate_cell(one->p50, doc));
+        grid_add_cell(&grid, estimate_cell(one->p99, doc));
         GRID_CELL(&grid, split_percent(one));
         GRID_CELL(&grid, needless_words(&one->needless, doc));
     }

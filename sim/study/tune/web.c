@@ -22,7 +22,7 @@ static const char *needless_elections_text(const struct candidate *one)
 {
     if (!needless_is_measured(&one->needless) || one->needless.rate * DAYS_A_MONTH < 0.01)
         return needless_rate_text(&one->needless);
-    return str("%s", per_month(one->needless.rate).text);
+    return per_month(one->needless.rate);
 }
 
 static const struct {

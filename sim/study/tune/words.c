@@ -90,7 +90,7 @@ static const char *requirement(const struct tune *tune, const struct candidate *
 {
     enum flaw flaw = missed_demand(one, &tune->demands);
     if (flaw == FLAW_UNPLANNED || flaw == FLAW_UNKNOWN)
-        return str(NEEDLESS_OBJECTIVE " <= %s", per_month(tune->demands.a_day).text);
+        return str(NEEDLESS_OBJECTIVE " <= %s", per_month(tune->demands.a_day));
     if (flaw == FLAW_FLOOR)
         return str("the minimum timeout of %s on these links", tune->scenario->preset);
     if (flaw == FLAW_STALL)

@@ -13,8 +13,8 @@ static void fill(const struct study *study, struct diagram *diagram)
         least = fmin(least, samples->items[0]);
         usual = fmin(usual, samples->items[samples->count / 2]);
         most = fmax(most, samples->items[samples->count - 1]);
-        series_percentiles(
-            diagram_add(diagram, SERIES_LINE, (enum colour)i, text_of(&curves.names[i])), samples);
+        series_percentiles(diagram_add(diagram, SERIES_LINE, (enum colour)i, curves.names[i]),
+                           samples);
     }
     if (curves.count) {
         text_add(&diagram->title, "Compared: %s", study->compared_words);

@@ -16,7 +16,7 @@ static void fill(const struct study *study, struct diagram *diagram)
         if (curves.samples[i].count < FEWEST)
             continue;
         axis_fit(&diagram->x, &curves.samples[i], 1);
-        diagram_add_tail(diagram, &curves.samples[i], (enum colour)i, text_of(&curves.names[i]));
+        diagram_add_tail(diagram, &curves.samples[i], (enum colour)i, curves.names[i]);
     }
     curves_close(&curves);
 }

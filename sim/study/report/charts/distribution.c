@@ -83,7 +83,7 @@ static void add_curves_and_fit_x_axis(const struct study *study, const struct la
     struct curve others[OTHERS] = {{0}};
     uint32_t count = find_extra_curves(study, others);
     double range[] = {samples->items[0], samples->items[samples->count - 1]};
-    series_percentiles(diagram_add(diagram, SERIES_LINE, BLUE, latency->name.text), samples);
+    series_percentiles(diagram_add(diagram, SERIES_LINE, BLUE, latency->name), samples);
     add_limits(study, latency->metric, BLUE, range, diagram);
     must(count <= OTHERS);
     for (uint32_t i = 0; i < count; i++) {

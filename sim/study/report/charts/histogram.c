@@ -21,7 +21,7 @@ static void add_bins_and_set_axes(struct diagram *diagram, const struct latency 
 {
     const struct drawn_samples *samples = &latency->samples;
     uint32_t bins = (uint32_t)fmin(BINS_MAX, 12 + sqrt((double)samples->count));
-    struct series *boxes = diagram_add(diagram, SERIES_BOXES, BLUE, latency->name.text);
+    struct series *boxes = diagram_add(diagram, SERIES_BOXES, BLUE, latency->name);
     double most = 0;
     size_t next = 0;
     diagram->x = latency->axis;
@@ -46,7 +46,6 @@ static void fill_latency_histogram(const struct study *study, struct diagram *di
 {
     struct latency latency = chart_latency(study);
     const struct drawn_samples *samples = &latency.samples;
-    struct text words = {0};
     if (!samples->count)
         return;
     text_add(&diagram->title, "%s: histogram", latency.title);
@@ -55,10 +54,8 @@ static void fill_latency_histogram(const struct study *study, struct diagram *di
     add_bins_and_set_axes(diagram, &latency);
     /* Mark the longest time, because the last bar is often too low to see. */
     double longest = samples->items[samples->count - 1];
-    text_add(&words, "longest%s %s", samples->count < samples->all ? " that ended" : "",
-             short_span_ms(longest).text);
-    diagram_mark(diagram, (double[]){longest, 0}, BLUE, text_of(&words));
-    text_close(&words);
+    const char *which = samples->count < samples->all ? "longest that ended" : "longest";
+    diagram_mark(diagram, (double[]){longest, 0}, BLUE, str("%s %s", which, str_span_ms(longest)));
     free(samples->items);
 }
 

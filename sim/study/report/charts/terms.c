@@ -59,22 +59,20 @@ static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct dia
 static void fill_terms_over_time_chart(const struct study *study, struct diagram *diagram)
 {
     bool epochs = study->sweep.results.epochs;
-    struct text name = {0};
     diagram->x = (struct axis){.label = "simulated time", .time = true, .to = 1};
     diagram->y = (struct axis){.label = epochs ? "highest epoch (number)" : "highest term (number)",
                                .whole = true,
                                .to = 2.1};
     uint32_t count = rerun_and_plot_first_seeds(study, diagram);
-    text_add(&name, "%s, seed %" PRIu64, study->worst_name, study->worst->seed);
-    plot_terms_of_run(diagram, diagram_add(diagram, SERIES_STEPS, VERMILION, text_of(&name)),
-                      study->worst, study->strip);
+    const char *name = str("%s, seed %" PRIu64, study->worst_name, study->worst->seed);
+    plot_terms_of_run(diagram, diagram_add(diagram, SERIES_STEPS, VERMILION, name), study->worst,
+                      study->strip);
     chart_faults(study, diagram);
     text_add(&diagram->title, "%s over time%s", epochs ? "Epoch" : "Term",
              chart_raft_suffix(study));
     chart_note(study, diagram);
     if (count && count < study->sweep.runs)
         text_add(&diagram->note, ": the first %u", count);
-    text_close(&name);
 }
 
 const struct chart chart_terms = {
