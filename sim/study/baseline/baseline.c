@@ -91,7 +91,7 @@ void baseline_round(struct runs *runs, uint32_t side)
     for (uint32_t i = 0; i < runs->metric_count; i++) {
         const struct asked_metric *metric = &runs->metrics[i];
         const struct values_by_seed *values = &runs->sides[side].values[i];
-        for (size_t row = 0; row < values->starts[runs->last - runs->first + 1]; row++) {
+        for (size_t row = 0; row < values->starts[runs_seeds(runs)]; row++) {
             double *item = &values->items[row];
             if (isfinite(*item))
                 *item = floor(*item * baseline_steps(metric->ref.metric) + 0.5) /

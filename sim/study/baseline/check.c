@@ -51,11 +51,7 @@ static const char *changed_fault_key(const struct scenario *saved, const struct 
 {
     static const char *const keys[] = {"duration", "timeline", "chaos", "until"};
     const char *differs = NULL;
-    struct error ignored;
-    struct json trees[2];
-    bool read[2] = {json_open(&trees[0], "", saved->text, strlen(saved->text), &ignored),
-                    json_open(&trees[1], "", now->text, strlen(now->text), &ignored)};
-    must(read[0] && read[1]);
+    struct json trees[2] = {scenario_json(saved), scenario_json(now)};
     for (size_t i = 0; i < countof(keys) && !differs; i++) {
         const cJSON *a = json_member(trees[0].root, keys[i]);
         const cJSON *b = json_member(trees[1].root, keys[i]);
@@ -74,16 +70,14 @@ static const char *changed_fault_key(const struct scenario *saved, const struct 
 static bool reread_without_verdict_keys(struct scenario *scenario, const char *file,
                                         struct error *error)
 {
-    struct json json;
-    bool read = json_open(&json, "", scenario->text, strlen(scenario->text), error);
-    must(read);
+    struct json json = scenario_json(scenario);
     cJSON_DeleteItemFromObjectCaseSensitive(json.root, STRICT_KEY);
     cJSON_DeleteItemFromObjectCaseSensitive(json.root, "expected_harms");
     cJSON_DeleteItemFromObjectCaseSensitive(json.root, OBJECTIVES_KEY);
     char *text = json_text(json.root);
     json_close(&json);
     scenario_close(scenario);
-    read = variant_read(scenario, file, text, NULL, error);
+    bool read = variant_read(scenario, file, text, NULL, error);
     free(text);
     return read;
 }
@@ -233,7 +227,7 @@ static bool has_baseline_metric_values(const struct baseline_check *check, uint3
  * with the file on whether a check failed. `side` is NOW or SAVED_AGAIN. */
 static bool has_baseline_harms(const struct runs *runs, uint32_t side)
 {
-    for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+    for (uint64_t job = 0; job < runs_seeds(runs); job++)
         if (!matches_given_run(&runs->sides[SAVED_VALUES], job,
                                &runs->sides[side].facts[job].account))
             return false;
@@ -256,7 +250,7 @@ static const char *why_undecided(const struct baseline_check *check)
 {
     const struct change_verdict *change = &check->change;
     const struct harm_comparison *harms = &change->harms;
-    if (check->runs->done <= check->runs->last - check->runs->first)
+    if (!runs_are_complete(check->runs))
         return "cannot tell: an added seed did not finish";
     if (check->model_changed)
         return baseline_refers_to_sample_file(&check->baseline)
@@ -347,7 +341,7 @@ static void choose_reference(struct baseline_check *check)
 {
     const struct runs *runs = check->runs;
     uint32_t rerun = runs->side_count > SAVED_AGAIN ? SAVED_AGAIN : NOW;
-    for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+    for (uint64_t job = 0; job < runs_seeds(runs); job++)
         if (!check->baseline.has_amounts && runs->sides[rerun].facts[job].account.partition_churn)
             check->runs->sides[SAVED_VALUES].lacks |= HARM_BIT(term_churn);
     bool same = reproduces_baseline(check, rerun);
@@ -387,8 +381,7 @@ static void decide(struct baseline_check *check)
         if (check->before == SAVED_AGAIN && !check->model_changed &&
             check->given->objectives.count && change_gate(&check->change) != VERDICT_PASS)
             judge_with_objectives(check, request);
-        check->verdict =
-            runs->done > runs->last - runs->first ? gate_verdict(check) : VERDICT_UNDECIDED;
+        check->verdict = runs_are_complete(runs) ? gate_verdict(check) : VERDICT_UNDECIDED;
     }
     check->why = check->verdict == VERDICT_UNDECIDED ? why_undecided(check) : NULL;
     check->pairs = runs->done;

@@ -72,7 +72,7 @@ static void pack_amounts(struct bytes *bytes, const struct run_account *account)
 
 static void pack(struct bytes *bytes, const struct runs *runs)
 {
-    uint64_t seeds = runs->last - runs->first + 1, simulated_ns = 0;
+    uint64_t seeds = runs_seeds(runs), simulated_ns = 0;
     const struct side *side = &runs->sides[0];
     for (uint64_t i = 0; i < seeds; i++) {
         const struct run_facts *facts = &side->facts[i];
@@ -305,7 +305,7 @@ static void unpack_amounts(struct source *source, const struct baseline *baselin
 static void unpack_facts(struct source *source, const struct baseline *baseline, struct runs *runs)
 {
     struct side *side = &runs->sides[0];
-    uint64_t seeds = runs->last - runs->first + 1;
+    uint64_t seeds = runs_seeds(runs);
     for (uint64_t i = 0; i < seeds; i++) {
         uint64_t flags = take_number(source);
         uint64_t elections = take_number(source);
@@ -329,7 +329,7 @@ static void unpack_facts(struct source *source, const struct baseline *baseline,
 static void unpack_rows(struct source *source, struct runs *runs, uint32_t metrics)
 {
     struct values_by_seed *values = runs->sides[0].values;
-    size_t seeds = (size_t)(runs->last - runs->first + 1);
+    size_t seeds = (size_t)runs_seeds(runs);
     for (uint32_t i = 0; i < metrics; i++) {
         if (runs->metrics[i].group != i)
             continue;

@@ -15,12 +15,9 @@ static void write_finding(struct doc *doc, const char *label, const char *words)
  * total time. */
 static const char *most_changed_phase_text(const struct comparison *c)
 {
-    enum phase most = 0;
     if (c->all.pairs == 0 || c->verdict == RATING_UNSURE || c->by_outages)
         return "";
-    for (enum phase phase = 1; phase < PHASE_COUNT; phase++)
-        if (c->all.phases[phase] * c->all.sum > c->all.phases[most] * c->all.sum)
-            most = phase;
+    enum phase most = most_moved_phase(&c->all);
     double mean_ms = c->all.phases[most] / (double)c->all.pairs;
     return IF(mean_ms != 0, "The largest change is in the %s phase, which is %s %s on average.",
               phase_words(most), str_span_ms(fabs(mean_ms)), mean_ms < 0 ? "shorter" : "longer");

@@ -35,6 +35,15 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
     return ok;
 }
 
+struct json scenario_json(const struct scenario *scenario)
+{
+    struct json json;
+    struct error ignored;
+    bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &ignored);
+    must(ok);
+    return json;
+}
+
 uint64_t run_cost(const struct run *run)
 {
     /* To reflect CPU time, the cost includes TCP packets that reach no Raft node, and a fixed

@@ -3,6 +3,7 @@
 #ifndef SIM_STUDY_BATCH_BATCH_H
 #define SIM_STUDY_BATCH_BATCH_H
 
+#include "sim/base/json.h"
 #include "sim/base/workers.h"
 #include "sim/observe/run/run.h"
 
@@ -12,6 +13,8 @@ enum { SIDES_MAX = 64, BATCH_SEEDS_MAX = 100000000 };
  * NULL) and validates its expectations. The caller closes `variant` even on failure. */
 bool variant_read(struct scenario *variant, const char *file, const char *text,
                   const struct settings *changes, struct error *error);
+/* Parses the text of a scenario that was read. The caller closes the result. */
+struct json scenario_json(const struct scenario *scenario);
 
 /* Returns the cost of simulating a finished run, measured in events. */
 uint64_t run_cost(const struct run *run);

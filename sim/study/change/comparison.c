@@ -28,7 +28,7 @@ static bool has_other_seeds(const struct comparison *c)
 
 static uint32_t clusters_of(const struct comparison *c)
 {
-    return (uint32_t)(c->runs->last - c->runs->first + 1);
+    return (uint32_t)runs_seeds(c->runs);
 }
 
 /* `way`: 1 if the metric rose, -1 if it fell, or 0. */
@@ -150,7 +150,7 @@ static double sum_of_squares(const double *items, size_t count)
 /* Of means of clusters, by linearisation; with one episode a seed it is the paired t interval. */
 static void find_mean(struct comparison *c)
 {
-    size_t clusters = (size_t)(c->runs->last - c->runs->first + 1);
+    size_t clusters = (size_t)runs_seeds(c->runs);
     struct change *mean = &c->changes[CHANGE_MEAN];
     double a = sample_mean(&c->samples[0]), b = sample_mean(&c->samples[1]);
     *mean = (struct change){.name = "mean", .a = finite(a), .b = finite(b), .gap = finite(b - a)};

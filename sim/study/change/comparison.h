@@ -63,6 +63,9 @@ struct movers {
     double sum, phases[PHASE_COUNT], terms;
 };
 
+/* Returns the phase that changed most in the direction of the sum. */
+enum phase most_moved_phase(const struct movers *movers);
+
 /* How often something was so, under each. */
 struct rate {
     const char *name, *of; /* "took more than one term", "episodes" */
@@ -113,6 +116,11 @@ struct comparison {
     struct change unsettled;
     bool unsettled_outages;
 };
+
+static inline const struct metric *compared_metric(const struct comparison *comparison)
+{
+    return comparison->runs->metrics[comparison->metric].ref.metric;
+}
 
 /* Asks the runs, before they are made, for all that a comparison of this metric looks at. Returns
  * the metric's position. */

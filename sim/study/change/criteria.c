@@ -173,7 +173,8 @@ static void add_criterion(struct criteria *criteria, struct runs *runs,
     must(criteria->count < CRITERIA_MAX);
     criteria->items[criteria->count++] = chosen;
     if (chosen.listed)
-        runs_note_compared(runs, chosen.metric);
+        runs->metrics[chosen.metric].compared =
+            runs->metrics[chosen.metric].ref.metric->kind != METRIC_RUN;
 }
 
 void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric)

@@ -259,7 +259,7 @@ const char *list_other_changes(const struct cluster_shape *first,
 
 struct differences find_untested_settings(const struct runs *runs, uint32_t before, uint32_t after)
 {
-    if (runs->done <= runs->last - runs->first)
+    if (!runs_are_complete(runs))
         return (struct differences){0};
     struct paths own = {0}, *exercised = runs->exercised ? runs->exercised : &own;
     struct differences found = find_untested_keys(runs, before, after, exercised);

@@ -353,7 +353,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair_identical_checks(&pair);
         pair.clients = match_clients_across_scenarios(first->plan, second->plan);
     }
-    for (uint64_t job = 0; job <= runs->last - runs->first; job++) {
+    for (uint64_t job = 0; job < runs_seeds(runs); job++) {
         if (!runs_has(runs, runs->first + job))
             continue;
         pair.accounts[0] = &first->facts[job].account;

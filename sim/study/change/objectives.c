@@ -88,10 +88,7 @@ enum rating weigh_objectives(struct change_verdict *verdict, enum rating so_far,
 
 const char *objectives_as_setting(const struct scenario *scenario)
 {
-    struct json json;
-    struct error ignored;
-    bool read = json_open(&json, "", scenario->text, strlen(scenario->text), &ignored);
-    must(read);
+    struct json json = scenario_json(scenario);
     char *objectives = json_text(json_member(json.root, OBJECTIVES_KEY));
     const char *setting = str(OBJECTIVES_KEY "=%s", objectives);
     free(objectives);

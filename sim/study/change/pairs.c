@@ -106,6 +106,15 @@ static void move(struct movers *movers, const struct comparison *c, uint64_t see
         movers->terms += value_at(c, 1, c->terms, seed, row) - value_at(c, 0, c->terms, seed, row);
 }
 
+enum phase most_moved_phase(const struct movers *movers)
+{
+    enum phase most = 0;
+    for (enum phase phase = 1; phase < PHASE_COUNT; phase++)
+        if (movers->phases[phase] * movers->sum > movers->phases[most] * movers->sum)
+            most = phase;
+    return most;
+}
+
 static void note_pair(struct comparison *c, uint64_t seed, uint32_t row, double gap)
 {
     struct extreme one = {seed, value_at(c, 0, c->metric, seed, row),
@@ -211,7 +220,7 @@ void compare_pairs(struct comparison *c, const struct runs *runs, uint32_t metri
                              .rose = {.seed = UINT64_MAX}};
     c->until_failover = runs->sides[b].plan && runs->sides[b].plan->until_failover;
     find_metrics(c);
-    c->seed_gaps = allocate((size_t)(runs->last - runs->first + 1), sizeof *c->seed_gaps);
+    c->seed_gaps = allocate((size_t)runs_seeds(runs), sizeof *c->seed_gaps);
     uint64_t simulated_ns[2] = {0};
     for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
         if (!runs_has(runs, seed))

@@ -52,15 +52,10 @@ const char *metric_amount(const struct metric *metric, double amount)
     return metric->unit == UNIT_MS ? str_span_ms(amount) : str_number(amount, 4);
 }
 
-static const struct metric *metric_of(const struct comparison *c)
-{
-    return c->runs->metrics[c->metric].ref.metric;
-}
-
 const char *compared_amount(const struct comparison *c, double amount)
 {
     if (!c->tolerance.of_failures)
-        return metric_amount(metric_of(c), amount);
+        return metric_amount(compared_metric(c), amount);
     return str("%s %%", str_number(100 * amount, amount < .001 ? 4 : amount < .1 ? 2 : 1));
 }
 
@@ -68,7 +63,7 @@ const char *plain_name(const struct comparison *c)
 {
     const char *name = c->runs->metrics[c->metric].name;
     bool failover = strncmp(name, "failover", strlen("failover")) == 0;
-    if (metric_of(c)->kind == METRIC_PARTITION && ends_with(name, ".total_ms"))
+    if (compared_metric(c)->kind == METRIC_PARTITION && ends_with(name, ".total_ms"))
         return "time until a partition has a new leader";
     if (strcmp(name, "partition.unavailable_ms") == 0)
         return "time without a working leader, all partitions";
@@ -94,8 +89,8 @@ static const char *move_text(const struct comparison *c, const char *title,
                              const struct change *change, const char *verb)
 {
     const char *statistic = statistic_name(change);
-    const char *from = metric_amount(metric_of(c), change->a.number);
-    const char *to = metric_amount(metric_of(c), change->b.number);
+    const char *from = metric_amount(compared_metric(c), change->a.number);
+    const char *to = metric_amount(compared_metric(c), change->b.number);
     const char *subject = !title              ? str("the %s", statistic)
                           : *statistic == 'p' ? str("%s %s", title, statistic)
                                               : str("%s %s", statistic, title);
@@ -149,7 +144,8 @@ static const char *with_typical_seed(const struct comparison *c, const char *cha
         return changes;
     return str("%s, %s for the typical seed it is %s %s",
                *changes ? changes : values_text(c, title_of(c), &c->changes[CHANGE_P50]),
-               *changes ? "although" : "and", metric_amount(metric_of(c), fabs(change->gap.number)),
+               *changes ? "although" : "and",
+               metric_amount(compared_metric(c), fabs(change->gap.number)),
                change->gap.number < 0 ? "lower" : "higher");
 }
 
@@ -208,7 +204,7 @@ static const char *same_text(const struct comparison *c)
             "%s%s; about %s seeds are needed to confirm or rule out a change of more than %s",
             values,
             IF(may_rise, ", but may really rise by %s",
-               metric_amount(metric_of(c), shown->paired.high)),
+               metric_amount(compared_metric(c), shown->paired.high)),
             str_count(c->seeds_needed), margin_text(c, shown));
     if (c->verdict == RATING_SAME && shown->bounded && isfinite(c->tolerance.least_ms) &&
         !c->tolerance.secondary)
@@ -230,7 +226,7 @@ static const char *outages_text(const struct comparison *c)
     double a = c->outage.a.number, b = c->outage.b.number;
     const struct scenario *plan = c->runs->sides[c->sides[1]].plan;
     bool of_controller =
-        metric_of(c)->kind != METRIC_PARTITION && plan->elector && plan->elector->controller;
+        compared_metric(c)->kind != METRIC_PARTITION && plan->elector && plan->elector->controller;
     return str("time without a working %s %s from %s to %s per run",
                of_controller ? "controller" : "leader", b < a ? "falls" : "rises", str_span_ms(a),
                str_span_ms(b));
@@ -280,10 +276,9 @@ const char *compare_text(const struct comparison *c)
 static uint64_t count_unended(const struct comparison *c, int which)
 {
     const struct runs *runs = c->runs;
-    uint32_t states = harms_that_lengthen(metric_of(c));
+    uint32_t states = harms_that_lengthen(compared_metric(c));
     uint64_t count = 0;
-    for (uint64_t job = 0; metric_of(c)->kind == METRIC_RUN && job <= runs->last - runs->first;
-         job++)
+    for (uint64_t job = 0; compared_metric(c)->kind == METRIC_RUN && job < runs_seeds(runs); job++)
         count += runs_has(runs, runs->first + job) &&
                  runs->sides[c->sides[which]].facts[job].account.open & states;
     return count;

@@ -154,7 +154,7 @@ void print_comparison_csv(const struct compare_report *report, FILE *out)
     struct csv csv = {.out = out};
     const struct metric_columns columns = order_metrics(report);
     write_header(report, &columns, &csv);
-    for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+    for (uint64_t job = 0; job < runs_seeds(runs); job++)
         for (uint32_t side = 0; side < runs->side_count && runs_has(runs, runs->first + job);
              side++)
             write_run(report, &columns, side, runs->first + job, &csv);

@@ -57,7 +57,7 @@ static void add_tail_curves(const struct compare_report *report, struct diagram 
 {
     const struct comparison *c = comparison_to_chart(report);
     tail_axis(&diagram->y);
-    bool time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS;
+    bool time = compared_metric(c)->unit == UNIT_MS;
     diagram->x = (struct axis){.label = chart_metric_name(c), .time = time};
     for (uint32_t side = 0; side < 2; side++) {
         struct drawn_samples samples = samples_to_draw(&c->samples[side]);
@@ -93,10 +93,10 @@ void chart_both_curves(const struct comparison *c, const char *const names[2],
                        const char *const labels[2], struct diagram *diagram)
 {
     const struct scenario *plan = c->runs->sides[c->sides[1]].plan;
-    if (plan->elector && c->runs->metrics[c->metric].ref.metric->kind == METRIC_EPISODE)
+    if (plan->elector && compared_metric(c)->kind == METRIC_EPISODE)
         text_add(&diagram->note, "; the controller, not partitions");
-    diagram->x = (struct axis){.label = chart_metric_name(c),
-                               .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
+    diagram->x =
+        (struct axis){.label = chart_metric_name(c), .time = compared_metric(c)->unit == UNIT_MS};
     diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
     for (uint32_t side = 0; side < 2; side++) {
         struct drawn_samples samples = samples_to_draw(&c->samples[side]);
@@ -120,15 +120,6 @@ static struct diagram new_titled_diagram(const struct compare_report *report, co
     text_add(&diagram.title, "%s: %s", report->variants[0].scenario.name, what);
     text_add(&diagram.note, "seeds %" PRIu64 "..%" PRIu64, report->runs->first, report->runs->last);
     return diagram;
-}
-
-/* Draws and frees the diagram. An empty diagram produces no files. */
-static enum drawn draw_and_close_diagram(struct diagram *diagram, const char *folder,
-                                         const char *name, struct error *error)
-{
-    enum drawn drawn = diagram->count ? diagram_draw(diagram, folder, name, error) : DRAWN;
-    diagram_close(diagram);
-    return drawn;
 }
 
 void chart_both_amounts(const struct result_summary *summary, const char *const names[2],

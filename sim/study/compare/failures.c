@@ -65,12 +65,11 @@ const char *failed_runs_text(const struct compare_report *report, enum verdict v
 
 const char *describe_unfinished_runs(const struct runs *runs)
 {
-    return str("%s of %s finished%s%s.", str_count(runs->done),
-               str_counted(runs->last - runs->first + 1, "seed"),
-               IF(interrupt_signal(), " before raftsim was interrupted"),
-               IF(runs->lost,
-                  "; raftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)",
-                  str_count(runs->lost), runs->lost_seed, runs->lost_why));
+    return str(
+        "%s of %s finished%s%s.", str_count(runs->done), str_counted(runs_seeds(runs), "seed"),
+        IF(interrupt_signal(), " before raftsim was interrupted"),
+        IF(runs->lost, "; raftsim crashed on %s of the seeds, first on seed %" PRIu64 " (%s)",
+           str_count(runs->lost), runs->lost_seed, runs->lost_why));
 }
 
 void compare_print_failures(const struct compare_report *report, enum verdict stated,

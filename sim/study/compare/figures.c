@@ -133,7 +133,8 @@ const char *chart_metric_name(const struct comparison *c)
     return is_key && c->tolerance.title ? c->tolerance.title : plain_name(c);
 }
 
-bool is_missed_objective_reported_first(const struct compare_report *report)
+/* Returns true if an unmet objective comes before the comparison with the original scenario. */
+static bool is_missed_objective_reported_first(const struct compare_report *report)
 {
     const struct variant *variant = &report->variants[1];
     return !compare_is_unsafe(report->runs) &&

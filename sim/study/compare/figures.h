@@ -43,8 +43,5 @@ void chart_both_amounts(const struct result_summary *summary, const char *const 
 const char *result_summary_heading(const struct result_summary *summary);
 /* Returns the name of the metric for use in charts. */
 const char *chart_metric_name(const struct comparison *c);
-/* Returns true if the report should begin with any objective or check that the changed scenario
- * misses, ahead of the comparison with the original scenario. */
-bool is_missed_objective_reported_first(const struct compare_report *report);
 
 #endif

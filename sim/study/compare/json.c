@@ -233,8 +233,7 @@ cJSON *compare_tree(const struct compare_report *report)
                   KEY("results", tree_of_side_results(report)),
                   KEY("tolerance", report_comparison(report, 1, 0)->tolerance.share),
                   KEY("seeds", str("%" PRIu64 "..%" PRIu64, runs->first, runs->last)),
-                  KEY("done", runs->done),
-                  KEY("complete", (bool)(runs->done > runs->last - runs->first)),
+                  KEY("done", runs->done), KEY("complete", runs_are_complete(runs)),
                   KEY_IF(first->until_failover, "until", "failover"), KEY("sides", sides),
                   KEY("comparisons", comparisons));
 }

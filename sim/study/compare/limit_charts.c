@@ -33,6 +33,14 @@ void bar_add(struct diagram *diagram, double top, struct value value, enum colou
                      words);
 }
 
+enum drawn draw_and_close_diagram(struct diagram *diagram, const char *folder, const char *name,
+                                  struct error *error)
+{
+    enum drawn drawn = diagram->count ? diagram_draw(diagram, folder, name, error) : DRAWN;
+    diagram_close(diagram);
+    return drawn;
+}
+
 static void add_configuration_bar(struct diagram *diagram, const struct objective_answer *answer,
                                   const char *name, double top)
 {

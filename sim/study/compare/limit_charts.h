@@ -25,6 +25,9 @@ const struct objective_answer *find_matching_objective(const struct objective_an
 bool draw_objective_charts(const struct charted_configurations *configurations, const char *folder,
                            const char *name, struct doc *page, struct error *error);
 void declare_objective_chart_files(struct out_folder *folder, const char *name);
+/* Draws and frees the diagram. An empty diagram produces no files. */
+enum drawn draw_and_close_diagram(struct diagram *diagram, const char *folder, const char *name,
+                                  struct error *error);
 /* Adds a labelled horizontal bar just below the y position `top`, and widens the x axis to fit it.
  * An unknown or infinite value gets just the label. */
 void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,

@@ -141,7 +141,7 @@ void print_comparison_markdown(const struct compare_report *report, FILE *out)
     compare_print_results(report, &doc);
     doc_print(&doc, "\n%s\n%s\n", scenario_bullet(report, 0), scenario_bullet(report, 1));
     doc_print(&doc, "\nBoth sides ran %s of %s, with the same random draws.\n",
-              str_count(runs->done), str_counted(runs->last - runs->first + 1, "seed"));
+              str_count(runs->done), str_counted(runs_seeds(runs), "seed"));
     add_findings(report, &doc);
     DOC_SAY(&doc, compare_caveat(report));
     compare_limits(report, &doc);

@@ -148,21 +148,20 @@ void compare_settings(const struct compare_report *report, struct doc *doc)
 
 static const char *compare_number(const struct comparison *c, struct value value)
 {
-    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
-    return value.known ? metric_number(metric, value.number) : "-";
+    return value.known ? metric_number(compared_metric(c), value.number) : "-";
 }
 
 static void add_change_row(struct grid *grid, const struct comparison *c,
                            const struct change *change, const struct doc *doc)
 {
-    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
     bool of_seeds = change == &c->changes[CHANGE_SEED];
     if ((change == &c->changes[CHANGE_P999] && !change->bounded) ||
         !(change->gap.known || change->a.known || change->b.known))
         return;
     const char *sign = IF(change->gap.known && change->gap.number > 0, "+");
     const char *lack = c->unended[0] + c->unended[1] ? "too few finished" : "too few";
-    const char *interval = change->bounded ? metric_interval(metric, change->paired, doc) : lack;
+    const char *interval =
+        change->bounded ? metric_interval(compared_metric(c), change->paired, doc) : lack;
     bool unsafe = c->rates[RATE_BROKEN].sides[1].hits; /* such a run ends early: it is not faster */
     GRID_ROW(grid, of_seeds ? "median paired difference" : change->name,
              of_seeds ? "" : compare_number(c, change->a),
@@ -179,7 +178,6 @@ static void add_change_row(struct grid *grid, const struct comparison *c,
 /* What the pairs are worth. */
 static void print_apart(const struct comparison *c, struct doc *doc)
 {
-    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
     const struct change *change = &c->changes[CHANGE_P50];
     if (!change->bounded || doc_is_narrow(doc) || doc->format != DOC_TEXT)
         return;
@@ -189,7 +187,7 @@ static void print_apart(const struct comparison *c, struct doc *doc)
     const char *ratio = IF(apart > paired && apart < 1000 * paired, ", %s x as wide",
                            str_number(apart / paired, 1));
     doc_print(doc, "  p50 if the seeds were not paired  %s%s\n",
-              metric_interval(metric, change->apart, doc), ratio);
+              metric_interval(compared_metric(c), change->apart, doc), ratio);
 }
 
 static void print_counts(const struct comparison *c, struct doc *doc)
@@ -252,10 +250,7 @@ static const char *phases_text(const struct comparison *c)
 /* ", most of it in prevote", ", 0.9 terms fewer" */
 static const char *reason_text(const struct comparison *c, const struct movers *movers)
 {
-    enum phase most = 0;
-    for (enum phase phase = 1; phase < PHASE_COUNT; phase++)
-        if (movers->phases[phase] * movers->sum > movers->phases[most] * movers->sum)
-            most = phase;
+    enum phase most = most_moved_phase(movers);
     bool dominates = c->has_phases && movers->phases[most] / movers->sum >= 0.5;
     double terms = c->has_terms ? movers->terms / (double)movers->pairs : 0;
     const char *count = str_number(fabs(terms), 1);
@@ -275,14 +270,13 @@ static double share_of(const struct comparison *c, const struct movers *movers, 
 static const char *movers_text(const struct comparison *c, const struct movers *movers,
                                uint64_t others)
 {
-    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
     const char *direction = c->has_phases ? (movers->sum < 0 ? "faster" : "slower")
                                           : (movers->sum < 0 ? "lower" : "higher");
     return IF(movers->pairs, "B is %s in %s, by %s on average%s.", direction,
               movers->pairs == c->pairs
                   ? "every pair"
                   : str("%s %% of the pairs", str_number(share_of(c, movers, others), 1)),
-              metric_amount(metric, fabs(movers->sum) / (double)movers->pairs),
+              metric_amount(compared_metric(c), fabs(movers->sum) / (double)movers->pairs),
               reason_text(c, movers));
 }
 
@@ -353,7 +347,6 @@ static double size_of(const struct extreme *extreme)
 static void print_extremes(const struct compare_report *report, const struct comparison *c,
                            struct doc *doc)
 {
-    const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
     const struct extreme *most = size_of(&c->fell) >= size_of(&c->rose) ? &c->fell : &c->rose;
     const struct extreme *both[] = {&c->fell, &c->rose};
     if (most->seed == UINT64_MAX)
@@ -366,9 +359,10 @@ static void print_extremes(const struct compare_report *report, const struct com
     doc_print(doc, "\n");
     for (int i = 0; i < 2; i++)
         if (brief ? both[i] == most : both[i]->seed != UINT64_MAX)
-            DOC_SAY(doc, str("Seed %" PRIu64 " has the largest %s, from %s to %s.", both[i]->seed,
-                             i ? "increase" : "decrease", metric_amount(metric, both[i]->a),
-                             metric_amount(metric, both[i]->b)));
+            DOC_SAY(doc,
+                    str("Seed %" PRIu64 " has the largest %s, from %s to %s.", both[i]->seed,
+                        i ? "increase" : "decrease", metric_amount(compared_metric(c), both[i]->a),
+                        metric_amount(compared_metric(c), both[i]->b)));
     for (int which = brief ? 1 : 0; which < 2; which++)
         DOC_COMMAND(doc, compare_seed_command(report, c->sides[which], most->seed),
                     .label = which ? "  under B" : "  under A", .indent = 11);

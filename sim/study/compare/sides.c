@@ -212,8 +212,7 @@ void run_compared_scenarios(struct compare_report *report, const struct comparis
 {
     struct runs *runs = open_comparison_runs(report, request->first, request->last);
     if (!report->is_part)
-        objectives_warn_of_too_few_runs(runs->sides[runs->side_count - 1].plan,
-                                        runs->last - runs->first + 1);
+        objectives_warn_of_too_few_runs(runs->sides[runs->side_count - 1].plan, runs_seeds(runs));
     report->criteria.ignores_start_times = report->is_part;
     for (uint32_t i = 0; i < request->metrics.count; i++)
         criteria_add_named(&report->criteria, runs, request->metrics.items[i]);

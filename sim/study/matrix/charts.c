@@ -43,7 +43,7 @@ static void draw_chart_into_page(struct canvas *canvas, const char *suffix, cons
     struct diagram *diagram = &canvas->diagram;
     const struct runs *runs = canvas->report->runs;
     const char *file = *suffix ? chart_file_name(canvas->name, suffix) : canvas->name;
-    if (!matrix_is_complete(canvas->matrix))
+    if (!runs_are_complete(runs))
         text_add(&diagram->title, " (incomplete)");
     strs_add(&canvas->notes, compare_is_unsafe(runs) ? compare_unsafe_words(runs) : "");
     strs_add(&canvas->notes, canvas->report->variants[0].scenario.name);

@@ -329,7 +329,7 @@ static bool loses_leader(const struct matrix *matrix, uint32_t row)
 {
     const struct runs *runs = matrix->report->runs;
     const struct side *side = &runs->sides[matrix->report->first_row + row];
-    for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+    for (uint64_t job = 0; job < runs_seeds(runs); job++)
         if (side->facts[job].leaderless)
             return true;
     return side->sweep.results.partitions.cause_count ||

@@ -16,7 +16,7 @@ static bool has_lower_values(const struct matrix *matrix, uint32_t first, uint32
     return first < second;
 }
 
-uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm)
+uint32_t matrix_first_harmed_row(const struct matrix *matrix)
 {
     uint32_t common = HARMS_ALL;
     for (uint32_t row = 0; row < matrix->table.count; row++)
@@ -27,32 +27,28 @@ uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm
         for (uint32_t row = 0; row < none; row++) {
             uint32_t harms =
                 with_common ? row_harms(matrix, row) : row_harms(matrix, row) & ~common;
-            if (!harms || (first != none && has_lower_values(matrix, first, row)))
-                continue;
-            *harm = harms_most_serious(harms, row_sweep(matrix, row)->outweighed);
-            first = row;
+            if (harms && (first == none || !has_lower_values(matrix, first, row)))
+                first = row;
         }
     return first;
 }
 
 /* ---- in words ---- */
 
-/* Also stores the index of the first such row in `first`, if there is one. */
-static uint32_t count_rows_with_verdict(const struct matrix *matrix, enum verdict verdict,
-                                        uint32_t *first)
+static uint64_t rows_with_verdict(const struct matrix *matrix, enum verdict verdict)
 {
-    uint32_t count = 0;
+    uint64_t rows = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        if (sweep_worst_run(row_sweep(matrix, row)) == verdict && count++ == 0)
-            *first = row;
-    return count;
+        rows |= sweep_worst_run(row_sweep(matrix, row)) == verdict ? row_bit(row) : 0;
+    return rows;
 }
 
 /* Returns a warning about parameter combinations with undecided runs. Their statistics may be
  * incomplete, because such runs can stop early. */
 static const char *describe_undecided_rows(const struct matrix *matrix)
 {
-    uint32_t first = 0, rows = count_rows_with_verdict(matrix, VERDICT_UNDECIDED, &first);
+    uint64_t undecided = rows_with_verdict(matrix, VERDICT_UNDECIDED);
+    uint32_t rows = rows_count(undecided), first = rows ? first_row_in_set(undecided) : 0;
     const struct sweep *sweep = row_sweep(matrix, first);
     return IF(rows, "At %s, %s ended undecided%s.", matrix_row_name(matrix, first),
               format_runs_out_of_total(sweep->verdicts[VERDICT_UNDECIDED], sweep->runs).text,
@@ -128,16 +124,15 @@ static const char *describe_harms(const struct matrix *matrix)
  * that harm counts as a failed check. */
 static const char *summarise_failed_checks(const struct matrix *matrix)
 {
-    uint32_t first = 0;
-    if (!count_rows_with_verdict(matrix, VERDICT_EXPECTATION, &first))
+    uint64_t rows = rows_with_verdict(matrix, VERDICT_EXPECTATION);
+    if (!rows)
         return "";
+    uint32_t first = first_row_in_set(rows);
     struct failed_check failed = matrix_failed_check(matrix, first);
-    for (uint32_t row = first; row < matrix->table.count && !(failed.is_real && failed.check);
-         row++)
-        if (sweep_worst_run(row_sweep(matrix, row)) == VERDICT_EXPECTATION &&
-            matrix_failed_check(matrix, row).is_real) {
-            first = row;
-            failed = matrix_failed_check(matrix, row);
+    for (; rows && !(failed.is_real && failed.check); rows &= rows - 1)
+        if (matrix_failed_check(matrix, first_row_in_set(rows)).is_real) {
+            first = first_row_in_set(rows);
+            failed = matrix_failed_check(matrix, first);
         }
     if (!failed.check)
         return "Harm counts as a failed check here.";

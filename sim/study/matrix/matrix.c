@@ -14,7 +14,7 @@ struct failed_check matrix_failed_check(const struct matrix *matrix, uint32_t ro
     const struct runs *runs = matrix->report->runs;
     const struct side *side = &runs->sides[matrix->report->first_row + row];
     struct failed_check failed = {0};
-    for (uint64_t job = runs->last - runs->first + 1; job-- > 0;) {
+    for (uint64_t job = runs_seeds(runs); job-- > 0;) {
         uint64_t missed = side->facts[job].account.missed;
         uint64_t worse = missed & ~side->facts[job].account.gone;
         if (side->facts[job].verdict != VERDICT_EXPECTATION)
@@ -268,12 +268,6 @@ void matrix_free(struct matrix *matrix)
     free(matrix);
 }
 
-bool matrix_is_complete(const struct matrix *matrix)
-{
-    const struct runs *runs = matrix->report->runs;
-    return runs->done > runs->last - runs->first;
-}
-
 /* Returns the overall traffic-light colour. If a parameter combination is worse than the reference
  * scenario A, the colour is red in a CI gate. Outside a gate it is only amber (a warning), because
  * the user is looking for such combinations. */
@@ -286,6 +280,7 @@ enum light matrix_light(const struct matrix *matrix)
     for (size_t row = 0; row < matrix->table.count; row++)
         if (matrix->table.rows[row].light > light)
             light = matrix->table.rows[row].light;
-    return matrix_is_complete(matrix) && runs_verdict(report->runs, 0) == VERDICT_PASS ? light
-                                                                                       : LIGHT_RED;
+    bool is_valid =
+        runs_are_complete(report->runs) && runs_verdict(report->runs, 0) == VERDICT_PASS;
+    return is_valid ? light : LIGHT_RED;
 }

@@ -136,8 +136,6 @@ struct failed_check {
 };
 /* Returns a check that the row's first run with VERDICT_EXPECTATION failed. */
 struct failed_check matrix_failed_check(const struct matrix *matrix, uint32_t row);
-/* Did all seeds run? */
-bool matrix_is_complete(const struct matrix *matrix);
 /* Returns a parameter combination's variant: its scenario, parameter values and objectives. */
 static inline const struct variant *matrix_row_variant(const struct matrix *matrix, uint32_t row)
 {
@@ -237,10 +235,9 @@ const char *matrix_findings_text(const struct matrix *matrix);
 /* ---- headline.c ---- */
 
 /* Finds the parameter combination with the lowest parameter values among those that have a harm.
- * Returns its index and stores its most serious harm in `harm`. Harms that occur in every
- * combination are ignored, unless there are no others. Returns the number of combinations if none
- * has a harm. */
-uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm);
+ * Harms that occur in every combination are ignored, unless there are no others. Returns the number
+ * of combinations if none has a harm. */
+uint32_t matrix_first_harmed_row(const struct matrix *matrix);
 /* Returns the summary paragraph below the verdict: harms, the effect of each
  * parameter, and the best and worst values. */
 const char *matrix_summary(const struct matrix *matrix);

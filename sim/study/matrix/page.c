@@ -273,8 +273,7 @@ cJSON *matrix_to_json(const struct matrix *matrix)
 {
     struct judgement judgement = matrix_judgement(matrix);
     uint64_t worst = matrix->extremes.worst;
-    enum harm_id harm = HARM_COUNT;
-    uint32_t first_harm = matrix_first_harmed_row(matrix, &harm);
+    uint32_t first_harm = matrix_first_harmed_row(matrix);
     cJSON *rows = cJSON_CreateArray();
     for (uint32_t row = 0; row < matrix->table.count; row++)
         ADD_ITEM(rows, study_row_to_json(matrix, row));

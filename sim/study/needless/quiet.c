@@ -240,10 +240,8 @@ static bool build_crash_free_scenario(const struct scenario *scenario,
 {
     static const char *const parts[] = {"until", "windows",  "expect",
                                         "sweep", STRICT_KEY, OBJECTIVES_KEY};
-    struct json json;
+    struct json json = scenario_json(scenario);
     struct error error;
-    bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
-    must(ok);
     for (size_t i = 0; i < countof(parts); i++)
         remove_json_key(json.root, parts[i]);
     if (!topics) {
@@ -256,7 +254,7 @@ static bool build_crash_free_scenario(const struct scenario *scenario,
         json.root, "duration",
         cJSON_CreateString(duration_write(last_node_start_ns(scenario) + plan->duration_ns).text));
     char *text = json_text(json.root);
-    ok = variant_read(crash_free, scenario->file, text, &plan->changes, &error);
+    bool ok = variant_read(crash_free, scenario->file, text, &plan->changes, &error);
     free(text);
     json_close(&json);
     return ok;

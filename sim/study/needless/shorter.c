@@ -29,10 +29,7 @@ static bool has_template_delays(const struct scenario *scenario)
 
 static bool specifies_network_latency(const struct scenario *scenario)
 {
-    struct json json;
-    struct error error;
-    bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
-    must(ok);
+    struct json json = scenario_json(scenario);
     const cJSON *network = json_member(json.root, "network");
     bool stated = json_member(network, "latency") || json_member(network, "rtt") ||
                   json_member(network, "links");

@@ -4,6 +4,7 @@
 
 #include "sim/base/json.h"
 #include "sim/show/gnuplot/draw.h"
+#include "sim/study/batch/batch.h"
 #include "sim/study/report/study.h"
 
 /* Told elsewhere, or no matter of how the cluster behaves. */
@@ -34,14 +35,6 @@ static const char *words_of(const cJSON *value)
     return str_take(&words);
 }
 
-static cJSON *tree_of(const struct scenario *scenario, struct json *json)
-{
-    struct error error;
-    bool ok = json_open(json, scenario->name, scenario->text, strlen(scenario->text), &error);
-    must(ok);
-    return json->root;
-}
-
 /* ---- one plan ---- */
 
 /* A law with its numbers, {"uniform": ["1ms", "5ms"]}, is one value; so is an item of a list. */
@@ -67,9 +60,9 @@ static void list(struct grid *grid, const char *path, const cJSON *value)
 
 struct grid plan_settings(const struct scenario *scenario)
 {
-    struct json json;
+    struct json json = scenario_json(scenario);
     struct grid grid = {.columns = {{.title = "key"}, {.title = "value"}}};
-    list(&grid, "", tree_of(scenario, &json));
+    list(&grid, "", json.root);
     json_close(&json);
     return grid;
 }
@@ -121,9 +114,9 @@ static void compare(const cJSON *first, const cJSON *second, const char *path, s
 
 const char *plan_difference(const struct scenario *first, const struct scenario *second)
 {
-    struct json one, other;
+    struct json one = scenario_json(first), other = scenario_json(second);
     struct strs changes = {0};
-    compare(tree_of(first, &one), tree_of(second, &other), "", &changes);
+    compare(one.root, other.root, "", &changes);
     json_close(&one);
     json_close(&other);
     return changes.count ? strs_join(changes, ", ") : "the same settings";

@@ -81,11 +81,10 @@ struct scatter load_scatter_plot_dots(const struct study *study)
     const struct source *own = &study->own;
     struct scatter scatter = {.count = 0};
     const char *label, *measure = choose_y_axis_sql(&study->sweep, &label);
-    sqlite3_stmt *row =
-        store_prepare(own->store,
-                      "SELECT seed, %s, verdict <> 'pass' FROM run WHERE seed BETWEEN %" PRIu64
-                      " AND %" PRIu64 " AND verdict <> 'died' ORDER BY seed",
-                      measure, own->range.first, own->range.last);
+    sqlite3_stmt *row = store_prepare(
+        own->store,
+        "SELECT seed, %s, verdict <> 'pass' FROM run %s AND verdict <> 'died' ORDER BY seed",
+        measure, range_where(&own->range));
     while (store_step(own->store, row)) {
         uint64_t seed = (uint64_t)sqlite3_column_int64(row, 0);
         scatter.dots =

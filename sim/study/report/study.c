@@ -44,6 +44,11 @@ static void add_group(struct study *study, const char *kind, const char *cause, 
     uint32_t at = study->group_count;
     if (group.count == 0)
         return;
+    /* The cause "crash" is every end of a process, but its words fit only a real crash. */
+    uint32_t endings = ways_leader_process_can_end(&study->own.scenario, group.partitions);
+    if (strcmp(cause, cause_name(CAUSE_CRASH)) == 0 && endings != 1U << ENDING_CRASH)
+        group.words = str("after the leader%s %s", IF(group.partitions, "'s broker"),
+                          describe_how_processes_ended(endings));
     const struct results *results = &study->sweep.results;
     const struct leader_results *leaders = group.partitions ? &results->partitions : &results->raft;
     for (uint32_t i = 0; i < leaders->cause_count; i++)
@@ -55,34 +60,18 @@ static void add_group(struct study *study, const char *kind, const char *cause, 
     study->group_count++;
 }
 
-/* The cause "crash" is every end of a process. `crash_words` fit only a real crash. */
-static const char *ending_words_of(const struct study *study, bool partitions,
-                                   const char *crash_words)
-{
-    uint32_t endings = ways_leader_process_can_end(&study->own.scenario, partitions);
-    if (endings == 1U << ENDING_CRASH)
-        return crash_words;
-    return str("after the leader%s %s", IF(partitions, "'s broker"),
-               describe_how_processes_ended(endings));
-}
-
 /* A sweep without any loss is about the start. */
 static void find_groups(struct study *study)
 {
-    for (uint32_t i = PARTITION_LOST_START + 1; i < PARTITION_CAUSE_COUNT; i++)
-        add_group(study, "partition", partition_cause_name((enum partition_cause)i),
-                  (struct group){.words = i == PARTITION_LOST_CRASH
-                                              ? ending_words_of(study, true, of_partitions[i].words)
-                                              : of_partitions[i].words,
-                                 .loss = of_partitions[i].loss,
+    for (enum partition_cause cause = PARTITION_LOST_START + 1; cause < PARTITION_CAUSE_COUNT;
+         cause++)
+        add_group(study, "partition", partition_cause_name(cause),
+                  (struct group){.words = of_partitions[cause].words,
+                                 .loss = of_partitions[cause].loss,
                                  .partitions = true});
     for (enum cause cause = CAUSE_START + 1; cause < CAUSE_COUNT; cause++)
-        add_group(
-            study, "failover", cause_name(cause),
-            (struct group){.words = cause == CAUSE_CRASH
-                                        ? ending_words_of(study, false, cause_info(cause)->when)
-                                        : cause_info(cause)->when,
-                           .loss = true});
+        add_group(study, "failover", cause_name(cause),
+                  (struct group){.words = cause_info(cause)->when, .loss = true});
     if (study->group_count == 0)
         add_group(study, "startup", "",
                   (struct group){.words = cause_info(CAUSE_START)->when, .loss = true});
@@ -148,10 +137,9 @@ bool study_read(struct study *study)
 static uint64_t slowest_start(const struct study *study)
 {
     const struct sweep *sweep = &study->sweep;
-    sqlite3_stmt *row = store_prepare(study->own.store,
-                                      "SELECT seed FROM episode WHERE seed BETWEEN %" PRIu64
-                                      " AND %" PRIu64 " ORDER BY total_ms DESC, seed LIMIT 1",
-                                      sweep->range.first, sweep->range.last);
+    sqlite3_stmt *row = store_prepare(
+        study->own.store, "SELECT seed FROM episode %s ORDER BY total_ms DESC, seed LIMIT 1",
+        range_where(&sweep->range));
     uint64_t seed = store_step(study->own.store, row) ? (uint64_t)sqlite3_column_int64(row, 0)
                                                       : sweep->range.first;
     sqlite3_finalize(row);

@@ -32,7 +32,7 @@ static void add_result(const struct study *study, enum result_kind kind, struct 
 static void add_outage_lines(const struct study *study, struct doc *doc)
 {
     struct doc lines = {.columns = COLUMNS_USUAL};
-    sweep_print_outages(&study->sweep, &lines);
+    sweep_print_outages(&study->sweep, true, &lines);
     const char *text = str_take(doc_text(&lines));
     if (*text)
         html_element(doc_text(doc), "pre", text);
@@ -43,7 +43,7 @@ static void add_outage_lines(const struct study *study, struct doc *doc)
 static void add_table(const struct study *study, const struct group *group, struct doc *doc)
 {
     const char *caption = str("%s %s", group->what, group->words);
-    sweep_phases_table(&study->sweep, group->name, caption, doc);
+    sweep_phases_table(&study->sweep, group->name, caption, false, doc);
 }
 
 /* Rare beside the usual, or never over: a sentence says it all. */

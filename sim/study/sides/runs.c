@@ -87,9 +87,8 @@ static void load_values(struct runs *runs, uint32_t metric)
         if (!side->plan)
             continue;
         close_values(&side->values[metric]);
-        side->values[metric] =
-            pool_by_seed(side->measured, &runs->metrics[metric].ref, runs->first + side->shift,
-                         (size_t)(runs->last - runs->first + 1));
+        side->values[metric] = pool_by_seed(side->measured, &runs->metrics[metric].ref,
+                                            runs->first + side->shift, (size_t)runs_seeds(runs));
     }
 }
 
@@ -106,11 +105,6 @@ uint32_t runs_ask(struct runs *runs, const char *name)
     if (runs->finished)
         load_values(runs, runs->metric_count);
     return runs->metric_count++;
-}
-
-void runs_note_compared(struct runs *runs, uint32_t metric)
-{
-    runs->metrics[metric].compared = runs->metrics[metric].ref.metric->kind != METRIC_RUN;
 }
 
 /* ---- in a worker ---- */
@@ -425,7 +419,7 @@ static void lose(void *context, uint64_t job, const char *why)
 
 void runs_prepare(struct runs *runs)
 {
-    size_t seeds = (size_t)(runs->last - runs->first + 1);
+    size_t seeds = (size_t)runs_seeds(runs);
     if (runs->sides[0].facts)
         return;
     for (uint32_t i = 0; i < runs->side_count; i++) {
@@ -459,14 +453,14 @@ void runs_execute(struct runs *runs, uint32_t jobs, const char *what)
     struct batch batch = {runs, runs->done};
     runs_prepare(runs);
     runs->jobs = jobs;
-    batch_run(&(struct job_batch){what, runs->last - runs->first + 1 - runs->done, jobs, &batch,
-                                  .work = work, .take = take, .lost = lose});
+    batch_run(&(struct job_batch){what, runs_seeds(runs) - runs->done, jobs, &batch, .work = work,
+                                  .take = take, .lost = lose});
     runs_finish(runs);
 }
 
 bool runs_add_seeds(struct runs *runs)
 {
-    uint64_t before = runs->last - runs->first + 1, seeds = seeds_after_look(before, runs->look);
+    uint64_t before = runs_seeds(runs), seeds = seeds_after_look(before, runs->look);
     if (!seeds || runs->done < before || seeds > INT64_MAX - runs->first)
         return false;
     for (struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
@@ -520,7 +514,7 @@ bool runs_are_identical(const struct runs *runs, uint32_t one, uint32_t other)
     const struct side *first = &runs->sides[one], *second = &runs->sides[other];
     must(first->plan && second->plan);
     bool same = first->shift == second->shift;
-    for (uint64_t job = 0; same && job <= runs->last - runs->first; job++)
+    for (uint64_t job = 0; same && job < runs_seeds(runs); job++)
         same = first->facts[job].fingerprint == second->facts[job].fingerprint;
     return same;
 }
@@ -598,7 +592,7 @@ const struct scenario *runs_failed_library(const struct runs *runs)
     const struct scenario *failed = NULL;
     for (const struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
         uint64_t broken = 0;
-        for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+        for (uint64_t job = 0; job < runs_seeds(runs); job++)
             broken += side->facts[job].broken;
         if (broken > side->library_failures)
             return NULL;

@@ -125,6 +125,17 @@ struct runs {
     struct unpacking unpacking;
 };
 
+static inline uint64_t runs_seeds(const struct runs *runs)
+{
+    return runs->last - runs->first + 1;
+}
+
+/* Did all seeds run? */
+static inline bool runs_are_complete(const struct runs *runs)
+{
+    return runs->done >= runs_seeds(runs);
+}
+
 /* Are seeds first..last few enough to keep their values in memory? */
 bool runs_can_hold(uint64_t first, uint64_t last, struct error *error);
 /* Of seeds first..last; the plans must outlive it. */
@@ -139,8 +150,6 @@ void runs_prepare(struct runs *runs);
 /* Asks for a metric, before or after the runs; returns its position in `metrics`. The name must be
  * known. */
 uint32_t runs_ask(struct runs *runs, const char *name);
-/* Notes that a verdict rests on that metric. */
-void runs_note_compared(struct runs *runs, uint32_t metric);
 /* Runs all seeds; 0 jobs: one for each processor. `what` names them in the line of progress. */
 void runs_execute(struct runs *runs, uint32_t jobs, const char *what);
 /* Runs further seeds by the rule of seeds_after_look. Returns false if the cap is reached, or if a

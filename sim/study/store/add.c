@@ -29,11 +29,10 @@ static void bind_values(sqlite3_stmt *statement, int first, const double *values
         bind_number(statement, first + (int)i, values[i]);
 }
 
-static bool insert(struct store *store, sqlite3_stmt *statement)
+static void insert(struct store *store, sqlite3_stmt *statement)
 {
     store_step(store, statement);
     sqlite3_reset(statement);
-    return !store->failed;
 }
 
 const char *store_verdict(uint32_t verdict)
@@ -51,7 +50,7 @@ static void bind_harms(sqlite3_stmt *statement, int at, uint32_t harms, uint32_t
     str_scope_end(scope);
 }
 
-static bool add_run(struct store *store, const struct result *result)
+static void add_run(struct store *store, const struct result *result)
 {
     sqlite3_stmt *run = store->run;
     char hash[HASH_DIGITS + 1] = "";
@@ -63,8 +62,10 @@ static bool add_run(struct store *store, const struct result *result)
     bind_text(run, 2, store_verdict(result->verdict));
     bind_text(run, 3, result->rule);
     bind_text(run, 4, result->detail);
-    if (result->verdict == VERDICT_DIED)
-        return insert(store, run);
+    if (result->verdict == VERDICT_DIED) {
+        insert(store, run);
+        return;
+    }
     sqlite3_bind_int(run, 5, !result->broken);
     sqlite3_bind_int(run, 6, !result->absent);
     bind_text(run, 7, hash);
@@ -78,7 +79,7 @@ static bool add_run(struct store *store, const struct result *result)
     bind_harms(run, 14, result->open, 0);
     bind_harms(run, 15, result->excused, 0);
     bind_values(run, STORE_RUN_FIXED + 1, result->values, store->columns->run_count);
-    return insert(store, run);
+    insert(store, run);
 }
 
 const char *store_outcome(uint32_t outcome)
@@ -88,7 +89,7 @@ const char *store_outcome(uint32_t outcome)
     return names[outcome];
 }
 
-static bool add_episode(struct store *store, const struct result *run, uint32_t number)
+static void add_episode(struct store *store, const struct result *run, uint32_t number)
 {
     sqlite3_stmt *episode = store->episode;
     struct episode_result result = run->outages[number];
@@ -101,7 +102,7 @@ static bool add_episode(struct store *store, const struct result *run, uint32_t 
     sqlite3_bind_int64(episode, 7, result.leader);
     sqlite3_bind_int64(episode, 8, (sqlite3_int64)result.term);
     bind_values(episode, STORE_EPISODE_FIXED + 1, result.values, store->columns->episode_count);
-    return insert(store, episode);
+    insert(store, episode);
 }
 
 const char *store_partition_outcome(uint32_t outcome)
@@ -123,7 +124,7 @@ const char *store_asked_kind(uint32_t kind)
     return names[kind];
 }
 
-static bool add_asked(struct store *store, uint64_t seed, int64_t expectation,
+static void add_asked(struct store *store, uint64_t seed, int64_t expectation,
                       struct expectation_sample sample, const char *kind)
 {
     sqlite3_bind_int64(store->asked, 1, (sqlite3_int64)seed);
@@ -131,7 +132,7 @@ static bool add_asked(struct store *store, uint64_t seed, int64_t expectation,
     bind_number(store->asked, 3, sample.value);
     bind_text(store->asked, 4, kind);
     sqlite3_bind_int64(store->asked, 5, (sqlite3_int64)sample.requests);
-    return insert(store, store->asked);
+    insert(store, store->asked);
 }
 
 void store_omit_starts(struct store *store)
@@ -149,21 +150,19 @@ static bool begin(struct store *store)
 bool store_add(struct store *store, const struct bytes *packed)
 {
     const struct result result = *unpack_run(&store->unpacking, store->columns, packed);
-    bool ok = begin(store) && add_run(store, &result);
+    if (begin(store))
+        add_run(store, &result);
     for (uint32_t i = 0; i < result.episode_count; i++)
-        ok = add_episode(store, &result, i) && ok;
+        add_episode(store, &result, i);
     uint32_t omitted = store_partition_outages(store, &result);
     if (omitted)
-        ok = add_asked(store, result.seed, -1, (struct expectation_sample){.value = omitted},
-                       STARTS_OMITTED) &&
-             ok;
+        add_asked(store, result.seed, -1, (struct expectation_sample){.value = omitted},
+                  STARTS_OMITTED);
     for (uint32_t i = 0; i < result.asked_count; i++) {
         struct expectation_sample asked = result.asked[i];
-        ok =
-            add_asked(store, result.seed, asked.expectation, asked, store_asked_kind(asked.kind)) &&
-            ok;
+        add_asked(store, result.seed, asked.expectation, asked, store_asked_kind(asked.kind));
     }
-    return ok && !store->failed;
+    return !store->failed;
 }
 
 bool store_ask(struct store *store, uint64_t first, uint64_t last)

@@ -116,7 +116,7 @@ void suite_add_seeds_for_objectives(const struct suite *suite, struct suite_case
     struct runs *runs = runs_new_of(&one->scenario, first, first + one->seeds - 1);
     const struct added_runs added = {suite, one, runs, runs->sides};
     runs_decide_objectives(runs, workers);
-    if (runs->done > runs->last - runs->first)
+    if (runs_are_complete(runs))
         one->objectives = objectives_judge(&runs->sides->pool->objectives);
     report_added_seeds(&added);
     enum verdict verdict = runs_verdict(runs, 0);

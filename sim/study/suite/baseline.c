@@ -134,7 +134,7 @@ bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;
     /* The check is incomplete if a worker died, which is already recorded as a failure. */
-    if (!check || check->runs->done <= check->runs->last - check->runs->first) {
+    if (!check || !runs_are_complete(check->runs)) {
         suite_baseline_close(one);
         return true;
     }

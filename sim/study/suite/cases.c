@@ -37,7 +37,7 @@ enum suite_kind suite_kind_of(enum verdict verdict)
     return kinds[verdict];
 }
 
-uint32_t suite_case_of(const struct suite *suite, uint64_t job)
+struct suite_case *suite_case_of(const struct suite *suite, uint64_t job)
 {
     /* Find the last test case whose first_job is at most `job`. This skips invalid scenarios, which
      * have no jobs and share their first_job with the next test case. */
@@ -49,7 +49,7 @@ uint32_t suite_case_of(const struct suite *suite, uint64_t job)
         else
             high = middle;
     }
-    return low;
+    return &suite->cases[low];
 }
 
 uint64_t suite_first_baseline_job(const struct suite_case *one)
@@ -150,15 +150,14 @@ static uint32_t severity_rank(const struct suite_case *one)
            harms_first_in_table(one->unexpected ? one->unexpected : one->harms);
 }
 
-uint32_t *suite_most_serious_first(const struct suite *suite)
+void suite_sort(struct suite *suite)
 {
-    uint32_t *order = allocate(suite->count + 1U, sizeof *order);
+    suite->sorted = allocate(suite->count + 1U, sizeof *suite->sorted);
     uint32_t count = 0;
     for (uint32_t rank = 0; count < suite->count; rank++)
         for (uint32_t i = 0; i < suite->count; i++)
             if (severity_rank(&suite->cases[i]) == rank)
-                order[count++] = i;
-    return order;
+                suite->sorted[count++] = &suite->cases[i];
 }
 
 enum suite_kind suite_most_serious(const struct suite *suite)

@@ -151,10 +151,9 @@ struct suite_accepted {
 struct suite {
     const char *program; /* the name by which raftsim was started */
     const struct settings *settings;
-    struct settings lenient;    /* `settings` without --strict */
-    const char **lenient_items; /* storage for the items of `lenient` */
-    double tolerance;           /* the tolerance of baseline checks */
-    bool quick;                 /* each scenario's own seed only: no sweep, no baseline */
+    struct settings lenient; /* `settings` without --strict */
+    double tolerance;        /* the tolerance of baseline checks */
+    bool quick;              /* each scenario's own seed only: no sweep, no baseline */
     /* The seeds for every scenario. If `runs` is 0, each uses its own sweep.seeds. */
     uint64_t first_seed, runs;
     bool can_shrink, can_explain; /* whether output may suggest these commands */
@@ -165,6 +164,7 @@ struct suite {
     struct suite_case *cases;
     uint32_t count;
     size_t room;
+    struct suite_case **sorted;      /* all cases, most serious first, after suite_run */
     struct suite_accepted *accepted; /* the violated rules that scenarios accept, sorted by name */
     size_t accepted_count, accepted_room;
     uint64_t jobs, ended; /* how many runs there are, and how many have finished */
@@ -172,8 +172,8 @@ struct suite {
     struct unpacking unpacking;
 };
 
-/* Returns the index of the test case that a job (one run) belongs to. */
-uint32_t suite_case_of(const struct suite *suite, uint64_t job);
+/* Returns the test case that a job (one run) belongs to. */
+struct suite_case *suite_case_of(const struct suite *suite, uint64_t job);
 /* Returns the seed that a job runs. A test case's jobs run the scenario's own seed, then the
  * sweep's seeds, then the baseline's remaining seeds. With random scenarios, the first job also
  * uses the sweep's first seed. */
@@ -203,9 +203,8 @@ uint32_t suite_count_harm(const struct suite *suite, enum harm_id id);
 uint32_t suite_count_passed(const struct suite *suite);
 /* Returns true if a run of the test case lost committed data. */
 bool suite_case_lost_data(const struct suite_case *one);
-/* Returns the indexes of all test cases, sorted with data loss first, then by outcome, then by most
- * serious harm. The caller frees the array. */
-uint32_t *suite_most_serious_first(const struct suite *suite);
+/* Fills suite->sorted: data loss first, then by outcome, then by most serious harm. */
+void suite_sort(struct suite *suite);
 /* Returns the most serious outcome among the failed test cases, or SUITE_PASSED if none failed. */
 enum suite_kind suite_most_serious(const struct suite *suite);
 

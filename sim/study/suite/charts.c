@@ -52,14 +52,14 @@ void suite_charts_free(struct suite_charts *charts)
     free(charts);
 }
 
-bool suite_charts_draw(const struct suite *suite, const uint32_t *order, const char *folder,
-                       struct doc *page, struct error *error)
+bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc *page,
+                       struct error *error)
 {
     uint32_t count = 0;
     enum drawn drawn = DRAWN;
     for (size_t i = 0;
          i < (size_t)suite->count * KINDS && count < CHARTS_MAX && drawn != DRAWN_FAILED; i++) {
-        const struct suite_charts *charts = suite->cases[order[i / KINDS]].charts;
+        const struct suite_charts *charts = suite->sorted[i / KINDS]->charts;
         if (!charts || !charts->diagrams[i % KINDS].count)
             continue;
         const struct diagram *diagram = &charts->diagrams[i % KINDS];

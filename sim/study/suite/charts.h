@@ -8,9 +8,9 @@
 /* Builds the charts of a case's baseline check. They outlive the check and its runs. */
 struct suite_charts *suite_charts_new(const struct suite_case *one);
 void suite_charts_free(struct suite_charts *charts);
-/* Draws the charts of the first cases in `order` into the folder, and adds them to the page. */
-bool suite_charts_draw(const struct suite *suite, const uint32_t *order, const char *folder,
-                       struct doc *page, struct error *error);
+/* Draws the charts of the most serious cases into the folder, and adds them to the page. */
+bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc *page,
+                       struct error *error);
 void suite_charts_declare(struct out_folder *folder);
 
 #endif

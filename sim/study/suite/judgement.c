@@ -87,15 +87,13 @@ const char *suite_case_line(const struct suite *suite, const struct suite_case *
 
 const struct suite_case *suite_deciding_case(const struct suite *suite)
 {
-    uint32_t *order = suite_most_serious_first(suite);
     const struct suite_case *found = NULL;
     for (uint32_t i = 0; i < suite->count; i++) {
-        const struct suite_case *one = &suite->cases[order[i]];
+        const struct suite_case *one = suite->sorted[i];
         if (one->kind != SUITE_NOT_RUN && word_of(suite, one) != JUDGED_PASS &&
             (!found || one->kind < found->kind))
             found = one;
     }
-    free(order);
     return found;
 }
 

@@ -94,18 +94,16 @@ static void add_properties(const struct suite *suite, struct junit *junit)
 
 static void add_output(const struct suite *suite, struct text *lines)
 {
-    uint32_t *order = suite_most_serious_first(suite);
     const char *scope =
         JOIN("\n", suite_describe_scope(suite), strs_join(suite_describe_accepted(suite), "\n"));
     if (*scope)
         text_add(lines, "%s\n", scope);
     for (uint32_t i = 0; i < suite->count; i++) {
-        const struct suite_case *one = &suite->cases[order[i]];
+        const struct suite_case *one = suite->sorted[i];
         if (suite_kind_passes(one->kind) &&
             (one->harms || one->veto || one->upgrade || suite_scenario_with_notes(one)))
             text_add(lines, "%s\n%s", suite_case_line(suite, one), suite_detail(suite, one));
     }
-    free(order);
 }
 
 void suite_junit(const struct suite *suite, struct junit_times times, FILE *out)

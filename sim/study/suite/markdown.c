@@ -33,7 +33,7 @@ static void add_details(const struct suite *suite, const struct suite_case *one,
 static void add_all_details(const struct overview *overview, struct text *text)
 {
     for (size_t i = 0; i < overview->noted && text->count < DETAILS_SIZE_MAX; i++) {
-        const struct suite_case *one = &overview->suite->cases[overview->order[i]];
+        const struct suite_case *one = overview->suite->sorted[i];
         if (suite_kind_fails(one->kind) || one->veto || one->upgrade)
             add_details(overview->suite, one, text);
     }
@@ -125,7 +125,7 @@ static void add_objectives(const struct overview *overview, struct doc *doc)
 {
     struct text lines = {0}, met = {0};
     for (uint32_t i = 0; i < overview->suite->count; i++) {
-        const struct suite_case *one = &overview->suite->cases[overview->order[i]];
+        const struct suite_case *one = overview->suite->sorted[i];
         for (uint32_t k = 0; k < one->objectives.count; k++) {
             const struct objective_answer *answer = &one->objectives.items[k];
             struct text *list =

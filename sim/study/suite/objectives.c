@@ -48,12 +48,12 @@ void suite_objectives_finish(const struct suite *suite, struct suite_case *one, 
         add_objective_failure(suite, one, answer);
 }
 
-void suite_objectives_table(const struct suite *suite, const uint32_t *order, struct doc *doc)
+void suite_objectives_table(const struct suite *suite, struct doc *doc)
 {
     enum { ROWS_MAX = 600 };
     struct objective_rows rows = {0};
     for (uint32_t i = 0; i < suite->count && rows.count < ROWS_MAX; i++) {
-        const struct suite_case *one = &suite->cases[order[i]];
+        const struct suite_case *one = suite->sorted[i];
         objective_rows_add(&rows, &one->objectives, suite_name(one));
     }
     objective_rows_print(&rows, doc);

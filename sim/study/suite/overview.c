@@ -76,11 +76,10 @@ struct overview overview_open(const struct suite *suite, int status)
     struct overview overview = {
         .suite = suite,
         .judgement = suite_judgement(suite, status),
-        .order = suite_most_serious_first(suite),
         .table = {.keys = {"scenario"}, .key_count = 1, .change_title = "baseline"}};
     for (uint32_t i = 0; i < suite->count; i++) {
-        add_case_row(&overview, &suite->cases[overview.order[i]]);
-        if (suite->cases[overview.order[i]].kind <= SUITE_UPGRADED)
+        add_case_row(&overview, suite->sorted[i]);
+        if (suite->sorted[i]->kind <= SUITE_UPGRADED)
             overview.noted = i + 1;
     }
     return overview;
@@ -89,7 +88,6 @@ struct overview overview_open(const struct suite *suite, int status)
 void overview_close(struct overview *overview)
 {
     table_close(&overview->table);
-    free(overview->order);
 }
 
 /* ---- the whole suite ---- */
@@ -122,7 +120,7 @@ const char *overview_caveats(const struct suite *suite)
 static cJSON *row_to_json(const struct overview *overview, uint32_t index)
 {
     struct str_scope scope = str_scope_begin();
-    const struct suite_case *one = &overview->suite->cases[overview->order[index]];
+    const struct suite_case *one = overview->suite->sorted[index];
     cJSON *row = ADD_KEYS(table_row_to_json(&overview->table, &overview->table.rows[index]),
                           KEY_IF(one->kind != SUITE_SKIPPED, "judgement",
                                  tree_of_judgement(suite_case_judgement(overview->suite, one))),
@@ -185,7 +183,7 @@ static bool write_pictures(struct overview *overview, const char *folder, struct
     bool ok = true;
     for (size_t i = 0, count = 0;
          ok && i < overview->noted && count < PICTURES_MAX && !interrupt_signal(); i++) {
-        const struct suite_case *one = &suite->cases[overview->order[i]];
+        const struct suite_case *one = suite->sorted[i];
         struct picture_plan plan = {&one->scenario, .program = suite->program,
                                     .settings = suite->settings, .folder = runs};
         if (!find_worst_seed(one, &plan.seed))
@@ -210,7 +208,7 @@ static void add_failure_details(const struct overview *overview, struct doc *doc
     if (overview->noted)
         DOC_SECTION(doc, "Details", .anchor = "details");
     for (size_t i = 0; i < overview->noted; i++) {
-        const struct suite_case *one = &overview->suite->cases[overview->order[i]];
+        const struct suite_case *one = overview->suite->sorted[i];
         doc_print(doc, "<details>");
         html_element(doc_text(doc), "summary", suite_case_line(overview->suite, one));
         doc_print(doc, "<pre>");
@@ -229,8 +227,8 @@ static bool write_page(struct overview *overview, const char *folder, struct err
         return false;
     judgement_print(&overview->judgement, &doc);
     DOC_SAY(&doc, SENTENCES(str("%s.", str_counted(suite->ended, "run")), overview_caveats(suite)));
-    bool drawn = suite_charts_draw(suite, overview->order, folder, &doc, error);
-    suite_objectives_table(suite, overview->order, &doc);
+    bool drawn = suite_charts_draw(suite, folder, &doc, error);
+    suite_objectives_table(suite, &doc);
     suite_default_limits(suite, &doc);
     suite_print_notes(suite, &doc);
     bool has_links = false;

@@ -9,7 +9,6 @@
 struct overview {
     const struct suite *suite;
     struct judgement judgement;
-    uint32_t *order; /* for each table row, the index of its case */
     struct results_table table;
     size_t noted; /* the first `noted` rows failed, or passed with a warning */
 };

@@ -47,7 +47,7 @@ void suite_page_cases(const struct overview *overview, bool verbose, FILE *out)
     struct doc doc = doc_terminal();
     enum suite_kind previous = SUITE_NOT_RUN;
     for (uint32_t i = 0; i < suite->count; i++) {
-        const struct suite_case *one = &suite->cases[overview->order[i]];
+        const struct suite_case *one = suite->sorted[i];
         if (one->kind == SUITE_NOT_RUN || !(verbose || needs_look(suite, one)))
             continue;
         if (suite->count > 1 && (one->kind < SUITE_PASSED || one->kind != previous))
@@ -74,7 +74,7 @@ static void print_accepted(const struct suite *suite, struct doc *doc)
 {
     for (size_t i = 0; i < suite->accepted_count; i++) {
         const struct suite_accepted *known = &suite->accepted[i];
-        const struct suite_case *one = &suite->cases[suite_case_of(suite, known->job)];
+        const struct suite_case *one = suite_case_of(suite, known->job);
         DOC_SAY(doc, str("%s was violated in %s", known->rule, str_counted(known->runs, "run")),
                 .label = "ACCEPTED", .indent = 11);
         suite_command_line("again", suite_seed_command(suite, one, suite_seed_of(one, known->job)),

@@ -31,7 +31,7 @@ struct report suite_report(const struct suite *suite, const struct run *run,
                            const struct evidence *evidence);
 
 /* In a worker: what it keeps, a run and its words. */
-void *suite_worker_open(void);
+void *suite_worker_open(void *context);
 void suite_work(const struct suite *suite, void *worker, uint64_t job, struct bytes *result);
 
 /* Reads the baseline beside the scenario, if there is one. One that cannot be compared is a failure
@@ -53,8 +53,8 @@ void suite_sweep_finish(const struct suite *suite, struct suite_case *one);
 
 /* After that: an objective that is missed or undecided is a failure of the case. */
 void suite_objectives_finish(const struct suite *suite, struct suite_case *one, uint32_t workers);
-/* One table of the objectives of all cases, in that order. */
-void suite_objectives_table(const struct suite *suite, const uint32_t *order, struct doc *doc);
+/* One table of the objectives of all cases, most serious first. */
+void suite_objectives_table(const struct suite *suite, struct doc *doc);
 
 /* Writes of a failed run what a person should know, as lines indented by 4. */
 void suite_write_failure(const struct suite *suite, const struct suite_case *one,
@@ -69,9 +69,6 @@ const char *suite_command(const struct suite *suite, const struct suite_case *on
 /* Returns the command that runs one seed. */
 const char *suite_seed_command(const struct suite *suite, const struct suite_case *one,
                                uint64_t seed);
-/* Of a run at which a worker ended; the caller frees it. */
-char *suite_words_of_death(const struct suite *suite, const struct suite_case *one, uint64_t seed,
-                           const char *why);
 /* Prints a line "    label   command". */
 void suite_command_line(const char *label, const char *command, struct doc *doc);
 /* Returns "FILE:LINE:COLUMN", or "--set" when it came from there. */

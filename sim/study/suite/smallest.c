@@ -35,14 +35,12 @@ static bool can_shrink(const struct suite_case *one, const struct suite_failure 
 static struct chosen choose_failure_to_shrink(const struct suite *suite)
 {
     struct chosen chosen = {0};
-    uint32_t *order = suite_most_serious_first(suite);
     for (uint32_t i = 0; i < suite->count && !chosen.one; i++) {
-        const struct suite_case *one = &suite->cases[order[i]];
+        const struct suite_case *one = suite->sorted[i];
         for (uint32_t f = 0; f < one->failure_count && !chosen.one; f++)
             if (can_shrink(one, &one->failures[f]))
                 chosen = (struct chosen){one, &one->failures[f]};
     }
-    free(order);
     return chosen;
 }
 

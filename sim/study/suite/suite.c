@@ -232,7 +232,7 @@ static void add_measured(struct suite *suite, struct suite_case *one, uint64_t j
 
 static void add_result(struct running *running, uint64_t job, const struct bytes *result)
 {
-    struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    struct suite_case *one = suite_case_of(running->suite, job);
     struct suite_result head;
     must(result->size >= sizeof head);
     memcpy(&head, result->data, sizeof head);
@@ -280,12 +280,13 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
 /* A worker ended at this run, and with it nothing else. */
 static void add_death(struct running *running, uint64_t job, const char *why)
 {
-    struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    struct suite_case *one = suite_case_of(running->suite, job);
     uint64_t seed = suite_seed_of(one, job);
-    char *detail = suite_words_of_death(running->suite, one, seed, why);
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    doc_print(&doc, "    raftsim crashed on seed %" PRIu64 ": %s\n", seed, why);
+    suite_command_line("again", suite_seed_command(running->suite, one, seed), &doc);
     add_run(suite_find_or_add_failure(one, SUITE_FAULT, why), seed, job == one->first_job,
-            "raftsim crashed", detail);
-    free(detail);
+            "raftsim crashed", str_take(doc_text(&doc)));
     if (job > one->first_job && job < suite_first_baseline_job(one) && !one->swarm)
         suite_sweep_add(one, &(struct result){
                                  .seed = seed, .verdict = VERDICT_DIED, .rule = "", .detail = why});
@@ -295,7 +296,7 @@ static void add_death(struct running *running, uint64_t job, const char *why)
 /* Where a result of that job waits; NULL: it need not. */
 static struct early *early_of(struct running *running, uint64_t job)
 {
-    const struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    const struct suite_case *one = suite_case_of(running->suite, job);
     return one->swarm && running->early ? &running->early[job - one->first_job] : NULL;
 }
 
@@ -308,7 +309,7 @@ static void clear_early(struct early *early)
 
 static void add_in_order(struct running *running, uint64_t job)
 {
-    const struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    const struct suite_case *one = suite_case_of(running->suite, job);
     while (!one->over && one->ended < one->jobs) {
         struct early *next = &running->early[one->ended];
         if (next->death)
@@ -324,7 +325,7 @@ static void add_in_order(struct running *running, uint64_t job)
 static bool is_needless(void *context, uint64_t job)
 {
     const struct running *running = context;
-    return running->suite->cases[suite_case_of(running->suite, job)].over;
+    return suite_case_of(running->suite, job)->over;
 }
 
 static void take(void *context, uint64_t job, const struct bytes *result)
@@ -353,12 +354,6 @@ static void lost(void *context, uint64_t job, const char *why)
     add_in_order(context, job);
 }
 
-static void *open_worker(void *context)
-{
-    (void)context;
-    return suite_worker_open();
-}
-
 static void work(void *context, void *worker, uint64_t job, struct bytes *result)
 {
     const struct running *running = context;
@@ -369,7 +364,7 @@ static void work(void *context, void *worker, uint64_t job, struct bytes *result
 static bool is_apart(void *context, uint64_t job)
 {
     const struct running *running = context;
-    return running->suite->cases[suite_case_of(running->suite, job)].first_job == job;
+    return suite_case_of(running->suite, job)->first_job == job;
 }
 
 static enum workers_stop tick(void *context)
@@ -382,14 +377,12 @@ static enum workers_stop tick(void *context)
 
 static void drop_strict(struct suite *suite)
 {
-    const char **items = allocate(suite->settings->count + 1U, sizeof *items);
-    uint32_t count = 0;
+    struct strs kept = {0};
     for (uint32_t i = 0; i < suite->settings->count; i++)
         if (!setting_has_key(suite->settings->items[i], STRICT_KEY) ||
             !settings_are_strict(suite->settings))
-            items[count++] = suite->settings->items[i];
-    suite->lenient_items = items;
-    suite->lenient = (struct settings){count, items};
+            strs_add(&kept, suite->settings->items[i]);
+    suite->lenient = (struct settings){(uint32_t)kept.count, kept.items};
 }
 
 static void qualify_name(const struct suite *suite, struct suite_case *one)
@@ -417,7 +410,7 @@ static void prepare(struct suite *suite)
         suite_baseline_open(suite, one);
         one->jobs = 1 + one->seeds;
         if (one->baseline)
-            one->jobs += one->baseline->runs->last - one->baseline->runs->first + 1 - one->shared;
+            one->jobs += runs_seeds(one->baseline->runs) - one->shared;
         suite->jobs += one->jobs;
     }
 }
@@ -436,7 +429,7 @@ void suite_run(struct suite *suite, const struct suite_plan *plan)
         workers_run(&(struct workers){.count = plan->workers,
                                       .jobs = suite->jobs,
                                       .context = &running,
-                                      .open = open_worker,
+                                      .open = suite_worker_open,
                                       .work = work,
                                       .apart = is_apart,
                                       .skips = is_needless,
@@ -456,6 +449,7 @@ void suite_run(struct suite *suite, const struct suite_plan *plan)
         if (suite->cases[i].seeds > 0 && !suite->cases[i].swarm)
             close_sweep(&suite->cases[i]);
     }
+    suite_sort(suite);
 }
 
 static void close_case(struct suite_case *one)
@@ -487,5 +481,5 @@ void suite_close(struct suite *suite)
     paths_close(&suite->exercised);
     free(suite->accepted);
     unpack_close(&suite->unpacking);
-    free(suite->lenient_items);
+    free(suite->sorted);
 }

@@ -24,19 +24,9 @@ void suite_sweep_add(struct suite_case *one, const struct result *run)
 
 static const char *to_blame(enum bound_op op)
 {
-    switch (op) {
-    case BOUND_LE:
-    case BOUND_LT:
+    if (op == BOUND_LE || op == BOUND_LT)
         return "above the limit";
-    case BOUND_GE:
-    case BOUND_GT:
-        return "below the limit";
-    case BOUND_EQ:
-    case BOUND_NE:
-    case BOUND_NULL:
-        break;
-    }
-    return "failing";
+    return op == BOUND_GE || op == BOUND_GT ? "below the limit" : "failing";
 }
 
 static void write_phases(const struct sweep *sweep, const struct blame *blame, struct doc *doc)

@@ -315,16 +315,5 @@ const char *suite_detail(const struct suite *suite, const struct suite_case *one
         doc_print(&doc, "    %s\n", one->refusal);
     write_failures(one, &doc);
     str_scope_end(scope);
-    const char *lines = str_take(doc_text(&doc));
-    doc_close(&doc);
-    return lines;
-}
-
-char *suite_words_of_death(const struct suite *suite, const struct suite_case *one, uint64_t seed,
-                           const char *why)
-{
-    struct doc doc = {.columns = COLUMNS_USUAL};
-    doc_print(&doc, "    raftsim crashed on seed %" PRIu64 ": %s\n", seed, why);
-    suite_command_line("again", suite_seed_command(suite, one, seed), &doc);
-    return doc_take(&doc);
+    return str_take(doc_text(&doc));
 }

@@ -14,7 +14,7 @@
 
 /* The failures that this worker has put into words: of runs that fail alike, the lowest seed. */
 struct worded {
-    uint32_t number; /* of the case */
+    const struct suite_case *one;
     enum suite_kind kind;
     const char *key;
     uint64_t seed;
@@ -28,8 +28,9 @@ struct worker_state {
     size_t worded_count, worded_room;
 };
 
-void *suite_worker_open(void)
+void *suite_worker_open(void *context)
 {
+    (void)context;
     struct worker_state *state = allocate(1, sizeof *state);
     state->run = run_new();
     state->evidence = evidence_new();
@@ -61,7 +62,7 @@ static bool is_news(struct worker_state *state, const struct worded *now)
 {
     for (size_t i = 0; i < state->worded_count; i++) {
         struct worded *before = &state->worded[i];
-        if (before->number != now->number || before->kind != now->kind ||
+        if (before->one != now->one || before->kind != now->kind ||
             strcmp(before->key, now->key) != 0)
             continue;
         bool less = now->seed < before->seed;
@@ -76,15 +77,15 @@ static bool is_news(struct worker_state *state, const struct worded *now)
 }
 
 /* Lines for a person about the run that the report is of. */
-static char *words_for(const struct suite *suite, const struct suite_case *one,
-                       const struct report *report, enum suite_kind kind)
+static const char *words_for(const struct suite *suite, const struct suite_case *one,
+                             const struct report *report, enum suite_kind kind)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
     if (kind == SUITE_CHANGED)
         suite_write_change(suite, report, &doc);
     else
         suite_write_failure(suite, one, report, &doc);
-    return doc_take(&doc);
+    return str_take(doc_text(&doc));
 }
 
 static const char *reason_for(const struct run *run, enum suite_kind kind)
@@ -95,17 +96,11 @@ static const char *reason_for(const struct run *run, enum suite_kind kind)
     return str("%s%s", judgement.reason, IF(run_failure(run).loses, ", and data was lost"));
 }
 
-static void watch(void *context, const struct cluster_state *cluster)
-{
-    struct worker_state *state = context;
-    evidence_open(state->evidence, cluster);
-}
-
 /* The own seed runs twice, side by side, and is compared with the accepted run. */
 static enum suite_kind try_own(struct worker_state *state, const struct suite_case *one,
                                const struct scenario *scenario, const struct report *report)
 {
-    struct run_options options = {.subscribe = watch, .context = state};
+    struct run_options options = {.subscribe = evidence_open, .context = state->evidence};
     uint64_t accepted;
     run_verify(state->run, scenario, scenario->seed, &options);
     baseline_excuse_run(one->baseline, state->run, scenario->seed);
@@ -173,14 +168,13 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
                       const struct scenario *scenario, uint64_t job, struct bytes *result)
 {
     struct run *run = state->run;
-    struct worded now = {.number = suite_case_of(suite, job)};
-    const struct suite_case *one = &suite->cases[now.number];
-    struct run_options options = {.subscribe = watch, .context = state};
+    const struct suite_case *one = suite_case_of(suite, job);
+    struct worded now = {.one = one};
+    struct run_options options = {.subscribe = evidence_open, .context = state->evidence};
     struct report report = suite_report(suite, run, state->evidence);
     struct suite_result head = {.own = job == one->first_job};
     uint64_t began_ns = wall_ns();
-    char *detail = NULL;
-    const char *reason = "";
+    const char *reason = "", *detail = NULL;
     now.seed = suite_seed_of(one, job);
     if (suite_job_counts_for_baseline(one, job))
         options.yardstick = one->baseline->runs->yardstick;
@@ -222,7 +216,6 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
     uint64_t work_ns = wall_ns() - began_ns; /* with the runs that a baseline added */
     memcpy(result->data + head_at + offsetof(struct suite_result, work_ns), &work_ns,
            sizeof work_ns);
-    free(detail);
 }
 
 /* Most clusters recover soon, and the long calm of their schedule would only cost time. */
@@ -247,7 +240,7 @@ static bool passes_briefly(const struct suite *suite, struct worker_state *state
 static void work_schedule(const struct suite *suite, struct worker_state *state, uint64_t job,
                           struct bytes *result)
 {
-    const struct suite_case *one = &suite->cases[suite_case_of(suite, job)];
+    const struct suite_case *one = suite_case_of(suite, job);
     struct scenario scenario;
     struct error error;
     uint64_t seed = suite_seed_of(one, job), began_ns = wall_ns();
@@ -262,16 +255,15 @@ static void work_schedule(const struct suite *suite, struct worker_state *state,
     } else {
         struct doc doc = {.columns = COLUMNS_USUAL};
         DOC_SAY(&doc, error.text, .indent = 4);
-        char *detail = doc_take(&doc);
+        const char *detail = str_take(doc_text(&doc));
         pack(result, &(struct suite_result){.kind = SUITE_REFUSED}, "", error.text, detail);
-        free(detail);
     }
     scenario_close(&scenario);
 }
 
 void suite_work(const struct suite *suite, void *worker, uint64_t job, struct bytes *result)
 {
-    const struct suite_case *one = &suite->cases[suite_case_of(suite, job)];
+    const struct suite_case *one = suite_case_of(suite, job);
     if (one->over) /* the case has ended early, and this worker began after that */
         bytes_add(result, "", 1);
     else if (job >= suite_first_baseline_job(one))

@@ -2,37 +2,26 @@
 #include "sim/show/json/tree.h"
 #include "sim/study/sweep/page.h"
 
-/* Summarises all outages. A run that never had a working leader counts as one unfinished outage. */
-struct outages {
-    bool known; /* false if the results file is too old to record outages */
-    uint64_t count, open;
-    /* Outage lengths in ms. A percentile is unknown if it falls on an outage that had not ended
-     * when its run did. */
-    struct value median, p99, longest;
-    struct value share; /* share of the simulated time */
-};
-
-static struct outages summarise_outages(const struct sweep *sweep)
+/* A run that never had a working leader counts as one unfinished outage. A percentile is null if it
+ * falls on such an outage, and everything is if the results file is too old to record outages. */
+static cJSON *raft_outages_json(const struct sweep *sweep)
 {
     const struct summary *each = sweep_find(sweep, "failover.outage_ms");
     const struct summary *count = sweep_find(sweep, "outage.count");
     const struct summary *total = sweep_find(sweep, "outage.total_ms");
     const struct summary *longest = sweep_find(sweep, "outage.longest_ms");
-    struct outages outages = {.count = 0};
-    if (!count || !count->mean.known || !total || !total->mean.known || !longest)
-        return outages;
-    outages.known = true;
-    outages.count = (uint64_t)(count->mean.number * (double)count->count + 0.5);
-    outages.open = outages.count - (each ? each->count : 0);
-    outages.longest = longest->max;
-    outages.share.known = !sweep->scenario->until_failover;
-    if (sweep->simulated_ms > 0)
-        outages.share.number = total->mean.number * (double)total->count / sweep->simulated_ms;
-    if (each && outages.open == each->unended) {
-        outages.median = each->quantiles[0].at;
-        outages.p99 = each->quantiles[2].at;
-    }
-    return outages;
+    bool known = count && count->mean.known && total && total->mean.known && longest;
+    uint64_t open = summary_total(count) - (each ? each->count : 0);
+    bool ranked = known && each && open == each->unended;
+    double share = 0; /* of the simulated time */
+    if (known && sweep->simulated_ms > 0)
+        share = total->mean.number * (double)total->count / sweep->simulated_ms;
+    return OBJECT(KEY_OR_NULL(known, "count", summary_total(count)),
+                  KEY_OR_NULL(known, "not_ended", (double)open),
+                  KEY_OR_NULL(ranked, "median_ms", tree_of_value(each->quantiles[0].at)),
+                  KEY_OR_NULL(ranked, "p99_ms", tree_of_value(each->quantiles[2].at)),
+                  KEY_OR_NULL(known, "longest_ms", tree_of_value(longest->max)),
+                  KEY_OR_NULL(known && !sweep->scenario->until_failover, "share", share));
 }
 
 /* ---- partitions ---- */
@@ -55,8 +44,7 @@ const char *sweep_describe_lost_records(const struct sweep *sweep)
     const struct summary *lost = sweep_find(sweep, "produce.lost");
     if (!lost || !(lost->max.number > 0))
         return "";
-    uint64_t records = (uint64_t)(lost->mean.number * (double)lost->count + 0.5);
-    return str("%s, up to %s per run", str_counted(records, "acknowledged record"),
+    return str("%s, up to %s per run", str_counted(summary_total(lost), "acknowledged record"),
                str_count((uint64_t)lost->max.number));
 }
 
@@ -86,7 +74,7 @@ static const char *describe_snapshot_catch_up(const struct sweep *sweep)
     const struct summary *time = sweep_find(sweep, "snapshots.catch_up_ms");
     if (!sent || !behind || !time || !(sent->max.number > 0))
         return "";
-    uint64_t followers = (uint64_t)(behind->mean.number * (double)behind->count + 0.5);
+    uint64_t followers = summary_total(behind);
     return SENTENCES(IF(followers, "%s had NOT CAUGHT UP when %s ended.",
                         str_counted(followers, "follower"),
                         followers == 1 ? "its run" : "their runs"),
@@ -96,25 +84,13 @@ static const char *describe_snapshot_catch_up(const struct sweep *sweep)
 
 /* ---- output ---- */
 
-/* Prints a paragraph each on lost records, snapshot catch-up and partition outages, if they
- * occurred. Unless `verbose` is set, omits outages that do not clearly outlast the failover. */
-static void print_outage_summary(const struct sweep *sweep, bool verbose, struct doc *doc)
+void sweep_print_outages(const struct sweep *sweep, bool verbose, struct doc *doc)
 {
     enum { COLUMN = 11 };
     DOC_SAY(doc, sweep_describe_lost_records(sweep), .label = "LOST", .indent = COLUMN);
     DOC_SAY(doc, describe_snapshot_catch_up(sweep), .label = "SNAPSHOTS", .indent = COLUMN);
     if (sweep->partition_outages && (verbose || outage_outlasts_failover(sweep)))
         DOC_SAY(doc, describe_partition_outages(sweep), .label = "OUTAGES", .indent = COLUMN);
-}
-
-void sweep_print_outages(const struct sweep *sweep, struct doc *doc)
-{
-    print_outage_summary(sweep, true, doc);
-}
-
-void sweep_print_outages_briefly(const struct sweep *sweep, struct doc *doc)
-{
-    print_outage_summary(sweep, false, doc);
 }
 
 static cJSON *partition_outages_json(const struct sweep *sweep)
@@ -130,11 +106,6 @@ static cJSON *partition_outages_json(const struct sweep *sweep)
 
 cJSON *sweep_outages_json(const struct sweep *sweep)
 {
-    struct outages all = summarise_outages(sweep);
-    cJSON *of_raft = OBJECT(
-        KEY_OR_NULL(all.known, "count", all.count),
-        KEY_OR_NULL(all.known, "not_ended", (double)all.open),
-        KEY("median_ms", tree_of_value(all.median)), KEY("p99_ms", tree_of_value(all.p99)),
-        KEY("longest_ms", tree_of_value(all.longest)), KEY("share", tree_of_value(all.share)));
-    return OBJECT(KEY("partition_outages", partition_outages_json(sweep)), KEY("outages", of_raft));
+    return OBJECT(KEY("partition_outages", partition_outages_json(sweep)),
+                  KEY("outages", raft_outages_json(sweep)));
 }

@@ -52,20 +52,6 @@ static void print_caveats(const struct scenario *scenario, struct doc *doc)
 
 /* ---- the verdict ---- */
 
-struct unmet {
-    uint32_t missed, in_doubt;
-};
-
-static struct unmet sweep_unmet(const struct sweep *sweep)
-{
-    struct unmet unmet = {0};
-    for (uint32_t i = 0; i < sweep->finding_count; i++) {
-        unmet.missed += !sweep->findings[i].held && !sweep->findings[i].in_doubt;
-        unmet.in_doubt += sweep->findings[i].in_doubt;
-    }
-    return unmet;
-}
-
 void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
 {
     const struct harm_runs *news = report->sweep->news;
@@ -158,10 +144,7 @@ uint64_t sweep_failed_terms(const struct sweep *sweep, enum failure failure)
         [FAILURE_OVERTAKEN] = "terms.failed.overtaken",
         [FAILURE_STOPPED] = "terms.failed.stopped",
         [FAILURE_PRIORITY] = "terms.failed.priority"};
-    const struct summary *summary = metrics[failure] ? sweep_find(sweep, metrics[failure]) : NULL;
-    return summary && summary->mean.known
-               ? (uint64_t)(summary->mean.number * (double)summary->count + 0.5)
-               : 0;
+    return metrics[failure] ? summary_total(sweep_find(sweep, metrics[failure])) : 0;
 }
 
 const char *sweep_failed_terms_text(const struct sweep *sweep)
@@ -203,10 +186,7 @@ const char *sweep_unplanned(const struct sweep *sweep)
 void sweep_expected(const struct sweep_report *report, struct doc *doc)
 {
     const struct sweep *sweep = report->sweep;
-    struct unmet unmet = sweep_unmet(sweep);
     bool with_passed = report->verbose || doc->format != DOC_TEXT;
-    if (sweep->finding_count == 0 || (!with_passed && unmet.missed + unmet.in_doubt == 0))
-        return;
     struct grid grid = {
         .indent = 2,
         .headed = true,
@@ -217,7 +197,8 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc)
             if (sweep->findings[i].held == (held == 1))
                 finding_cells(&sweep->findings[i], &grid);
     doc_grid(doc, &grid);
-    suggest_objectives_if_no_failover(sweep->findings, sweep->finding_count, doc);
+    if (grid.count)
+        suggest_objectives_if_no_failover(sweep->findings, sweep->finding_count, doc);
 }
 
 const char *sweep_group_text(const struct failure_group *group)
@@ -321,8 +302,9 @@ static void print_details(const struct sweep *sweep, struct doc *doc)
 static void print_findings(const struct sweep_report *report, struct doc *doc)
 {
     const struct sweep *sweep = report->sweep;
-    struct unmet unmet = sweep_unmet(sweep);
-    uint32_t passed = sweep->finding_count - unmet.missed - unmet.in_doubt;
+    uint32_t passed = 0;
+    for (uint32_t i = 0; i < sweep->finding_count; i++)
+        passed += sweep->findings[i].held;
     sweep_print_verdict(report, doc);
     print_title(sweep, doc);
     notes_print(sweep->scenario, NULL, doc);
@@ -340,7 +322,7 @@ static void print_findings(const struct sweep_report *report, struct doc *doc)
         doc_print(doc, "%u of %u sweep checks passed.\n", passed, sweep->finding_count);
     if (report->verbose || !sweep->group_count)
         sweep_harm_commands(report, doc);
-    (report->verbose ? sweep_print_outages : sweep_print_outages_briefly)(sweep, doc);
+    sweep_print_outages(sweep, report->verbose, doc);
     print_caveats(sweep->scenario, doc);
     if (report->verbose)
         print_details(sweep, doc);

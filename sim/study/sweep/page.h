@@ -89,9 +89,10 @@ const char *sweep_check_reason(const struct expectation_result *finding);
 void sweep_tables(const struct sweep *sweep, struct doc *doc);
 /* Only the table of the failover that the results name first, or else of the start. */
 void sweep_main_table(const struct sweep *sweep, struct doc *doc);
-/* The quantiles of each phase of a group that occurred, such as "failover[crash]". */
+/* The quantiles of each phase of a group that occurred, such as "failover[crash]". `brief` omits
+ * intervals, and the phases that never took any time. */
 void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
-                        struct doc *doc);
+                        bool brief, struct doc *doc);
 /* What operators of partitions watch, one value a run, unless it was 0 in all runs. */
 void sweep_watched_table(const struct sweep *sweep, struct doc *doc);
 /* A cell with the estimate, and its interval if it has one. */
@@ -106,10 +107,9 @@ struct estimate sweep_max(const struct summary *summary);
 const char *sweep_number(double number);
 
 /* Prints what the three main results omit: lost records, snapshot catch-up, and the times in which
- * partitions could not acknowledge writes, even with a leader. */
-void sweep_print_outages(const struct sweep *sweep, struct doc *doc);
-/* The same without outages that the failover accounts for. */
-void sweep_print_outages_briefly(const struct sweep *sweep, struct doc *doc);
+ * partitions could not acknowledge writes, even with a leader. Unless `verbose`, it omits outages
+ * that the failover accounts for. */
+void sweep_print_outages(const struct sweep *sweep, bool verbose, struct doc *doc);
 /* Returns "7,960 acknowledged records, up to 240 per run", if any were lost. */
 const char *sweep_describe_lost_records(const struct sweep *sweep);
 /* Returns an object with "outages", and with "partition_outages" if there are partitions. */

@@ -70,6 +70,12 @@ struct summary *summary_add(struct sweep *sweep, const char *name, const struct 
     return summary;
 }
 
+uint64_t summary_total(const struct summary *summary)
+{
+    bool known = summary && summary->mean.known;
+    return known ? (uint64_t)(summary->mean.number * (double)summary->count + 0.5) : 0;
+}
+
 /* A quantile is marked once more runs were cut short than lie above it. */
 void summary_cut_short(struct summary *summary, uint64_t unended, double longest)
 {

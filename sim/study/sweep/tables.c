@@ -163,9 +163,8 @@ static const char *other_count_text(const struct sweep *sweep, const struct summ
     return "";
 }
 
-/* `brief` omits intervals, and the phases that never took any time. */
-static void print_phases(const struct sweep *sweep, const char *group, const char *caption,
-                         bool brief, struct doc *doc)
+void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
+                        bool brief, struct doc *doc)
 {
     /* Those of the cluster and of partitions: a group has only its own. */
     static const struct group_row rows[] = {
@@ -194,12 +193,6 @@ static void print_phases(const struct sweep *sweep, const char *group, const cha
     doc_grid(doc, &grid);
 }
 
-void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
-                        struct doc *doc)
-{
-    print_phases(sweep, group, caption, false, doc);
-}
-
 /* Returns whether the group occurred. */
 static bool print_group(const struct sweep *sweep, const char *group, bool brief, struct doc *doc)
 {
@@ -215,7 +208,7 @@ static bool print_group(const struct sweep *sweep, const char *group, bool brief
         if (endings != 1U << ENDING_CRASH)
             caption = str("%s (%s)", group, process_end_label(endings).text);
     }
-    print_phases(sweep, group, brief ? str("%s in ms", caption) : caption, brief, doc);
+    sweep_phases_table(sweep, group, brief ? str("%s in ms", caption) : caption, brief, doc);
     if (brief)
         return true;
     if (!total->unended && total->ref.metric->kind == METRIC_EPISODE)

@@ -2,15 +2,20 @@
 
 #include "sim/study/tune/tune.h"
 
-const char *flaw_name(enum flaw flaw)
-{
-    static const char *const names[] = {
-#define X(id, name, mark) name,
-        FLAWS(X)
-#undef X
-    };
-    return names[flaw];
-}
+const struct flaw_names flaw_names[FLAW_NONE + 1] = {
+    [FLAW_VETOED] = {"vetoed", "v", "too short"},
+    [FLAW_HARM] = {"harm", "h", "harmful"},
+    [FLAW_REFUSED] = {"refused", "r", "invalid"},
+    [FLAW_UNENDED] = {"unended", "n", "no leader"},
+    [FLAW_OBJECTIVE] = {"objective", "o", "misses a limit"},
+    [FLAW_UNPLANNED] = {"unplanned", "u", "unstable"},
+    [FLAW_UNKNOWN] = {"unknown", "?", "cannot tell"},
+    [FLAW_FLOOR] = {"floor", "f", "below minimum"},
+    [FLAW_STALL] = {"stall", "s", "sensitive to pauses"},
+    [FLAW_WORSE] = {"worse", "w", "worse"},
+    [FLAW_CHECK] = {"check", "e", "fails a check"},
+    [FLAW_UNDECIDED] = {"undecided", "c", "undecided"},
+    [FLAW_NONE] = {"none", "", ""}};
 
 bool flaw_passes(enum flaw flaw)
 {

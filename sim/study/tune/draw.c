@@ -22,27 +22,18 @@ static void add_point(struct series *series, const struct candidate *one,
     series_add_row(series, (double[]){timeout_ms(one), at, low, high}, 4);
 }
 
-static void add_p50(struct diagram *diagram, const struct tune *tune)
+static void add_quantile(struct diagram *diagram, const struct tune *tune, bool p99)
 {
     struct series *series = NULL;
-    for (uint32_t i = 0; i < tune->count; i++) {
-        const struct candidate *one = &tune->candidates[i];
-        if (!one->p50.at.known)
+    for (const struct candidate *one = tune->candidates; one < tune->candidates + tune->count;
+         one++) {
+        const struct estimate *estimate = p99 ? &one->p99 : &one->p50;
+        if (!estimate->at.known)
             continue;
-        series = series ? series : diagram_add(diagram, SERIES_POINTS, BLUE, "p50");
-        add_point(series, one, &one->p50);
-    }
-}
-
-static void add_p99(struct diagram *diagram, const struct tune *tune)
-{
-    struct series *series = NULL;
-    for (uint32_t i = 0; i < tune->count; i++) {
-        const struct candidate *one = &tune->candidates[i];
-        if (!one->p99.at.known)
-            continue;
-        series = series ? series : diagram_add(diagram, SERIES_POINTS, VERMILION, "p99");
-        add_point(series, one, &one->p99);
+        if (!series)
+            series =
+                diagram_add(diagram, SERIES_POINTS, p99 ? VERMILION : BLUE, p99 ? "p99" : "p50");
+        add_point(series, one, estimate);
     }
 }
 
@@ -91,19 +82,14 @@ static enum drawn draw_failover(const struct tune *tune, const char *folder, con
     text_add(&diagram.title, "%s: failover after a leader crash", tune->scenario->name);
     text_add(&diagram.note, "up to %s crashes per setting; bars: 95 %% intervals",
              short_count(tune->last - tune->first + 1).text);
-    add_p50(&diagram, tune);
-    add_p99(&diagram, tune);
-    for (uint32_t i = 0; i < tune->count; i++)
-        if (tune->candidates[i].present && i != tune->chosen)
-            add_mark(&diagram, &tune->candidates[i], BLACK, "p99 now");
-    add_mark(&diagram, &tune->candidates[tune->chosen], GREEN, str("p99 %s", chosen_label(tune)));
-    enum drawn drawn = DRAWN;
-    if (diagram.count)
-        drawn = diagram_draw(&diagram, folder, name, error);
-    else
+    add_quantile(&diagram, tune, false);
+    add_quantile(&diagram, tune, true);
+    if (present_of(tune) && !chosen_of(tune)->present)
+        add_mark(&diagram, present_of(tune), BLACK, "p99 now");
+    add_mark(&diagram, chosen_of(tune), GREEN, str("p99 %s", chosen_label(tune)));
+    if (!diagram.count)
         fputs("note: no failover completed, so there is no curve to draw\n", stderr);
-    diagram_close(&diagram);
-    return drawn;
+    return draw_and_close_diagram(&diagram, folder, name, error);
 }
 
 /* Lower rates are drawn at this share of the limit. */
@@ -203,9 +189,7 @@ static enum drawn draw_unplanned(const struct tune *tune, const char *folder, co
     add_rates(&diagram, tune, true);
     add_rates(&diagram, tune, false);
     add_names(&diagram, tune);
-    enum drawn drawn = diagram_draw(&diagram, folder, name, error);
-    diagram_close(&diagram);
-    return drawn;
+    return draw_and_close_diagram(&diagram, folder, name, error);
 }
 
 enum drawn tune_draw(const struct tune_report *report, const char *folder, const char *prefix,

@@ -67,9 +67,8 @@ static cJSON *tree_of_candidate(const struct tune *tune, const struct candidate 
                KEY("timeout_ms", tree_of_ms(timers->election_min * timer_unit_ns(timers))),
                KEY("timeout_max_ms", tree_of_ms(timers->election_max * timer_unit_ns(timers))),
                KEY("heartbeat_ms", tree_of_ms(timers->heartbeat * timer_unit_ns(timers))),
-               KEY("present", one->present),
-               KEY("recommended", (bool)(one == &tune->candidates[tune->chosen])),
-               KEY("flaw", flaw_name(one->flaw)), KEY("veto", text_or_null(one->veto)));
+               KEY("present", one->present), KEY("recommended", (bool)(one == chosen_of(tune))),
+               KEY("flaw", flaw_names[one->flaw].json), KEY("veto", text_or_null(one->veto)));
     objectives_add_json(object, &one->objectives);
     return ADD_KEYS(
         object, KEY("checked_seeds", one->checked_seeds), KEY("test_seeds", one->test_seeds),
@@ -117,7 +116,7 @@ static cJSON *tree_of_harms(const struct tune *tune)
 cJSON *tune_tree(const struct tune_report *report)
 {
     const struct tune *tune = report->tune;
-    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    const struct candidate *chosen = chosen_of(tune);
     const char *conflict = tune_conflict(tune);
     const char *verdict = tune->broken                     ? "missed"
                           : chosen->flaw == FLAW_UNDECIDED ? "undecided"

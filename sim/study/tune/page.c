@@ -31,7 +31,7 @@ void tune_options(const struct tune *tune, bool all, struct doc *doc)
 {
     const char *preset = tune->scenario->preset;
     const struct raft_options *timers = &tune->candidates[tune->chosen].timers;
-    if (tune->candidates[tune->chosen].present)
+    if (chosen_of(tune)->present)
         return;
     struct option_text options[TIMER_OPTIONS_MAX];
     uint32_t count = timer_options(timers, options);
@@ -75,7 +75,7 @@ static const char *p99_sentence(const struct candidate *chosen, const struct can
 
 void tune_print_advice(const struct tune *tune, struct doc *doc)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
+    const struct candidate *chosen = chosen_of(tune), *now = present_of(tune);
     struct judgement judgement = tune_judgement(tune);
     judgement_print(&judgement, doc);
     if (tune->broken)
@@ -88,7 +88,7 @@ void tune_print_advice(const struct tune *tune, struct doc *doc)
 
 void tune_objectives(const struct tune *tune, struct doc *doc)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
+    const struct candidate *chosen = chosen_of(tune), *now = present_of(tune);
     struct objective_rows rows = {0};
     objective_rows_add(&rows, &chosen->objectives, now == chosen ? NULL : "new");
     if (now && now != chosen)
@@ -114,25 +114,7 @@ static const char *needless_words(const struct needless *needless, const struct 
 /* A letter in the terminal, and words in HTML. */
 static const char *flaw_mark(const struct doc *doc, enum flaw flaw)
 {
-    static const char *const letters[] = {
-#define X(id, name, mark) mark,
-        FLAWS(X)
-#undef X
-    };
-    static const char *const words[] = {[FLAW_VETOED] = "too short",
-                                        [FLAW_HARM] = "harmful",
-                                        [FLAW_REFUSED] = "invalid",
-                                        [FLAW_UNENDED] = "no leader",
-                                        [FLAW_UNPLANNED] = "unstable",
-                                        [FLAW_UNKNOWN] = "cannot tell",
-                                        [FLAW_FLOOR] = "below minimum",
-                                        [FLAW_STALL] = "sensitive to pauses",
-                                        [FLAW_WORSE] = "worse",
-                                        [FLAW_OBJECTIVE] = "misses a limit",
-                                        [FLAW_CHECK] = "fails a check",
-                                        [FLAW_UNDECIDED] = "undecided",
-                                        [FLAW_NONE] = ""};
-    return (doc->format == DOC_TEXT ? letters : words)[flaw];
+    return doc->format == DOC_TEXT ? flaw_names[flaw].letter : flaw_names[flaw].words;
 }
 
 static const char *dominated_mark(const struct doc *doc)
@@ -237,7 +219,7 @@ static void print_legend(const struct tune *tune, bool all, struct doc *doc)
          str("replaces a leader that pauses for %s", str_duration(tune->demands.stall_ns))},
         {FLAW_WORSE, "worse than the current setting, according to `raftsim compare`"},
     };
-    bool keeps = tune->candidates[tune->chosen].present;
+    bool keeps = chosen_of(tune)->present;
     if (doc->format == DOC_TEXT)
         print_meaning(">", keeps ? "best, and the current setting" : "best, * current setting",
                       doc);
@@ -282,7 +264,7 @@ void tune_reasons(const struct tune *tune, bool all, struct doc *doc)
 {
     if (all || !tune->placeholders || !system_can_set_election_timeout(tune->scenario->preset))
         DOC_SAY(doc, tune_why_not_shorter(tune), .label = "NOT SHORTER", .indent = LABEL);
-    if (all || !flaw_passes(tune->candidates[tune->chosen].flaw))
+    if (all || !flaw_passes(chosen_of(tune)->flaw))
         DOC_SAY(doc, tune_why_not_longer(tune), .label = "NOT LONGER", .indent = LABEL);
 }
 
@@ -293,7 +275,7 @@ void tune_method(const struct tune_report *report, bool all, struct doc *doc)
     if (all)
         DOC_COMMAND(doc, tune_again_command(report), .label = "again", .indent = LABEL);
     DOC_COMMAND(doc, tune_check_command(report), .label = "check", .indent = LABEL);
-    if (all || tune->candidates[tune->chosen].present)
+    if (all || chosen_of(tune)->present)
         DOC_COMMAND(doc, tune_example_command(report), .label = "example", .indent = LABEL);
 }
 

@@ -68,7 +68,7 @@ static void execute(struct tune *tune, struct runs *runs, const char *what)
 static void count_crashes(const struct runs *runs, uint32_t side, struct candidate *candidate)
 {
     struct samples samples = {0};
-    double *times = allocate((size_t)(runs->last - runs->first + 1), sizeof *times);
+    double *times = allocate((size_t)runs_seeds(runs), sizeof *times);
     for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
         if (!runs_has(runs, seed) || !runs_rows(runs, side, TOTAL, seed))
             continue;
@@ -161,7 +161,7 @@ static uint64_t affordable_seeds(const struct tune *tune, double share, uint64_t
 static void veto_deposing(const struct runs *runs, struct candidate *candidate)
 {
     struct deposals deposals = {0};
-    for (uint64_t i = 0; i <= runs->last - runs->first; i++)
+    for (uint64_t i = 0; i < runs_seeds(runs); i++)
         if (runs_has(runs, runs->first + i))
             deposals_add(&deposals, runs->sides[0].facts[i].deposed,
                          runs->sides[1].facts[i].deposed);
@@ -400,7 +400,7 @@ static bool search(struct tune *tune, uint32_t from)
  * after 20 answers. */
 static bool longer_may_help(const struct tune *tune)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    const struct candidate *chosen = chosen_of(tune);
     const struct candidate *last = &tune->candidates[tune->count - 1];
     return !flaw_passes(chosen->flaw) && chosen->flaw != FLAW_UNENDED &&
            !meets_demands(last, &tune->demands);

@@ -12,29 +12,27 @@ enum { CANDIDATES_MAX = 60 };
 /* A crash after which nobody leads for so many timeouts counts as one without an end. */
 enum { CRASH_TIMEOUTS = 50 };
 
-/* Why a setting is not recommended, the most serious first. X(id, name, mark): of the page's table.
- */
-#define FLAWS(X)                                                                                   \
-    X(VETOED, "vetoed", "v")       /* it is shorter, and a veto of batch/ forbids that */          \
-    X(HARM, "harm", "h")           /* it adds a harm to the scenario as it is */                   \
-    X(REFUSED, "refused", "r")     /* the preset's system would not start */                       \
-    X(UNENDED, "unended", "n")     /* after more than 1 % of the crashes nobody led again */       \
-    X(OBJECTIVE, "objective", "o") /* it misses an objective, or a check of sweep.expect */        \
-    X(UNPLANNED, "unplanned", "u") /* there may be more needless elections than are allowed */     \
-    X(UNKNOWN, "unknown", "?")     /* their rate could not be measured */                          \
-    X(FLOOR, "floor", "f")         /* shorter than the system asks for on these links */           \
-    X(STALL, "stall", "s")         /* a stall that is to be outlasted would be one more */         \
-    X(WORSE, "worse", "w")         /* than the present timers, which meet the demands */           \
-    X(CHECK, "check", "e")         /* only a check in sweep.expect is against it */                \
-    X(UNDECIDED, "undecided", "c") /* an objective is undecided */                                 \
-    X(NONE, "none", "")
-
+/* Why a setting is not recommended, the most serious first. */
 enum flaw {
-#define X(id, name, mark) FLAW_##id,
-    FLAWS(X)
-#undef X
+    FLAW_VETOED,    /* it is shorter, and needless/shorter.h forbids that */
+    FLAW_HARM,      /* it adds a harm to the scenario as it is */
+    FLAW_REFUSED,   /* the preset's system would not start */
+    FLAW_UNENDED,   /* after more than 1 % of the crashes nobody led again */
+    FLAW_OBJECTIVE, /* it misses an objective, or a check of sweep.expect */
+    FLAW_UNPLANNED, /* there may be more needless elections than are allowed */
+    FLAW_UNKNOWN,   /* their rate could not be measured */
+    FLAW_FLOOR,     /* shorter than the system asks for on these links */
+    FLAW_STALL,     /* a stall that is to be outlasted would be one more */
+    FLAW_WORSE,     /* than the present timers, which meet the demands */
+    FLAW_CHECK,     /* only a check in sweep.expect is against it */
+    FLAW_UNDECIDED, /* an objective is undecided */
+    FLAW_NONE
 };
-const char *flaw_name(enum flaw flaw);
+
+struct flaw_names {
+    const char *json, *letter, *words;
+};
+extern const struct flaw_names flaw_names[FLAW_NONE + 1];
 
 /* The plan with other timers. */
 struct candidate {
@@ -147,6 +145,11 @@ struct tune {
     uint64_t library_failures;            /* those of them in which only the user's code failed */
     uint64_t lost;                        /* runs at which raftsim itself ended */
 };
+
+static inline const struct candidate *chosen_of(const struct tune *tune)
+{
+    return tune->candidates + tune->chosen;
+}
 
 /* The budget stands for a number of events, what two processors do in about that time: so the
  * outcome depends neither on the machine nor on `jobs`. False: interrupted. */

@@ -39,7 +39,7 @@ static const struct {
 /* Adds tiles that show the chosen setting next to the current one. */
 static void add_tiles(const struct tune *tune, struct doc *doc)
 {
-    const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
+    const struct candidate *chosen = chosen_of(tune), *now = present_of(tune);
     doc_print(doc, "<div class=\"tiles\">\n");
     for (size_t i = 0; i < countof(tiles); i++) {
         struct web_tile tile = {.title = tiles[i].title, .note = tiles[i].note};
@@ -55,19 +55,18 @@ static void add_tiles(const struct tune *tune, struct doc *doc)
  * page. */
 static void add_charts(const char *folder, const char *prefix, struct doc *doc)
 {
-    static const struct web_figure figures[] = {
-        {.name = "failover",
-         .alt = "Failover time by election timeout",
-         .caption =
-             "Failover time grows with the timeout, but very short timeouts cause split votes."},
-        {.name = "unplanned",
-         .alt = "Needless elections per month against the failover time of each setting",
-         .caption = "Each point is one timeout: a faster failover costs more needless elections. "
-                    "A ring is an upper bound. Settings whose rate is unknown are left out."}};
     doc_print(doc, "<div class=\"figures\">\n");
-    for (size_t i = 0; i < countof(figures); i++)
-        web_figure(doc, &(struct web_figure){folder, str("%s-%s", prefix, figures[i].name),
-                                             figures[i].alt, figures[i].caption});
+    web_figure(
+        doc,
+        &(struct web_figure){
+            folder, str("%s-failover", prefix), "Failover time by election timeout",
+            "Failover time grows with the timeout, but very short timeouts cause split votes."});
+    web_figure(doc,
+               &(struct web_figure){
+                   folder, str("%s-unplanned", prefix),
+                   "Needless elections per month against the failover time of each setting",
+                   "Each point is one timeout: a faster failover costs more needless elections. A "
+                   "ring is an upper bound. Settings whose rate is unknown are left out."});
     doc_print(doc, "</div>\n");
 }
 
@@ -98,7 +97,7 @@ static bool add_recommendation(const struct tune_report *report, const char *fol
     const struct charted_configurations judged = candidates_with_objectives(tune);
     bool drawn = draw_objective_charts(&judged, folder, prefix, doc, error);
     add_charts(folder, prefix, doc);
-    if (!tune->candidates[tune->chosen].present)
+    if (!chosen_of(tune)->present)
         DOC_SECTION(doc, "How to set it", .anchor = "options");
     tune_options(tune, true, doc);
     DOC_SECTION(doc, "The settings that were tried", .anchor = "settings");
@@ -119,12 +118,9 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     struct doc doc = {.format = DOC_HTML};
     tune_print_advice(tune, &doc);
     bool drawn = tune->broken || add_recommendation(report, folder, prefix, &doc, error);
-    bool ok = web_write(&(struct web_page){.path = str("%s/index.html", folder),
-                                           .kind = "tune",
-                                           .name = tune->scenario->name,
-                                           .description = tune->scenario->description},
-                        &doc, error);
-    return ok && drawn;
+    const struct web_page page = {str("%s/index.html", folder), "tune", tune->scenario->name,
+                                  tune->scenario->description};
+    return web_write(&page, &doc, error) && drawn;
 }
 
 enum drawn tune_web(const void *report, const char *folder, const char *prefix, struct error *error)

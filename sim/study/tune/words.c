@@ -23,11 +23,6 @@ const char *timeout_words(const struct raft_options *timers)
     return same ? str("%.*s-%s", (int)(unit - low), low, high) : str("%s-%s", low, high);
 }
 
-static const struct candidate *chosen_of(const struct tune *tune)
-{
-    return &tune->candidates[tune->chosen];
-}
-
 const char *chosen_label(const struct tune *tune)
 {
     const struct candidate *chosen = chosen_of(tune);

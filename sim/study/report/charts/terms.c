@@ -37,11 +37,9 @@ static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct dia
     struct run *run = run_new();
     struct strip *strip = strip_new();
     uint32_t count = 0;
-    sqlite3_stmt *row =
-        store_prepare(own->store,
-                      "SELECT seed FROM run WHERE seed BETWEEN %" PRIu64 " AND %" PRIu64
-                      " AND verdict <> 'died' ORDER BY seed LIMIT %d",
-                      own->range.first, own->range.last, RUNS_MAX);
+    sqlite3_stmt *row = store_prepare(
+        own->store, "SELECT seed FROM run %s AND verdict <> 'died' ORDER BY seed LIMIT %d",
+        range_where(&own->range), RUNS_MAX);
     for (uint64_t events = study->worst->events; events < EVENTS_MAX && store_step(own->store, row);
          events += run->events) {
         run_execute(run, &own->scenario, (uint64_t)sqlite3_column_int64(row, 0),
