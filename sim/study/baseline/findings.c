@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <math.h>
 
-#include "sim/show/gnuplot/diagram.h"
 #include "sim/study/baseline/baseline.h"
 
 static void write_finding(struct doc *doc, const char *label, const char *words)

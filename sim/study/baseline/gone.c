@@ -1,7 +1,6 @@
 /* Some checks expect a symptom, such as a slow failover, and fail once a change fixes it. This file
  * lets such a check pass, provided that it passed before the change. A baseline does not store the
  * result of each check, so the saved scenario is run again. */
-#include <stdlib.h>
 
 #include "sim/observe/run/verdict.h"
 #include "sim/study/baseline/baseline.h"

@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "sim/base/paths.h"
-#include "sim/show/gnuplot/diagram.h"
 #include "sim/show/grid.h"
 #include "sim/study/change/change.h"
 

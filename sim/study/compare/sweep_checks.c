@@ -1,7 +1,6 @@
 #include "sim/study/compare/sweep_checks.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "sim/study/batch/checks.h"
 #include "sim/study/sweep/sweep.h"

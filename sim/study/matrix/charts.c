@@ -2,8 +2,6 @@
  * combination gets its own horizontal strip (a lane). */
 #include <inttypes.h>
 #include <math.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "sim/show/gnuplot/web.h"
 #include "sim/study/matrix/matrix.h"

@@ -1,7 +1,6 @@
 /* Compares pairs of parameter combinations (rows), to find which metrics change with each
  * parameter. */
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/study/matrix/matrix.h"

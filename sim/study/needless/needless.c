@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "sim/base/interrupt.h"
-#include "sim/base/quantity.h"
 #include "sim/study/batch/batch.h"
 #include "sim/study/needless/loss.h"
 #include "sim/study/needless/quiet.h"

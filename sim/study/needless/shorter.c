@@ -1,7 +1,5 @@
 #include "sim/study/needless/shorter.h"
 
-#include <string.h>
-
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/observe/harms/churn.h"

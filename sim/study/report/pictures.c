@@ -1,7 +1,5 @@
 /* The charts of a report: drawn into its folder, and shown on its page. */
-#include <stdlib.h>
 
-#include "sim/base/file.h"
 #include "sim/study/report/parts.h"
 
 static enum drawn draw_one(const struct study *study, const char *folder, const struct chart *chart,

@@ -1,5 +1,4 @@
 /* Reads each run's seed and longest outage, for the scatter plot and for the page's script. */
-#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 

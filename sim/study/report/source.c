@@ -1,12 +1,9 @@
 #include <cjson/cJSON.h>
-#include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/paths.h"
-#include "sim/base/statistics.h"
 #include "sim/study/report/study.h"
 
 const char *shown_path(const char *path)

@@ -1,8 +1,5 @@
 #include "sim/study/report/study.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/show/ending.h"

@@ -1,5 +1,4 @@
 /* Quantiles, rates and counts, each with its interval. */
-#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 

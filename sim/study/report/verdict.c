@@ -7,7 +7,6 @@
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/terminal/page.h"
-#include "sim/show/transport.h"
 #include "sim/study/report/parts.h"
 
 /* The store has only the harm's name; the run itself has its size. A run of an older store may be

@@ -9,7 +9,6 @@
 #include "sim/observe/harms/churn.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/service.h"
-#include "sim/observe/pool/objectives.h"
 #include "sim/observe/run/expectation.h"
 #include "sim/show/notes.h"
 #include "sim/study/batch/checks.h"

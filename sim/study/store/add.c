@@ -1,8 +1,6 @@
 /* Results into the tables: the parts of the store that a sweep's every run goes through. */
 #include <inttypes.h>
 #include <math.h>
-#include <stdio.h>
-#include <string.h>
 
 #include "sim/study/store/parts.h"
 #include "sim/study/store/store.h"

@@ -1,7 +1,6 @@
 #include "sim/study/store/sql.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/study/store/parts.h"

@@ -1,9 +1,7 @@
 /* A baseline check or an objective may need extra seeds. This file reports the missed objectives,
  * failed checks and harms on those seeds. */
 #include <inttypes.h>
-#include <stdlib.h>
 
-#include "sim/show/light.h"
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/batch/checks.h"
 #include "sim/study/compare/report.h"

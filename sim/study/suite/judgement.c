@@ -1,7 +1,5 @@
 #include "sim/study/suite/judgement.h"
 
-#include <stdlib.h>
-
 #include "sim/scenario/settings.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"

@@ -1,6 +1,5 @@
 #include "sim/study/suite/junit.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/embedded.h"

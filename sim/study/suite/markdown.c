@@ -2,9 +2,7 @@
  * made harmless. */
 #include "sim/base/markdown.h"
 
-#include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "sim/base/json.h"
 #include "sim/scenario/edits.h"

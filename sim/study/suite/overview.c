@@ -1,6 +1,5 @@
 #include "sim/study/suite/overview.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/file.h"

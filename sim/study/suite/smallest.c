@@ -1,7 +1,6 @@
 #include "sim/study/suite/smallest.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "sim/base/interrupt.h"
 #include "sim/base/paths.h"

@@ -1,7 +1,6 @@
 /* What all seeds of a scenario missed together: how many runs are to blame, what they spent their
  * time on against all of them, and the worst. */
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/str.h"

@@ -1,5 +1,4 @@
 /* What a worker does: one run of a scenario, and the words for it when it failed. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,7 +6,6 @@
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/run_judgement.h"
 #include "sim/show/tally.h"
-#include "sim/show/terminal/page.h"
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/swarm.h"

@@ -2,7 +2,6 @@
 #include "sim/base/csv.h"
 
 #include <math.h>
-#include <stdlib.h>
 
 #include "sim/study/sweep/page.h"
 

@@ -1,7 +1,6 @@
 /* Builds the JSON for `sweep --curves`: the percentiles of failover and startup times, for
  * charts. */
 #include "sim/show/json/tree.h"
-#include "sim/show/objectives.h"
 #include "sim/study/sweep/page.h"
 
 /* Adds the percentiles of the failover times or of the startup times. A percentile is null if it

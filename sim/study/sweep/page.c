@@ -1,7 +1,6 @@
 #include "sim/study/sweep/page.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/paths.h"

@@ -1,7 +1,5 @@
 /* What the samples of one metric come to. */
 #include <math.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "sim/study/sweep/parts.h"
 

@@ -5,7 +5,6 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 #include "sim/show/notes.h"
-#include "sim/show/objectives.h"
 #include "sim/show/system.h"
 #include "sim/study/tune/report.h"
 

@@ -1,7 +1,6 @@
 /* Decides the exit status and the first line of `raftsim tune`. */
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
-#include "sim/show/run_judgement.h"
 #include "sim/study/tune/report.h"
 
 enum verdict tune_verdict(const struct tune *tune)

@@ -1,8 +1,6 @@
-#include <math.h>
 #include <string.h>
 
 #include "sim/scenario/system_settings.h"
-#include "sim/show/gnuplot/diagram.h"
 #include "sim/show/grid.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"

@@ -1,7 +1,6 @@
 /* Writes the recommendation as a web page, with the same table as in the terminal. */
 #include "sim/show/gnuplot/web.h"
 
-#include "sim/show/gnuplot/diagram.h"
 #include "sim/show/notes.h"
 #include "sim/study/compare/limit_charts.h"
 #include "sim/study/compare/report.h"

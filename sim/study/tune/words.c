@@ -1,15 +1,12 @@
 /* The reasons, in words. */
 #include <inttypes.h>
-#include <math.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"
 #include "sim/scenario/settings.h"
 #include "sim/scenario/system_settings.h"
-#include "sim/show/gnuplot/diagram.h"
 #include "sim/show/objectives.h"
 #include "sim/study/needless/shorter.h"
-#include "sim/study/sweep/page.h"
 #include "sim/study/tune/report.h"
 
 const char *timeout_words(const struct raft_options *timers)

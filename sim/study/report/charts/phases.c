@@ -1,6 +1,5 @@
 /* Where the time went, from the quickest cases to the slowest. */
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "sim/base/statistics.h"
