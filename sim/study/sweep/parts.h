@@ -42,9 +42,6 @@ struct totals {
 
 /* ---- samples.c ---- */
 
-/* In sweep.c. Fills in the findings from the answers. */
-void sweep_judge_checks(struct sweep *sweep);
-
 /* Fills in all that follows from the pools. One metric is in memory at a time. */
 void sweep_summarise(struct sweep *sweep, const struct totals *totals);
 

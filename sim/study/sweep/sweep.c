@@ -1,6 +1,5 @@
 #include "sim/study/sweep/sweep.h"
 
-#include "sim/study/sweep/parts.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -162,6 +162,8 @@ enum verdict sweep_worst_run(const struct sweep *sweep);
 const struct summary *sweep_find(const struct sweep *sweep, const char *name);
 /* Returns the sum of a count over all runs; 0 if `summary` is NULL or has no mean. */
 uint64_t summary_total(const struct summary *summary);
+/* Fills in the findings from the answers. */
+void sweep_judge_checks(struct sweep *sweep);
 /* The exit status: the gravest of all runs and of what was expected of them together. */
 int sweep_status(const struct sweep *sweep);
 
