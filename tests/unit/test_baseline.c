@@ -63,7 +63,7 @@ TEST(what_is_read_is_what_was_saved)
 {
     struct fixture fixture;
     struct baseline baseline;
-    struct runs *now, *then = allocate(1, sizeof *then);
+    struct runs *now, *then = runs_new(1, SEEDS);
     uint32_t never = 0;
     save(&fixture);
     ck_assert(load(fixture.path, &baseline, then));
