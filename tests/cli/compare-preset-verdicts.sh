@@ -35,10 +35,6 @@ expect "a change that repairs an objective passes" 0 compare_etcd_settings five-
 tells "  for that reason" "is now met"
 expect "turning pre-vote off fails" 1 compare_etcd_settings three no-pre-vote --runs 25
 
-echo '{"server": true, "bootstrap_expect": 3}' >consul.json
-expect "a weakness of both sides passes" 0 "$program" compare --preset consul --settings consul.json --settings consul.json --runs 3 --format json
-holds "  in amber" assert_comparison_json "d['light'] == 'amber' and any(row['result'] == 'weakness' for row in rows.values())"
-
 write_kafka_settings usual 3 2 3
 write_kafka_settings one-replica 1 1 3
 write_kafka_settings one-offsets-replica 3 2 1
@@ -48,7 +44,7 @@ expect "one offsets replica fails" 1 compare_kafka_settings usual one-offsets-re
 write_kafka_settings isr1 3 1 3
 expect "min ISR 1 fails" 1 compare_kafka_settings usual isr1 --runs 1
 expect "  but does not stop other changes" 0 compare_kafka_settings isr1 isr1 --runs 1
-tells "  though they are told" "B still fails under 1 fault"
+holds "  though they get a warning" judged WARN "B still fails under 1 fault"
 sed 's/3@c:9093/&,5@d:9093,6@e:9093/' usual.properties >five-controllers.properties
 expect "five controllers pass, although they split more votes" 0 compare_kafka_settings usual five-controllers --only controller-crash
 expect "min ISR 1 is not judged without the row that shows it" 6 compare_kafka_settings usual isr1 --runs 1 --skip second-failure

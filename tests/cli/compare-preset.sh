@@ -22,6 +22,30 @@ expect "a missed objective fails an unchanged cluster" 1 compare_etcd_settings t
 holds "  and leads the answer" judged FAIL client.wait_ms.max
 expect "a summary that cannot be written has its own status" 74 compare_etcd_settings one one --runs 1 --summary /dev/full
 
+# ---- a weakness that every cluster of the system has ----
+
+echo 'bootstrap_expect = 3' >3.hcl && echo 'bootstrap_expect = 5' >5.hcl && echo 'server = true' >unsized.hcl
+echo 'log_level = "debug"' | cat 3.hcl - >logs.hcl
+weak=(--preset consul --only hung-disk --runs 2)
+compare_weak() { "$program" compare "${weak[@]}" --settings "$1.hcl" --settings "$2.hcl" "${@:3}"; }
+expect "a weakness of both sides passes" 0 compare_weak 3 logs --summary weak.md --junit weak.xml --out weak
+holds "  without a warning, and is named" judged PASS "weakness under hung-disk"
+holds "  in a short summary" test "$(wc -w <weak.md)" -le 80
+holds "  that lists the changed key" grep -q 'log.*level' weak.md
+holds "  JUnit has no failure" grep -q 'failures="0" errors="0"' weak.xml
+holds "  and the page keeps the row" grep -q 'until repaired' weak/index.html
+compare_weak 3 logs --verbose >out
+tells "  as does --verbose" "until repaired"
+compare_weak 3 5 --format json >out
+holds "it is no warning beside a simulated change either" assert_comparison_json \
+    "(d['judgement']['word'], d['light'], rows['hung-disk']['b']['verdict']) == ('PASS', 'green', 'weakness')"
+expect "under --strict, that row fails on both sides" 0 compare_weak 3 logs --strict
+holds "  which is a warning" judged WARN "still fails"
+compare_weak unsized unsized >out
+holds "a doubt beside the weakness is a warning" judged WARN "(--nodes)"
+expect "test still warns of the weakness" 0 "$program" test "${weak[@]}" --settings 3.hcl
+holds "  but begins with the user's cluster" judged WARN "WARN consul with 3 voters has no failure of its own"
+
 # ---- what is not simulated ----
 
 plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}}'

@@ -355,7 +355,12 @@ enum verdict change_gate(const struct change_verdict *verdict)
 
 bool change_has_caveat(const struct change_verdict *verdict)
 {
-    return verdict->veto.count || has_harm_after_change(&verdict->harms) || verdict->against ||
+    return has_harm_after_change(&verdict->harms) || change_has_cost(verdict);
+}
+
+bool change_has_cost(const struct change_verdict *verdict)
+{
+    return verdict->veto.count || verdict->against ||
            (verdict->rating == RATING_BETTER &&
             gate_verdict_for(verdict->of_criteria) != VERDICT_PASS);
 }

@@ -90,9 +90,9 @@ bool change_is_unsafe_and_slower(const struct change_verdict *verdict);
 /* Returns true if the share of failed requests rose by more than the tolerance in percentage
  * points. No gain outweighs that. */
 bool change_fails_far_more_requests(const struct change_verdict *verdict);
-/* Returns true if a change deserves a warning even if it passes. That is so if the changed scenario
- * has a harm, fails a check, has a risky shorter timeout, or has a regression that a gain
- * outweighs. */
+/* Returns true if a change has a risky shorter timeout, or a regression that a gain outweighs. */
+bool change_has_cost(const struct change_verdict *verdict);
+/* Returns true if a passing change deserves a warning: for a cost, a harm or a failed check. */
 bool change_has_caveat(const struct change_verdict *verdict);
 /* Replaces the verdict's reason, and copies the words. */
 void change_set_reason(struct change_verdict *verdict, enum change_reason reason,

@@ -43,14 +43,6 @@ static void describe_changed_settings(const struct fault_comparison *all, bool a
     scenario_close(&sides[1]);
 }
 
-static void describe_changed_code(const struct fault_comparison *all, struct text *lines)
-{
-    const char *a = settings_backend_flags(all->overrides_of_a);
-    const char *b = settings_backend_flags(all->request.settings);
-    if (strcmp(a, b) != 0)
-        text_add(lines, "code:%s →%s\n", *a ? a : " built in", b);
-}
-
 static uint64_t count_topics(const struct standard_row *row)
 {
     return row->fault.topic ? row->fault.topic->count : 1;
@@ -82,7 +74,10 @@ bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
             is_tested(row) ? find_tested_row(all->a, row->fault.name) : NULL, row,
             .result.gate = VERDICT_PASS};
     describe_changed_settings(all, false, &all->edits, &all->edited);
-    describe_changed_code(all, &all->edits);
+    const char *old_code = settings_backend_flags(all->overrides_of_a);
+    const char *new_code = settings_backend_flags(all->request.settings);
+    if (strcmp(old_code, new_code) != 0)
+        text_add(&all->edits, "code:%s →%s\n", *old_code ? old_code : " built in", new_code);
     return standard_faults_check_selection(all->b, error);
 }
 

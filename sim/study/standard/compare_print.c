@@ -29,13 +29,26 @@ const char *fault_result_label(const struct compared_fault *fault)
     return fault->report.variants[1].change.rating == RATING_SAME ? "same" : "similar";
 }
 
+/* Returns true if B has only the system's weakness under this fault, and A did no better. */
+static bool has_shared_weakness(const struct compared_fault *fault)
+{
+    return fault->b->verdict == STANDARD_WEAKNESS && fault->a &&
+           (fault->a->verdict == STANDARD_WEAKNESS || fault->a->verdict == STANDARD_FAILED);
+}
+
+static bool calls_for_warning(const struct compared_fault *fault)
+{
+    return fault->result.outweighed ||
+           (fault->b->verdict < STANDARD_SURVIVED && !has_shared_weakness(fault)) ||
+           (fault->result.has_times &&
+            (has_shared_weakness(fault) ? change_has_cost(&fault->report.variants[1].change)
+                                        : change_has_caveat(&fault->report.variants[1].change)));
+}
+
 static enum light traffic_light_of_fault(const struct compared_fault *fault)
 {
-    const struct change_verdict *change =
-        fault->result.has_times ? &fault->report.variants[1].change : NULL;
-    return light_of(fault->result.gate == VERDICT_PASS, fault->b->verdict < STANDARD_SURVIVED ||
-                                                            fault->result.outweighed ||
-                                                            (change && change_has_caveat(change)));
+    return light_of(fault->result.gate == VERDICT_PASS,
+                    calls_for_warning(fault) || has_shared_weakness(fault));
 }
 
 /* Returns the command that explains why B did not survive, or else the run that got slower most. */
@@ -60,9 +73,9 @@ static size_t count_faults_with_result(const struct fault_comparison *all, const
 
 static enum light fault_comparison_light(const struct fault_comparison *all)
 {
-    bool caveat = standard_faults_traffic_light(all->b) != LIGHT_GREEN;
+    bool caveat = *describe_cluster_caveat(all->b) != 0;
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
-        caveat |= traffic_light_of_fault(fault) != LIGHT_GREEN;
+        caveat |= calls_for_warning(fault);
     return light_of(all->gate == VERDICT_PASS, caveat);
 }
 
@@ -86,14 +99,25 @@ const char *describe_fault_result(const struct compared_fault *fault)
 static const struct compared_fault *fault_to_mention(const struct fault_comparison *all)
 {
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
-        if (fault->b->verdict == STANDARD_SURVIVED && traffic_light_of_fault(fault) == LIGHT_AMBER)
+        if (fault->b->verdict >= STANDARD_WEAKNESS && calls_for_warning(fault))
             return fault;
     return all->leading;
 }
 
+static bool passes_unchanged(const struct fault_comparison *all)
+{
+    return all->gate == VERDICT_PASS && all->a == all->b && !all->lacks_old_size;
+}
+
 static const char *describe_pass(const struct fault_comparison *all)
 {
+    struct strs shared = {0};
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        if (has_shared_weakness(fault))
+            strs_add(&shared, fault->b->fault.name);
     const struct compared_fault *fault = fault_to_mention(all);
+    bool is_newly_weak =
+        fault && fault->a && fault->b->verdict == STANDARD_WEAKNESS && !has_shared_weakness(fault);
     uint32_t failed = count_faults_with_verdict(all->b, STANDARD_FAILED);
     const char *difference =
         str("B %s under %s.",
@@ -101,11 +125,12 @@ static const char *describe_pass(const struct fault_comparison *all)
                                                   : "is not significantly worse",
             str_counted(count_tested_faults(all->b), "fault"));
     return SENTENCES(
-        all->a == all->b && !all->lacks_old_size ? "no simulated setting has changed." : difference,
+        passes_unchanged(all) ? "no simulated setting has changed." : difference,
         IF(fault, "%s: %s", str_capital(fault->b->fault.title), describe_fault_result(fault)),
+        IF(is_newly_weak, "B has a new weakness. %s", fault->b->reason),
         IF(failed, "B still fails under %s.", str_counted(failed, "fault")),
-        IF(!failed && deciding_row(all->b), "Not all its rows pass."),
-        describe_why_not_green(all->b));
+        describe_own_finding(all->b),
+        IF(shared.count, "A and B share a default cluster's weakness under %s.", strs_and(shared)));
 }
 
 struct judgement fault_comparison_judgement(const struct fault_comparison *all)
@@ -161,7 +186,8 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
     if (a)
         DOC_SAY(doc,
                 SENTENCES(str_escaped(str("A is %s, and B is %s.", a, b)),
-                          IF(!changes.count, "No setting that raftsim simulates has changed.")),
+                          IF(!changes.count && !passes_unchanged(all),
+                             "No setting that raftsim simulates has changed.")),
                 .gap = true);
     if (doc->format == DOC_MARKDOWN && changes.count) {
         struct text lines = {0};
@@ -173,16 +199,6 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
     }
     print_other_changes(all->others, doc);
     print_fault_note(doc, "Both use", strs_join(all->b->change_flags, " "));
-}
-
-static void print_assumed_settings(const struct fault_comparison *all, struct doc *doc)
-{
-    struct spec_value properties[SPEC_PROPERTIES];
-    struct strs assumed = {0};
-    for (size_t i = 0, count = list_spec_properties(all->clusters[1], properties); i < count; i++)
-        if (properties[i].origin.kind == SPEC_ASSUMED && properties[i].property != SPEC_TIMERS)
-            strs_add(&assumed, str("%s: %s", properties[i].name, properties[i].value));
-    print_fault_note(doc, "Assumed", strs_join(assumed, "; "));
 }
 
 /* ---- text and Markdown ---- */
@@ -239,6 +255,13 @@ static void print_details(const struct fault_comparison *all, struct doc *doc)
     }
 }
 
+/* The runs say nothing about a change that is not simulated, so only the page shows them unasked.
+ */
+static bool is_brief(const struct fault_comparison *all, const struct doc *doc)
+{
+    return passes_unchanged(all) && !all->verbose && doc->format != DOC_HTML;
+}
+
 void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc)
 {
     if (all->leading)
@@ -248,7 +271,8 @@ void fault_comparison_print_findings(const struct fault_comparison *all, struct 
         first++;
     if (first < all->end)
         DOC_SAY(doc, compare_warnings(&first->report));
-    standard_faults_print_preset(all->b, doc);
+    if (!is_brief(all, doc))
+        standard_faults_print_preset(all->b, doc);
     if (!all->b->doubt.forbids_pass)
         standard_faults_print_doubt(all->b, all->gate == VERDICT_PASS && !deciding_row(all->b),
                                     doc);
@@ -256,7 +280,8 @@ void fault_comparison_print_findings(const struct fault_comparison *all, struct 
     if (elector && !elector->build)
         print_fault_note(doc, "Elector", elector->name);
     print_changes(all, doc);
-    print_assumed_settings(all, doc);
+    if (!is_brief(all, doc))
+        print_fault_note(doc, "Assumed", properties_with_origin(all->b, SPEC_ASSUMED));
     standard_faults_print_untested(all->b, doc);
 }
 
@@ -268,6 +293,8 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
     else
         judgement_print(&judgement, doc);
     fault_comparison_print_findings(all, doc);
+    if (is_brief(all, doc))
+        return;
     fault_comparison_print_table(all, doc);
     if (all->leading && all->gate != VERDICT_PASS)
         DOC_COMMAND(doc, explain_command(all, all->leading), .label = "To see why:", .indent = 12);

@@ -29,13 +29,10 @@ static bool write_scenario(const struct standard_row *row, const char *folder, c
                            struct error *error)
 {
     struct file_out file = {0};
-    const char *path = str("%s/%s.json", folder, name);
-    bool ok = file_out_open(&file, path, error);
-    if (ok) {
-        fputs(text_of(&row->text), file.stream);
-        ok = file_out_keep(&file, error);
-    }
-    return ok;
+    if (!file_out_open(&file, str("%s/%s.json", folder, name), error))
+        return false;
+    fputs(text_of(&row->text), file.stream);
+    return file_out_keep(&file, error);
 }
 
 /* Writes one fault's scenario file and the animation of its run. The scenario is parsed again
@@ -61,20 +58,6 @@ static bool write_scenario_and_animation(const struct faults_page *page, uint32_
     scenario_close(&scenario);
     text_close(&name);
     text_close(&file);
-    return ok;
-}
-
-static bool write_scenarios_and_animations(const struct faults_page *page, const char *folder,
-                                           struct error *error)
-{
-    const char *runs = str("%s/runs", folder);
-    bool ok = directories_make(runs, error);
-    for (uint32_t i = 0; ok && i < page->standard->table.count && !interrupt_signal(); i++) {
-        const struct standard_row *row = &page->standard->rows[i];
-        /* Skip a fault that crashed raftsim, because rerunning its seed would crash again. */
-        if (is_tested(row) && !row->outcome.crashes.runs)
-            ok = write_scenario_and_animation(page, i, runs, error);
-    }
     return ok;
 }
 
@@ -116,7 +99,13 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
     const struct faults_page *page = of;
     const struct standard *standard = page->standard;
     struct doc doc = {.format = DOC_HTML};
-    if (!write_scenarios_and_animations(page, folder, error))
+    const char *runs = str("%s/runs", folder);
+    bool ok = directories_make(runs, error);
+    /* Skip a fault that crashed raftsim, because rerunning its seed would crash again. */
+    for (uint32_t i = 0; ok && i < standard->table.count && !interrupt_signal(); i++)
+        if (is_tested(&standard->rows[i]) && !standard->rows[i].outcome.crashes.runs)
+            ok = write_scenario_and_animation(page, i, runs, error);
+    if (!ok)
         return DRAWN_FAILED;
     add_verdict_and_table(page, &doc);
     web_table_links(&doc);
@@ -126,11 +115,11 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
     add_details_section(standard, &doc);
     const char *path = str("%s/index.html", folder);
     const struct web_page head = {path, page->command, name, "raftsim " RAFTSIM_VERSION};
-    bool ok = web_write(&head, &doc, error) &&
-              web_write_table(folder, &standard->table,
-                              page->comparison ? fault_comparison_to_json(page->comparison)
-                                               : standard_faults_results_json(standard),
-                              error);
+    ok = web_write(&head, &doc, error) &&
+         web_write_table(folder, &standard->table,
+                         page->comparison ? fault_comparison_to_json(page->comparison)
+                                          : standard_faults_results_json(standard),
+                         error);
     return ok ? drawn : DRAWN_FAILED;
 }
 

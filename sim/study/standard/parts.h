@@ -57,6 +57,7 @@ struct differences find_settings_without_row(const struct standard *standard);
 /* Plain text shows the label in its own column; Markdown and HTML begin with "LABEL: ". Prints
  * nothing if there are no words. */
 void print_fault_note(struct doc *doc, const char *label, const char *words);
+const char *properties_with_origin(const struct standard *standard, unsigned kind);
 
 /* ---- table.c ---- */
 

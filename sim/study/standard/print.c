@@ -11,11 +11,6 @@
 
 enum { LABEL_COLUMNS = 12 };
 
-const char *standard_row_label(const struct standard_row *row)
-{
-    return judgement_word_name(standard_verdict_word(row->verdict));
-}
-
 void print_fault_note(struct doc *doc, const char *label, const char *words)
 {
     bool lacks_margin = doc->format == DOC_MARKDOWN || doc->format == DOC_HTML;
@@ -43,23 +38,20 @@ static uint32_t count_same_cause(const struct standard_row *row, const struct st
     return count;
 }
 
-/* Prints why one fault got its verdict. `others` is how many more faults have the same cause. */
-static void print_reason(const struct standard_row *row, uint32_t others, struct doc *doc)
-{
-    print_fault_note(doc, standard_row_label(row),
-                     str("%s%s: %s", row->fault.title,
-                         IF(others, " (and %s)", str_counted(others, "more fault")), row->reason));
-}
-
 /* Prints the reasons for this verdict, except the one that the first line gave. Faults with the
  * same cause share a paragraph. */
 static void print_reasons(const struct standard *standard, enum standard_verdict verdict,
                           struct doc *doc)
 {
     const struct standard_row *end = standard->end, *first = deciding_row(standard);
-    for (const struct standard_row *row = standard->rows; row < end; row++)
+    for (const struct standard_row *row = standard->rows; row < end; row++) {
+        uint32_t others = count_same_cause(row, row + 1, end);
         if (row->verdict == verdict && row != first && !count_same_cause(row, standard->rows, row))
-            print_reason(row, count_same_cause(row, row + 1, end), doc);
+            print_fault_note(doc, standard_row_label(row),
+                             str("%s%s: %s", row->fault.title,
+                                 IF(others, " (and %s)", str_counted(others, "more fault")),
+                                 row->reason));
+    }
 }
 
 static void print_objectives(const struct standard *standard, struct doc *doc)
@@ -135,7 +127,7 @@ void standard_faults_print_findings(const struct standard *standard, struct doc 
 
 /* ---- the cluster ---- */
 
-static const char *properties_with_origin(const struct standard *standard, unsigned kind)
+const char *properties_with_origin(const struct standard *standard, unsigned kind)
 {
     struct spec_value properties[SPEC_PROPERTIES];
     size_t count = list_tested_properties(standard, properties);
@@ -170,7 +162,6 @@ void standard_faults_print_untested(const struct standard *standard, struct doc 
 
 void standard_faults_print_cluster(const struct standard *standard, struct doc *doc)
 {
-
     print_fault_note(doc, "Read", standard->cluster->settings_summary);
     print_fault_note(doc, "Measured", properties_with_origin(standard, SPEC_FROM_FILE));
     print_fault_note(doc, "Given", properties_with_origin(standard, SPEC_FROM_FLAG));

@@ -11,15 +11,17 @@
 struct judgement standard_faults_judgement(const struct standard *standard);
 struct judgement judge_incomplete_test(bool crashed);
 /* The fault must have been tested. */
-enum judgement_word standard_verdict_word(enum standard_verdict verdict);
+const char *standard_row_label(const struct standard_row *row);
 /* Returns the most serious row that did not pass, or NULL if no such row decides the verdict. */
 const struct standard_row *deciding_row(const struct standard *standard);
-/* Returns sentences on the most serious finding, or "". */
-const char *describe_why_not_green(const struct standard *standard);
+/* Returns sentences on a doubt about the cluster, or else on a warning without a harm, or "". */
+const char *describe_cluster_caveat(const struct standard *standard);
+/* Returns sentences on the most serious finding other than the system's weaknesses, or "". */
+const char *describe_own_finding(const struct standard *standard);
+enum light standard_faults_traffic_light(const struct standard *standard);
 
 /* ---- the rest of the report ---- */
 
-const char *standard_row_label(const struct standard_row *row);
 /* Prints whether the preset was measured, and its notes. */
 void standard_faults_print_preset(const struct standard *standard, struct doc *doc);
 /* Prints a contradiction in the files, or the sizes that they leave open. */

@@ -71,11 +71,6 @@ static void explain_unmet_objective(struct standard_row *row, const struct objec
     add_to_reason(row, str("%s.", objective_reason_text(answer)));
 }
 
-static struct side_failure runs_with_verdict(const struct sweep *sweep, enum verdict verdict)
-{
-    return (struct side_failure){sweep->verdicts[verdict], sweep->first_seeds[verdict]};
-}
-
 /* Explains the fault's verdict by the runs with this result, if there are any. */
 static void explain_result(struct standard_row *row, struct side_failure runs, const char *result)
 {
@@ -115,6 +110,7 @@ void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard
                                                 ? deciding_objective(&outcome->sweep.objectives)
                                                 : NULL;
     bool undecided = row->verdict == STANDARD_UNDECIDED;
+    enum verdict result = undecided ? VERDICT_UNDECIDED : VERDICT_LIVENESS;
     uint32_t harms =
         undecided ? outcome->sweep.unexpected_news & HARMS_OF_SCENARIO : harms_of_cluster(outcome);
     row->seed = outcome->sweep.range.first;
@@ -128,11 +124,11 @@ void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard
         explain_result(row, outcome->crashes, "fault of raftsim");
     else if (harms)
         explain_worst_harm(row, harms);
-    else if (undecided)
-        explain_result(row, runs_with_verdict(&outcome->sweep, VERDICT_UNDECIDED), "undecided");
     else
-        explain_result(row, runs_with_verdict(&outcome->sweep, VERDICT_LIVENESS),
-                       "liveness absent");
+        explain_result(row,
+                       (struct side_failure){outcome->sweep.verdicts[result],
+                                             outcome->sweep.first_seeds[result]},
+                       undecided ? "undecided" : "liveness absent");
     if (answer && !objective_decides && (!row->cause || answer->state == OBJECTIVE_MISSED))
         explain_unmet_objective(row, answer);
     if (!row->cause) {

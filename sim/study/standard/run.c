@@ -61,13 +61,12 @@ static bool collect_setting_overrides(struct standard *standard, struct error *e
         return refuse(error, "--elector needs a cluster with partitions; use %s",
                       standard->cluster->preset->elector ? "--brokers" : "--preset kraft");
     standard->strict = settings_are_strict(all);
-    standard->change_items = allocate(all->count + 1U, sizeof *standard->change_items);
-    standard->changes.items = standard->change_items;
+    struct strs kept = {0};
     for (uint32_t i = 0; i < all->count; i++) {
         const char *item = all->items[i];
         if (starts_with(item, SETTING_DEPLOYED) || strcmp(item, SETTING_STRICT) == 0)
             continue;
-        standard->change_items[standard->changes.count++] = item;
+        strs_add(&kept, item);
         if (starts_with(item, SETTING_OBJECTIVE) || setting_loads_code(item))
             continue;
         bool accepts_bug = setting_affects(item, "accept") && settings_load_code(all);
@@ -76,6 +75,7 @@ static bool collect_setting_overrides(struct standard *standard, struct error *e
         const char *flag = settings_flags(&(struct settings){1, &item});
         strs_add(&standard->change_flags, flag + strspn(flag, " "));
     }
+    standard->changes = (struct settings){(uint32_t)kept.count, kept.items};
     return true;
 }
 
@@ -105,15 +105,15 @@ static const char *why_outcome_is_unknown(const struct standard_row *row)
 /* Gives the row the overrides that apply to it. */
 static void choose_overrides(const struct standard *standard, struct standard_row *row)
 {
-    row->change_items = allocate(standard->changes.count + 1U, sizeof *row->change_items);
-    row->changes.items = row->change_items;
+    struct strs kept = {0};
     for (uint32_t i = 0; i < standard->changes.count; i++) {
         const char *item = standard->changes.items[i];
         bool is_objective = setting_is_objective(item) || starts_with(item, OBJECTIVES_KEY);
         if ((!is_objective || fault_takes_objective(&row->fault, item)) &&
             !(starts_with(item, "clients[1]") && row->fault.lacks_consumer))
-            row->change_items[row->changes.count++] = item;
+            strs_add(&kept, item);
     }
+    row->changes = (struct settings){(uint32_t)kept.count, kept.items};
 }
 
 /* Succeeds also if the user's code lacks what only this fault needs. What the first row needs, all
@@ -296,11 +296,9 @@ void standard_faults_close(struct standard *standard)
 {
     for (struct standard_row *row = standard->rows; row != standard->end; row++) {
         scenario_close(&row->scenario);
-        free(row->change_items);
         text_close(&row->text);
     }
     free(standard->rows);
-    free(standard->change_items);
     table_close(&standard->table);
     differences_close(&standard->untested);
 }

@@ -23,29 +23,6 @@ uint32_t count_tested_faults(const struct standard *standard)
            count_faults_with_verdict(standard, STANDARD_NOT_TESTED);
 }
 
-static bool is_outcome_unknown(const struct standard_row *row)
-{
-    return !is_tested(row) && !row->skipped && !row->fault.why_not;
-}
-
-const struct standard_row *find_row_with_caveat(const struct standard *standard)
-{
-    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
-        if (strands_client(row) || is_outcome_unknown(row) ||
-            objectives_find_caution(&row->outcome.sweep.objectives) ||
-            objectives_are_too_close(&row->outcome.sweep.objectives))
-            return row;
-    return NULL;
-}
-
-enum light standard_faults_traffic_light(const struct standard *standard)
-{
-    bool cautioned = *standard->doubt.reason ||
-                     count_faults_with_verdict(standard, STANDARD_WEAKNESS) ||
-                     find_row_with_caveat(standard);
-    return light_of(standard_faults_gate(standard) == VERDICT_PASS, cautioned);
-}
-
 enum verdict standard_row_gate(const struct standard_row *row)
 {
     if (row->verdict != STANDARD_FAILED)

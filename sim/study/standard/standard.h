@@ -19,9 +19,8 @@ enum standard_verdict {
 
 struct standard_row {
     struct cluster_fault fault;
-    struct text text;        /* the generated scenario; empty if the fault does not apply */
-    struct settings changes; /* the overrides that apply to it */
-    const char **change_items;
+    struct text text;         /* the generated scenario; empty if the fault does not apply */
+    struct settings changes;  /* the overrides that apply to it */
     struct scenario scenario; /* the text with these overrides */
     struct fault_outcome outcome;
     uint64_t work_ns;
@@ -71,9 +70,8 @@ struct standard {
     struct results_table table;      /* one table row per fault, with statistics and colour */
     struct differences untested;     /* the cluster's settings whose effect no row shows */
     struct cluster_doubt doubt;
-    bool strict;             /* a weakness fails too */
-    struct settings changes; /* overrides such as --set */
-    const char **change_items;
+    bool strict;              /* a weakness fails too */
+    struct settings changes;  /* overrides such as --set */
     struct strs change_flags; /* `changes` as shell flags, without --objective */
 };
 
@@ -81,9 +79,6 @@ struct standard {
 const char *standard_verdict_name(enum standard_verdict verdict);
 uint32_t count_faults_with_verdict(const struct standard *standard, enum standard_verdict verdict);
 uint32_t count_tested_faults(const struct standard *standard);
-/* Returns the first row that calls for a warning although it has no harm, or NULL. */
-const struct standard_row *find_row_with_caveat(const struct standard *standard);
-enum light standard_faults_traffic_light(const struct standard *standard);
 /* These return the verdict that gives the exit status, unless raftsim crashed. */
 enum verdict standard_row_gate(const struct standard_row *row);
 enum verdict standard_faults_gate(const struct standard *standard);

@@ -7,14 +7,14 @@
 #include "sim/study/standard/parts.h"
 #include "sim/study/standard/print.h"
 
-enum judgement_word standard_verdict_word(enum standard_verdict verdict)
+const char *standard_row_label(const struct standard_row *row)
 {
     static const enum judgement_word words[] = {[STANDARD_FAILED] = JUDGED_FAIL,
                                                 [STANDARD_UNDECIDED] = JUDGED_UNDECIDED,
                                                 [STANDARD_WEAKNESS] = JUDGED_WARN,
                                                 [STANDARD_SURVIVED] = JUDGED_PASS};
-    must(verdict < countof(words));
-    return words[verdict];
+    must(row->verdict < countof(words));
+    return judgement_word_name(words[row->verdict]);
 }
 
 static bool is_more_serious(const struct standard_row *row, const struct standard_row *other)
@@ -37,34 +37,54 @@ const struct standard_row *deciding_row(const struct standard *standard)
     return worst->verdict < STANDARD_SURVIVED && !doubt_decides ? worst : NULL;
 }
 
+/* Returns why the row calls for a warning even without a harm, or "". */
 static const char *describe_row_caveat(const struct standard_row *row)
 {
+    const struct objective_answers *answers = &row->outcome.sweep.objectives;
     if (!is_tested(row))
-        return str("not tested, because %s", row->cause);
+        return IF(!row->skipped && !row->fault.why_not, "not tested, because %s", row->cause);
     if (strands_client(row))
         return "the client got no service, because it stayed with the faulty node";
-    return objective_reason_text(deciding_objective(&row->outcome.sweep.objectives));
+    return IF(objectives_find_caution(answers) || objectives_are_too_close(answers), "%s",
+              objective_reason_text(deciding_objective(answers)));
 }
 
-/* Names the default cluster's elector, if another one was tested. */
-static const char *describe_reference_elector(const struct standard *standard)
-{
-    const struct elector_rules *tested = standard->rows->scenario.elector;
-    const char *own = standard->cluster->preset->elector;
-    return IF(tested && own && strcmp(tested->name, own) != 0, ", with the elector %s,", own);
-}
-
-const char *describe_why_not_green(const struct standard *standard)
+/* Names the default cluster's elector too, if another one was tested. */
+static const char *describe_system_weakness(const struct standard *standard)
 {
     const struct standard_row *row = deciding_row(standard);
-    if (row)
-        return SENTENCES(str("%s: %s", str_capital(row->fault.title), row->reason),
-                         IF(row->verdict == STANDARD_WEAKNESS, "A default cluster%s does as badly.",
-                            describe_reference_elector(standard)));
+    const struct elector_rules *tested = standard->rows->scenario.elector;
+    const char *own = standard->cluster->preset->elector;
+    uint32_t weak = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
+    return IF(weak && (!row || row->verdict == STANDARD_WEAKNESS),
+              "Like a default cluster%s, it has a weakness under %s.%s",
+              IF(tested && own && strcmp(tested->name, own) != 0, ", with the elector %s", own),
+              str_counted(weak, "fault"),
+              IF(row, " %s: %s", str_capital(row->fault.title), row->reason));
+}
+
+const char *describe_cluster_caveat(const struct standard *standard)
+{
     if (*standard->doubt.reason)
         return SENTENCES("That may not be your cluster.", standard->doubt.reason);
-    row = find_row_with_caveat(standard);
-    return IF(row, "%s: %s.", str_capital(row->fault.title), describe_row_caveat(row));
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (*describe_row_caveat(row))
+            return str("%s: %s.", str_capital(row->fault.title), describe_row_caveat(row));
+    return "";
+}
+
+enum light standard_faults_traffic_light(const struct standard *standard)
+{
+    return light_of(standard_faults_gate(standard) == VERDICT_PASS,
+                    deciding_row(standard) || *describe_cluster_caveat(standard));
+}
+
+const char *describe_own_finding(const struct standard *standard)
+{
+    const struct standard_row *row = deciding_row(standard);
+    return row && row->verdict < STANDARD_WEAKNESS
+               ? str("%s: %s", str_capital(row->fault.title), row->reason)
+               : describe_cluster_caveat(standard);
 }
 
 /* Returns a phrase such as "3 voters", or "3 assumed voters" if `origin` says so. */
@@ -100,7 +120,7 @@ static const char *describe_counts_of_faults(const struct standard *standard)
     const char *code = describe_tested_code(standard);
     const char *fared = failed      ? str("failed under %u of", failed)
                         : undecided ? str("is undecided under %u of", undecided)
-                        : weak      ? str("has a weakness under %u of", weak)
+                        : weak      ? "has no failure of its own under"
                         : left_out  ? "survived"
                                     : "survived all";
     const struct elector_rules *elector = standard->rows->scenario.elector;
@@ -120,7 +140,8 @@ struct judgement judge_incomplete_test(bool crashed)
 
 struct judgement standard_faults_judgement(const struct standard *standard)
 {
-    const char *finding = describe_why_not_green(standard);
+    const char *finding =
+        SENTENCES(describe_own_finding(standard), describe_system_weakness(standard));
     if (interrupt_signal() || standard_faults_crashed(standard)) {
         const struct judgement stopped = judge_incomplete_test(standard_faults_crashed(standard));
         return judgement_of(stopped.word, SENTENCES(stopped.reason, finding));
