@@ -24,8 +24,11 @@ inputs:
   settings-before:
     description: >-
       The same settings before the change. The step then fails if the change is for the worse. With `preset`, the
-      default is their version in the pull request's base commit. Files that git does not track, such as a rendered
-      chart, have no default
+      default is their version before the pull request or push. Files that git does not track need this or `render`
+  render:
+    description: >-
+      A shell command that writes `settings` from tracked files, such as `helm template chart >out.yaml`. With
+      `preset`, it also runs in a copy of the base commit, which gives `settings-before`
   tolerance:
     description: The share by which times may grow beyond a baseline or beyond `settings-before`, such as 5%
   flags:
@@ -52,10 +55,6 @@ runs:
         esac
         [ -z "$RAFTSIM_PRESET$RAFTSIM_SETTINGS" ] || strict=
         [ -z "$RAFTSIM_PRESET" ] || SCENARIOS=
-        # The event's base can be older than the commit that GitHub merged the pull request into.
-        if [[ ${GITHUB_REF-} == refs/pull/*/merge && $(git rev-parse HEAD 2>/dev/null) == "$GITHUB_SHA" ]]; then
-          RAFTSIM_BASE=$(git cat-file commit HEAD | sed -n '2s/^parent //p')
-        fi
         read -rd '' -a flags <<<"$FLAGS" || true
         # shellcheck disable=SC2086 # files and folders are words
         "$GITHUB_ACTION_PATH/scripts/ci/raftsim-check" $strict "${flags[@]}" $SCENARIOS
@@ -66,7 +65,9 @@ runs:
         JUNIT: ${{ inputs.junit }}
         RAFTSIM_CACHE: ${{ runner.temp }}/raftsim-cache
         FLAGS: ${{ inputs.flags }}
-        RAFTSIM_BASE: ${{ github.event.pull_request.base.sha }}
+        RAFTSIM_PULL_BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
+        RAFTSIM_PUSH_BASE: ${{ github.event.before }}
+        RAFTSIM_RENDER: ${{ inputs.render }}
         RAFTSIM_PRESET: ${{ inputs.preset }}
         RAFTSIM_SETTINGS: ${{ inputs.settings }}
         RAFTSIM_SETTINGS_BEFORE: ${{ inputs.settings-before }}

@@ -12,7 +12,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
-        with: {persist-credentials: false, fetch-depth: 2} # includes a pull request's base, which `preset` needs
+        with: {persist-credentials: false, fetch-depth: 0} # includes the base commit, which `preset` needs
       - uses: OWNER/raftsim@main # where your copy of raftsim is; better: a tag, so that a red run is your change
         with: {scenarios: scenarios/, strict: true}
       - uses: actions/upload-artifact@v7

@@ -10,7 +10,6 @@ raftsim:
     RAFTSIM_REF: main                            # pin a tag, so that only your changes can fail the job
     # RAFTSIM_PRESET: kubeadm
     # RAFTSIM_SETTINGS: deploy/etcd.yaml
-    RAFTSIM_BASE: $CI_MERGE_REQUEST_DIFF_BASE_SHA
     JUNIT: junit/raftsim.xml
     RAFTSIM_CACHE: .raftsim-cache                # raftsim is rebuilt only if its source has changed
   cache:

@@ -3,7 +3,7 @@
 . tests/cli/lib/claims.sh
 RAFTSIM=$(realpath "$RAFTSIM")
 top=$PWD
-unset GITHUB_REF GITHUB_STEP_SUMMARY
+unset GITHUB_REF GITHUB_STEP_SUMMARY "${!CI_@}"
 cd "$folder" || exit 1
 
 mkdir -p action/scripts/ci scenarios deploy base/deploy
@@ -144,7 +144,7 @@ holds "  and its JUnit file has the failure" junit_has_failure
 holds "  and it has a page" test -s junit/raftsim-page/index.html
 # Succeeds if the summary says that nothing was compared. Arguments: words of the reason.
 not_compared() { grep -A 2 'Nothing was compared' junit/raftsim.md | grep -qF -- "$1"; }
-expect "a push tests the file" 0 run_workflow ../steps.yml push
+expect "a run without a base tests the file" 0 run_workflow ../steps.yml push
 holds "  and writes JUnit XML" test -s junit/raftsim.xml
 holds "  and says why nothing was compared" not_compared "no base commit"
 BASE_SHA=$empty expect "a new file is tested" 0 run_workflow ../steps.yml pull_request
@@ -166,7 +166,7 @@ RAFTSIM_BASE=HEAD RAFTSIM_SETTINGS=deploy/repaired.yaml expect "a change that re
 holds "  and is tested alone" said 'etcd-3.6 with .* survived'
 holds "  and the summary says why" not_compared "cannot simulate the old settings"
 
-# ---- the same flags on pushes and pull requests ----
+# ---- the same flags with and without a base ----
 
 git init -q ../moves && cd ../moves && ln -s ../action . && mkdir deploy || exit 1
 printf '%s\n' junit/ step.md outputs >.gitignore
@@ -178,14 +178,14 @@ undo_changes() { git reset -q --hard && git clean -qfd; }
 write_timeout 1000 deploy/etcd.yaml
 seq -f '# comment %g' 20 | cat deploy/etcd.yaml - >long.yaml
 echo 'colour: blue' >unrelated.yaml
-first=$(commit_all)
+commit_all >/dev/null
 flags=(--set disk.fsync=20ms --tolerance=5% --both network.loss=0%)
 expect "a pull request takes the flags of both test and compare" 0 check deploy/etcd.yaml "${flags[@]}"
-BASE='' expect "a push takes the same flags" 0 check deploy/etcd.yaml "${flags[@]}"
+BASE='' expect "a test alone takes the same flags" 0 check deploy/etcd.yaml "${flags[@]}"
 echo 'force-new-cluster: true' >>deploy/etcd.yaml
 expect "a change to a dangerous setting is undecided" 6 check deploy/etcd.yaml
 expect "  unless --accept-change names it" 0 check deploy/etcd.yaml --accept-change force-new-cluster
-BASE='' expect "a push ignores --accept-change" 0 check deploy/etcd.yaml --accept-change force-new-cluster
+BASE='' expect "a test alone ignores --accept-change" 0 check deploy/etcd.yaml --accept-change force-new-cluster
 undo_changes
 expect "an unknown flag is an error" 2 check deploy/etcd.yaml --no-such-flag
 holds "  and the summary names it" not_compared --no-such-flag
@@ -216,19 +216,6 @@ git rm -q long.yaml
 expect "a file that may replace either of two is refused" 2 check new.yaml
 holds "  and the summary names both" not_compared 'deploy/etcd.yaml long.yaml'
 undo_changes
-
-# ---- the base of a merge commit ----
-
-write_timeout 2000 deploy/etcd.yaml && commit_all >/dev/null
-merge=$(git -c user.name=test -c user.email=test@example.org commit-tree -m merge -p HEAD -p "$first" 'HEAD^{tree}')
-git reset -q "$merge"
-depth=$(sed -n 's/.*fetch-depth: \([0-9]*\).*/\1/p' "$top/scripts/ci/github.yml")
-git clone -q --depth "$depth" "file://$PWD" ../private && cd ../private && git remote remove origin || exit 1
-GITHUB_REF=refs/pull/1/merge GITHUB_SHA=$merge BASE_SHA=$first \
-    expect "a pull request is compared with the merge's first parent, without fetching" 0 run_workflow ../steps.yml pull_request
-GITHUB_REF=refs/pull/1/merge GITHUB_SHA=other BASE_SHA=$first \
-    expect "a checkout of another commit is compared with the event's base" 1 run_workflow ../steps.yml pull_request
-cd ../moves && git reset -q --hard "$first" || exit 1
 
 # ---- folders ----
 

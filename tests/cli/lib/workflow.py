@@ -10,6 +10,10 @@ import subprocess
 import sys
 import textwrap
 
+# The field of each event that gets the value of $BASE_SHA.
+BASE_FIELDS = {"pull_request": "github.event.pull_request.base.sha", "push": "github.event.before",
+               "merge_group": "github.event.merge_group.base_sha"}
+
 
 def yaml_list_items(text, first_key):
     """Splits a YAML list into its items, each of which begins with first_key."""
@@ -32,8 +36,8 @@ def run_action(given):
         env = {name: inputs[key] for name, key in re.findall(r"(\w+): \$\{\{ inputs\.([\w-]+) \}\}", step)}
         env |= {name: os.environ["RUNNER_TEMP"] + path
                 for name, path in re.findall(r"([A-Z_]+): \$\{\{ runner\.temp \}\}(\S+)", step)}
-        env |= dict.fromkeys(re.findall(r"(\w+): \$\{\{ github.event.pull_request.base.sha \}\}", step),
-                             os.environ.get("BASE_SHA", "") if sys.argv[2] == "pull_request" else "")
+        env |= {name: os.environ.get("BASE_SHA", "") if BASE_FIELDS[sys.argv[2]] in fields.split(" || ") else ""
+                for name, fields in re.findall(r"(\w+): \$\{\{ (github\.event\..*) \}\}", step)}
         shell = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", script]
         status = subprocess.run(shell, env=os.environ | env, check=False).returncode
         if status:
@@ -47,7 +51,7 @@ def main():
         condition = re.search(r"if: github.event_name == '(\w+)'", step)
         if "/raftsim@" not in step or (condition and condition[1] != sys.argv[2]):
             continue
-        status = run_action(dict(re.findall(r"([\w-]+): ([^\s,}]+)", step.partition("with:")[2])))
+        status = run_action(dict(re.findall(r"([\w-]+): ([^\n,}]+)", step.partition("with:")[2])))
         if status:
             break
     return status

@@ -1,0 +1,94 @@
+# Tests that the CI step finds the base of every kind of pipeline. Scratch repositories imitate GitHub and GitLab.
+. tests/cli/lib/claims.sh
+top=$PWD program=$(realpath "$program")
+unset "${!GITHUB_@}" "${!CI_@}"
+cd "$folder" || exit 1
+mkdir -p action/scripts/ci bin
+cp "$top/action.yml" action && cp "$top/scripts/ci/"{raftsim-check,earlier-settings} action/scripts/ci
+write_stub() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod +x "$1"; }
+write_stub action/scripts/setup : && write_stub action/scripts/ci/build-key :
+# Drops the page (--out DIR), which takes longer than the runs.
+write_stub bin/few-seeds "command=\$1 summary=\$3; shift 5
+exec '$program' \$command --summary \$summary \"\$@\" --runs 12 --jobs 1 --only crash --nodes 3"
+write_stub bin/helm 'cat deploy/etcd.yaml'
+export RAFTSIM=$PWD/bin/few-seeds PATH=$PWD/bin:$PATH GITHUB_ACTION_PATH=$PWD/action RUNNER_TEMP=$PWD GITHUB_OUTPUT=outputs
+export JUNIT=junit/raftsim.xml RAFTSIM_PRESET=etcd-3.6 RAFTSIM_SETTINGS=deploy/etcd.yaml
+awk '/^```/ { inside = /yaml/ && ++seen } inside { print >("guide" seen ".yml") }' "$top/docs/ci.md"
+
+# Runs a step of the guide. Arguments: event, its base, the step's number.
+github() { BASE_SHA=$2 python3 "$top/tests/cli/lib/workflow.py" "../guide${3:-1}.yml" "$1"; }
+# Arguments: the pipeline's variables.
+gitlab() { env CI_COMMIT_SHA="$(git rev-parse HEAD)" "$@" ../action/scripts/ci/raftsim-check; }
+commit_all() { git add . && git commit -q --allow-empty -m "$1" && git rev-parse HEAD; }
+merge() { git checkout -q "$1" && git merge -q --no-ff --no-edit "$2" >&2 && git rev-parse HEAD; }
+# Enters a new shallow clone. Arguments: commit, depth.
+check_out()
+{
+    cd .. && rm -rf clone && git init -q clone && cd clone && git remote add origin "file://$PWD/../origin" &&
+        git fetch -q --depth "${2:-1}" origin "$1" && git checkout -q "$1" || exit 1
+}
+summary_has() { grep -q -- "$1" junit/raftsim.md; }
+# Arguments: claim, exit status, the expected base, command.
+compares()
+{
+    expect "$1" "$2" "${@:4}"
+    holds "  against the right commit" summary_has "before/${3:0:7}"
+}
+
+git init -q origin && cd origin && mkdir deploy || exit 1
+git config user.name test && git config user.email test@example.org
+empty=$(commit_all empty)
+echo 'election-timeout: 1000' >deploy/etcd.yaml && start=$(commit_all start)
+echo 'election-timeout: 10000' >deploy/etcd.yaml && commit_all slower >/dev/null
+slow=$(commit_all "a second commit")
+git checkout -q "$start" && echo text >README && harmless=$(commit_all harmless)
+slow_merged=$(merge "$harmless" "$slow")
+harmless_merged=$(merge "$slow" "$harmless")
+request=CI_MERGE_REQUEST_DIFF_BASE_SHA=$start target=CI_MERGE_REQUEST_TARGET_BRANCH_SHA
+export GITHUB_REF=refs/pull/1/merge
+
+# Checks every pipeline of a merge whose target has moved. Arguments: name, exit status, merge, its first parent.
+check_merge()
+{
+    check_out "$3"
+    GITHUB_SHA=$3 compares "$1 as a pull request" "$2" "$4" github pull_request "$start"
+    GITHUB_REF=refs/heads/queue compares "$1 in a merge queue" "$2" "$4" github merge_group "$4"
+    compares "$1 as a merged result" "$2" "$4" gitlab "$request" "$target=$4"
+    compares "$1 in a merge train" "$2" "$4" gitlab "$request" "$target=$start"
+    compares "$1 as a push of the merge" "$2" "$4" gitlab CI_COMMIT_BEFORE_SHA="$4"
+}
+check_merge "a tenfold timeout fails" 1 "$slow_merged" "$harmless"
+check_merge "a harmless change after it passes" 0 "$harmless_merged" "$slow"
+compares "a job that passes the diff base is corrected" 0 "$slow" gitlab "$request" "$target=$slow" RAFTSIM_BASE="$start"
+compares "any other RAFTSIM_BASE wins" 1 "$harmless" gitlab "$request" "$target=$slow" RAFTSIM_BASE="$harmless"
+compares "the author's own merge hides nothing" 1 "$harmless" \
+    gitlab "$request" "$target=$harmless" CI_MERGE_REQUEST_SOURCE_BRANCH_SHA="$harmless_merged"
+GITHUB_SHA=other compares "a checkout of another commit has the event's base" 1 "$start" github pull_request "$start"
+check_out "$harmless_merged" 2 && git remote remove origin
+GITHUB_SHA=$harmless_merged compares "a pull request at depth 2 needs no fetch" 0 "$slow" github pull_request "$start"
+
+check_out "$slow"
+GITHUB_REF=refs/heads/main
+compares "the timeout fails as a push of two commits" 1 "$start" github push "$start"
+compares "it fails as that push to GitLab" 1 "$start" gitlab CI_COMMIT_BEFORE_SHA="$start"
+compares "it fails as a merge request" 1 "$start" gitlab "$request" CI_COMMIT_BEFORE_SHA="${start//?/0}"
+compares "it fails in a fast-forward train" 1 "$start" gitlab "$request" "$target=$start"
+compares "it fails as a forced push whose base remains" 1 "$harmless" github push "$harmless"
+compares "it fails in the guide's Helm step" 1 "$start" github push "$start" 2
+
+# Arguments: claim, reason, command.
+tests_alone()
+{
+    expect "$1 is tested alone" 0 "${@:3}"
+    holds "  and the summary says why" summary_has "$2.*yaml was tested alone"
+}
+gone=${start//?/1}
+tests_alone "a new branch" "new branch" github push "${start//?/0}"
+tests_alone "a forced push whose base is gone" "cannot fetch the base commit $gone" github push "$gone"
+tests_alone "an untracked file on a push" "not tracked" gitlab CI_COMMIT_BEFORE_SHA="$start" RAFTSIM_SETTINGS=new.yaml
+tests_alone "a new chart" "cannot be rendered" github pull_request "$empty" 2
+expect "a merge request whose base is gone is refused" 2 gitlab CI_MERGE_REQUEST_DIFF_BASE_SHA="$gone"
+expect "so is its untracked file" 2 gitlab "$request" RAFTSIM_SETTINGS=new.yaml
+expect "a failed render does not test a stale file" 2 gitlab RAFTSIM_SETTINGS=new.yaml RAFTSIM_RENDER=false
+expect "a render from untracked files is refused" 2 gitlab "$request" RAFTSIM_SETTINGS=b.yaml RAFTSIM_RENDER='cp new.yaml b.yaml'
+holds "  for that reason" summary_has "tracked files alone"
