@@ -24,7 +24,7 @@ expect "a summary that cannot be written has its own status" 74 compare_etcd_set
 
 # ---- a weakness that every cluster of the system has ----
 
-echo 'bootstrap_expect = 3' >3.hcl && echo 'bootstrap_expect = 5' >5.hcl && echo 'server = true' >unsized.hcl
+echo 'bootstrap_expect = 3' >3.hcl && echo 'bootstrap_expect = 1' >1.hcl && echo 'server = true' >unsized.hcl
 echo 'log_level = "debug"' | cat 3.hcl - >logs.hcl
 weak=(--preset consul --only hung-disk --runs 2)
 compare_weak() { "$program" compare "${weak[@]}" --settings "$1.hcl" --settings "$2.hcl" "${@:3}"; }
@@ -36,11 +36,11 @@ holds "  JUnit has no failure" grep -q 'failures="0" errors="0"' weak.xml
 holds "  and the page keeps the row" grep -q 'until repaired' weak/index.html
 compare_weak 3 logs --verbose >out
 tells "  as does --verbose" "until repaired"
-compare_weak 3 5 --format json >out
+"$program" compare --preset consul --only crash,hung-disk --runs 12 --settings 1.hcl --settings 3.hcl --format json >out
 holds "it is no warning beside a simulated change either" assert_comparison_json \
     "(d['judgement']['word'], d['light'], rows['hung-disk']['b']['verdict']) == ('PASS', 'green', 'weakness')"
-expect "under --strict, that row fails on both sides" 0 compare_weak 3 logs --strict
-holds "  which is a warning" judged WARN "still fails"
+expect "--strict does not blame the change for it" 0 compare_weak 3 logs --strict
+holds "  or warn of it" judged PASS
 compare_weak unsized unsized >out
 holds "a doubt beside the weakness is a warning" judged WARN "(--nodes)"
 expect "test still warns of the weakness" 0 "$program" test "${weak[@]}" --settings 3.hcl

@@ -121,8 +121,9 @@ static const char *describe_pass(const struct fault_comparison *all)
     uint32_t failed = count_faults_with_verdict(all->b, STANDARD_FAILED);
     const char *difference =
         str("B %s under %s.",
-            count_faults_with_result(all, "cost") ? "is slower, but has no new harm"
-                                                  : "is not significantly worse",
+            count_faults_with_result(all, "cost")
+                ? str("is slower%s", IF(!is_newly_weak, ", but has no new harm"))
+                : "is not significantly worse",
             str_counted(count_tested_faults(all->b), "fault"));
     return SENTENCES(
         passes_unchanged(all) ? "no simulated setting has changed." : difference,
