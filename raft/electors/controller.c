@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "raft/chance.h"
+#include "raft/defaults.h"
 #include "raft/room.h"
 
 void controller_add(struct draft *draft, struct metadata_change change)
@@ -345,17 +346,17 @@ const struct elector_rules elector_kraft = {
     .source = "Apache Kafka 3.9 to 4.3 (KRaft), ReplicationControlManager.java",
     .liveness = ELECTOR_BY_HEARTBEAT,
     .gate = ELECTOR_WHO_LEADS,
-    .options = {.timeout_ns = UINT64_C(9000000000),
-                .heartbeat_ns = UINT64_C(2000000000),
-                .lag_ns = UINT64_C(30000000000),
-                .rebalance_ns = UINT64_C(300000000000),
+    .options = {.timeout_ns = MS_TO_NS(DEFAULT_BROKER_SESSION_MS),
+                .heartbeat_ns = MS_TO_NS(DEFAULT_BROKER_HEARTBEAT_MS),
+                .lag_ns = MS_TO_NS(DEFAULT_REPLICA_LAG_MS),
+                .rebalance_ns = DEFAULT_IMBALANCE_CHECK_S * MS_TO_NS(1000),
                 .retry_ns = UINT64_C(50000000)},
     .epochs = true,
     .controller = true,
     .proposes = true,
     .racks = true,
     .shuffles_brokers = true,
-    .unclean_check_ns = UINT64_C(300000000000), /* unclean.leader.election.interval.ms */
+    .unclean_check_ns = MS_TO_NS(DEFAULT_UNCLEAN_CHECK_MS),
     .open = open_controller,
     .step = step,
     .close = close_controller,

@@ -14,6 +14,7 @@
 #ifndef RAFT_KRAFT_KRAFT_H
 #define RAFT_KRAFT_KRAFT_H
 
+#include "raft/defaults.h"
 #include "raft/log.h"
 #include "raft/membership.h"
 #include "raft/raft.h"
@@ -21,14 +22,14 @@
 #define KRAFT_MS UINT64_C(1000000)
 #define KRAFT_NEVER UINT64_MAX
 
-/* Kafka's defaults for the settings that struct raft_options does not have. */
+/* The times that struct raft_options does not have. Kafka hard-codes those given as numbers. */
 #define KRAFT_FETCH_WAIT_NS (500 * KRAFT_MS) /* how long a fetch may wait for new records */
-#define KRAFT_LINGER_NS (25 * KRAFT_MS)      /* controller.quorum.append.linger.ms */
-#define KRAFT_RETRY_NS (20 * KRAFT_MS)       /* controller.quorum.retry.backoff.ms */
-#define KRAFT_RECONNECT_NS (50 * KRAFT_MS)   /* first wait after a failed connection; doubles */
+#define KRAFT_LINGER_NS MS_TO_NS(DEFAULT_QUORUM_LINGER_MS)
+#define KRAFT_RETRY_NS MS_TO_NS(DEFAULT_QUORUM_RETRY_MS)
+#define KRAFT_RECONNECT_NS (50 * KRAFT_MS) /* first wait after a failed connection; doubles */
 #define KRAFT_RECONNECT_MAX_NS (500 * KRAFT_MS)
 #define KRAFT_BACKOFF_STEP_NS (100 * KRAFT_MS) /* unit of the back-off after a lost election */
-#define KRAFT_BACKOFF_MAX_NS (1000 * KRAFT_MS) /* controller.quorum.election.backoff.max.ms */
+#define KRAFT_BACKOFF_MAX_NS MS_TO_NS(DEFAULT_QUORUM_BACKOFF_MAX_MS)
 
 enum kraft_state {
     KRAFT_UNATTACHED,  /* follows no leader, and may have voted */

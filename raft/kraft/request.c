@@ -42,7 +42,7 @@ struct raft_message *kraft_request(struct kraft *kraft, enum raft_message_kind k
      * its restart. */
     if (++kraft->request_number < kraft->now_ns)
         kraft->request_number = kraft->now_ns;
-    *request = (struct kraft_request){kraft->request_number, kraft->now_ns + RAFT_KRAFT_REQUEST_NS};
+    *request = (struct kraft_request){kraft->request_number, kraft->now_ns + KRAFT_REQUEST_NS};
     struct raft_message *message = kraft_new_reply(kraft, kind, to, request->number, 0);
     message->index = kraft->log.last;
     message->log_term = log_last_term(&kraft->log);

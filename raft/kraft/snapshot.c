@@ -18,7 +18,7 @@
  * Kafka 4.3 there is no limit, so the whole snapshot must arrive within the request timeout. */
 static uint64_t max_chunk_bytes(const struct kraft *kraft)
 {
-    return kraft->options.protocol >= RAFT_KRAFT_4_3 ? 1 << 20 : INT32_MAX;
+    return kraft->options.protocol >= RAFT_KRAFT_4_3 ? DEFAULT_SNAPSHOT_CHUNK_BYTES : INT32_MAX;
 }
 
 void kraft_compact(struct kraft *kraft, uint64_t index)

@@ -12,7 +12,7 @@ import sys
 # A file may include its own layer and earlier ones. A layer is a folder without its subfolders, or
 # files of a folder.
 LAYERS = """
-    raft/must.* raft/room.* raft/varint.* raft/chance.* raft/raft.* raft/membership.*
+    raft/defaults.* raft/must.* raft/room.* raft/varint.* raft/chance.* raft/raft.* raft/membership.*
     raft/ledger.* raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
     sim/base sim/ownership sim/config/syntax sim/config/lookup sim/logs sim/logs/formats sim sim/backends
     sim/scenario/systems sim/scenario
@@ -43,7 +43,7 @@ TABLES = {
     "sim/cli/commands.def": "sim/cli/commands",
 }
 BOUNDARY = """raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/ledger.h raft/log.h
-    raft/varint.h raft/electors/elector.h raft/electors/metadata.h"""
+    raft/defaults.* raft/varint.h raft/electors/elector.h raft/electors/metadata.h"""
 PRODUCT = "raft/* sim/*"
 # The one file with a mutable global; it says why.
 STRING_ALLOCATOR = "sim/base/str.c"
@@ -202,7 +202,7 @@ def includes(path, text, graph, found):
             graph.setdefault(module(path), set()).add(module(target))
         if path.startswith("raft/") and not target.startswith("raft/"):
             found.append(f"{path}: raft/ knows nothing of {target}")
-        if path.startswith("raft/electors/") and not re.match(r"raft/(electors/|must\.|room\.|chance\.)", target):
+        if path.startswith("raft/electors/") and not re.match(r"raft/(electors/|defaults\.|must\.|room\.|chance\.)", target):
             found.append(f"{path}: partition electors know nothing of the Raft core ({target})")
         if path.startswith("sim/") and target.startswith("raft/") and not matches(BOUNDARY, target):
             found.append(f"{path}: {target} is private to raft/")

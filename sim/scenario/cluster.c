@@ -18,9 +18,6 @@ static bool read_overrides(struct reader *reader, const cJSON *value, void *memb
 static bool read_start(struct reader *reader, const cJSON *value, void *member);
 static bool read_log(struct reader *reader, const cJSON *value, void *member);
 
-#define PART(key, how, definition, text)                                                           \
-    .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
-
 static const char *const step_scopes[] = {
     [STEPS_ALL] = "all", [STEPS_OF_ELECTIONS] = "elections", NULL};
 

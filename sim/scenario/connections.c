@@ -1,5 +1,6 @@
 #include "sim/scenario/connections.h"
 
+#include "raft/defaults.h"
 #include "sim/base/base.h"
 #include "sim/scenario/preset.h"
 
@@ -22,24 +23,23 @@ static const struct connection_style styles[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
-/* The connections of clients and brokers. The 10 s dial timeout is Kafka's
- * socket.connection.setup.timeout.ms. */
+/* The connections of clients and brokers. */
 const struct channel_rule common_channels[COMMON_CHANNELS] = {
     {"client", "the client's own timeout", .requests = RAFT_MSGS_OF_CLIENT,
-     .replies = RAFT_MSGS_TO_CLIENT, .dial_ns = MS(10000)},
+     .replies = RAFT_MSGS_TO_CLIENT, KAFKA_DIAL},
     {"replica fetches", "request.timeout.ms = 30000 (BrokerBlockingSender.scala)",
      .requests = RAFT_MSG_BIT(FETCH) | RAFT_MSG_BIT(REPLICATE),
-     .replies = RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE_REPLY), .dial_ns = MS(10000),
-     .timeout_ns = MS(30000)},
+     .replies = RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE_REPLY), KAFKA_DIAL,
+     .timeout_ns = MS(DEFAULT_BROKER_REQUEST_MS)},
     {"broker heartbeats",
      "half of broker.session.timeout.ms; since Kafka 4.0.1, broker.heartbeat.interval.ms "
      "(BrokerServer.scala)",
      .requests = RAFT_MSGS_OF_SESSION, .replies = RAFT_MSGS_TO_SESSION,
-     .for_broker_heartbeats = true, .dial_ns = MS(10000), .timeout_ns = MS(30000),
+     .for_broker_heartbeats = true, KAFKA_DIAL, .timeout_ns = MS(DEFAULT_CONTROLLER_SOCKET_MS),
      .retry_min_ns = MS(50)},
     {"ISR changes", "controller.socket.timeout.ms = 30000 (NodeToControllerChannelManager.scala)",
      .requests = RAFT_MSG_BIT(ALTER_PARTITION), .replies = RAFT_MSG_BIT(ALTER_PARTITION_REPLY),
-     .dial_ns = MS(10000), .timeout_ns = MS(30000), .retry_min_ns = MS(50)},
+     KAFKA_DIAL, .timeout_ns = MS(DEFAULT_CONTROLLER_SOCKET_MS), .retry_min_ns = MS(50)},
 };
 
 /* Returns how many ways of using TCP raftsim can simulate, such as etcd's or Kafka's. */

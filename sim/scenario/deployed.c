@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "raft/defaults.h"
 #include "sim/base/hint.h"
 #include "sim/base/paths.h"
 #include "sim/base/str.h"

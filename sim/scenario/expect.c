@@ -6,9 +6,6 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/read.h"
 
-#define PART(key, how, definition, text)                                                           \
-    .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
-
 static bool read_seeds(struct reader *reader, const cJSON *value, void *member);
 static bool check_objective(struct reader *reader, const cJSON *value,
                             const struct expectation *objective);

@@ -8,9 +8,6 @@
 /* A clock may run up to 100 times as fast, or nearly stand still; never backwards. */
 enum { DRIFT_LEAST_PPM = 999999, DRIFT_MOST_PPM = 99000000 };
 
-#define PART(key, how, definition, text)                                                           \
-    .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
-
 /* ---- disk ---- */
 
 const struct field disk_fields[] = {

@@ -14,8 +14,6 @@ static bool read_record(struct reader *reader, const cJSON *value, void *member)
 static bool read_node(struct reader *reader, const cJSON *value, void *member);
 static bool read_do(struct reader *reader, const cJSON *value, void *member);
 
-#define PART(key, how, definition, text)                                                           \
-    .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
 #define AT(member) .offset = offsetof(struct item, member)
 
 #define DO_ROW                                                                                     \

@@ -19,8 +19,6 @@ static bool read_links(struct reader *reader, const cJSON *value, void *member);
 
 #define AT(member) .offset = offsetof(struct rule, member)
 #define GIVEN(member) .given = offsetof(struct rule, member)
-#define PART(key, how, definition, text)                                                           \
-    .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
 
 static const char *const orders[] = {"unordered", "fifo", NULL};
 

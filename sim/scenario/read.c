@@ -57,8 +57,6 @@ static void close_names(struct given_names *names)
     free(names->items);
 }
 
-#define PART(key, how, definition, text)                                                           \
-    .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
 #define AT(member) .offset = offsetof(struct scenario, member)
 
 const struct field measured_fields[] = {

@@ -81,4 +81,8 @@ extern const struct field scenario_fields[], cluster_fields[], override_fields[]
     produce_fields[], consume_fields[], topic_fields[], elector_fields[], timeline_fields[],
     chaos_fields[], condition_fields[], sweep_fields[], measured_fields[];
 
+/* Begins the struct field of a key that has a reader of its own. */
+#define PART(key, how, definition, text)                                                           \
+    .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
+
 #endif

@@ -311,8 +311,6 @@ const char *system_timers_as_config_text(const char *preset, const struct raft_o
     return setting_changes(preset, NULL, &options, true);
 }
 
-/* Returns the real system's settings that change the Raft options `from` into `to`. If `from` is
- * NULL, returns all timer settings. */
 const char *system_describe_raft_changes(const char *preset, const struct raft_options *from,
                                          const struct raft_options *to)
 {

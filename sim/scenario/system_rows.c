@@ -159,6 +159,8 @@ double node_option_value(const struct node_options *options, uint32_t option_bit
         return options->host.skip_first_ticks;
     case HANDS_OVER:
         return options->host.hands_over;
+    case BOLTDB:
+        return options->host.boltdb;
     case LEAVES:
         return options->host.leaves;
     case REMOVES_DEAD:
@@ -249,6 +251,7 @@ double setting_value_for_options(const struct setting *setting, const struct nod
         return own;
     case UNIT_OF_PROFILE:
         return find_profile_index(options);
+    case UNIT_OF_LOG_STORE:
     case UNIT_OF_SWITCH:
         return own > 0;
     case UNIT_OF_OFF_SWITCH:
@@ -293,6 +296,8 @@ const char *setting_text(const struct setting *setting, double value)
         return str("%s = %s", setting->name, value > 0 ? "true" : "false");
     if (setting->unit == UNIT_OF_PROFILE)
         return str("%s = %s", setting->name, profiles[(size_t)value].word);
+    if (setting->unit == UNIT_OF_LOG_STORE)
+        return str("%s = %s", setting->name, value > 0 ? "boltdb" : "wal");
     if (setting->unit == UNIT_OF_WORD)
         return setting->name;
     return str("%s = %.10g%s", setting->name, value, IF(setting_is_time(setting), " ms"));

@@ -33,7 +33,8 @@ enum option_bit {
     SNAPSHOT_EVERY = 1 << 20,
     SNAPSHOT_KEEP = 1 << 21,
     SNAPSHOT_INTERVAL = 1 << 22,
-    OTHER = 1 << 23, /* any option for which no system has a setting */
+    BOLTDB = 1 << 23,
+    OTHER = 1 << 24, /* any option for which no system has a setting */
     TIMERS = TICK | ELECTION | MINIMUM | MAXIMUM | CANDIDATE | HEARTBEAT | LEASE,
     /* Durations that must fit the timers for the system to start, such as TiKV's read lease. If a
      * scenario leaves one unset and its default does not fit, advice gives a value that fits. */
@@ -48,7 +49,8 @@ enum unit_of_setting {
     UNIT_OF_BEATS,      /* the number of heartbeats per election timeout */
     UNIT_OF_MULTIPLIER, /* a multiplier that scales several timers */
     UNIT_OF_NUMBER,
-    UNIT_OF_PROFILE, /* a word for a set of timers; the value is its index */
+    UNIT_OF_PROFILE,   /* a word for a set of timers; the value is its index */
+    UNIT_OF_LOG_STORE, /* "wal" is 0, and "boltdb" is 1 */
     UNIT_OF_SWITCH,
     UNIT_OF_OFF_SWITCH, /* a switch for which true turns the option off */
     /* A fixed text that turns an option on, such as etcd's --consistency=l. The text is the

@@ -1,7 +1,6 @@
 /* Decides whether a system would start, by checking each setting's limits and the rules between
  * settings. */
 #include <math.h>
-#include <stdio.h>
 
 #include "sim/scenario/system_rows.h"
 
@@ -63,7 +62,6 @@ static bool check_unit_and_range(const char *preset, const struct setting *setti
 {
     bool fractions = accepts_fractions(setting), time = fractions && setting_is_time(setting);
     const char *unit = time ? " ms" : "";
-    char end[32] = "upwards";
     if (setting->unit == UNIT_OF_MS && value->given == GIVEN_WITH_UNIT)
         return refuse(error, "%s is in milliseconds, and %s does not accept a unit; write %.10g",
                       setting->name, preset, value->number);
@@ -72,8 +70,9 @@ static bool check_unit_and_range(const char *preset, const struct setting *setti
                       value->number, preset, value->number);
     if (setting_accepts(setting, value->number))
         return true;
-    if (setting->most || value->number > VALUE_MAX)
-        snprintf(end, sizeof end, "to %u%s", setting->most ? setting->most : VALUE_MAX, unit);
+    uint32_t most = setting->most ? setting->most : VALUE_MAX;
+    const char *end =
+        setting->most || value->number > most ? str("to %u%s", most, unit) : "upwards";
     return refuse(error, "%s = %.10g%s: %s accepts %s from %u%s %s", setting->name, value->number,
                   unit, preset, fractions ? "values" : "whole numbers", minimum_value(setting),
                   unit, end);

@@ -98,13 +98,11 @@ static bool parse_profile_name(const char *text, double *number)
     return false;
 }
 
-/* Returns true if the real system's setting at this index of the SETTING rows controls a timer. */
 bool system_setting_is_timer(size_t position)
 {
     return (setting_at(position)->controls & TIMERS) != 0;
 }
 
-/* Returns true if the real system's setting at this index of the SETTING rows is a boolean. */
 bool system_setting_is_switch(size_t position)
 {
     return setting_at(position)->unit == UNIT_OF_SWITCH ||
@@ -115,6 +113,11 @@ bool system_value_parse(size_t position, const char *text, struct system_value *
 {
     const struct setting *setting = setting_at(position);
     bool time = false, read;
+    if (setting->unit == UNIT_OF_LOG_STORE) {
+        value->number = strcmp(text, "boltdb") == 0;
+        value->given = value->number > 0 || strcmp(text, "wal") == 0 ? GIVEN : NOT_GIVEN;
+        return value->given || strcmp(text, "default") == 0;
+    }
     if (system_setting_is_switch(position))
         read = parse_boolean(text, &value->number);
     else if (setting->unit == UNIT_OF_PROFILE)
@@ -246,8 +249,14 @@ static void set_non_timer_option(const struct setting *setting, double value,
         options->host.min_voters = (uint32_t)fmin(value, RAFT_VOTERS_MAX);
         add_option_text(setup, "min_voters", "%u", options->host.min_voters);
     }
-    if (setting->controls & PRIORITY)
+    if (setting->controls & PRIORITY) {
         options->raft.priority = (int64_t)value;
+        add_option_text(setup, "priority", "%" PRId64, options->raft.priority);
+    }
+    if (setting->controls & BOLTDB) {
+        options->host.boltdb = on;
+        add_option_text(setup, "log_store", "\"%s\"", on ? "boltdb" : "wal");
+    }
     if (setting->controls & READ_LEASE)
         options->raft.read_lease_ns = round_and_clamp(value * NS_PER_MS);
     if (setting->controls & SNAPSHOT_EVERY) {

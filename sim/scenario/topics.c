@@ -10,9 +10,6 @@
 
 enum { TOPIC_NAME_MAX = 249 /* Kafka's limit */ };
 
-#define PART(key, how, definition, text)                                                           \
-    .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
-
 /* What exercises the settings. */
 static const struct exercise broker_loss = {"a crash of a broker that leads a partition", NULL};
 static const struct exercise lagging = {

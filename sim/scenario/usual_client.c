@@ -1,5 +1,6 @@
 #include "sim/scenario/usual_client.h"
 
+#include "raft/defaults.h"
 #include "sim/base/base.h"
 #include "sim/scenario/preset.h"
 
@@ -29,7 +30,7 @@ static const struct usual_client clients[] = {
      "\"reconnect\": \"0s\", \"hold\": \"5s\""},
     /* api 1.32.1, api.go, likewise; rpc_hold_timeout is in agent/config/default.go. */
     {"consul", "Consul's api package", ROUTING_ROTATE, BALANCER, ASSUMED_DEADLINE_NS,
-     "\"reconnect\": \"0s\", \"hold\": \"7s\""},
+     "\"reconnect\": \"0s\", \"hold\": \"" DEFAULT_CONSUL_RPC_HOLD "\""},
     /* api 1.20.0, DefaultConfig in client.go; go-retryablehttp 0.7.7, LinearJitterBackoff. */
     {"vault", "Vault's api package", ROUTING_ROTATE, BALANCER, 60 * NS_PER_S,
      "\"reconnect\": \"0s\", \"retries\": 2, \"retry_after\": {\"uniform\": [\"1s\", \"1.5s\"]}"},

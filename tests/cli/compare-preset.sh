@@ -59,7 +59,7 @@ expect "  also as JSON" 0 compare_on_scenario three logs --format json
 holds "  in the same field" jq -e '.other_changes | contains("log-level")' out
 expect "--nodes does not hide it either" 6 compare_etcd_settings three one --runs 1 --nodes 3
 write_kafka_settings usual 3 2 3
-write_kafka_settings fetches 3 2 3 replica.fetch.wait.max.ms=40000
+write_kafka_settings fetches 3 2 3 replica.fetch.wait.max.ms=20000
 expect "a relevant setting that raftsim lacks does not pass" 6 compare_kafka_settings usual fetches --runs 1
 holds "  and is named" judged UNDECIDED "replica.fetch.wait.max.ms"
 
@@ -143,7 +143,7 @@ write_compose_file()
 }
 # Compares two Docker Compose files for Kafka. Arguments: their names without ".yaml".
 compare_compose_files() { "$program" compare --preset kraft --settings "$1.yaml" --settings "$2.yaml" --runs 1; }
-wait='KAFKA_REPLICA_FETCH_WAIT_MAX_MS: 40000'
+wait='KAFKA_REPLICA_FETCH_WAIT_MAX_MS: 20000'
 write_compose_file on-one "$wait" 'A: b' 'A: b'
 write_compose_file on-all "$wait" "$wait" "$wait"
 expect "giving every broker a setting that one had is not judged" 6 compare_compose_files on-one on-all

@@ -3,9 +3,9 @@
 #include "sim/cluster/brokers/consumer.h"
 #include "sim/cluster/world/node.h"
 
-#define FETCH_WAIT_NS (500 * NS_PER_MS)   /* fetch.max.wait.ms */
-#define REBALANCE_DELAY_NS (3 * NS_PER_S) /* group.initial.rebalance.delay.ms */
-#define WRITE_TIMEOUT_NS (5 * NS_PER_S)   /* offsets.commit.timeout.ms */
+#define FETCH_WAIT_NS (500 * NS_PER_MS) /* fetch.max.wait.ms */
+#define REBALANCE_DELAY_NS MS_TO_NS(DEFAULT_GROUP_REBALANCE_DELAY_MS)
+#define WRITE_TIMEOUT_NS MS_TO_NS(DEFAULT_OFFSETS_COMMIT_MS)
 
 static struct replica *replica_if_leader(const struct world *world, uint32_t broker,
                                          uint32_t partition)

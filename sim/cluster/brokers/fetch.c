@@ -10,9 +10,9 @@
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/transport.h"
 
-#define WAIT_MAX_NS (500 * NS_PER_MS) /* replica.fetch.wait.max.ms */
-#define BACKOFF_NS NS_PER_S           /* replica.fetch.backoff.ms */
-#define LOST_NS NS_PER_S              /* without `tcp`, an unanswered fetch is resent after this */
+#define WAIT_MAX_NS MS_TO_NS(DEFAULT_REPLICA_FETCH_WAIT_MS)
+#define BACKOFF_NS MS_TO_NS(DEFAULT_REPLICA_FETCH_BACKOFF_MS)
+#define LOST_NS NS_PER_S /* without `tcp`, an unanswered fetch is resent after this */
 /* The maximum number of records per partition in one reply. records_bytes applies the limit on
  * their size (replica.fetch.max.bytes). */
 enum { RECORDS_MAX = 65536 };

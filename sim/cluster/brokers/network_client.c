@@ -3,8 +3,8 @@
 #include "sim/cluster/world/node.h"
 
 #define BACKOFF_MAX_NS NS_PER_S
-#define DIAL_TIMEOUT_NS (10 * NS_PER_S)
-#define DIAL_TIMEOUT_MAX_NS (30 * NS_PER_S)
+#define DIAL_TIMEOUT_NS MS_TO_NS(DEFAULT_CONNECTION_SETUP_MS)
+#define DIAL_TIMEOUT_MAX_NS MS_TO_NS(DEFAULT_CONNECTION_SETUP_MAX_MS)
 #define REBOOTSTRAP_NS (300 * NS_PER_S)    /* metadata.recovery.rebootstrap.trigger.ms */
 #define METADATA_AGE_NS (300 * NS_PER_S)   /* metadata.max.age.ms */
 #define RETRANSMIT_NS (200 * NS_PER_MS)    /* Linux: TCP_RTO_MIN */

@@ -80,7 +80,7 @@ void producers_free(struct world *world)
 uint64_t records_bytes(const struct world *world, const struct replica *replica, uint64_t offset,
                        uint64_t *count)
 {
-    enum { BYTES_MAX = 1 << 20 }; /* replica.fetch.max.bytes; the first record may be larger */
+    enum { BYTES_MAX = DEFAULT_REPLICA_FETCH_BYTES }; /* the first record may be larger */
     uint64_t each = world->state.brokers->record_bytes, bytes = 0;
     if (each <= BYTES_MAX && *count * each <= BYTES_MAX)
         return *count * each;

@@ -4,6 +4,7 @@
 #define SIM_CLUSTER_BROKERS_STATE_H
 
 #include "raft/chance.h"
+#include "raft/defaults.h"
 #include "raft/electors/elector.h"
 #include "sim/base/packed.h"
 #include "sim/cluster/state.h"
@@ -162,7 +163,7 @@ struct data_disk {
 };
 
 /* A broker exits unless it registers this soon (initial.broker.registration.timeout.ms). */
-#define BROKER_REGISTRATION_TIMEOUT_NS (60 * NS_PER_S)
+#define BROKER_REGISTRATION_TIMEOUT_NS MS_TO_NS(DEFAULT_REGISTRATION_MS)
 
 /* What the controller's replies have told a Kafka broker since it started. */
 struct lifecycle {

@@ -1,12 +1,13 @@
 #include "sim/cluster/world/autopilot.h"
 
+#include "raft/defaults.h"
+
 /* How often the leader checks the members, and how long it waits before it repeats a proposal. */
 #define POLL_NS (100 * NS_PER_MS)
 #define RETRY_NS NS_PER_S
-/* These two times come from hashicorp/raft-autopilot. The first is DefaultReconcileInterval,
- * counted from the leader's election. The second is the default of server_stabilization_time. */
-#define RECONCILE_NS (10 * NS_PER_S)
-#define STABILIZATION_NS (10 * NS_PER_S)
+/* hashicorp/raft-autopilot counts its reconcile interval from the leader's election. */
+#define RECONCILE_NS (DEFAULT_RECONCILE_S * NS_PER_S)
+#define STABILIZATION_NS (DEFAULT_STABILIZATION_S * NS_PER_S)
 
 /* Returns true if both nodes are up and not blocked, and their link is up in both directions. */
 static bool are_connected(const struct cluster_state *cluster, uint32_t a, uint32_t b)

@@ -1,11 +1,12 @@
 #include "sim/cluster/world/successor.h"
 
+#include "raft/defaults.h"
 #include "sim/cluster/faults.h"
 
 /* etcd's rafthttp redials an unreachable peer every 100 ms, counted from the dialing node's start.
  * rafthttp closes a stream after reading nothing for 5 s (ConnReadTimeout). */
 #define DIAL_NS (100 * NS_PER_MS)
-#define READ_TIMEOUT_NS (5 * NS_PER_S)
+#define READ_TIMEOUT_NS (DEFAULT_ETCD_READ_TIMEOUT_S * NS_PER_S)
 
 /* Returns the time at which node `id` first dials the peer after both have started. */
 static uint64_t first_dial_ns(const struct world *world, uint32_t id, uint32_t peer)

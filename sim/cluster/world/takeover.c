@@ -3,7 +3,7 @@
 #include "sim/cluster/world/call.h"
 
 /* A Nomad server holds a client's command while the new leader is not ready, for at most HOLD_NS
- * (RPCHoldTimeout). It retries the command after a random wait of at most RETRY_NS. */
+ * (RPCHoldTimeout, which is no setting). It retries after a random wait of at most RETRY_NS. */
 #define HOLD_NS (5 * NS_PER_S)
 #define RETRY_NS (HOLD_NS / 16)
 /* Vault pings a silent leader after 10 s (request_forwarding.go), and gRPC closes the connection

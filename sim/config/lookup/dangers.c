@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 
 #define OFF_WORDS "false 0 no off"
 
@@ -76,6 +77,33 @@ void danger_add_value(struct danger_state *state, const char *value, size_t size
         state->values[state->count++] = danger_value_hash(value, size);
 }
 
+/* Gives equal quantities, such as "7s" and "7000ms", the same hash. It is never 0. */
+static uint32_t hash_of_quantity(const char *value)
+{
+    double number;
+    bool is_time;
+    if (measure_parse(value, &number, &is_time))
+        value = str("%.17g%s", number, IF(is_time, "ms"));
+    return (uint32_t)name_hash(value) | 1;
+}
+
+/* Returns false for the default. An unknown value (NULL) counts as another value. */
+static bool add_fixed_value(struct danger_state *state, const char *value)
+{
+    uint32_t hash = hash_of_quantity(value ? value : "");
+    if ((value && !*value) || hash == hash_of_quantity(state->danger->if_unset) ||
+        is_one_of(state->danger->also_default, value))
+        return false;
+    state->number += hash;
+    for (uint32_t i = 0; i < state->count; i++)
+        if (state->values[i] == hash)
+            return true;
+    state->level += hash;
+    if (state->count < DANGER_VALUES_MAX)
+        state->values[state->count++] = hash;
+    return true;
+}
+
 bool danger_add_occurrence(struct danger_state *state, const struct outline_walk *walk,
                            const struct occurrence *occurrence, uint32_t servers)
 {
@@ -83,6 +111,8 @@ bool danger_add_occurrence(struct danger_state *state, const struct outline_walk
     const char *value = occurrence->value;
     uint64_t number = number_in(value), limit = last_safe_value(danger, walk, servers), level = 0;
     switch (danger->when) {
+    case DANGER_FIXED:
+        return add_fixed_value(state, value);
     case DANGER_ON:
         level = is_switched_on(occurrence);
         break;

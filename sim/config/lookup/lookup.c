@@ -1,6 +1,7 @@
 #include "sim/config/lookup/lookup.h"
 
 #include <ctype.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -419,7 +420,7 @@ static bool has_distinctive_danger(const struct resolver *resolver)
 {
     for (uint32_t k = 0; k < resolver->lookup->danger_count; k++) {
         const struct danger *danger = resolver->lookup->dangers[k];
-        if (danger->of_pods || !strpbrk(danger->name, "-_."))
+        if (danger->of_pods || danger->is_common_name || !strpbrk(danger->name, "-_."))
             continue;
         for (size_t i = 0; i < resolver->walk->occurrence_count; i++) {
             struct occurrence occurrence = resolver->walk->occurrences[i];
@@ -457,6 +458,49 @@ static bool record_danger(const struct resolver *resolver, struct occurrence occ
         is_danger = true;
     }
     return is_danger;
+}
+
+/* Returns the largest value that any server has for the setting, and stores its line. Returns
+ * `value` if the setting is omitted, and NAN if it is not a number. */
+static double largest_value(const struct resolver *resolver, const char *name, double value,
+                            uint32_t *line)
+{
+    const struct danger setting = {.name = name};
+    for (size_t i = 0, found = 0; i < resolver->walk->occurrence_count; i++) {
+        struct occurrence occurrence = resolver->walk->occurrences[i];
+        double number;
+        bool is_time;
+        if (!danger_matches(&setting, &occurrence) ||
+            !is_danger_in_effect(resolver, &setting, &occurrence))
+            continue;
+        if (!occurrence.value || !measure_parse(occurrence.value, &number, &is_time))
+            return NAN;
+        if (!found++ || number > value) {
+            value = number;
+            *line = occurrence.line;
+        }
+    }
+    return value;
+}
+
+static bool check_start_limits(const struct resolver *resolver)
+{
+    const struct lookup *lookup = resolver->lookup;
+    for (uint32_t i = 0, line = 0; i < lookup->danger_count; i++) {
+        const struct danger *row = lookup->dangers[i];
+        for (size_t k = 0; k < countof(row->at_most) && row->at_most[k].name; k++) {
+            const char *other = row->at_most[k].name;
+            double limit = largest_value(resolver, other, row->at_most[k].by_default, &line);
+            double value = largest_value(resolver, row->name,
+                                         (double)strtoull(row->if_unset, NULL, 10), &line);
+            if (value > limit)
+                return refuse(resolver->error,
+                              "%s: %s refuses to start if %s (%.0f) exceeds %s (%.0f)",
+                              outline_place(&lookup->outline, line).text, lookup->preset, row->name,
+                              value, other, limit);
+        }
+    }
+    return true;
 }
 
 /* Returns true for a key that only identifies an object, or gives a topic's simulated values. */
@@ -624,7 +668,7 @@ static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_c
                       "%s: with --%s, %s ignores all other flags and variables; use %s instead",
                       outline_place(&lookup->outline, flag->line).text,
                       lookup->program->config_flag, lookup->preset, text_shown(flag->value).text);
-    return check_nodes_agree(resolver);
+    return check_start_limits(resolver) && check_nodes_agree(resolver);
 }
 
 /* Returns the line of DEFAULTS_MARK, or 0 if there is none. In JSON the mark is a key and a

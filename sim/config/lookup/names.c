@@ -9,7 +9,7 @@ enum { NAME_MAX_SIZE = 200 };
 static const char generic_words[] =
     "additional agent all arg args arguments autopilot bin broker brokers cfg cluster cmd command "
     "common conf config configs configuration container containers controller controllers cp "
-    "custom d "
+    "custom d logstore "
     "daemon data default defaults env environment exe extra file files flag flags gflags global "
     "hcl host hosts ini j java json jvm leader local main master masters member members node "
     "nodes option options opts override overrides parameters params performance properties raft "

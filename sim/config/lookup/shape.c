@@ -321,6 +321,8 @@ static bool is_more_dangerous(const struct shape_pair *pair, const struct danger
     bool same_size = true;
     for (size_t role = 0; role < SHAPE_ROLES; role++)
         same_size &= pair->a->facts[role].value == pair->b->facts[role].value;
+    if (b->danger->when == DANGER_FIXED)
+        return a->level != b->level || (same_size && a->number != b->number);
     if (b->danger->when == DANGER_REMOVED)
         return (b->count < a->count && (same_size || !b->count)) ||
                (b->level > a->level && b->count <= a->count);
@@ -353,7 +355,10 @@ static void report_danger(struct shape_pair *pair, const struct danger_state *a,
         return;
     if (*b->place)
         text_add(pair->text, " (%s)", b->place);
-    text_add(pair->text, " is %s, so %s", changes[danger->when], danger->why);
+    if (danger->when == DANGER_FIXED)
+        text_add(pair->text, " is changed, but raftsim always uses %s", danger->if_unset);
+    else
+        text_add(pair->text, " is %s, so %s", changes[danger->when], danger->why);
     add_way_to_accept(pair->text, danger->name);
 }
 

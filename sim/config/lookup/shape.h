@@ -48,7 +48,7 @@ enum {
     SHAPE_ALL = 1000000,   /* all servers, where their number is unknown */
     SHAPE_TOPICS_MAX = 12, /* kinds of topics */
     TOPIC_NAMES_MAX = 4000,
-    DANGERS_MAX = 16,
+    DANGERS_MAX = 40,
     DANGER_VALUES_MAX = 32,
     UNAPPLIED_MAX = 32,
     OTHER_KEYS_MAX = 400
@@ -70,7 +70,15 @@ struct topic_name {
 /* A setting that can take a cluster down or lose its data, but is not simulated. */
 struct danger {
     const char *systems, *name;
-    enum { DANGER_ON, DANGER_OFF, DANGER_REMOVED, DANGER_BELOW, DANGER_ABOVE, DANGER_CHANGED } when;
+    enum {
+        DANGER_ON,
+        DANGER_OFF,
+        DANGER_REMOVED,
+        DANGER_BELOW,
+        DANGER_ABOVE,
+        DANGER_CHANGED,
+        DANGER_FIXED /* the model always uses `if_unset`; see raft/defaults.def */
+    } when;
     const char *why;
     const char *alias; /* another name, or NULL */
     const char
@@ -83,8 +91,18 @@ struct danger {
     bool loses_data;       /* the server then keeps nothing on disk */
     bool of_pods;          /* a key of Kubernetes, not of the server */
     bool of_topics;        /* counts only in a topic's configuration */
+    bool is_common_name;   /* clients have it too, so it does not identify a server's file */
+    const char *source;
+    const char *also_default; /* other values that mean `if_unset`, separated by spaces */
+    /* The server refuses to start if the value exceeds that of one of these settings. */
+    struct {
+        const char *name;
+        uint32_t by_default;
+    } at_most[2];
 };
 
+/* For DANGER_FIXED, `values` holds the distinct hashes of all values but the default. `level` is
+ * their sum, and `number` their sum with repetitions. */
 struct danger_state {
     const struct danger *danger;
     uint64_t level, number; /* how far the worst value is from a safe one, and that value */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "raft/defaults.h"
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 
@@ -181,7 +182,7 @@ static void widen(struct timing *timing, const struct raft_options *options, boo
     uint64_t greatest_ns = raft_longest_timeout(options) * unit_ns;
     if (fetches) { /* the fetch timeout has no spread, and a lost request is waited for */
         timing->least_ns = min_u64(timing->least_ns, options->election_min);
-        greatest_ns = max_u64(greatest_ns, RAFT_KRAFT_REQUEST_NS);
+        greatest_ns = max_u64(greatest_ns, KRAFT_REQUEST_NS);
     } else {
         widen_by(timing, options->election_min * unit_ns, options->election_max * unit_ns);
     }

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "raft/defaults.h"
 #include "sim/study/needless/fault_effect.h"
 #include "sim/study/needless/loss.h"
 #include "sim/study/needless/quiet.h"
@@ -388,7 +389,7 @@ static uint64_t silence_after_cut_ns(const struct scenario *crash_free, uint64_t
 {
     if (crash_free->tcp)
         return 2 * length_ns + RESEND_NS;
-    return scenario_is_kraft(crash_free) ? length_ns + RAFT_KRAFT_REQUEST_NS : length_ns;
+    return scenario_is_kraft(crash_free) ? length_ns + KRAFT_REQUEST_NS : length_ns;
 }
 
 uint64_t fault_blocks_messages_ns(const struct delays *delays, const struct scenario *crash_free,

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "raft/defaults.h"
 #include "sim/base/quantity.h"
 #include "sim/study/needless/fault_effect.h"
 #include "sim/study/needless/quiet.h"
@@ -177,7 +178,7 @@ static void set_fetch_retry_times(const struct calculation *calc, struct heartbe
 {
     const struct scenario *scenario = calc->scenario;
     double heartbeat_ns = (double)(calc->timers->heartbeat * timer_unit_ns(calc->timers));
-    path->resend_ns = path->repair_ns = (double)RAFT_KRAFT_REQUEST_NS;
+    path->resend_ns = path->repair_ns = (double)KRAFT_REQUEST_NS;
     for (uint32_t i = 0; i < scenario->client_count; i++)
         if (scenario->clients[i].kind == CLIENT_PROPOSES)
             path->extra_fetches +=
