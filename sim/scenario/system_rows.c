@@ -56,8 +56,7 @@ static bool is_own_or_inherited(const struct setting *setting, const char *prese
     return preset_has_row(setting->systems, preset, INHERITS_SETTINGS);
 }
 
-/* Returns the setting's name without a prefix such as "--etcd-arg=". */
-static const char *bare_name(const struct setting *setting)
+const char *setting_bare_name(const struct setting *setting)
 {
     const char *argument = strchr(setting->name, '=');
     return argument ? argument + 1 : setting->name;
@@ -69,7 +68,7 @@ bool setting_applies(const struct setting *setting, const char *preset)
     if (!is_own_or_inherited(setting, preset))
         return false;
     for (const struct setting *earlier = settings; earlier < setting; earlier++)
-        if (strcmp(bare_name(earlier), bare_name(setting)) == 0 &&
+        if (strcmp(setting_bare_name(earlier), setting_bare_name(setting)) == 0 &&
             is_own_or_inherited(earlier, preset))
             return false;
     return true;

@@ -91,6 +91,8 @@ struct setting {
 
 const struct setting *setting_at(size_t position);
 size_t setting_position(const struct setting *setting);
+/* Returns the setting's name without a prefix such as "--etcd-arg=". */
+const char *setting_bare_name(const struct setting *setting);
 /* Returns true if the preset has this setting, or inherits it without redefining its name. */
 bool setting_applies(const struct setting *setting, const char *preset);
 /* Resolves an alias: returns the preset's first setting that controls the same options, which may

@@ -66,8 +66,7 @@ static bool matches_name(const char *word, size_t size, const char *name)
 bool system_setting_matches(const char *preset, size_t position, const char *word, size_t size)
 {
     const char *name = system_setting_name(preset, position);
-    const char *argument = name ? strchr(name, '=') : NULL; /* as in --etcd-arg=NAME */
-    if (!name || !matches_name(word, size, argument ? argument + 1 : name))
+    if (!name || !matches_name(word, size, setting_bare_name(setting_at(position))))
         return false;
     /* A word can match both a setting and its alias. In Kubespray, ETCD_ELECTION_TIMEOUT matches
      * etcd_election_timeout and its alias election-timeout. In that case, reject the alias. */

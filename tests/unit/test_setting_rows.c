@@ -55,6 +55,8 @@ static struct reading read_value(const char *preset, const char *name, const cha
     if (strcmp(name, "flush.messages") == 0)
         return read_settings(
             preset, str("kafka-topics.sh --create --topic mail --config %s=%s", name, value));
+    if (preset_is_of("kubespray", preset))
+        return read_settings(preset, str("%s: %s", name, value));
     if (preset_is_of("kraft", preset))
         return read_settings(preset, str("%s=%s", name, value));
     return read_settings(preset, str("--%s=%s", name + strspn(name, "-"), value));
@@ -112,9 +114,9 @@ TEST(a_change_to_any_fixed_setting_stops_the_gate_until_it_is_accepted)
 static bool value_matters(const char *preset, const char *name, bool or_refuses)
 {
     static const char *const values[] = {
-        "1",        "2",      "3",     "12",    "15",    "25",   "30",    "100", "200",
-        "400",      "1000",   "2000",  "6000",  "7000",  "true", "false", "wal", "boltdb",
-        "Standard", "Slower", "100ms", "200ms", "600ms", "1s",   "3s",    "4s",  "400s"};
+        "1",    "2",     "3",     "12",    "15",   "25",    "30",  "100",    "200",      "400",
+        "1000", "2000",  "6000",  "7000",  "true", "false", "wal", "boltdb", "Standard", "Slower",
+        "20ms", "100ms", "200ms", "600ms", "1s",   "3s",    "4s",  "400s"};
     const char *first = NULL;
     bool refuses = false;
     for (size_t i = 0; i < countof(values); i++) {

@@ -3,8 +3,6 @@
 #include "sim/cluster/world/node.h"
 
 #define BACKOFF_MAX_NS NS_PER_S
-#define DIAL_TIMEOUT_NS MS_TO_NS(DEFAULT_CONNECTION_SETUP_MS)
-#define DIAL_TIMEOUT_MAX_NS MS_TO_NS(DEFAULT_CONNECTION_SETUP_MAX_MS)
 #define REBOOTSTRAP_NS (300 * NS_PER_S)    /* metadata.recovery.rebootstrap.trigger.ms */
 #define METADATA_AGE_NS (300 * NS_PER_S)   /* metadata.max.age.ms */
 #define RETRANSMIT_NS (200 * NS_PER_MS)    /* Linux: TCP_RTO_MIN */
@@ -63,7 +61,8 @@ uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uin
 
 uint64_t client_dial_timeout_ns(struct network_client *client, uint32_t failed_dials)
 {
-    return jittered_backoff_ns(client, DIAL_TIMEOUT_NS, failed_dials, DIAL_TIMEOUT_MAX_NS);
+    return jittered_backoff_ns(client, MS_TO_NS(DEFAULT_CONNECTION_SETUP_MS), failed_dials,
+                               MS_TO_NS(DEFAULT_CONNECTION_SETUP_MAX_MS));
 }
 
 void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event)

@@ -7,7 +7,6 @@
 #define RETRY_NS NS_PER_S
 /* hashicorp/raft-autopilot counts its reconcile interval from the leader's election. */
 #define RECONCILE_NS (DEFAULT_RECONCILE_S * NS_PER_S)
-#define STABILIZATION_NS (DEFAULT_STABILIZATION_S * NS_PER_S)
 
 /* Returns true if both nodes are up and not blocked, and their link is up in both directions. */
 static bool are_connected(const struct cluster_state *cluster, uint32_t a, uint32_t b)
@@ -80,7 +79,7 @@ static void mark_dead_members(struct world *world, const struct host_options *ho
     uint32_t voters = raft_set_count(&cluster->members.voters), removable = (voters - 1) / 2;
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         struct seat *seat = &world->nodes[id].seat;
-        seat->stable = cluster->now_ns - seat->unhealthy_ns >= STABILIZATION_NS;
+        seat->stable = cluster->now_ns - seat->unhealthy_ns >= DEFAULT_STABILIZATION_S * NS_PER_S;
         if (!host->dead_after_ns || cluster->now_ns - seat->heard_ns < host->dead_after_ns)
             continue;
         if (is_voter(cluster, id)) {

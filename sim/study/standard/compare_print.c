@@ -199,6 +199,14 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
         print_fault_note(doc, "Changed", strs_join(changes, "; "));
     }
     print_other_changes(all->others, doc);
+    struct strs fixed = {0};
+    for (uint32_t i = 0; all->shapes[1] && i < all->shapes[1]->danger_count; i++) {
+        const struct danger_state *state = &all->shapes[1]->dangers[i];
+        if (state->danger->when == DANGER_FIXED && state->count)
+            strs_add(&fixed,
+                     str("%s (%s: %s)", state->danger->name, state->place, state->danger->why));
+    }
+    print_fault_note(doc, "Not used", strs_join(fixed, ", "));
     print_fault_note(doc, "Both use", strs_join(all->b->change_flags, " "));
 }
 
