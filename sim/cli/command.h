@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "sim/base/interrupt.h"
 
@@ -27,10 +28,25 @@ static inline int status_with_files(int status, bool written)
     return written || status != STATUS_HELD ? status : STATUS_OUTPUT;
 }
 
+/* A row of the help's table of exit statuses. */
+struct exit_row {
+    int status;
+    const char *meaning; /* NULL ends the table */
+};
+
+enum { USAGE_EXAMPLES_MAX = 8, USAGE_MAIN_FLAGS_MAX = 10 };
+
 struct command {
     const char *name;
-    const char *help; /* half a sentence, for the list of commands */
-    const struct usage *usage;
+    const char *summary;                          /* half a sentence, for the list of commands */
+    const char *operands;                         /* "FILE", as the help shows it; "" for none */
+    const char *help;                             /* one or two sentences */
+    const char *examples[USAGE_EXAMPLES_MAX];     /* shell commands; -h shows the first two */
+    const char *notes;                            /* lines that follow the examples, or NULL */
+    const char *main_flags[USAGE_MAIN_FLAGS_MAX]; /* the names of the flags that -h shows */
+    const struct exit_row *exits;                 /* or NULL */
+    const struct flag *flags;
+    uint32_t least, most; /* operands */
     /* argv[0] is the program as it was called, so that a printed command works as printed;
      * argv[1] is the first word after the command's name. Returns the exit status. */
     int (*run)(int argc, char **argv);

@@ -64,18 +64,18 @@ static const char *dashes_of(const char *name)
     return strlen(name) > 1 ? "--" : "-";
 }
 
-static const struct flag *find_flag(const struct usage *usage, const char *name)
+static const struct flag *find_flag(const struct command *command, const char *name)
 {
-    for (const struct flag *flag = usage->flags; flag->name; flag++)
+    for (const struct flag *flag = command->flags; flag->name; flag++)
         if (strcmp(flag->name, name) == 0)
             return flag;
     return NULL;
 }
 
-static void add_usage_line(const struct usage *usage, struct text *text)
+static void add_usage_line(const struct command *command, struct text *text)
 {
-    text_add(text, "usage: raftsim %s%s%s [flags]\n\n", usage->command, *usage->operands ? " " : "",
-             usage->operands);
+    text_add(text, "usage: raftsim %s%s%s [flags]\n\n", command->name,
+             *command->operands ? " " : "", command->operands);
 }
 
 static void add_flag_row(const struct flag *flag, struct text *text)
@@ -86,22 +86,21 @@ static void add_flag_row(const struct flag *flag, struct text *text)
     text_wrap(text, HELP_COLUMN, terminal_columns(), flag->help);
 }
 
-static void add_examples(const struct usage *usage, size_t most, struct text *text)
+static void add_examples(const struct command *command, size_t most, struct text *text)
 {
-    for (size_t i = 0; i < most && usage->examples[i]; i++)
-        text_add(text, "%s %s\n", i == 0 ? "\nexample:" : "        ", usage->examples[i]);
+    for (size_t i = 0; i < most && command->examples[i]; i++)
+        text_add(text, "%s %s\n", i == 0 ? "\nexample:" : "        ", command->examples[i]);
 }
 
-static void print_short_help(const struct usage *usage)
+static void print_short_help(const struct command *command)
 {
     struct text text = {0};
-    const char *purpose = command_find(usage->command)->help;
-    add_usage_line(usage, &text);
-    text_add(&text, "%s.\n", str_capital(purpose));
-    add_examples(usage, SHORT_EXAMPLES, &text);
+    add_usage_line(command, &text);
+    text_add(&text, "%s.\n", str_capital(command->summary));
+    add_examples(command, SHORT_EXAMPLES, &text);
     text_add(&text, "\n");
-    for (size_t i = 0; i < USAGE_MAIN_FLAGS_MAX && usage->main_flags[i]; i++) {
-        const struct flag *flag = find_flag(usage, usage->main_flags[i]);
+    for (size_t i = 0; i < USAGE_MAIN_FLAGS_MAX && command->main_flags[i]; i++) {
+        const struct flag *flag = find_flag(command, command->main_flags[i]);
         must(flag);
         add_flag_row(flag, &text);
     }
@@ -110,33 +109,33 @@ static void print_short_help(const struct usage *usage)
     fputs(str_take(&text), stdout);
 }
 
-static void print_full_help(const struct usage *usage)
+static void print_full_help(const struct command *command)
 {
     struct text text = {0};
-    add_usage_line(usage, &text);
-    text_wrap(&text, 0, terminal_columns(), usage->help);
+    add_usage_line(command, &text);
+    text_wrap(&text, 0, terminal_columns(), command->help);
     text_add(&text, "\n");
-    for (const struct flag *flag = usage->flags; flag->name; flag++)
+    for (const struct flag *flag = command->flags; flag->name; flag++)
         add_flag_row(flag, &text);
     add_flag_row(
         &(struct flag){.name = "help", .help = "print this help; -h prints a short version"},
         &text);
-    add_examples(usage, USAGE_EXAMPLES_MAX, &text);
-    if (usage->notes)
-        text_add(&text, "\n%s", usage->notes);
-    if (usage->exits)
+    add_examples(command, USAGE_EXAMPLES_MAX, &text);
+    if (command->notes)
+        text_add(&text, "\n%s", command->notes);
+    if (command->exits)
         text_add(&text, "\nexit status:\n");
-    for (const struct exit_row *row = usage->exits; row && row->meaning; row++) {
+    for (const struct exit_row *row = command->exits; row && row->meaning; row++) {
         text_add(&text, "  %d", row->status);
         text_wrap(&text, EXIT_COLUMN, terminal_columns(), row->meaning);
     }
     fputs(str_take(&text), stdout);
 }
 
-static enum flags_end wrong(const struct usage *usage, const char *sentence)
+static enum flags_end wrong(const struct command *command, const char *sentence)
 {
-    fprintf(stderr, "raftsim %s: %s (see: raftsim %s --help)\n", usage->command, sentence,
-            usage->command);
+    fprintf(stderr, "raftsim %s: %s (see: raftsim %s --help)\n", command->name, sentence,
+            command->name);
     return FLAGS_WRONG;
 }
 
@@ -145,19 +144,19 @@ static const char *commands_with(const char *name)
 {
     struct strs commands = {0};
     for (size_t i = 0; i < command_count(); i++)
-        if (find_flag(command_at(i)->usage, name))
+        if (find_flag(command_at(i), name))
             strs_add(&commands, command_at(i)->name);
     return strs_and(commands);
 }
 
-static enum flags_end unknown_flag(const struct usage *usage, const char *word)
+static enum flags_end unknown_flag(const struct command *command, const char *word)
 {
     const char *names[FLAGS_MAX];
     char bare[WORD_MAX];
     struct error error;
-    size_t count = flag_count(usage->flags);
+    size_t count = flag_count(command->flags);
     for (size_t i = 0; i < count; i++)
-        names[i] = usage->flags[i].name;
+        names[i] = command->flags[i].name;
     word += strspn(word, "-");
     size_t size = strcspn(word, "=");
     snprintf(bare, sizeof bare, "%.*s", (int)(size < WORD_MAX ? size : WORD_MAX - 1), word);
@@ -168,7 +167,7 @@ static enum flags_end unknown_flag(const struct usage *usage, const char *word)
     refuse(&error, "unknown flag %s%s%s%s", dashes_of(bare), bare,
            IF(*owners, ", which works with %s", owners),
            IF(nearest, "; did you mean %s%s?", dashes_of(nearest), nearest));
-    return wrong(usage, error.text);
+    return wrong(command, error.text);
 }
 
 /* The flags with an argument that were read so far. */
@@ -209,7 +208,7 @@ static void note_replaced(const struct given_flags *given)
     }
 }
 
-static enum flags_end take_one(const struct usage *usage, const struct flag *flag, void *into,
+static enum flags_end take_one(const struct command *command, const struct flag *flag, void *into,
                                struct given_flags *given)
 {
     struct error error = {{0}}, said;
@@ -218,19 +217,19 @@ static enum flags_end take_one(const struct usage *usage, const struct flag *fla
     if (flag->take((char *)into + flag->offset, optarg, &error))
         return FLAGS_GO;
     refuse(&said, "--%s: %.300s", flag->name, error.text);
-    return wrong(usage, said.text);
+    return wrong(command, said.text);
 }
 
-static enum flags_end check_operands(const struct usage *usage, uint32_t given, char **words)
+static enum flags_end check_operands(const struct command *command, uint32_t given, char **words)
 {
     struct error error;
-    if (given < usage->least)
-        refuse(&error, "expected %s", usage->operands);
-    else if (given > usage->most)
-        refuse(&error, "unexpected argument '%.200s'", words[usage->most]);
+    if (given < command->least)
+        refuse(&error, "expected %s", command->operands);
+    else if (given > command->most)
+        refuse(&error, "unexpected argument '%.200s'", words[command->most]);
     else
         return FLAGS_GO;
-    return wrong(usage, error.text);
+    return wrong(command, error.text);
 }
 
 static bool is_output(const struct given_flag *given)
@@ -267,64 +266,65 @@ static bool check_output(const struct given_flag *output, const struct given_fla
     return !kind || refuse(error, "--%s would overwrite %.200s, which is %s", flag, path, kind);
 }
 
-static enum flags_end check_outputs(const struct usage *usage, const struct given_flags *given,
+static enum flags_end check_outputs(const struct command *command, const struct given_flags *given,
                                     char **operands)
 {
     struct error error;
     for (size_t i = 0; i < given->count; i++)
         if (is_output(&given->items[i]) && !check_output(&given->items[i], given, operands, &error))
-            return wrong(usage, error.text);
+            return wrong(command, error.text);
     return FLAGS_GO;
 }
 
-static void fill_folder_flags(const struct usage *usage, void *into, char **flags, char **operands)
+static void fill_folder_flags(const struct command *command, void *into, char **flags,
+                              char **operands)
 {
-    for (const struct flag *flag = usage->flags; flag->name; flag++)
+    for (const struct flag *flag = command->flags; flag->name; flag++)
         if (flag->take == take_folder) {
             struct folder_flag *folder = (void *)((char *)into + flag->offset);
-            *folder = (struct folder_flag){folder->path, usage->command, flags, operands};
+            *folder = (struct folder_flag){folder->path, command->name, flags, operands};
         }
 }
 
 /* One step of getopt_long. `choice`: what it returned. */
-static enum flags_end meet(const struct usage *usage, int choice, char **argv, void *into,
+static enum flags_end meet(const struct command *command, int choice, char **argv, void *into,
                            struct given_flags *given)
 {
     struct error error;
     if (choice == 'h') {
-        print_short_help(usage);
+        print_short_help(command);
         return FLAGS_HELPED;
     }
     if (choice == CHOICE_FULL_HELP) {
-        print_full_help(usage);
+        print_full_help(command);
         return FLAGS_HELPED;
     }
     if (choice == '?') {
         char letter[] = {'-', (char)optopt, '\0'};
         bool known = optopt > 0xff; /* a switch that was given an argument */
         if (!known)
-            return unknown_flag(usage, optopt ? letter : argv[optind - 1]);
-        refuse(&error, "--%s takes no argument", usage->flags[optopt - 0x100].name);
-        return wrong(usage, error.text);
+            return unknown_flag(command, optopt ? letter : argv[optind - 1]);
+        refuse(&error, "--%s takes no argument", command->flags[optopt - 0x100].name);
+        return wrong(command, error.text);
     }
     if (choice == ':') {
         refuse(&error, "%.200s needs an argument", argv[optind - 1]);
-        return wrong(usage, error.text);
+        return wrong(command, error.text);
     }
-    const struct flag *flag = usage->flags;
+    const struct flag *flag = command->flags;
     while (choice < 0x100 && !(is_letter(flag) && *flag->name == choice))
         flag++;
-    return take_one(usage, choice < 0x100 ? flag : &usage->flags[choice - 0x100], into, given);
+    return take_one(command, choice < 0x100 ? flag : &command->flags[choice - 0x100], into, given);
 }
 
-enum flags_end flags_read(const struct usage *usage, int argc, char **argv, void *into,
+enum flags_end flags_read(const struct command *command, int argc, char **argv, void *into,
                           int *operands)
 {
     struct option options[FLAGS_MAX + 1] = {{0}};
     char letters[FLAGS_MAX + 3] = ":h";
-    size_t count = flag_count(usage->flags), long_count = 0, letter_count = strlen(letters);
+    size_t count = flag_count(command->flags), long_count = 0, letter_count = strlen(letters);
     for (size_t i = 0; i < count; i++) {
-        const struct flag *flag = &usage->flags[i];
+        const struct flag *flag = &command->flags[i];
         if (is_letter(flag))
             letters[letter_count++] = *flag->name;
         else
@@ -338,13 +338,13 @@ enum flags_end flags_read(const struct usage *usage, int argc, char **argv, void
     enum flags_end end = FLAGS_GO;
     struct given_flags given = {.items = allocate((size_t)argc, sizeof *given.items)};
     while (end == FLAGS_GO && (choice = getopt_long(argc, argv, letters, options, NULL)) != -1)
-        end = meet(usage, choice, argv, into, &given);
+        end = meet(command, choice, argv, into, &given);
     *operands = optind;
-    fill_folder_flags(usage, into, argv + 1, argv + optind);
+    fill_folder_flags(command, into, argv + 1, argv + optind);
     if (end == FLAGS_GO)
-        end = check_operands(usage, (uint32_t)(argc - optind), argv + optind);
+        end = check_operands(command, (uint32_t)(argc - optind), argv + optind);
     if (end == FLAGS_GO)
-        end = check_outputs(usage, &given, argv + optind);
+        end = check_outputs(command, &given, argv + optind);
     if (end == FLAGS_GO)
         note_replaced(&given);
     free(given.items);

@@ -5,6 +5,7 @@
 #define SIM_CLI_FLAGS_H
 
 #include "sim/base/base.h"
+#include "sim/cli/command.h"
 
 /* What it means to give a flag again. Replacing a value prints a note. */
 enum flag_repeat {
@@ -35,32 +36,12 @@ bool take_store(void *field, const char *argument, struct error *error);
 /* An output folder, into a struct folder_flag (outputs.h). */
 bool take_folder(void *field, const char *argument, struct error *error);
 
-/* A row of the help's table of exit statuses. */
-struct exit_row {
-    int status;
-    const char *meaning; /* NULL ends the table */
-};
-
-enum { USAGE_EXAMPLES_MAX = 8, USAGE_MAIN_FLAGS_MAX = 10 };
-
-struct usage {
-    const char *command;
-    const char *operands;                         /* "FILE", as the help shows it; "" for none */
-    const char *help;                             /* one or two sentences */
-    const char *examples[USAGE_EXAMPLES_MAX];     /* shell commands; -h shows the first two */
-    const char *notes;                            /* lines that follow the examples, or NULL */
-    const char *main_flags[USAGE_MAIN_FLAGS_MAX]; /* the names of the flags that -h shows */
-    const struct exit_row *exits;                 /* or NULL */
-    const struct flag *flags;
-    uint32_t least, most; /* operands */
-};
-
 enum flags_end { FLAGS_GO, FLAGS_HELPED, FLAGS_WRONG };
 
 /* Reads argv[1..] into the struct that the table's offsets are of. FLAGS_GO: *operands is the
  * first of argc - *operands words that are no flags. FLAGS_HELPED: --help was printed, exit 0.
  * FLAGS_WRONG: the sentence was printed on stderr, exit STATUS_USAGE. */
-enum flags_end flags_read(const struct usage *usage, int argc, char **argv, void *into,
+enum flags_end flags_read(const struct command *command, int argc, char **argv, void *into,
                           int *operands);
 /* The exit status of an end that is not FLAGS_GO. */
 int flags_status(enum flags_end end);

@@ -24,7 +24,7 @@ static void print_help(FILE *out)
         const char *heading = command_heading(i);
         if (i == 0 || strcmp(heading, command_heading(i - 1)) != 0)
             fprintf(out, "\n%s\n", heading);
-        fprintf(out, "  %-10s %s\n", command_at(i)->name, command_at(i)->help);
+        fprintf(out, "  %-10s %s\n", command_at(i)->name, command_at(i)->summary);
     }
     fputs("\nraftsim COMMAND -h explains a command. First steps:\n"
           "  raftsim run scenarios/split-vote.json\n"
@@ -45,9 +45,9 @@ static int unknown(const char *word)
 
 /* Names the file if the operand was not its path, so that a shipped scenario is never taken for the
  * user's own. `test` and `baseline`, which take many operands, do that themselves. */
-static void note_scenario(const struct usage *usage, const char *operand)
+static void note_scenario(const struct command *command, const char *operand)
 {
-    if (!usage || usage->most != 1 || !strstr(usage->operands, "FILE"))
+    if (command->most != 1 || !strstr(command->operands, "FILE"))
         return;
     struct error note;
     char *path = scenario_find_by_path(operand);
@@ -86,7 +86,7 @@ static int obey(int argc, char **argv)
     /* getopt has moved the operands to the end, which comes earlier if the command took out flags
      * such as --election-timeout. A refusal stays one sentence. */
     if (status != STATUS_USAGE && optind + 1 < argc && argv[optind + 1])
-        note_scenario(command->usage, argv[optind + 1]);
+        note_scenario(command, argv[optind + 1]);
     return status;
 }
 

@@ -27,16 +27,16 @@ void print_errors(const struct scenario *scenario, const struct error *error)
     text_close(&lines);
 }
 
-int scenario_command(const struct scenario_command *command, int argc, char **argv)
+int scenario_command(const struct scenario_command *about, int argc, char **argv)
 {
     struct scenario scenario;
     struct error error;
     int operands, status = STATUS_USAGE;
-    enum flags_end end = flags_read(command->usage, argc, argv, command->flags, &operands);
+    enum flags_end end = flags_read(about->command, argc, argv, about->flags, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
-    if (variant_read(&scenario, argv[operands], NULL, command->settings, &error))
-        status = command->work(argv[0], &scenario, command->flags);
+    if (variant_read(&scenario, argv[operands], NULL, about->settings, &error))
+        status = about->work(argv[0], &scenario, about->flags);
     else
         print_errors(&scenario, &error);
     scenario_close(&scenario);

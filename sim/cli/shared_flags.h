@@ -160,14 +160,14 @@ struct settings_flag {
 
 /* Describes a command that works on one scenario, which is its first operand. */
 struct scenario_command {
-    const struct usage *usage;
+    const struct command *command;
     void *flags;                     /* the struct that flags_read fills */
     const struct settings *settings; /* the part of `flags` that lists overrides, such as --set */
     int (*work)(const char *program, const struct scenario *scenario, const void *flags);
 };
-/* Reads the flags and the scenario, validates them, and calls command->work. Prints errors to
+/* Reads the flags and the scenario, validates them, and calls about->work. Prints errors to
  * stderr, and returns the exit status. */
-int scenario_command(const struct scenario_command *command, int argc, char **argv);
+int scenario_command(const struct scenario_command *about, int argc, char **argv);
 /* Prints all of the scenario's errors to stderr. If the scenario has no errors, prints `error`
  * instead. */
 void print_errors(const struct scenario *scenario, const struct error *error);

@@ -76,22 +76,6 @@ static const struct exit_row exits[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "baseline",
-    .operands = "save|check FILE|DIR...",
-    .help = "`save` records the election times and problems (harms) of each seed in a small file "
-            "next to the scenario. `check` runs the same seeds again. It fails if significantly "
-            "more runs have a problem or miss an expectation. It also fails if waits, outages or "
-            "elections got significantly longer, by more than the tolerance.",
-    .exits = exits,
-    .examples = {"raftsim baseline save mine.json --runs 200",
-                 "raftsim baseline check mine.json --tolerance 10%"},
-    .main_flags = {"runs", "tolerance", "metric", "set", "settings", "objective", "format"},
-    .flags = flags,
-    .least = 2,
-    .most = FILES_MAX,
-};
-
 /* The work on one file. */
 struct job {
     const char *program, *file;
@@ -536,7 +520,7 @@ static int command(int argc, char **argv)
     struct baseline_flags given = {.tolerance = BASELINE_TOLERANCE};
     struct paths files = {0}, warned = {0};
     int operands, status = STATUS_HELD;
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_baseline, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     bool saves = strcmp(argv[operands], "save") == 0;
@@ -566,7 +550,18 @@ static int command(int argc, char **argv)
 
 const struct command command_baseline = {
     .name = "baseline",
-    .help = "fail when a change causes new problems or slower elections",
-    .usage = &usage,
+    .summary = "fail when a change causes new problems or slower elections",
+    .operands = "save|check FILE|DIR...",
+    .help = "`save` records the election times and problems (harms) of each seed in a small file "
+            "next to the scenario. `check` runs the same seeds again. It fails if significantly "
+            "more runs have a problem or miss an expectation. It also fails if waits, outages or "
+            "elections got significantly longer, by more than the tolerance.",
+    .exits = exits,
+    .examples = {"raftsim baseline save mine.json --runs 200",
+                 "raftsim baseline check mine.json --tolerance 10%"},
+    .main_flags = {"runs", "tolerance", "metric", "set", "settings", "objective", "format"},
+    .flags = flags,
+    .least = 2,
+    .most = FILES_MAX,
     .run = command,
 };

@@ -274,18 +274,6 @@ static const struct flag flags[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "bench",
-    .operands = "",
-    .help =
-        "Measures the simulator's CPU time on one core, with all checks and trace hashing enabled.",
-    .examples = {"raftsim bench --nodes 3 --seconds 100 --trials 100 --partitions 100",
-                 "raftsim bench --scenario scenarios/leader-crash.json --trials 100",
-                 "raftsim bench"},
-    .main_flags = {"nodes", "seconds", "trials", "partitions", "format"},
-    .flags = flags,
-};
-
 struct figures {
     uint64_t nodes, events, failovers;
     double seconds, simulated_s;
@@ -474,7 +462,7 @@ static int command(int argc, char **argv)
     uint64_t sizes[NODES_MAX];
     uint32_t count;
     int operands;
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_bench, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     if (!read_sizes(given.nodes ? given.nodes : "3,5,7", sizes, &count)) {
@@ -502,7 +490,14 @@ static int command(int argc, char **argv)
 
 const struct command command_bench = {
     .name = "bench",
-    .help = "measure the simulator's speed on this machine",
-    .usage = &usage,
+    .summary = "measure the simulator's speed on this machine",
+    .operands = "",
+    .help =
+        "Measures the simulator's CPU time on one core, with all checks and trace hashing enabled.",
+    .examples = {"raftsim bench --nodes 3 --seconds 100 --trials 100 --partitions 100",
+                 "raftsim bench --scenario scenarios/leader-crash.json --trials 100",
+                 "raftsim bench"},
+    .main_flags = {"nodes", "seconds", "trials", "partitions", "format"},
+    .flags = flags,
     .run = command,
 };

@@ -120,24 +120,6 @@ static const struct flag flags[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "compare",
-    .operands = "[FILE]",
-    .help =
-        "Runs the same seeds under two or more settings and prints what changed, by how much, and "
-        "whether that is significant. A is the scenario in FILE, and B is the changed version.",
-    .examples = {"raftsim compare mine.json --set cluster.raft.pre_vote=false",
-                 "raftsim compare mine.json --matrix network.loss=0,5%,10% --runs 100",
-                 ("raftsim compare scenarios/leader-crash.json --out loss \\\n"
-                  "             --matrix network.loss=0..30% \\\n"
-                  "             --matrix cluster.raft.pre_vote=false,true"),
-                 ("raftsim compare --preset kubeadm --settings old/etcd.yaml \\\n"
-                  "             --settings deploy/etcd.yaml --summary comment.md")},
-    .main_flags = {"set", "matrix", "settings", "preset", "runs", "summary"},
-    .flags = flags,
-    .most = 1,
-};
-
 /* ---- what is asked ---- */
 
 static bool has_deployed(const struct variant *variant)
@@ -548,7 +530,7 @@ static int command(int argc, char **argv)
     int operands = 0;
     if (!cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error))
         return complain(&error);
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_compare, argc, argv, &given, &operands);
     int status = end != FLAGS_GO                               ? flags_status(end)
                  : !check_mode(&given, argv[operands], &error) ? complain(&error)
                  : given.cluster.preset                        ? compare_preset(argv[0], &given)
@@ -561,7 +543,20 @@ static int command(int argc, char **argv)
 
 const struct command command_compare = {
     .name = "compare",
-    .help = "compare two or more settings on the same seeds",
-    .usage = &usage,
+    .summary = "compare two or more settings on the same seeds",
+    .operands = "[FILE]",
+    .help =
+        "Runs the same seeds under two or more settings and prints what changed, by how much, and "
+        "whether that is significant. A is the scenario in FILE, and B is the changed version.",
+    .examples = {"raftsim compare mine.json --set cluster.raft.pre_vote=false",
+                 "raftsim compare mine.json --matrix network.loss=0,5%,10% --runs 100",
+                 ("raftsim compare scenarios/leader-crash.json --out loss \\\n"
+                  "             --matrix network.loss=0..30% \\\n"
+                  "             --matrix cluster.raft.pre_vote=false,true"),
+                 ("raftsim compare --preset kubeadm --settings old/etcd.yaml \\\n"
+                  "             --settings deploy/etcd.yaml --summary comment.md")},
+    .main_flags = {"set", "matrix", "settings", "preset", "runs", "summary"},
+    .flags = flags,
+    .most = 1,
     .run = command,
 };

@@ -62,23 +62,6 @@ static const struct exit_row exits[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "diagnose",
-    .operands = "LOG...",
-    .help =
-        "Reads the logs of a real cluster and reports whether it has a leader, and if not, why. "
-        "For each lost leader it gives the cause, the log lines that show it, and what would have "
-        "helped. Give the logs of all members if you can. A LOG may be a file, a folder, an "
-        "archive or an export from a log store such as Loki. Use - to read standard input.",
-    .exits = exits,
-    .examples = {"raftsim diagnose logs/", "raftsim diagnose logs/*.log --out incident.html",
-                 "journalctl -u etcd -o short-iso-precise | raftsim diagnose -"},
-    .main_flags = {"since", "until", "gone", "out", "scenario", "format", "v"},
-    .flags = flags,
-    .least = 1,
-    .most = 1000,
-};
-
 /* Prints a summary of the scenario that was written, and the command that explains that
  * scenario. */
 static void print_scenario_summary(const char *program, const char *path, const char *summary)
@@ -239,7 +222,7 @@ static int run_diagnose_command(int argc, char **argv)
 {
     struct diagnose_flags given = {.advice_seeds = ADVICE_SEEDS};
     int operands;
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_diagnose, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     struct error error;
@@ -273,7 +256,19 @@ static int run_diagnose_command(int argc, char **argv)
 
 const struct command command_diagnose = {
     .name = "diagnose",
-    .help = "explain a real cluster's elections from its logs",
-    .usage = &usage,
+    .summary = "explain a real cluster's elections from its logs",
+    .operands = "LOG...",
+    .help =
+        "Reads the logs of a real cluster and reports whether it has a leader, and if not, why. "
+        "For each lost leader it gives the cause, the log lines that show it, and what would have "
+        "helped. Give the logs of all members if you can. A LOG may be a file, a folder, an "
+        "archive or an export from a log store such as Loki. Use - to read standard input.",
+    .exits = exits,
+    .examples = {"raftsim diagnose logs/", "raftsim diagnose logs/*.log --out incident.html",
+                 "journalctl -u etcd -o short-iso-precise | raftsim diagnose -"},
+    .main_flags = {"since", "until", "gone", "out", "scenario", "format", "v"},
+    .flags = flags,
+    .least = 1,
+    .most = 1000,
     .run = run_diagnose_command,
 };

@@ -43,20 +43,6 @@ static const struct flag flags[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "explain",
-    .operands = "FILE",
-    .help = "Explains the worst outage of a run: what caused it, where the time went, and which "
-            "changes would have helped. Each change is simulated before it is recommended. With "
-            "-v, it also shows how each node voted and what delayed the messages.",
-    .examples = {"raftsim explain scenarios/split-vote.json",
-                 "raftsim explain scenarios/leader-crash.json --seed 7 --at 5.5s"},
-    .main_flags = {"seed", "at", "set", "settings", "runs", "format", "v"},
-    .flags = flags,
-    .least = 1,
-    .most = 1,
-};
-
 static int explain_scenario(const char *program, const struct scenario *scenario,
                             const void *context)
 {
@@ -80,14 +66,23 @@ static int explain_scenario(const char *program, const struct scenario *scenario
 static int command(int argc, char **argv)
 {
     struct explain_flags given = {.options = {.seeds = SEEDS}};
-    const struct scenario_command about = {&usage, &given, &given.settings.settings,
+    const struct scenario_command about = {&command_explain, &given, &given.settings.settings,
                                            explain_scenario};
     return scenario_command(&about, argc, argv);
 }
 
 const struct command command_explain = {
     .name = "explain",
-    .help = "explain a slow election and what would have helped",
-    .usage = &usage,
+    .summary = "explain a slow election and what would have helped",
+    .operands = "FILE",
+    .help = "Explains the worst outage of a run: what caused it, where the time went, and which "
+            "changes would have helped. Each change is simulated before it is recommended. With "
+            "-v, it also shows how each node voted and what delayed the messages.",
+    .examples = {"raftsim explain scenarios/split-vote.json",
+                 "raftsim explain scenarios/leader-crash.json --seed 7 --at 5.5s"},
+    .main_flags = {"seed", "at", "set", "settings", "runs", "format", "v"},
+    .flags = flags,
+    .least = 1,
+    .most = 1,
     .run = command,
 };

@@ -84,26 +84,6 @@ static const struct exit_row exits[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "explore",
-    .operands = "[FILE]",
-    .help =
-        "Injects random faults into the cluster in FILE, or into random clusters. The file's "
-        "own faults, checks and objectives are ignored. "
-        "Each seed produces two runs: a schedule, which is a short sequence of faults, and a "
-        "storm, in which faults repeat many times. After the faults, raftsim restores a majority "
-        "of the nodes. It reports the faults that broke a safety rule, kept that majority from "
-        "electing a leader, or caused lasting harm.",
-    .exits = exits,
-    .examples = {"raftsim explore mine.json --runs 100 --out found",
-                 "raftsim explore --swarm --runs 20",
-                 "raftsim explore mine.json --budget 5m --out found"},
-    .main_flags = {"swarm", "systematic", "strict", "runs", "budget", "out", "set", "backend"},
-    .flags = flags,
-    .least = 0,
-    .most = 1,
-};
-
 /* ---- progress, and the end of the budget ---- */
 
 struct watch {
@@ -319,7 +299,7 @@ static int command(int argc, char **argv)
     struct json json = {.root = NULL};
     struct error error;
     int operands, status = STATUS_USAGE;
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_explore, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     char *file = NULL;
@@ -363,7 +343,22 @@ static int command(int argc, char **argv)
 
 const struct command command_explore = {
     .name = "explore",
-    .help = "find faults that break a cluster",
-    .usage = &usage,
+    .summary = "find faults that break a cluster",
+    .operands = "[FILE]",
+    .help =
+        "Injects random faults into the cluster in FILE, or into random clusters. The file's "
+        "own faults, checks and objectives are ignored. "
+        "Each seed produces two runs: a schedule, which is a short sequence of faults, and a "
+        "storm, in which faults repeat many times. After the faults, raftsim restores a majority "
+        "of the nodes. It reports the faults that broke a safety rule, kept that majority from "
+        "electing a leader, or caused lasting harm.",
+    .exits = exits,
+    .examples = {"raftsim explore mine.json --runs 100 --out found",
+                 "raftsim explore --swarm --runs 20",
+                 "raftsim explore mine.json --budget 5m --out found"},
+    .main_flags = {"swarm", "systematic", "strict", "runs", "budget", "out", "set", "backend"},
+    .flags = flags,
+    .least = 0,
+    .most = 1,
     .run = command,
 };

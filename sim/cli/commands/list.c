@@ -382,24 +382,11 @@ static int list_scenarios(const struct catalogue *catalogue, const char *words, 
     return status;
 }
 
-static const struct usage usage = {
-    .command = "list",
-    .operands = "[TABLE [NAME]] | scenarios [WORD...]",
-    .help = "Lists the actions, metrics, presets and other names that scenarios can use. Add a "
-            "NAME to see its details. `list scenarios WORD...` searches the names and descriptions "
-            "of scenarios.",
-    .examples = {"raftsim list actions", "raftsim list presets etcd-3.5",
-                 "raftsim list scenarios kafka zone"},
-    .main_flags = {"format"},
-    .flags = flags,
-    .most = UINT32_MAX,
-};
-
 static int list(int argc, char **argv)
 {
     struct list_flags given = {false};
     int operands;
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_list, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     cJSON *tree;
@@ -429,7 +416,15 @@ static int list(int argc, char **argv)
 
 const struct command command_list = {
     .name = "list",
-    .help = "list scenarios, actions, metrics, presets and more",
-    .usage = &usage,
+    .summary = "list scenarios, actions, metrics, presets and more",
+    .operands = "[TABLE [NAME]] | scenarios [WORD...]",
+    .help = "Lists the actions, metrics, presets and other names that scenarios can use. Add a "
+            "NAME to see its details. `list scenarios WORD...` searches the names and descriptions "
+            "of scenarios.",
+    .examples = {"raftsim list actions", "raftsim list presets etcd-3.5",
+                 "raftsim list scenarios kafka zone"},
+    .main_flags = {"format"},
+    .flags = flags,
+    .most = UINT32_MAX,
     .run = list,
 };

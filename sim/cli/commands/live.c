@@ -70,20 +70,6 @@ static const struct exit_row exits[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "live",
-    .operands = "FILE",
-    .help = "Runs a scenario on real processes in real time, in private network namespaces. The "
-            "output is the same as for `run -v`.",
-    .exits = exits,
-    .examples = {"raftsim live leader-crash", "raftsim live leader-crash --server etcd --runs 30"},
-    .notes = "A single run has the same exit statuses as `run`. With --runs, these apply.\n",
-    .main_flags = {"server", "runs", "set", "settings", "keep", "format"},
-    .flags = flags,
-    .least = 1,
-    .most = 1,
-};
-
 /* Holds a scenario that has been adapted to run on real processes. */
 struct prepared {
     const struct live_flags *given;
@@ -315,13 +301,23 @@ static int run_live(const char *program, const struct scenario *scenario, const 
 static int run_live_command(int argc, char **argv)
 {
     struct live_flags given = {.seed = {0}};
-    const struct scenario_command about = {&usage, &given, &given.settings.settings, run_live};
+    const struct scenario_command about = {&command_live, &given, &given.settings.settings,
+                                           run_live};
     return scenario_command(&about, argc, argv);
 }
 
 const struct command command_live = {
     .name = "live",
-    .help = "run a scenario on real servers, such as etcd, Vault or Kafka",
-    .usage = &usage,
+    .summary = "run a scenario on real servers, such as etcd, Vault or Kafka",
+    .operands = "FILE",
+    .help = "Runs a scenario on real processes in real time, in private network namespaces. The "
+            "output is the same as for `run -v`.",
+    .exits = exits,
+    .examples = {"raftsim live leader-crash", "raftsim live leader-crash --server etcd --runs 30"},
+    .notes = "A single run has the same exit statuses as `run`. With --runs, these apply.\n",
+    .main_flags = {"server", "runs", "set", "settings", "keep", "format"},
+    .flags = flags,
+    .least = 1,
+    .most = 1,
     .run = run_live_command,
 };

@@ -28,19 +28,6 @@ static const struct flag flags[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "merge",
-    .operands = "PART.db...",
-    .help = "Combines the results files of a sharded sweep. The output is the same as if one sweep "
-            "had run all seeds, except for the elapsed time.",
-    .examples = {"raftsim merge 1.db 2.db", "raftsim merge 1.db 2.db --store all.db"},
-    .notes = "To write the parts, run `raftsim sweep FILE --shard 1/2 --store 1.db` and so on.\n",
-    .main_flags = {"store", "objective", "format", "v"},
-    .flags = flags,
-    .least = 1,
-    .most = 100000,
-};
-
 /* What is being joined. */
 struct merge {
     const char *program;
@@ -158,7 +145,7 @@ static int command(int argc, char **argv)
     struct merge merge = {.program = argv[0], .given = &given};
     struct error error = {""};
     int operands, status = STATUS_USAGE;
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_merge, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     merge.parts = argv + operands;
@@ -177,7 +164,15 @@ static int command(int argc, char **argv)
 
 const struct command command_merge = {
     .name = "merge",
-    .help = "combine the results of a sharded sweep",
-    .usage = &usage,
+    .summary = "combine the results of a sharded sweep",
+    .operands = "PART.db...",
+    .help = "Combines the results files of a sharded sweep. The output is the same as if one sweep "
+            "had run all seeds, except for the elapsed time.",
+    .examples = {"raftsim merge 1.db 2.db", "raftsim merge 1.db 2.db --store all.db"},
+    .notes = "To write the parts, run `raftsim sweep FILE --shard 1/2 --store 1.db` and so on.\n",
+    .main_flags = {"store", "objective", "format", "v"},
+    .flags = flags,
+    .least = 1,
+    .most = 100000,
     .run = command,
 };

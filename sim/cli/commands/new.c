@@ -77,42 +77,6 @@ static void print_notes(const struct cluster_spec *given, const struct cluster_f
             short_count(given->changes.count).text, given->changes.count == 1 ? "" : "s");
 }
 
-static const struct usage usage = {
-    .command = "new",
-    .operands = "",
-    .help = "Prints a starter scenario: a cluster, one fault, and objectives to edit, which "
-            "--objective replaces. Unless flags or --settings say otherwise, the cluster has 5 "
-            "voters, or 3 controllers and 3 brokers. If you omit --fault and the --metrics file "
-            "shows leader changes, you get a long run without faults. You "
-            "can also pass the system's own settings as flags, such as etcd's --election-timeout. "
-            "For completion in an editor, save the output of `raftsim schema` beside the scenario, "
-            "and name that file in a \"$schema\" key.",
-    .examples = {"raftsim new --preset etcd-3.5 --nodes 5 --fault partition > a.json",
-                 "raftsim new --preset kubeadm --zones us,eu,ap --rtt 70ms,190ms,120ms",
-                 "raftsim new --preset etcd --election-timeout 5000",
-                 "raftsim new --preset kraft --brokers 6 --fault zone",
-                 "raftsim new --preset consul --raft-multiplier 1",
-                 "curl -si http://localhost:2379/metrics > metrics.txt",
-                 "raftsim new --preset etcd-3.5 --nodes 3 --metrics metrics.txt"},
-    .notes = "faults:  crash, power     the leader (or a broker) crashes, or loses power\n"
-             "         pause, hung-disk it freezes, or its disk hangs\n"
-             "         partition        it is cut off; one-way: in one direction only\n"
-             "         rejoin           a follower is cut off and returns (without brokers)\n"
-             "         loss             all links lose 5 % of their packets\n"
-             "         slow-disk        the leader's syncs take 200 ms\n"
-             "         zone, zone:NAME  a zone loses power; 3 zones are assumed\n"
-             "         rolling-restart  each node gets SIGTERM and restarts, the leader last\n"
-             "         replace          a new node replaces a dead one (without brokers)\n"
-             "         full-restart     all nodes are killed at once, and restart\n"
-             "         second-failure   a broker fails while another is down\n"
-             "         follower-hung-disk\n"
-             "         controller-crash, controller-partition, controller-hung-disk (brokers)\n"
-             "         together, brokers-together, lost-disks, topic-crash:RF-ISR and\n"
-             "         topic-second-failure:RF-ISR, if your files call for them\n",
-    .main_flags = {"preset", "fault", "nodes", "brokers", "zones", "rtt", "settings", "objective"},
-    .flags = flags,
-};
-
 static bool follow_file(struct cluster_spec *cluster_spec, struct error *error)
 {
     if (!cluster_spec->file || input_is_stream(cluster_spec->file))
@@ -190,7 +154,7 @@ static int make_new(int argc, char **argv)
         fprintf(stderr, "raftsim new: %s\n", error.text);
         return STATUS_USAGE;
     }
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_new, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     given.cluster.needs_zones = given.fault && starts_with(given.fault, "zone");
@@ -212,7 +176,38 @@ static int make_new(int argc, char **argv)
 
 const struct command command_new = {
     .name = "new",
-    .help = "print a starter scenario",
-    .usage = &usage,
+    .summary = "print a starter scenario",
+    .operands = "",
+    .help = "Prints a starter scenario: a cluster, one fault, and objectives to edit, which "
+            "--objective replaces. Unless flags or --settings say otherwise, the cluster has 5 "
+            "voters, or 3 controllers and 3 brokers. If you omit --fault and the --metrics file "
+            "shows leader changes, you get a long run without faults. You "
+            "can also pass the system's own settings as flags, such as etcd's --election-timeout. "
+            "For completion in an editor, save the output of `raftsim schema` beside the scenario, "
+            "and name that file in a \"$schema\" key.",
+    .examples = {"raftsim new --preset etcd-3.5 --nodes 5 --fault partition > a.json",
+                 "raftsim new --preset kubeadm --zones us,eu,ap --rtt 70ms,190ms,120ms",
+                 "raftsim new --preset etcd --election-timeout 5000",
+                 "raftsim new --preset kraft --brokers 6 --fault zone",
+                 "raftsim new --preset consul --raft-multiplier 1",
+                 "curl -si http://localhost:2379/metrics > metrics.txt",
+                 "raftsim new --preset etcd-3.5 --nodes 3 --metrics metrics.txt"},
+    .notes = "faults:  crash, power     the leader (or a broker) crashes, or loses power\n"
+             "         pause, hung-disk it freezes, or its disk hangs\n"
+             "         partition        it is cut off; one-way: in one direction only\n"
+             "         rejoin           a follower is cut off and returns (without brokers)\n"
+             "         loss             all links lose 5 % of their packets\n"
+             "         slow-disk        the leader's syncs take 200 ms\n"
+             "         zone, zone:NAME  a zone loses power; 3 zones are assumed\n"
+             "         rolling-restart  each node gets SIGTERM and restarts, the leader last\n"
+             "         replace          a new node replaces a dead one (without brokers)\n"
+             "         full-restart     all nodes are killed at once, and restart\n"
+             "         second-failure   a broker fails while another is down\n"
+             "         follower-hung-disk\n"
+             "         controller-crash, controller-partition, controller-hung-disk (brokers)\n"
+             "         together, brokers-together, lost-disks, topic-crash:RF-ISR and\n"
+             "         topic-second-failure:RF-ISR, if your files call for them\n",
+    .main_flags = {"preset", "fault", "nodes", "brokers", "zones", "rtt", "settings", "objective"},
+    .flags = flags,
     .run = make_new,
 };

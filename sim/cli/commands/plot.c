@@ -30,20 +30,6 @@ static const struct flag flags[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "plot",
-    .operands = "FILE",
-    .help = "Runs a scenario once and plots it. An HTML page shows each vote request and why it "
-            "was granted or refused. A chart (SVG, PNG and PDF) shows roles, faults and terms over "
-            "time. If gnuplot is missing, the chart's data and script are still written.",
-    .examples = {"raftsim plot scenarios/split-vote.json",
-                 "raftsim plot mine.json --seed 7 --out plots"},
-    .main_flags = {"seed", "set", "settings", "out"},
-    .flags = flags,
-    .least = 1,
-    .most = 1,
-};
-
 static void print_files(const char *folder, const char *name, enum drawn drawn)
 {
     static const char *const endings[] = {"html", "dat", "gp", "svg", "png", "pdf"};
@@ -132,13 +118,23 @@ static int plot_scenario(const char *program, const struct scenario *scenario, c
 static int command(int argc, char **argv)
 {
     struct plot_flags given = {.seed = {0}};
-    const struct scenario_command about = {&usage, &given, &given.settings.settings, plot_scenario};
+    const struct scenario_command about = {&command_plot, &given, &given.settings.settings,
+                                           plot_scenario};
     return scenario_command(&about, argc, argv);
 }
 
 const struct command command_plot = {
     .name = "plot",
-    .help = "plot one run's roles, faults and terms over time",
-    .usage = &usage,
+    .summary = "plot one run's roles, faults and terms over time",
+    .operands = "FILE",
+    .help = "Runs a scenario once and plots it. An HTML page shows each vote request and why it "
+            "was granted or refused. A chart (SVG, PNG and PDF) shows roles, faults and terms over "
+            "time. If gnuplot is missing, the chart's data and script are still written.",
+    .examples = {"raftsim plot scenarios/split-vote.json",
+                 "raftsim plot mine.json --seed 7 --out plots"},
+    .main_flags = {"seed", "set", "settings", "out"},
+    .flags = flags,
+    .least = 1,
+    .most = 1,
     .run = command,
 };

@@ -79,24 +79,6 @@ static const struct exit_row exits[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "report",
-    .operands = "FILE",
-    .help =
-        "Writes an HTML page with charts of many runs. FILE is a scenario to run, or the results "
-        "file of an earlier sweep. If you run it again, only the missing seeds are simulated. "
-        "The page is also written if a check fails.",
-    .exits = exits,
-    .examples = {"raftsim report scenarios/leader-crash.json",
-                 "raftsim report mine.json --matrix network.loss=0,5%,10% --runs 100",
-                 "raftsim sweep FILE --set cluster.raft.pre_vote=false --store plain.db",
-                 "raftsim report FILE --with plain.db"},
-    .main_flags = {"runs", "set", "settings", "objective", "matrix", "out"},
-    .flags = flags,
-    .least = 1,
-    .most = 1,
-};
-
 /* The command on its way. */
 struct request {
     const char *program, *file;
@@ -429,7 +411,7 @@ static int command(int argc, char **argv)
     struct report_flags given = {.jobs = 0};
     struct error error = {""};
     int operands;
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_report, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     struct request *request = allocate(1, sizeof *request);
@@ -448,7 +430,20 @@ static int command(int argc, char **argv)
 
 const struct command command_report = {
     .name = "report",
-    .help = "write an HTML report of many runs, with charts",
-    .usage = &usage,
+    .summary = "write an HTML report of many runs, with charts",
+    .operands = "FILE",
+    .help =
+        "Writes an HTML page with charts of many runs. FILE is a scenario to run, or the results "
+        "file of an earlier sweep. If you run it again, only the missing seeds are simulated. "
+        "The page is also written if a check fails.",
+    .exits = exits,
+    .examples = {"raftsim report scenarios/leader-crash.json",
+                 "raftsim report mine.json --matrix network.loss=0,5%,10% --runs 100",
+                 "raftsim sweep FILE --set cluster.raft.pre_vote=false --store plain.db",
+                 "raftsim report FILE --with plain.db"},
+    .main_flags = {"runs", "set", "settings", "objective", "matrix", "out"},
+    .flags = flags,
+    .least = 1,
+    .most = 1,
     .run = command,
 };

@@ -52,20 +52,6 @@ static const struct exit_row exits[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "run",
-    .operands = "FILE",
-    .help = "Runs a scenario once and prints the verdict, convergence, term churn and failover "
-            "times. Add -v to see the settings, the elections and all checks.",
-    .exits = exits,
-    .examples = {"raftsim run scenarios/split-vote.json",
-                 "raftsim run mine.json --seed 7 --objective 'failover_ms<=5s'"},
-    .main_flags = {"seed", "set", "settings", "objective", "backend", "format", "v"},
-    .flags = flags,
-    .least = 1,
-    .most = 1,
-};
-
 /* Those who watch the run beside its judges. */
 struct watch {
     const struct scenario *scenario;
@@ -166,13 +152,23 @@ static int run_scenario(const char *program, const struct scenario *scenario, co
 static int command(int argc, char **argv)
 {
     struct run_flags given = {.seed = {0}};
-    const struct scenario_command about = {&usage, &given, &given.settings.settings, run_scenario};
+    const struct scenario_command about = {&command_run, &given, &given.settings.settings,
+                                           run_scenario};
     return scenario_command(&about, argc, argv);
 }
 
 const struct command command_run = {
     .name = "run",
-    .help = "run a scenario once and print its verdict and results",
-    .usage = &usage,
+    .summary = "run a scenario once and print its verdict and results",
+    .operands = "FILE",
+    .help = "Runs a scenario once and prints the verdict, convergence, term churn and failover "
+            "times. Add -v to see the settings, the elections and all checks.",
+    .exits = exits,
+    .examples = {"raftsim run scenarios/split-vote.json",
+                 "raftsim run mine.json --seed 7 --objective 'failover_ms<=5s'"},
+    .main_flags = {"seed", "set", "settings", "objective", "backend", "format", "v"},
+    .flags = flags,
+    .least = 1,
+    .most = 1,
     .run = command,
 };

@@ -5,22 +5,11 @@
 
 static const struct flag flags[] = {{0}};
 
-static const struct usage usage = {
-    .command = "schema",
-    .operands = "",
-    .help = "Prints the JSON Schema (draft 2020-12) of scenarios, for editors and other programs. "
-            "A file that matches the schema can still be invalid, because raftsim makes further "
-            "checks.",
-    .examples = {"raftsim schema > raftsim.schema.json",
-                 "raftsim schema | jq '.properties | keys'"},
-    .flags = flags,
-};
-
 static int schema(int argc, char **argv)
 {
     int operands;
     char nothing;
-    enum flags_end end = flags_read(&usage, argc, argv, &nothing, &operands);
+    enum flags_end end = flags_read(&command_schema, argc, argv, &nothing, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     cJSON *tree = scenario_schema();
@@ -31,7 +20,13 @@ static int schema(int argc, char **argv)
 
 const struct command command_schema = {
     .name = "schema",
-    .help = "print the JSON Schema for scenarios",
-    .usage = &usage,
+    .summary = "print the JSON Schema for scenarios",
+    .operands = "",
+    .help = "Prints the JSON Schema (draft 2020-12) of scenarios, for editors and other programs. "
+            "A file that matches the schema can still be invalid, because raftsim makes further "
+            "checks.",
+    .examples = {"raftsim schema > raftsim.schema.json",
+                 "raftsim schema | jq '.properties | keys'"},
+    .flags = flags,
     .run = schema,
 };

@@ -56,24 +56,6 @@ static const struct exit_row exits[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "shrink",
-    .operands = "FILE",
-    .help =
-        "Reduces a failing run to the smallest scenario that still fails in the same way. The "
-        "reduced scenario lists that failure as expected, so it passes as long as the bug exists. "
-        "If the run "
-        "passes but has a problem such as a long outage, the reduced scenario keeps that problem.",
-    .exits = exits,
-    .examples = {("raftsim shrink scenarios/random-faults.json --seed 7 \\\n"
-                  "             --set 'expect={\"split_votes\": \"== 0\"}' --out min.json"),
-                 "raftsim shrink mine.json --objective 'failover_ms<=0.5s' --out min.json"},
-    .main_flags = {"seed", "out", "set", "objective", "budget"},
-    .flags = flags,
-    .least = 1,
-    .most = 1,
-};
-
 /* ---- while it works ---- */
 
 struct watch {
@@ -272,7 +254,7 @@ static int command(int argc, char **argv)
     struct shrink shrink;
     struct error error;
     int operands;
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_shrink, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     if (!given.out)
@@ -293,7 +275,20 @@ static int command(int argc, char **argv)
 
 const struct command command_shrink = {
     .name = "shrink",
-    .help = "reduce a failing run to the smallest scenario that still fails",
-    .usage = &usage,
+    .summary = "reduce a failing run to the smallest scenario that still fails",
+    .operands = "FILE",
+    .help =
+        "Reduces a failing run to the smallest scenario that still fails in the same way. The "
+        "reduced scenario lists that failure as expected, so it passes as long as the bug exists. "
+        "If the run "
+        "passes but has a problem such as a long outage, the reduced scenario keeps that problem.",
+    .exits = exits,
+    .examples = {("raftsim shrink scenarios/random-faults.json --seed 7 \\\n"
+                  "             --set 'expect={\"split_votes\": \"== 0\"}' --out min.json"),
+                 "raftsim shrink mine.json --objective 'failover_ms<=0.5s' --out min.json"},
+    .main_flags = {"seed", "out", "set", "objective", "budget"},
+    .flags = flags,
+    .least = 1,
+    .most = 1,
     .run = command,
 };

@@ -75,21 +75,6 @@ static const struct flag flags[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "sweep",
-    .operands = "FILE",
-    .help = "Runs a scenario with many seeds and prints the verdict, convergence, term churn, "
-            "failover times and failures. If a sweep with --store is interrupted, repeat the "
-            "command to resume it.",
-    .examples = {"raftsim sweep scenarios/leader-crash.json",
-                 "raftsim sweep mine.json --runs 500 --store runs.db",
-                 "sqlite3 runs.db 'SELECT seed, total_ms FROM episode LIMIT 5'"},
-    .main_flags = {"runs", "jobs", "store", "set", "settings", "objective", "format", "v"},
-    .flags = flags,
-    .least = 1,
-    .most = 1,
-};
-
 static struct seed_range shard_of(const struct scenario *scenario, const struct sweep_flags *given)
 {
     struct seeds_flag seeds = seed_range_of(&given->seeds, scenario);
@@ -200,7 +185,7 @@ static int command(int argc, char **argv)
     struct scenario scenario;
     struct error error = {""};
     int operands;
-    enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_sweep, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     int status = STATUS_USAGE;
@@ -214,7 +199,17 @@ static int command(int argc, char **argv)
 
 const struct command command_sweep = {
     .name = "sweep",
-    .help = "run many seeds and print distributions and failures",
-    .usage = &usage,
+    .summary = "run many seeds and print distributions and failures",
+    .operands = "FILE",
+    .help = "Runs a scenario with many seeds and prints the verdict, convergence, term churn, "
+            "failover times and failures. If a sweep with --store is interrupted, repeat the "
+            "command to resume it.",
+    .examples = {"raftsim sweep scenarios/leader-crash.json",
+                 "raftsim sweep mine.json --runs 500 --store runs.db",
+                 "sqlite3 runs.db 'SELECT seed, total_ms FROM episode LIMIT 5'"},
+    .main_flags = {"runs", "jobs", "store", "set", "settings", "objective", "format", "v"},
+    .flags = flags,
+    .least = 1,
+    .most = 1,
     .run = command,
 };

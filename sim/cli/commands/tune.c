@@ -72,31 +72,6 @@ static const struct exit_row exits[] = {
     {0},
 };
 
-static const struct usage usage = {
-    .command = "tune",
-    .operands = "FILE",
-    .help = "Recommends an election timeout and a heartbeat interval for a scenario's network and "
-            "disks. For each timeout that it tries, it measures the failover time and the rate of "
-            "needless elections, which replace a healthy leader. A setting qualifies if needless "
-            "elections are as rare as --spurious requires, and the leader survives the pause given "
-            "by --stall. Settings "
-            "whose failover p99 is within 25 % of the best count as equally good. If the current "
-            "setting is one of them, raftsim keeps it; otherwise it picks the one with the longest "
-            "timeout. It never "
-            "recommends a setting that misses an objective in its runs, causes a new problem or is "
-            "below the "
-            "system's minimum. It "
-            "recommends a shorter timeout only if you have measured the scenario's delays, and "
-            "never one that causes more than one needless election per month, unless an objective "
-            "allows that.",
-    .exits = exits,
-    .examples = {"raftsim tune mine.json", "raftsim tune mine.json --stall 1s --spurious 24h"},
-    .main_flags = {"spurious", "stall", "budget", "out", "settings", "objective", "v"},
-    .flags = flags,
-    .least = 1,
-    .most = 1,
-};
-
 /* ---- what is printed ---- */
 
 static const char *given_flags(const struct tune_flags *given)
@@ -230,13 +205,34 @@ static int tune_scenario(const char *program, const struct scenario *scenario, c
 static int command(int argc, char **argv)
 {
     struct tune_flags given = defaults;
-    const struct scenario_command about = {&usage, &given, &given.settings.settings, tune_scenario};
+    const struct scenario_command about = {&command_tune, &given, &given.settings.settings,
+                                           tune_scenario};
     return scenario_command(&about, argc, argv);
 }
 
 const struct command command_tune = {
     .name = "tune",
-    .help = "recommend an election timeout and a heartbeat interval",
-    .usage = &usage,
+    .summary = "recommend an election timeout and a heartbeat interval",
+    .operands = "FILE",
+    .help = "Recommends an election timeout and a heartbeat interval for a scenario's network and "
+            "disks. For each timeout that it tries, it measures the failover time and the rate of "
+            "needless elections, which replace a healthy leader. A setting qualifies if needless "
+            "elections are as rare as --spurious requires, and the leader survives the pause given "
+            "by --stall. Settings "
+            "whose failover p99 is within 25 % of the best count as equally good. If the current "
+            "setting is one of them, raftsim keeps it; otherwise it picks the one with the longest "
+            "timeout. It never "
+            "recommends a setting that misses an objective in its runs, causes a new problem or is "
+            "below the "
+            "system's minimum. It "
+            "recommends a shorter timeout only if you have measured the scenario's delays, and "
+            "never one that causes more than one needless election per month, unless an objective "
+            "allows that.",
+    .exits = exits,
+    .examples = {"raftsim tune mine.json", "raftsim tune mine.json --stall 1s --spurious 24h"},
+    .main_flags = {"spurious", "stall", "budget", "out", "settings", "objective", "v"},
+    .flags = flags,
+    .least = 1,
+    .most = 1,
     .run = command,
 };
