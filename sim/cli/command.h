@@ -19,13 +19,17 @@ enum {
     STATUS_SIGNAL = 128,   /* and the signal's number: 130 interrupted, 143 terminated */
 };
 
+static inline int status_unless_interrupted(int status)
+{
+    return interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status;
+}
+
 /* The exit status when a file beside the printed result, such as a summary or a chart, may not have
  * been written: a verdict that is no pass matters more, and an interrupt matters most. */
 static inline int status_with_files(int status, bool written)
 {
-    if (!written && interrupt_signal())
-        return STATUS_SIGNAL + interrupt_signal();
-    return written || status != STATUS_HELD ? status : STATUS_OUTPUT;
+    return written ? status
+                   : status_unless_interrupted(status == STATUS_HELD ? STATUS_OUTPUT : status);
 }
 
 /* A row of the help's table of exit statuses. */
@@ -62,5 +66,10 @@ const struct command *command_at(size_t index);
 const char *command_heading(size_t index);
 /* The command of that name, or NULL. */
 const struct command *command_find(const char *name);
+
+/* Prints "raftsim COMMAND: SENTENCE" on stderr, and returns `status`. */
+int command_fail(const char *command, int status, const char *sentence);
+/* Prints one line on stderr, escaped and shortened as by refuse. */
+void print_diagnostic(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

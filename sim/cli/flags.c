@@ -134,7 +134,9 @@ static void print_full_help(const struct command *command)
 
 static enum flags_end wrong(const struct command *command, const char *sentence)
 {
-    fprintf(stderr, "raftsim %s: %s (see: raftsim %s --help)\n", command->name, sentence,
+    struct error error;
+    refuse(&error, "%s", sentence);
+    fprintf(stderr, "raftsim %s: %s (see: raftsim %s --help)\n", command->name, error.text,
             command->name);
     return FLAGS_WRONG;
 }
@@ -152,22 +154,18 @@ static const char *commands_with(const char *name)
 static enum flags_end unknown_flag(const struct command *command, const char *word)
 {
     const char *names[FLAGS_MAX];
-    char bare[WORD_MAX];
-    struct error error;
     size_t count = flag_count(command->flags);
     for (size_t i = 0; i < count; i++)
         names[i] = command->flags[i].name;
     word += strspn(word, "-");
-    size_t size = strcspn(word, "=");
-    snprintf(bare, sizeof bare, "%.*s", (int)(size < WORD_MAX ? size : WORD_MAX - 1), word);
+    const char *bare = str("%.*s", (int)min_u64(strcspn(word, "="), WORD_MAX - 1), word);
     const char *nearest = nearest_of(bare, names, count);
     for (size_t i = 0; !nearest && strlen(bare) > 1 && i < count; i++) /* an ambiguous prefix */
         nearest = strncmp(names[i], bare, strlen(bare)) == 0 ? names[i] : NULL;
     const char *owners = commands_with(bare);
-    refuse(&error, "unknown flag %s%s%s%s", dashes_of(bare), bare,
-           IF(*owners, ", which works with %s", owners),
-           IF(nearest, "; did you mean %s%s?", dashes_of(nearest), nearest));
-    return wrong(command, error.text);
+    return wrong(command, str("unknown flag %s%s%s%s", dashes_of(bare), bare,
+                              IF(*owners, ", which works with %s", owners),
+                              IF(nearest, "; did you mean %s%s?", dashes_of(nearest), nearest)));
 }
 
 /* The flags with an argument that were read so far. */
@@ -211,25 +209,21 @@ static void note_replaced(const struct given_flags *given)
 static enum flags_end take_one(const struct command *command, const struct flag *flag, void *into,
                                struct given_flags *given)
 {
-    struct error error = {{0}}, said;
+    struct error error = {{0}};
     if (flag->argument)
         given->items[given->count++] = (struct given_flag){flag, optarg};
     if (flag->take((char *)into + flag->offset, optarg, &error))
         return FLAGS_GO;
-    refuse(&said, "--%s: %.300s", flag->name, error.text);
-    return wrong(command, said.text);
+    return wrong(command, str("--%s: %.300s", flag->name, error.text));
 }
 
 static enum flags_end check_operands(const struct command *command, uint32_t given, char **words)
 {
-    struct error error;
     if (given < command->least)
-        refuse(&error, "expected %s", command->operands);
-    else if (given > command->most)
-        refuse(&error, "unexpected argument '%.200s'", words[command->most]);
-    else
-        return FLAGS_GO;
-    return wrong(command, error.text);
+        return wrong(command, str("expected %s", command->operands));
+    if (given > command->most)
+        return wrong(command, str("unexpected argument '%.200s'", words[command->most]));
+    return FLAGS_GO;
 }
 
 static bool is_output(const struct given_flag *given)
@@ -290,7 +284,6 @@ static void fill_folder_flags(const struct command *command, void *into, char **
 static enum flags_end meet(const struct command *command, int choice, char **argv, void *into,
                            struct given_flags *given)
 {
-    struct error error;
     if (choice == 'h') {
         print_short_help(command);
         return FLAGS_HELPED;
@@ -304,13 +297,10 @@ static enum flags_end meet(const struct command *command, int choice, char **arg
         bool known = optopt > 0xff; /* a switch that was given an argument */
         if (!known)
             return unknown_flag(command, optopt ? letter : argv[optind - 1]);
-        refuse(&error, "--%s takes no argument", command->flags[optopt - 0x100].name);
-        return wrong(command, error.text);
+        return wrong(command, str("--%s takes no argument", command->flags[optopt - 0x100].name));
     }
-    if (choice == ':') {
-        refuse(&error, "%.200s needs an argument", argv[optind - 1]);
-        return wrong(command, error.text);
-    }
+    if (choice == ':')
+        return wrong(command, str("%.200s needs an argument", argv[optind - 1]));
     const struct flag *flag = command->flags;
     while (choice < 0x100 && !(is_letter(flag) && *flag->name == choice))
         flag++;

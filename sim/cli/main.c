@@ -37,9 +37,7 @@ static int unknown(const char *word)
     struct suggestion suggestion = {.word = word};
     for (size_t i = 0; i < command_count(); i++)
         suggest_try(&suggestion, command_at(i)->name);
-    struct error error;
-    refuse(&error, "raftsim: unknown command '%.60s'%s", word, suggest_hint(&suggestion).text);
-    fprintf(stderr, "%s\n", error.text);
+    print_diagnostic("raftsim: unknown command '%.60s'%s", word, suggest_hint(&suggestion).text);
     return STATUS_USAGE;
 }
 
@@ -49,12 +47,11 @@ static void note_scenario(const struct command *command, const char *operand)
 {
     if (command->most != 1 || !strstr(command->operands, "FILE"))
         return;
-    struct error note;
+    struct error ignored;
     char *path = scenario_find_by_path(operand);
-    if (!path && scenario_find(operand, &path, &note)) {
-        refuse(&note, "note: used %.400s", path);
+    if (!path && scenario_find(operand, &path, &ignored)) {
         fflush(stdout);
-        fprintf(stderr, "%s\n", note.text);
+        print_diagnostic("note: used %.400s", path);
     }
     free(path);
 }

@@ -130,6 +130,6 @@ int check_output_folder(struct out_folder *folder, const struct folder_flag *fla
     enum folder_check result = out_folder_check(folder, &error);
     if (result == FOLDER_READY)
         return STATUS_HELD;
-    fprintf(stderr, "raftsim %s: %s\n", flag->command, error.text);
-    return result == FOLDER_CLASH ? STATUS_USAGE : status_with_files(STATUS_HELD, false);
+    int status = result == FOLDER_CLASH ? STATUS_USAGE : status_with_files(STATUS_HELD, false);
+    return command_fail(flag->command, status, error.text);
 }

@@ -10,6 +10,7 @@
 #include "sim/backends/library.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/observe/measure/metric.h"
@@ -23,8 +24,7 @@ void print_errors(const struct scenario *scenario, const struct error *error)
 {
     struct text lines = {0};
     scenario_errors(scenario, error, &lines);
-    fputs(text_of(&lines), stderr);
-    text_close(&lines);
+    fputs(str_take(&lines), stderr);
 }
 
 int scenario_command(const struct scenario_command *about, int argc, char **argv)
@@ -191,21 +191,40 @@ bool take_setting(void *field, const char *argument, struct error *error)
     return add_key_value_override(field, argument, "PATH=VALUE", error);
 }
 
-bool take_metrics(void *field, const char *argument, struct error *error)
+bool take_metric(void *field, const char *argument, struct error *error)
 {
-    enum { ASKED_MAX = 6 };
-    struct settings_flag *flag = field;
     struct metric_ref ref;
     struct suggestion nearest;
     if (!metric_resolve(argument, &ref, &nearest))
         return refuse(error, "unknown metric '%.80s'%s", argument, suggest_hint(&nearest).text);
     if (ref.metric->kind == METRIC_REQUEST)
         return refuse(error, "'%s' has no value per run; limit it with --objective", argument);
+    return take_text(field, argument, error);
+}
+
+bool take_metrics(void *field, const char *argument, struct error *error)
+{
+    enum { ASKED_MAX = 6 };
+    struct settings_flag *flag = field;
+    const char *name;
+    if (!take_metric(&name, argument, error))
+        return false;
     if (strncmp(argument, "messages.", 9) == 0 && strchr(argument + 9, '.'))
         return refuse(error, "'%.80s' is measured only in single runs", argument);
     if (flag->settings.count == ASKED_MAX)
         return refuse(error, "at most %d metrics are allowed", ASKED_MAX);
-    flag->items[flag->settings.count++] = argument;
+    return add_scenario_override(flag, name, error);
+}
+
+bool check_metrics_are_measured(const char *command, const struct settings *names,
+                                const struct scenario *scenario, struct error *error)
+{
+    struct metric_ref ref;
+    for (uint32_t i = 0; i < names->count; i++)
+        if (metric_resolve(names->items[i], &ref, NULL) &&
+            !metric_is_measured(ref.metric, scenario))
+            return refuse(error, "raftsim %s: runs that stop at their failover do not measure %s",
+                          command, names->items[i]);
     return true;
 }
 

@@ -195,6 +195,10 @@ bool take_tolerance(void *field, const char *argument, struct error *error);
 
 /* The parsers below each append their flag's value to a struct settings_flag. */
 bool take_metrics(void *field, const char *argument, struct error *error);
+/* Parses the name of one metric that has a value per run, into a const char *. */
+bool take_metric(void *field, const char *argument, struct error *error);
+bool check_metrics_are_measured(const char *command, const struct settings *names,
+                                const struct scenario *scenario, struct error *error);
 bool take_matrix(void *field, const char *argument, struct error *error);
 bool take_setting(void *field, const char *argument, struct error *error);
 bool take_max_events(void *field, const char *argument, struct error *error);

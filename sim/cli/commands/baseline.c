@@ -35,18 +35,6 @@ struct baseline_flags {
     bool json;
 };
 
-static bool take_metric(void *field, const char *argument, struct error *error)
-{
-    struct metric_ref ref;
-    struct suggestion nearest;
-    if (!metric_resolve(argument, &ref, &nearest))
-        return refuse(error, "unknown metric '%.80s'%s", argument, suggest_hint(&nearest).text);
-    if (ref.metric->kind == METRIC_REQUEST)
-        return refuse(error, "'%s' has no value per run; limit it with --objective", argument);
-    *(const char **)field = argument;
-    return true;
-}
-
 #define AT(member) offsetof(struct baseline_flags, member)
 
 static const struct flag flags[] = {
@@ -125,9 +113,7 @@ static void keep_if_most_serious(struct baseline_output *output, struct judgemen
 /* The exit status of runs that were not completed, or HELD. */
 static int status_of(const struct runs *runs)
 {
-    if (interrupt_signal())
-        return STATUS_SIGNAL + interrupt_signal();
-    return runs->lost ? STATUS_OWN_FAULT : STATUS_HELD;
+    return status_unless_interrupted(runs->lost ? STATUS_OWN_FAULT : STATUS_HELD);
 }
 
 /* Runs that fail by themselves, whatever the baseline says. */
@@ -150,6 +136,15 @@ static void print_user_failures(const struct runs *runs)
     doc_write(&doc, stderr);
 }
 
+static void print_remarks(const struct job *job, const struct objective_answers *answers,
+                          struct doc *doc)
+{
+    objectives_write(answers, NULL, doc);
+    notes_print(&job->scenario, NULL, doc);
+    DOC_SAY(doc, IF(job->scenario.elector, "%s", scenario_title(&job->scenario)), .indent = 4);
+    DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
+}
+
 /* ---- save ---- */
 
 static void print_saved(const struct job *job, const struct runs *runs, const char *path,
@@ -168,10 +163,7 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
     } else {
         struct doc *doc = &output->doc;
         doc_print(doc, "saved %s: seeds %s, %s\n", str_escaped(path), seeds, metric);
-        objectives_write(&job->objectives, NULL, doc);
-        notes_print(&job->scenario, NULL, doc);
-        DOC_SAY(doc, IF(job->scenario.elector, "%s", scenario_title(&job->scenario)), .indent = 4);
-        DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
+        print_remarks(job, &job->objectives, doc);
         for (uint32_t place = 0; place < HARM_ROWS; place++) {
             uint32_t row = harms_row_by_seriousness(&harms, place);
             if (harms.rows[row].runs[1])
@@ -277,10 +269,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     if (check->runs->added)
         doc_print(doc, "    Added %s, as the baseline has too few to judge this change.\n",
                   str_counted(check->runs->added, "seed"));
-    objectives_write(&check->objectives, NULL, doc);
-    notes_print(&job->scenario, NULL, doc);
-    DOC_SAY(doc, IF(job->scenario.elector, "%s", scenario_title(&job->scenario)), .indent = 4);
-    DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
+    print_remarks(job, &check->objectives, doc);
     DOC_SAY(doc, baseline_veto_text(check), .indent = 4);
     if (!is_broken(check->verdict))
         baseline_write_changes(check, doc);
@@ -461,11 +450,9 @@ static bool add_scenarios(struct paths *files, const struct suite_files *found, 
         return refuse(error,
                       "%.300s: no baseline in this folder; create one with raftsim baseline save",
                       found->path);
-    if (skipped > 0) {
-        refuse(error, "%.300s: skipped %s without a baseline", found->path,
-               str_counted(skipped, "scenario"));
-        fprintf(stderr, "%s\n", error->text);
-    }
+    if (skipped > 0)
+        print_diagnostic("%.300s: skipped %s without a baseline", found->path,
+                         str_counted(skipped, "scenario"));
     return true;
 }
 
@@ -476,10 +463,10 @@ static bool add_files(struct paths *files, struct suite_files found, bool saves,
     struct error error;
     bool ok = suite_files_open(&found, &error) && can_have_baseline(&found, saves, &error) &&
               add_scenarios(files, &found, saves, &error);
-    if (ok && found.by_name)
-        refuse(&error, "note: used %.400s", found.path);
-    if (!ok || found.by_name)
+    if (!ok)
         fprintf(stderr, "%s\n", error.text);
+    else if (found.by_name)
+        print_diagnostic("note: used %.400s", found.path);
     for (size_t i = 0; ok && i < found.misnamed.count; i++)
         fprintf(stderr, "%s\n", scenario_rename_hint(found.misnamed.items[i]).text);
     for (size_t i = 0; ok && i < found.orphans.count; i++)
@@ -525,9 +512,7 @@ static int command(int argc, char **argv)
         return flags_status(end);
     bool saves = strcmp(argv[operands], "save") == 0;
     if (!saves && strcmp(argv[operands], "check") != 0) {
-        struct error error;
-        refuse(&error, "raftsim baseline: expected save or check, got '%.60s'", argv[operands]);
-        fprintf(stderr, "%s\n", error.text);
+        print_diagnostic("raftsim baseline: expected save or check, got '%.60s'", argv[operands]);
         return STATUS_USAGE;
     }
     for (int i = operands + 1; i < argc; i++) {

@@ -91,9 +91,9 @@ static struct sweep_costs bench_sweep(struct run *run, const struct scenario *sc
 /* One cluster of so many brokers and partitions, whose brokers crash now and then. */
 struct partitions_figures {
     uint64_t brokers, partitions, simulated_s;
-    uint64_t events, changed; /* leaders elected after the first */
-    double seconds;           /* of the processor, opening and closing included */
-    uint64_t bytes;           /* that the peak of memory grew by */
+    uint64_t changed; /* leaders elected after the first */
+    double seconds;   /* of the processor, opening and closing included */
+    uint64_t bytes;   /* that the peak of memory grew by */
 };
 
 enum { BENCH_PARTITIONS = 3 };
@@ -113,11 +113,10 @@ static const struct partition_size {
     uint64_t brokers, partitions, simulated_s;
 } partition_sizes[BENCH_PARTITIONS] = {{5, 10, 600}, {5, 1000, 600}, {100, 100000, 60}};
 
-static uint64_t leaders_changed(struct run *run)
+static uint64_t count_of(struct run *run, const char *metric)
 {
-    struct metric_ref ref;
-    bool known = metric_resolve("partition.leader_changes", &ref, NULL);
-    must(known && !run->cluster->stream->judge.broken);
+    const struct metric_ref ref = metric_named(metric);
+    must(!run->cluster->stream->judge.broken);
     return (uint64_t)measure_value(run->measures, &ref, 0).number;
 }
 
@@ -143,8 +142,7 @@ static struct partitions_figures measure_partitions(const struct partition_size 
     struct partitions_figures figures = {.brokers = size->brokers,
                                          .partitions = size->partitions,
                                          .simulated_s = size->simulated_s,
-                                         .events = run->events,
-                                         .changed = leaders_changed(run),
+                                         .changed = count_of(run, "partition.leader_changes"),
                                          .bytes = process_peak_rss_bytes() - before};
     run_free(run);
     scenario_close(&scenario);
@@ -288,7 +286,6 @@ struct report {
 static struct figures run_steady(struct run *run, uint64_t nodes, uint64_t seconds, uint64_t events)
 {
     struct scenario scenario;
-    struct metric_ref failovers;
     read_plan(&scenario, str(steady, events ? 1000000000 : seconds, nodes));
     double from_s = processor_s();
     run_execute(run, &scenario, 1, &(struct run_options){.event_limit = events});
@@ -296,9 +293,7 @@ static struct figures run_steady(struct run *run, uint64_t nodes, uint64_t secon
                               .events = run->events,
                               .seconds = processor_s() - from_s,
                               .simulated_s = (double)run->simulated_ns / 1e9};
-    must(!run->cluster->stream->judge.broken && metric_resolve("leaders.count", &failovers, NULL));
-    double elected = measure_value(run->measures, &failovers, 0).number;
-    figures.failovers = elected > 0 ? (uint64_t)elected - 1 : 0;
+    figures.failovers = max_u64(count_of(run, "leaders.count"), 1) - 1;
     scenario_close(&scenario);
     return figures;
 }
@@ -408,7 +403,7 @@ static bool read_sizes(const char *text, uint64_t sizes[NODES_MAX], uint32_t *co
 
 static void measure(const struct bench_flags *given, const uint64_t *sizes, uint32_t count)
 {
-    uint64_t seconds = given->seconds ? given->seconds : SECONDS;
+    uint64_t seconds = given->seconds;
     uint64_t usual = sizes[count > 1 ? 1 : 0];
     struct report report = {.count = count};
     struct run *run = run_new();
@@ -420,7 +415,7 @@ static void measure(const struct bench_flags *given, const uint64_t *sizes, uint
     step(&steps);
     for (uint32_t i = 0; i < count; i++, step(&steps))
         report.steadies[i] = run_steady(run, sizes[i], seconds, 0);
-    report.trials = run_trials(run, usual, given->trials ? given->trials : TRIALS, &report.sweep);
+    report.trials = run_trials(run, usual, given->trials, &report.sweep);
     step(&steps);
     bool json = given->format && strcmp(given->format, "json") == 0;
     run_free(run);
@@ -458,25 +453,22 @@ static int repeat_scenario(const char *file, const struct settings *settings, ui
 
 static int command(int argc, char **argv)
 {
-    struct bench_flags given = {0};
+    struct bench_flags given = {.nodes = "3,5,7", .seconds = SECONDS, .trials = TRIALS};
     uint64_t sizes[NODES_MAX];
     uint32_t count;
     int operands;
     enum flags_end end = flags_read(&command_bench, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
-    if (!read_sizes(given.nodes ? given.nodes : "3,5,7", sizes, &count)) {
+    if (!read_sizes(given.nodes, sizes, &count)) {
         fprintf(stderr, "raftsim bench: --nodes: expected sizes from 1 to %d, such as 3,5,7\n",
                 RAFT_VOTERS_MAX);
         return STATUS_USAGE;
     }
     if (given.scenario)
-        return repeat_scenario(given.scenario, &given.settings.settings,
-                               given.trials ? given.trials : TRIALS);
-    if (given.settings.max_events) {
-        fprintf(stderr, "raftsim bench: --max-events needs --scenario\n");
-        return STATUS_USAGE;
-    }
+        return repeat_scenario(given.scenario, &given.settings.settings, given.trials);
+    if (given.settings.max_events)
+        return command_fail("bench", STATUS_USAGE, "--max-events needs --scenario");
     if (!given.events) {
         measure(&given, sizes, count);
         return STATUS_HELD;

@@ -25,7 +25,7 @@ struct compare_flags {
     struct settings_flag settings, both, matrix, metrics, with, accepted;
     struct deployed_flag {
         uint32_t count;
-        char *items[2]; /* "cluster.raft.settings=FILE" */
+        const char *items[2]; /* "cluster.raft.settings=FILE" */
     } deployed;
     struct cluster_flags cluster;
     struct selection selection;
@@ -47,7 +47,7 @@ static bool take_deployed(void *field, const char *argument, struct error *error
     if (flag->count == countof(flag->items))
         return refuse(error,
                       "expected at most two files, the current and the proposed configuration");
-    flag->items[flag->count++] = copy_text(str(SETTING_DEPLOYED "%s", argument));
+    flag->items[flag->count++] = str(SETTING_DEPLOYED "%s", argument);
     return true;
 }
 
@@ -140,14 +140,9 @@ static bool accept_changes(const struct compare_flags *given, struct cluster_sha
 static bool check_sides(const struct compare_flags *given, const struct variant *variants,
                         struct error *error)
 {
-    const struct settings_flag *names = &given->metrics;
-    struct metric_ref ref;
-    for (uint32_t i = 0; i < names->settings.count; i++)
-        if (metric_resolve(names->items[i], &ref, NULL) &&
-            !metric_is_measured(ref.metric, &variants[0].scenario))
-            return refuse(error,
-                          "raftsim compare: runs that stop at their failover do not measure %s",
-                          names->items[i]);
+    if (!check_metrics_are_measured("compare", &given->metrics.settings, &variants->scenario,
+                                    error))
+        return false;
     return !given->deployed.count || has_deployed(&variants[0]) || has_deployed(&variants[1]) ||
            refuse(error, "%.500s", variants[1].scenario.deployed);
 }
@@ -166,8 +161,7 @@ static struct seeds_flag seeds_of(const struct compare_flags *given,
 static bool read_sides(struct compare_report *report, const struct compare_flags *given,
                        const char *file)
 {
-    const struct settings deployed = {given->deployed.count,
-                                      (const char *const *)given->deployed.items};
+    const struct settings deployed = {given->deployed.count, given->deployed.items};
     const struct sides_request request = {.file = file,
                                           .files = &given->with.settings,
                                           .both = &given->both.settings,
@@ -198,13 +192,13 @@ static bool read_sides(struct compare_report *report, const struct compare_flags
 static struct comparison_request request_of(const struct compare_flags *given,
                                             struct seeds_flag seeds, double usual_tolerance)
 {
-    return (struct comparison_request){
-        .first = seeds.first,
-        .last = seeds.last,
-        .metrics = {given->metrics.settings.count, given->metrics.items},
-        .tolerance = given->tolerance < 0 ? usual_tolerance : given->tolerance,
-        .jobs = (uint32_t)given->jobs,
-        .for_csv = given->format == SWEEP_CSV};
+    return (struct comparison_request){.first = seeds.first,
+                                       .last = seeds.last,
+                                       .metrics = given->metrics.settings,
+                                       .tolerance = given->tolerance < 0 ? usual_tolerance
+                                                                         : given->tolerance,
+                                       .jobs = (uint32_t)given->jobs,
+                                       .for_csv = given->format == SWEEP_CSV};
 }
 
 static void execute(struct compare_report *report, const struct compare_flags *given)
@@ -319,12 +313,6 @@ static int compare_file(const char *program, const struct compare_flags *given, 
 
 /* ---- the standard faults ---- */
 
-static int complain(const struct error *error)
-{
-    fprintf(stderr, "raftsim compare: %s\n", error->text);
-    return STATUS_USAGE;
-}
-
 /* Names the given flags that need a scenario, or returns NULL. */
 static const char *scenario_flag(const struct compare_flags *given)
 {
@@ -397,7 +385,7 @@ static bool write_files_for_ci(const struct fault_comparison *all,
     file_out_drop(&summary);
     file_out_drop(&junit);
     if (!ok)
-        complain(&error);
+        command_fail("compare", STATUS_OUTPUT, error.text);
     return ok;
 }
 
@@ -417,8 +405,7 @@ static int run_faults(struct fault_comparison *all, const struct compare_flags *
     if (written && folder->path && given->format == SWEEP_TEXT)
         web_print_path(folder->path);
     status = all->crashed ? STATUS_OWN_FAULT : verdict_status(all->gate);
-    return status_with_files(interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status,
-                             written);
+    return status_with_files(status_unless_interrupted(status), written);
 }
 
 /* A flag such as --nodes must not hide that the files differ in that number. It may confirm a
@@ -513,8 +500,9 @@ static int compare_preset(const char *program, const struct compare_flags *given
     }
     if (ok && sides[0].found.is_empty && sides[1].found.is_empty)
         ok = refuse(&error, "%.500s", all.clusters[1]->settings_summary);
-    int status = ok && fault_comparison_prepare(&all, &error) ? run_faults(&all, given, &folder)
-                                                              : complain(&error);
+    int status = ok && fault_comparison_prepare(&all, &error)
+                     ? run_faults(&all, given, &folder)
+                     : command_fail("compare", STATUS_USAGE, error.text);
     fault_comparison_close(&all);
     out_folder_close(&folder);
     for (int side = 0; side < 2; side++)
@@ -529,14 +517,13 @@ static int command(int argc, char **argv)
     struct error error;
     int operands = 0;
     if (!cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error))
-        return complain(&error);
+        return command_fail("compare", STATUS_USAGE, error.text);
     enum flags_end end = flags_read(&command_compare, argc, argv, &given, &operands);
-    int status = end != FLAGS_GO                               ? flags_status(end)
-                 : !check_mode(&given, argv[operands], &error) ? complain(&error)
-                 : given.cluster.preset                        ? compare_preset(argv[0], &given)
+    int status = end != FLAGS_GO ? flags_status(end)
+                 : !check_mode(&given, argv[operands], &error)
+                     ? command_fail("compare", STATUS_USAGE, error.text)
+                 : given.cluster.preset ? compare_preset(argv[0], &given)
                                         : compare_file(argv[0], &given, argv[operands]);
-    for (uint32_t i = 0; i < given.deployed.count; i++)
-        free(given.deployed.items[i]);
     selection_close(&given.selection);
     return status;
 }

@@ -113,14 +113,6 @@ static void print_skipped(const struct logs *logs, const char *folder, FILE *out
     doc_write(&doc, out);
 }
 
-static void print_html_timeline_path(const char *path)
-{
-    struct text text = {0};
-    text_escape(&text, path);
-    printf("\npage       %s\n", text_of(&text));
-    text_close(&text);
-}
-
 static bool write_scenario(const char *path, const struct text *scenario, struct error *error)
 {
     struct file_out file = {0};
@@ -177,8 +169,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
                           !write_replay_scenario_json(&incident, &scenario, &summary, &error));
     if (refused || (given->scenario && !write_scenario(given->scenario, &scenario, &error)) ||
         (given->page && !write_html_timeline(&incident, given->page, argv, &error))) {
-        fprintf(stderr, "raftsim diagnose: %s\n", error.text);
-        status = refused ? STATUS_USAGE : STATUS_OUTPUT;
+        status = command_fail("diagnose", refused ? STATUS_USAGE : STATUS_OUTPUT, error.text);
     } else {
         const struct diagnosis diagnosis = {&incident, terminal_columns(),
                                             colour_wanted(given->colour), stdout, given->verbose};
@@ -187,7 +178,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
         if (given->scenario && !given->json)
             print_scenario_summary(argv[0], given->scenario, text_of(&summary));
         if (given->page && !given->json)
-            print_html_timeline_path(given->page);
+            printf("\npage       %s\n", str_escaped(given->page));
     }
     text_close(&scenario);
     text_close(&summary);
@@ -228,11 +219,8 @@ static int run_diagnose_command(int argc, char **argv)
     struct error error;
     if (!check_output_is_not_log(given.page, &error) ||
         !check_output_is_not_log(given.scenario, &error) ||
-        (given.scenario &&
-         !check_scenario_output(given.scenario, is_written_by_diagnose, &error))) {
-        fprintf(stderr, "raftsim diagnose: %s\n", error.text);
-        return STATUS_USAGE;
-    }
+        (given.scenario && !check_scenario_output(given.scenario, is_written_by_diagnose, &error)))
+        return command_fail("diagnose", STATUS_USAGE, error.text);
     if (operands + 1 == argc && path_is_folder(argv[operands]))
         given.folder = argv[operands];
     struct logs logs = {.since = given.since, .until = given.until};
@@ -245,9 +233,8 @@ static int run_diagnose_command(int argc, char **argv)
         if (read && logs.unrecognised_count)
             (given.json ? print_only_log_errors_json : print_only_log_errors)(&logs, stdout);
         fflush(stdout);
-        fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         logs_close(&logs);
-        return STATUS_USAGE;
+        return command_fail("diagnose", STATUS_USAGE, error.text);
     }
     int status = explain_logs(&given, argv, &logs);
     logs_close(&logs);

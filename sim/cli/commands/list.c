@@ -15,14 +15,8 @@
 
 enum { HELP_COLUMN = 24, SUMMARY_COLUMN = 28, DESCRIPTION_COLUMN = 6 };
 
-struct list_flags {
-    bool json;
-};
-
-#define AT(member) offsetof(struct list_flags, member)
-
 static const struct flag flags[] = {
-    FLAG_JSON(AT(json)),
+    FLAG_JSON(0),
     {0},
 };
 
@@ -226,22 +220,18 @@ static void print_tree(cJSON *tree, bool json)
 
 static int unknown(const struct catalogue *catalogue, const struct suggestion *suggestion)
 {
-    struct error error;
-    refuse(&error, "raftsim list: no %s match '%.60s'%s", catalogue->name, suggestion->word,
-           suggest_hint(suggestion).text);
-    fprintf(stderr, "%s\n", error.text);
+    print_diagnostic("raftsim list: no %s match '%.60s'%s", catalogue->name, suggestion->word,
+                     suggest_hint(suggestion).text);
     return STATUS_USAGE;
 }
 
 static int unknown_table(const struct suggestion *suggestion)
 {
     struct strs known = {0};
-    struct error error;
     for (size_t i = 0; i < catalogue_count(); i++)
         strs_add(&known, catalogue_at(i)->name);
-    refuse(&error, "raftsim list: expected one of %s, got '%.60s'%s", strs_join(known, ", "),
-           suggestion->word, suggest_hint(suggestion).text);
-    fprintf(stderr, "%s\n", error.text);
+    print_diagnostic("raftsim list: expected one of %s, got '%.60s'%s", strs_join(known, ", "),
+                     suggestion->word, suggest_hint(suggestion).text);
     return STATUS_USAGE;
 }
 
@@ -384,9 +374,9 @@ static int list_scenarios(const struct catalogue *catalogue, const char *words, 
 
 static int list(int argc, char **argv)
 {
-    struct list_flags given = {false};
+    bool json = false;
     int operands;
-    enum flags_end end = flags_read(&command_list, argc, argv, &given, &operands);
+    enum flags_end end = flags_read(&command_list, argc, argv, &json, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
     cJSON *tree;
@@ -400,15 +390,14 @@ static int list(int argc, char **argv)
     suggestion = (struct suggestion){.word = strs_join(words, " ")};
     int status = STATUS_HELD;
     if (!catalogue)
-        print_tree(all_catalogues(), given.json);
-    else if ((given.json ||
-              !catalogue->describe) && /* JSON has one row for a name, in all tables */
+        print_tree(all_catalogues(), json);
+    else if ((json || !catalogue->describe) && /* JSON has one row for a name, in all tables */
              (tree = find_row(catalogue, suggestion.word, &suggestion)) != NULL)
-        print_tree(tree, given.json);
+        print_tree(tree, json);
     else if (catalogue->describe)
-        status = list_scenarios(catalogue, suggestion.word, given.json);
+        status = list_scenarios(catalogue, suggestion.word, json);
     else if (operands + 1 == argc)
-        print_tree(all_rows(catalogue), given.json);
+        print_tree(all_rows(catalogue), json);
     else
         status = unknown(catalogue, &suggestion);
     return status;

@@ -150,10 +150,8 @@ static int make_new(int argc, char **argv)
     struct error error;
     int operands;
     if (!check_no_set(argc, argv, &error) ||
-        !cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error)) {
-        fprintf(stderr, "raftsim new: %s\n", error.text);
-        return STATUS_USAGE;
-    }
+        !cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error))
+        return command_fail("new", STATUS_USAGE, error.text);
     enum flags_end end = flags_read(&command_new, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
@@ -168,10 +166,8 @@ static int make_new(int argc, char **argv)
         ok = refuse(&error, "--follow takes one --settings; put the files into a folder");
     ok = ok && (!given.follow || follow_file(&cluster.cluster_spec, &error)) &&
          print_scenario(&given, &cluster.cluster_spec, &error);
-    if (!ok)
-        fprintf(stderr, "raftsim new: %s\n", error.text);
     resolved_cluster_close(&cluster);
-    return ok ? STATUS_HELD : STATUS_USAGE;
+    return ok ? STATUS_HELD : command_fail("new", STATUS_USAGE, error.text);
 }
 
 const struct command command_new = {

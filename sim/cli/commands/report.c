@@ -334,11 +334,9 @@ static int write_matrix(struct request *request, struct compare_report *report)
     struct seeds_flag seeds = seed_range_of(&given->seeds, base);
     struct doc doc = doc_terminal();
     interrupt_watch();
-    run_compared_scenarios(
-        report, &(struct comparison_request){seeds.first,
-                                             seeds.last,
-                                             {given->metrics.settings.count, given->metrics.items},
-                                             .jobs = (uint32_t)given->jobs});
+    run_compared_scenarios(report, &(struct comparison_request){seeds.first, seeds.last,
+                                                                given->metrics.settings,
+                                                                .jobs = (uint32_t)given->jobs});
     if (interrupt_signal())
         return STATUS_SIGNAL + interrupt_signal();
     struct matrix *matrix = matrix_new(report, base);
@@ -351,19 +349,6 @@ static int write_matrix(struct request *request, struct compare_report *report)
     int status = report->runs->lost ? STATUS_OWN_FAULT : verdict_status(matrix_verdict(matrix));
     matrix_free(matrix);
     return status_with_files(status, drawn);
-}
-
-static bool check_metrics(const struct settings_flag *names, const struct scenario *scenario,
-                          struct error *error)
-{
-    struct metric_ref ref;
-    for (uint32_t i = 0; i < names->settings.count; i++)
-        if (metric_resolve(names->items[i], &ref, NULL) &&
-            !metric_is_measured(ref.metric, scenario))
-            return refuse(error,
-                          "raftsim report: runs that stop at their failover do not measure %s",
-                          names->items[i]);
-    return true;
 }
 
 /* Prints the errors before their scenario is closed, and clears `error` to avoid a repeat. */
@@ -394,7 +379,7 @@ static int work_matrix(struct request *request, struct error *error)
     if (plan_compared_scenarios(&report, &sides, error) &&
         variant_read(base, request->file, NULL, sides.both, error) &&
         read_all_compared_scenarios(&report, &sides, error) &&
-        check_metrics(&given->metrics, base, error) &&
+        check_metrics_are_measured("report", &given->metrics.settings, base, error) &&
         runs_can_hold(seed_range_of(&given->seeds, base).first,
                       seed_range_of(&given->seeds, base).last, error))
         status = check_folder(request, base->file);

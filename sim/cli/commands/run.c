@@ -85,12 +85,6 @@ static void subscribe(void *context, const struct cluster_state *cluster)
                           (struct subscription){.observe = write_line, .state = watch});
 }
 
-static int fault(const char *text, int status)
-{
-    fprintf(stderr, "raftsim run: %s\n", text);
-    return status;
-}
-
 static int execute(struct run *run, struct watch *watch, const struct run_flags *given,
                    struct report *report)
 {
@@ -99,10 +93,11 @@ static int execute(struct run *run, struct watch *watch, const struct run_flags 
     const struct output *output = output_find(given->format ? given->format : "text");
     uint64_t seed = seed_of(&given->seed, watch->scenario);
     if (!output)
-        return fault("--format: expected text, json, trace, perfetto or golden", STATUS_USAGE);
+        return command_fail("run", STATUS_USAGE,
+                            "--format: expected text, json, trace, perfetto or golden");
     if ((given->out && !file_out_open(&watch->out, given->out, &error)) ||
         (given->trace && !file_out_open(&watch->trace, given->trace, &error)))
-        return fault(error.text, STATUS_OUTPUT);
+        return command_fail("run", STATUS_OUTPUT, error.text);
     FILE *out = given->out ? watch->out.stream : stdout;
     watch->lines = output->record ? out : NULL;
     watch->records_events = output->needs_recording;
@@ -112,12 +107,12 @@ static int execute(struct run *run, struct watch *watch, const struct run_flags 
         recording_finish(&watch->recording, NULL, 0);
     if (output->write)
         output->write(report, out);
+    int status = verdict_status(run_verdict_with_objectives(run));
     if (given->out && !file_out_keep(&watch->out, &error))
-        return fault(error.text, STATUS_OUTPUT);
+        return command_fail("run", STATUS_OUTPUT, error.text);
     if (given->trace && !file_out_keep(&watch->trace, &error))
-        return fault(error.text,
-                     status_with_files(verdict_status(run_verdict_with_objectives(run)), false));
-    return verdict_status(run_verdict_with_objectives(run));
+        return command_fail("run", status_with_files(status, false), error.text);
+    return status;
 }
 
 static int run_scenario(const char *program, const struct scenario *scenario, const void *context)

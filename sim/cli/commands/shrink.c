@@ -202,12 +202,6 @@ static void print_json(const struct shrink *shrink, const char *out)
 
 /* ---- the command ---- */
 
-static int fault(const char *text, int status)
-{
-    fprintf(stderr, "raftsim shrink: %s\n", text);
-    return status;
-}
-
 static int write_plan(struct shrink *shrink, const char *out)
 {
     struct file_out file = {0};
@@ -220,7 +214,7 @@ static int write_plan(struct shrink *shrink, const char *out)
         fputs(shrink_text(shrink), file.stream);
         ok = file_out_keep(&file, &error);
     }
-    return ok ? STATUS_HELD : fault(error.text, STATUS_OUTPUT);
+    return ok ? STATUS_HELD : command_fail("shrink", STATUS_OUTPUT, error.text);
 }
 
 static int work(struct shrink *shrink, const char *program, const struct shrink_flags *given)
@@ -258,9 +252,10 @@ static int command(int argc, char **argv)
     if (end != FLAGS_GO)
         return flags_status(end);
     if (!given.out)
-        return fault("expected --out MIN.json, the file for the reduced scenario", STATUS_USAGE);
+        return command_fail("shrink", STATUS_USAGE,
+                            "expected --out MIN.json, the file for the reduced scenario");
     if (!check_scenario_output(given.out, is_shrunk, &error))
-        return fault(error.text, STATUS_USAGE);
+        return command_fail("shrink", STATUS_USAGE, error.text);
     interrupt_watch();
     int status = STATUS_USAGE;
     struct shrink_aim aim = {.seed = given.seed.given ? &given.seed.seed : NULL,

@@ -7,6 +7,7 @@
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/base/stopwatch.h"
+#include "sim/base/str.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/show/json/tree.h"
@@ -31,16 +32,10 @@ struct sweep_flags {
 static bool take_shard(void *field, const char *argument, struct error *error)
 {
     struct sweep_flags *given = field;
-    char number[24] = "";
     const char *slash = strchr(argument, '/');
-    size_t size = slash ? (size_t)(slash - argument) : sizeof number;
-    int64_t which = 0, of = 0;
-    if (size < sizeof number) {
-        memcpy(number, argument, size);
-        if (!whole_parse(number, &which) || !whole_parse(slash + 1, &of))
-            of = 0;
-    }
-    if (of < 1 || which < 1 || which > of)
+    int64_t which, of;
+    if (!slash || !whole_parse(str("%.*s", (int)(slash - argument), argument), &which) ||
+        !whole_parse(slash + 1, &of) || which < 1 || which > of)
         return refuse(error, "expected a shard such as 2/8, the second of eight, got '%.60s'",
                       argument);
     given->shard.number = (uint64_t)which;
@@ -124,7 +119,7 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
     totals_finish(plan->totals, &sweep);
     if (ran && !interrupt_signal())
         needless_evaluate_objective(&sweep.objectives, sweep.scenario, plan->jobs);
-    report.signal_status = interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : 0;
+    report.signal_status = status_unless_interrupted(0);
     int status = ran ? sweep_print(&sweep, report, given->format) : STATUS_OUTPUT;
     if (ran && given->curves && !interrupt_signal())
         status = status_with_files(status, write_curves(&sweep, &curves_file, error));
@@ -160,41 +155,34 @@ static bool check_out(const struct sweep_flags *given, struct error *error)
            refuse(error, "raftsim sweep: --out writes text; use --store for a results file");
 }
 
-static int sweep_scenario(const char *program, const struct scenario *scenario,
-                          const struct sweep_flags *given, struct error *error)
+static int sweep_scenario(const char *program, const struct scenario *scenario, const void *context)
 {
+    const struct sweep_flags *given = context;
+    struct error error = {""};
     struct columns columns;
     struct sweep_plan plan = {.columns = &columns,
                               .range = shard_of(scenario, given),
                               .jobs = (uint32_t)given->jobs,
                               .budget_s = (double)given->budget_ns / 1e9};
-    if ((given->out && !check_out(given, error)) || !sweep_can_run(&plan.range, error))
-        return STATUS_USAGE;
-    columns_open(&columns, scenario);
-    /* Runs end in any order: a store, if only a temporary one, sorts the rows of CSV. */
-    int status = given->store || given->format == SWEEP_CSV
-                     ? run_with_store(program, &plan, given, error)
-                     : run_and_print(program, &plan, given, error);
-    columns_close(&columns);
+    int status = STATUS_USAGE;
+    if ((!given->out || check_out(given, &error)) && sweep_can_run(&plan.range, &error)) {
+        columns_open(&columns, scenario);
+        /* Runs end in any order: a store, if only a temporary one, sorts the rows of CSV. */
+        bool stored = given->store || given->format == SWEEP_CSV;
+        status = (stored ? run_with_store : run_and_print)(program, &plan, given, &error);
+        columns_close(&columns);
+    }
+    if (error.text[0])
+        print_errors(scenario, &error);
     return status;
 }
 
 static int command(int argc, char **argv)
 {
-    struct sweep_flags given = {.jobs = 0};
-    struct scenario scenario;
-    struct error error = {""};
-    int operands;
-    enum flags_end end = flags_read(&command_sweep, argc, argv, &given, &operands);
-    if (end != FLAGS_GO)
-        return flags_status(end);
-    int status = STATUS_USAGE;
-    if (variant_read(&scenario, argv[operands], NULL, &given.settings.settings, &error))
-        status = sweep_scenario(argv[0], &scenario, &given, &error);
-    if (error.text[0])
-        print_errors(&scenario, &error);
-    scenario_close(&scenario);
-    return status;
+    struct sweep_flags given = {0};
+    const struct scenario_command about = {&command_sweep, &given, &given.settings.settings,
+                                           sweep_scenario};
+    return scenario_command(&about, argc, argv);
 }
 
 const struct command command_sweep = {

@@ -184,11 +184,9 @@ static int tune_scenario(const char *program, const struct scenario *scenario, c
         fprintf(stderr, "%s\n", error.text);
         return STATUS_USAGE;
     }
-    if (given->needless && given->folder.path) {
-        fprintf(stderr,
-                "raftsim tune: --needless does not write an HTML page, so leave out --out\n");
-        return STATUS_USAGE;
-    }
+    if (given->needless && given->folder.path)
+        return command_fail("tune", STATUS_USAGE,
+                            "--needless does not write an HTML page, so leave out --out");
     if (scenario->seeds_given && !given->needless)
         objectives_warn_of_too_few_runs(scenario, scenario->sweep_last - scenario->sweep_first + 1);
     interrupt_watch();
