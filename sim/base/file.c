@@ -139,6 +139,15 @@ bool file_out_keep(struct file_out *file, struct error *error)
     return kept;
 }
 
+bool file_write(const char *path, const char *text, struct error *error)
+{
+    struct file_out file = {0};
+    if (!file_out_open(&file, path, error))
+        return false;
+    fputs(text, file.stream);
+    return file_out_keep(&file, error);
+}
+
 void file_out_drop(struct file_out *file)
 {
     if (!file->stream)

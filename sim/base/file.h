@@ -21,6 +21,8 @@ bool file_out_open(struct file_out *file, const char *path, struct error *error)
 bool file_out_keep(struct file_out *file, struct error *error);
 /* Closes and leaves nothing. No effect when it is not open. */
 void file_out_drop(struct file_out *file);
+/* Opens, writes and keeps a file in one step. */
+bool file_write(const char *path, const char *text, struct error *error);
 
 /* A whole file as text, terminated; NULL: it cannot be read. The caller frees it. */
 char *file_text(const char *path);

@@ -2,58 +2,57 @@
 
 #include <string.h>
 
-void html_add_escaped(struct text *html, const char *words)
+#include "sim/base/file.h"
+#include "sim/base/paths.h"
+
+const char *str_with_entities(const char *words, const char *special)
 {
-    static const struct {
-        char letter;
-        const char *name;
-    } letters[] = {{'&', "&amp;"}, {'<', "&lt;"}, {'>', "&gt;"}, {'"', "&quot;"}, {'\'', "&#39;"}};
-    struct text safe = {0};
+    static const char *const entities[] = {
+        ['&'] = "&amp;", ['<'] = "&lt;", ['>'] = "&gt;", ['"'] = "&quot;", ['\''] = "&#39;"};
+    struct text safe = {0}, html = {0};
     text_escape_lines(&safe, words);
-    words = text_of(&safe);
-    while (*words) {
-        size_t plain = strcspn(words, "&<>\"'");
-        text_bytes(html, words, plain);
-        words += plain;
-        for (size_t i = 0; i < countof(letters) && *words; i++)
-            if (*words == letters[i].letter) {
-                text_add(html, "%s", letters[i].name);
-                words++;
-                break;
-            }
-    }
+    for (words = text_of(&safe); *words; words++)
+        if (strchr(special, *words))
+            text_add(&html, "%s", entities[(unsigned char)*words]);
+        else
+            text_bytes(&html, words, 1);
     text_close(&safe);
+    return str_take(&html);
 }
 
 void html_element(struct text *html, const char *tag, const char *words)
 {
-    text_add(html, "<%s>", tag);
-    html_add_escaped(html, words);
-    text_add(html, "</%.*s>", (int)strcspn(tag, " "), tag);
+    text_add(html, "<%s>%s</%.*s>", tag, str_html(words), (int)strcspn(tag, " "), tag);
 }
 
 void html_lines(struct text *html, const char *lines)
 {
-    struct text line = {0};
-    while (*lines) {
-        text_clear(&line);
-        text_bytes(&line, lines, strcspn(lines, "\n"));
-        html_add_escaped(html, text_of(&line));
-        text_add(html, "\n");
-        lines += line.count + (lines[line.count] == '\n');
-    }
-    text_close(&line);
+    text_add(html, "%s%s", str_html(lines), IF(*lines && lines[strlen(lines) - 1] != '\n', "\n"));
 }
 
 const char *str_html(const char *words)
 {
-    struct text text = {0};
-    html_add_escaped(&text, words);
-    return str_take(&text);
+    return str_with_entities(words, "&<>\"'");
 }
 
 const char *html_link(const char *address, const char *words)
 {
     return address && *address ? str("<a href=\"%s\">%s</a>", str_html(address), str_html(words))
                                : str_html(words);
+}
+
+bool html_write_page(const char *path, const char *template, const struct placeholder *values,
+                     struct error *error)
+{
+    struct file_out file = {0};
+    if (!file_out_open(&file, path, error))
+        return false;
+    for (const char *mark; (mark = strstr(template, "{{")); template = strstr(mark, "}}") + 2) {
+        fwrite(template, 1, (size_t)(mark - template), file.stream);
+        for (const struct placeholder *one = values; one->mark; one++)
+            if (one->html && starts_with(mark, one->mark))
+                fputs(one->html, file.stream);
+    }
+    fputs(template, file.stream);
+    return file_out_keep(&file, error);
 }

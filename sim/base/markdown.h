@@ -4,9 +4,7 @@
 
 #include "sim/base/str.h"
 
-/* Appends text to a line or table cell, replacing Markdown's special characters with HTML
- * entities. */
-void markdown_escape_inline(struct text *text, const char *words);
+/* Returns text for a line or table cell, with Markdown's special characters as HTML entities. */
 const char *str_markdown(const char *words);
 /* Appends escaped text for a <pre> element, keeping its newlines. */
 void markdown_escape_pre(struct text *text, const char *lines);

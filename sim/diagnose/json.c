@@ -119,8 +119,7 @@ void print_only_log_errors_json(const struct logs *logs, FILE *out)
 {
     cJSON *tree = OBJECT(KEY("schema", "raftsim-diagnose/1"), KEY("system", cJSON_CreateNull()),
                          KEYS_OF(warnings_and_counts_to_json(logs)));
-    tree_print(tree, out);
-    cJSON_Delete(tree);
+    tree_write(tree, out);
 }
 
 void print_diagnosis_json(const struct diagnosis *diagnosis)
@@ -146,6 +145,5 @@ void print_diagnosis_json(const struct diagnosis *diagnosis)
         KEY("members", members_to_json(logs)), KEY("losses", outages), KEY("campaigns", campaigns),
         KEY("skipped", skipped), KEY("lines_without_member", logs->unowned_count),
         KEYS_OF(warnings_and_counts_to_json(logs)), KEYS_OF(brokers_to_json(incident->brokers)));
-    tree_print(tree, diagnosis->out);
-    cJSON_Delete(tree);
+    tree_write(tree, diagnosis->out);
 }

@@ -2,22 +2,12 @@
 
 #include <string.h>
 
-static const char *xml_entity_of(char special)
-{
-    return special == '&' ? "&amp;" : special == '<' ? "&lt;" : special == '>' ? "&gt;" : "&quot;";
-}
+#include "sim/base/html.h"
 
 /* Returns the words with XML escaping, for use in an attribute or between tags. */
 static const char *escaped(const char *words)
 {
-    struct text safe = {0}, xml = {0};
-    text_escape_lines(&safe, words);
-    for (const char *at = str_take(&safe); *at; at++)
-        if (strchr("&<>\"", *at))
-            text_bytes(&xml, xml_entity_of(*at), strlen(xml_entity_of(*at)));
-        else
-            text_bytes(&xml, at, 1);
-    return str_take(&xml);
+    return str_with_entities(words, "&<>\"");
 }
 
 /* Returns an attribute's value. Tabs and line breaks become spaces, as in an XML parser. */

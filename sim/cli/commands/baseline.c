@@ -401,16 +401,17 @@ static void print_results(struct baseline_output *output, int status, bool saves
                            KEY_IF(!saves, "tolerance", given->tolerance),
                            KEY(saves ? "saved" : "checks", output->json));
     bool begins_with_verdict = !saves && output->judged == 1 && status == output->status;
-    if (given->json) {
-        tree_print(object, stdout);
-    } else if (output->judged && !begins_with_verdict) {
+    if (given->json)
+        tree_write(object, stdout);
+    else
+        cJSON_Delete(object);
+    if (!given->json && output->judged && !begins_with_verdict) {
         struct doc head = doc_terminal();
         judgement_print(&all, &head);
         doc_print(&head, "\n");
         doc_write(&head, stdout);
     }
     doc_write(&output->doc, stdout);
-    cJSON_Delete(object);
     text_close(&output->reason);
 }
 

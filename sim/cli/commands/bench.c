@@ -381,8 +381,7 @@ static void print_json(const struct report *report, cJSON *partitions)
         KEY("trial_us", report->trials.seconds * 1e6 / (double)report->trials.failovers),
         KEY("pack_us", report->sweep.pack_us), KEY("store_us", report->sweep.store_us),
         KEY("report_us", report->sweep.report_us));
-    tree_print(object, stdout);
-    cJSON_Delete(object);
+    tree_write(object, stdout);
 }
 
 /* "3,5,7": each from 1 to 99. */

@@ -224,8 +224,7 @@ static void print_result(const struct compare_report *report, const struct matri
         struct judgement judgement = matrix ? matrix_judgement(matrix) : compare_judgement(report);
         ADD_KEYS(tree, KEY("judgement", tree_of_judgement(judgement)),
                  KEY_IF(matrix, "study", matrix_to_json(matrix)));
-        tree_print(tree, stdout);
-        cJSON_Delete(tree);
+        tree_write(tree, stdout);
     } else if (matrix) {
         struct doc doc = doc_terminal();
         doc.colour = report->colour;
@@ -354,9 +353,7 @@ static bool check_mode(const struct compare_flags *given, const char *file, stru
 static void print_faults(const struct fault_comparison *all, const struct compare_flags *given)
 {
     if (given->format == SWEEP_JSON) {
-        cJSON *tree = fault_comparison_to_json(all);
-        tree_print(tree, stdout);
-        cJSON_Delete(tree);
+        tree_write(fault_comparison_to_json(all), stdout);
     } else {
         struct doc doc = doc_terminal();
         doc.colour = colour_wanted(given->colour);

@@ -113,15 +113,6 @@ static void print_skipped(const struct logs *logs, const char *folder, FILE *out
     doc_write(&doc, out);
 }
 
-static bool write_scenario(const char *path, const struct text *scenario, struct error *error)
-{
-    struct file_out file = {0};
-    if (!file_out_open(&file, path, error))
-        return false;
-    fputs(text_of(scenario), file.stream);
-    return file_out_keep(&file, error);
-}
-
 static bool write_html_timeline(const struct incident *incident, const char *path, char **argv,
                                 struct error *error)
 {
@@ -167,7 +158,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     bool refused = !has_events_in_window(&incident) && !refuse_empty_window(logs, &error);
     refused = refused || (given->scenario &&
                           !write_replay_scenario_json(&incident, &scenario, &summary, &error));
-    if (refused || (given->scenario && !write_scenario(given->scenario, &scenario, &error)) ||
+    if (refused || (given->scenario && !file_write(given->scenario, text_of(&scenario), &error)) ||
         (given->page && !write_html_timeline(&incident, given->page, argv, &error))) {
         status = command_fail("diagnose", refused ? STATUS_USAGE : STATUS_OUTPUT, error.text);
     } else {

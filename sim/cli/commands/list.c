@@ -198,7 +198,7 @@ static cJSON *find_row(const struct catalogue *catalogue, const char *name,
     return found;
 }
 
-static void print_text(const cJSON *tree)
+static void write_text(cJSON *tree)
 {
     struct text text = {0};
     if (cJSON_IsObject(tree))
@@ -207,15 +207,15 @@ static void print_text(const cJSON *tree)
         if (!is_told(tree, row))
             add_row(&text, row);
     fputs(str_take(&text), stdout);
+    cJSON_Delete(tree);
 }
 
 static void print_tree(cJSON *tree, bool json)
 {
     if (json)
-        tree_print(tree, stdout);
+        tree_write(tree, stdout);
     else
-        print_text(tree);
-    cJSON_Delete(tree);
+        write_text(tree);
 }
 
 static int unknown(const struct catalogue *catalogue, const struct suggestion *suggestion)
@@ -358,16 +358,16 @@ static int list_scenarios(const struct catalogue *catalogue, const char *words, 
     struct text text = {0};
     cJSON *rows = search(catalogue, &suggestion);
     int status = *words && !rows->child ? unknown(catalogue, &suggestion) : STATUS_HELD;
+    if (json && status == STATUS_HELD) {
+        tree_write(rows, stdout);
+        return status;
+    }
     for (const cJSON *row = rows->child; row; row = row->next)
         if (*words)
             add_description(&text, row, is_called(row, words));
         else
             add_summary(&text, row);
-    if (json && status == STATUS_HELD)
-        tree_print(rows, stdout);
-    else
-        fputs(text_of(&text), stdout);
-    text_close(&text);
+    fputs(str_take(&text), stdout);
     cJSON_Delete(rows);
     return status;
 }

@@ -12,9 +12,7 @@ static int schema(int argc, char **argv)
     enum flags_end end = flags_read(&command_schema, argc, argv, &nothing, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
-    cJSON *tree = scenario_schema();
-    tree_print(tree, stdout);
-    cJSON_Delete(tree);
+    tree_write(scenario_schema(), stdout);
     return STATUS_HELD;
 }
 

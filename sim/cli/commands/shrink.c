@@ -196,24 +196,18 @@ static void print_json(const struct shrink *shrink, const char *out)
              KEY("after", tree_of_size(shrink_size_now(shrink))), KEY("runs", shrink->runs),
              KEY("ended_early", shrink->ended_early), KEY("out", out),
              KEY("replay", command_text(shrink, "run", out)));
-    tree_print(object, stdout);
-    cJSON_Delete(object);
+    tree_write(object, stdout);
 }
 
 /* ---- the command ---- */
 
 static int write_plan(struct shrink *shrink, const char *out)
 {
-    struct file_out file = {0};
     struct error error;
     if (!shrink_finish(shrink))
         fputs("warning: the reduced scenario did not fail again; check it with run --verify\n",
               stderr);
-    bool ok = file_out_open(&file, out, &error);
-    if (ok) {
-        fputs(shrink_text(shrink), file.stream);
-        ok = file_out_keep(&file, &error);
-    }
+    bool ok = file_write(out, shrink_text(shrink), &error);
     return ok ? STATUS_HELD : command_fail("shrink", STATUS_OUTPUT, error.text);
 }
 

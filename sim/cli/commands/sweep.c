@@ -83,9 +83,7 @@ static struct seed_range shard_of(const struct scenario *scenario, const struct 
 
 static bool write_curves(const struct sweep *sweep, struct file_out *file, struct error *error)
 {
-    cJSON *tree = sweep_curves_json(sweep);
-    tree_print(tree, file->stream);
-    cJSON_Delete(tree);
+    tree_write(sweep_curves_json(sweep), file->stream);
     return file_out_keep(file, error);
 }
 

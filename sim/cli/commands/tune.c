@@ -99,13 +99,10 @@ static int status_of(const struct tune *tune)
 static int print_result(const struct tune_report *report, const struct tune_flags *given,
                         const struct drawing_wanted *page)
 {
-    if (given->json) {
-        cJSON *tree = tune_tree(report);
-        tree_print(tree, stdout);
-        cJSON_Delete(tree);
-    } else {
+    if (given->json)
+        tree_write(tune_tree(report), stdout);
+    else
         tune_page(report, stdout);
-    }
     bool drawn = !page->folder->path || draw_wanted(page);
     if (page->folder->path && drawn && !given->json)
         web_print_path(page->folder->path);

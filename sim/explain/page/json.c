@@ -226,6 +226,5 @@ void explain_json(const struct report *report, struct watch *watch,
         advice_close(&advice);
     }
     ADD_KEYS(tree, KEY("replay", report_replay(report)));
-    tree_print(tree, out);
-    cJSON_Delete(tree);
+    tree_write(tree, out);
 }

@@ -113,6 +113,5 @@ void live_study_print_json(const struct live_study *study, FILE *out)
     cJSON *outcomes = study->outcome_count ? cJSON_AddArrayToObject(object, "outcomes") : NULL;
     for (size_t i = 0; i < study->outcome_count; i++)
         ADD_ITEM(outcomes, outcome_to_json(&study->outcomes[i], study->scenario));
-    tree_print(object, out);
-    cJSON_Delete(object);
+    tree_write(object, out);
 }

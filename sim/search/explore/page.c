@@ -347,6 +347,5 @@ void explore_json(const struct explore_report *report, FILE *out)
         KEY("later_half", OBJECT(KEY("schedules", later.schedules), KEY("states", later.states),
                                  KEY("findings", later.findings))),
         KEY("budget_spent", (bool)report->spent_budget_ns), KEY("elapsed_s", report->elapsed_s));
-    tree_print(object, out);
-    cJSON_Delete(object);
+    tree_write(object, out);
 }

@@ -5,6 +5,7 @@
 
 #include "sim/base/file.h"
 #include "sim/base/html.h"
+#include "sim/base/json.h"
 #include "sim/base/object.h"
 #include "sim/show/browser/picture.h"
 
@@ -170,8 +171,7 @@ static void add_compressed_base64(struct text *html, const struct text *bytes)
 static void add_encoded_run_data(const struct picture_page *page, struct text *html)
 {
     struct text bytes = {0}, states[COLUMNS] = {{0}};
-    char *json = cJSON_PrintUnformatted(page->facts);
-    must(json != NULL);
+    char *json = json_text(page->facts);
     text_add(&bytes, "%s\n", json); /* a newline separates the JSON from the binary data */
     encode_trace_events(page, &bytes);
     int nodes = cJSON_GetArraySize(cJSON_GetObjectItem(page->facts, "nodes"));
@@ -185,46 +185,20 @@ static void add_encoded_run_data(const struct picture_page *page, struct text *h
 
 /* ---- the template ---- */
 
-static void fill_placeholder(const struct picture_page *page, const char *name, struct text *html)
-{
-    if (strncmp(name, "name}}", 6) == 0)
-        html_add_escaped(html, page->name);
-    else if (strncmp(name, "description}}", 13) == 0)
-        html_add_escaped(html, page->description);
-    else if (strncmp(name, "style}}", 7) == 0)
-        text_add(html, "%s", picture_style);
-    else if (strncmp(name, "script}}", 8) == 0)
-        text_add(html, "%s", picture_script);
-    else if (strncmp(name, "style-hash}}", 12) == 0)
-        text_add(html, "%s", picture_style_hash);
-    else if (strncmp(name, "script-hash}}", 13) == 0)
-        text_add(html, "%s", picture_script_hash);
-    else if (strncmp(name, "data}}", 6) == 0)
-        add_encoded_run_data(page, html);
-    else if (strncmp(name, "sections}}", 10) == 0 && page->sections)
-        text_add(html, "%s", page->sections);
-}
-
-static void fill_template(const struct picture_page *page, struct text *html)
-{
-    const char *at = picture_template;
-    for (const char *mark; (mark = strstr(at, "{{")); at = strstr(mark, "}}") + 2) {
-        text_bytes(html, at, (size_t)(mark - at));
-        fill_placeholder(page, mark + 2, html);
-    }
-    text_add(html, "%s", at);
-}
-
 bool picture_write_page(const struct picture_page *page, const char *path, struct error *error)
 {
-    struct text html = {0};
-    struct file_out file = {0};
-    bool ok = file_out_open(&file, path, error);
-    if (ok) {
-        fill_template(page, &html);
-        fwrite(text_of(&html), 1, html.count, file.stream);
-        ok = file_out_keep(&file, error);
-    }
-    text_close(&html);
+    struct text data = {0};
+    add_encoded_run_data(page, &data);
+    const struct placeholder values[] = {{"{{name}}", str_html(page->name)},
+                                         {"{{description}}", str_html(page->description)},
+                                         {"{{style}}", picture_style},
+                                         {"{{script}}", picture_script},
+                                         {"{{style-hash}}", picture_style_hash},
+                                         {"{{script-hash}}", picture_script_hash},
+                                         {"{{data}}", text_of(&data)},
+                                         {"{{sections}}", page->sections},
+                                         {0}};
+    bool ok = html_write_page(path, picture_template, values, error);
+    text_close(&data);
     return ok;
 }

@@ -35,11 +35,6 @@ const char *draw_column(const char *words)
     return str("\"%s\"", str_take(&text));
 }
 
-void draw_words(const char *words, FILE *out)
-{
-    fputs(draw_column(words), out);
-}
-
 void draw_clipped(const char *words, size_t width, struct text *text)
 {
     bool fits = text_width(words) <= width;
@@ -88,7 +83,12 @@ static void write_commands(const struct drawing *drawing, FILE *out)
     fputs("unset output\n", out);
 }
 
-static void write_script(const struct drawing *drawing, FILE *out)
+static const char *part_path(const struct drawing *drawing, const char *ending)
+{
+    return str("%s/%s.%s", drawing->folder, drawing->name, ending);
+}
+
+static bool write_script(const struct drawing *drawing, struct error *error)
 {
     char *commands = NULL;
     size_t size;
@@ -96,23 +96,18 @@ static void write_script(const struct drawing *drawing, FILE *out)
     must(memory != NULL);
     write_commands(drawing, memory);
     fclose(memory);
-    fprintf(out, "%s%s", script_checksum_line(commands).text, commands);
+    const char *script = str("%s%s", script_checksum_line(commands).text, commands);
     free(commands);
+    return file_write(part_path(drawing, "gp"), script, error);
 }
 
-static bool write_part(const struct drawing *drawing, bool script, struct error *error)
+static bool write_data(const struct drawing *drawing, struct error *error)
 {
     struct file_out file = {0};
-    const char *path = str("%s/%s.%s", drawing->folder, drawing->name, script ? "gp" : "dat");
-    bool ok = file_out_open(&file, path, error);
-    if (ok) {
-        if (script)
-            write_script(drawing, file.stream);
-        else
-            drawing->data(drawing->of, file.stream);
-        ok = file_out_keep(&file, error);
-    }
-    return ok;
+    if (!file_out_open(&file, part_path(drawing, "dat"), error))
+        return false;
+    drawing->data(drawing->of, file.stream);
+    return file_out_keep(&file, error);
 }
 
 static const struct chart_file {
@@ -154,7 +149,7 @@ static bool check_pictures(const struct drawing *drawing, struct error *error)
 {
     bool whole = true;
     for (size_t i = 0; i < countof(chart_files) && whole; i++) {
-        const char *path = str("%s/%s.%s", drawing->folder, drawing->name, chart_files[i].ending);
+        const char *path = part_path(drawing, chart_files[i].ending);
         FILE *file = chart_files[i].trailer ? fopen(path, "rb") : NULL;
         if (file) {
             whole = has_trailer(file, chart_files[i].trailer) ||
@@ -204,7 +199,7 @@ static bool name_parts(const struct drawing *drawing, const void *of, const char
 {
     struct text named = {0};
     struct file_out file = {0};
-    const char *path = str("%s/%s.%s", drawing->folder, drawing->name, ending);
+    const char *path = part_path(drawing, ending);
     char *svg = file_text(path);
     bool ok = !svg || file_out_open(&file, path, error);
     if (svg && ok) {
@@ -219,7 +214,7 @@ static bool name_parts(const struct drawing *drawing, const void *of, const char
 
 static bool has_part(const struct drawing *drawing, const char *ending)
 {
-    return access(str("%s/%s.%s", drawing->folder, drawing->name, ending), F_OK) == 0;
+    return access(part_path(drawing, ending), F_OK) == 0;
 }
 
 enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error)
@@ -228,7 +223,7 @@ enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error)
         refuse(error, "interrupted");
         return DRAWN_FAILED;
     }
-    if (!write_part(drawing, false, error) || !write_part(drawing, true, error))
+    if (!write_data(drawing, error) || !write_script(drawing, error))
         return DRAWN_FAILED;
     const char *script = str("./%s.gp", drawing->name); /* a name may begin like a flag */
     bool shows = terminal_can_rewrite_line();

@@ -64,7 +64,6 @@ const char *draw_advice(enum drawn drawn, const char *folder, const char *script
 const char *draw_quoted(const char *words);
 /* Words as one column of its data, quoted. */
 const char *draw_column(const char *words);
-void draw_words(const char *words, FILE *out);
 /* At most `width` characters of the words; ".." stands for the rest. */
 void draw_clipped(const char *words, size_t width, struct text *text);
 

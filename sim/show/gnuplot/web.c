@@ -13,48 +13,17 @@ extern const char report_template[], report_style[], report_script[], report_scr
 
 /* ---- the page ---- */
 
-static bool is_placeholder(const char *at, const char *mark)
-{
-    return strncmp(at, mark, strlen(mark)) == 0;
-}
-
-static void fill_placeholder(const struct web_page *page, const char *at, const char *body,
-                             struct text *html)
-{
-    if (is_placeholder(at, "{{name}}"))
-        html_add_escaped(html, page->name);
-    else if (is_placeholder(at, "{{kind}}"))
-        html_add_escaped(html, page->kind);
-    else if (is_placeholder(at, "{{description}}"))
-        html_add_escaped(html, page->description);
-    else if (is_placeholder(at, "{{style}}"))
-        text_add(html, "%s", report_style);
-    else if (is_placeholder(at, "{{hash}}"))
-        text_add(html, "%s", report_script_hash);
-    else if (is_placeholder(at, "{{body}}"))
-        text_add(html, "%s", body);
-    else if (is_placeholder(at, "{{script}}"))
-        text_add(html, "<script>%s</script>", report_script);
-}
-
 bool web_write(const struct web_page *page, struct doc *body, struct error *error)
 {
-    struct text html = {0};
-    struct file_out file = {0};
-    char *inner = doc_take(body);
-    const char *at = report_template;
-    for (const char *mark; (mark = strstr(at, "{{")); at = strstr(mark, "}}") + 2) {
-        text_bytes(&html, at, (size_t)(mark - at));
-        fill_placeholder(page, mark, inner, &html);
-    }
-    bool ok = file_out_open(&file, page->path, error);
-    if (ok) {
-        fprintf(file.stream, "%s%s", text_of(&html), at);
-        ok = file_out_keep(&file, error);
-    }
-    free(inner);
-    text_close(&html);
-    return ok;
+    const struct placeholder values[] = {{"{{name}}", str_html(page->name)},
+                                         {"{{kind}}", str_html(page->kind)},
+                                         {"{{description}}", str_html(page->description)},
+                                         {"{{style}}", report_style},
+                                         {"{{hash}}", report_script_hash},
+                                         {"{{body}}", str_take(doc_text(body))},
+                                         {"{{script}}", str("<script>%s</script>", report_script)},
+                                         {0}};
+    return html_write_page(page->path, report_template, values, error);
 }
 
 void web_print_path(const char *folder)
@@ -65,18 +34,17 @@ void web_print_path(const char *folder)
 bool web_write_table(const char *folder, const struct results_table *table, cJSON *json,
                      struct error *error)
 {
-    bool ok = true;
-    for (int is_json = 0; is_json < 2 && ok; is_json++) {
-        struct file_out file = {0};
-        ok = file_out_open(&file, str("%s/results.%s", folder, is_json ? "json" : "csv"), error);
-        if (ok && is_json)
-            tree_print(json, file.stream);
-        else if (ok)
-            table_write_csv(table, file.stream);
-        ok = ok && file_out_keep(&file, error);
+    struct file_out file = {0};
+    bool ok = file_out_open(&file, str("%s/results.csv", folder), error);
+    if (ok)
+        table_write_csv(table, file.stream);
+    if (ok && file_out_keep(&file, error) &&
+        file_out_open(&file, str("%s/results.json", folder), error)) {
+        tree_write(json, file.stream);
+        return file_out_keep(&file, error);
     }
     cJSON_Delete(json);
-    return ok;
+    return false;
 }
 
 /* Declares results.csv and results.json as files that the command may write. */

@@ -65,7 +65,7 @@ void tree_expect_harms(cJSON *plan, uint32_t harms)
         ADD_ITEM(names, harm_at(harms_first_in_table(harms))->name);
 }
 
-void tree_print(const cJSON *tree, FILE *out)
+void tree_write(cJSON *tree, FILE *out)
 {
     char *printed = cJSON_Print(tree);
     struct text text = {0};
@@ -74,4 +74,5 @@ void tree_print(const cJSON *tree, FILE *out)
     fprintf(out, "%s\n", text_of(&text));
     text_close(&text);
     cJSON_free(printed);
+    cJSON_Delete(tree);
 }

@@ -37,9 +37,6 @@ cJSON *table_row_to_json(const struct results_table *table, const struct table_r
 /* Makes a scenario expect these harms, and no others. */
 void tree_expect_harms(cJSON *plan, uint32_t harms);
 
-/* Indented, with a newline at the end. */
-void tree_print(const cJSON *tree, FILE *out);
-
 /* A plan as people write it: what fits a line stands on one, items of the plan on one each. */
 void tree_write_plan(const cJSON *plan, struct text *text);
 
@@ -69,5 +66,7 @@ void tree_add_overridden_defaults(cJSON *object, const struct server *server,
                                   const struct scenario *scenario);
 /* Adds "live": what ran, what was not checked, how late the machine was. */
 void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts);
+/* Prints the tree, indented and with a final newline, and frees it. */
+void tree_write(cJSON *tree, FILE *out);
 
 #endif

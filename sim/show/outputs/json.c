@@ -175,8 +175,7 @@ static void write_json(const struct report *report, FILE *out)
     tree_add_partitions(object, run);
     if (!report->brief && !report->live)
         page_add_json(report, object);
-    tree_print(ADD_KEYS(object, KEY("replay", report_replay(report))), out);
-    cJSON_Delete(object);
+    tree_write(ADD_KEYS(object, KEY("replay", report_replay(report))), out);
 }
 
 const struct output output_json = {

@@ -286,13 +286,13 @@ static void fault_data(const struct plot *plot, bool labels, FILE *out)
             fprintf(out, "%.9f %.9f %u\n", from, to, row);
         } else if (plot->named) {
             fprintf(out, "%.9f %u %d ", plot_seconds(fault->label_ns), row, fault->leftward);
-            draw_words(fault->label, out);
+            fputs(draw_column(fault->label), out);
             fputc('\n', out);
         }
     }
     if (labels && !plot->named) {
         fputs("0 0 0 ", out);
-        draw_words(text_of(&plot->summary), out);
+        fputs(draw_column(text_of(&plot->summary)), out);
         fputc('\n', out);
     }
 }

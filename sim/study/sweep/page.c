@@ -377,8 +377,7 @@ int sweep_print(const struct sweep *sweep, struct sweep_report report, enum swee
         cJSON *tree = sweep_tree(&report);
         if (report.verbose)
             add_page_json(report, tree);
-        tree_print(tree, report.out);
-        cJSON_Delete(tree);
+        tree_write(tree, report.out);
     } else {
         struct doc doc = {.columns = report.out == stdout ? terminal_columns() : COLUMNS_USUAL,
                           .colour = report.colour};

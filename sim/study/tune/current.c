@@ -102,8 +102,7 @@ static void print_election_rate_json(const struct needless *needless, const stru
                          KEY("allowed_per_month", tune->demands.a_day * DAYS_A_MONTH),
                          KEY("needless", tree_of_needless(needless)),
                          KEY_OR_NULL(example->page, "example", example->delays));
-    tree_print(tree, out);
-    cJSON_Delete(tree);
+    tree_write(tree, out);
 }
 
 struct needless tune_report_current_timeouts(const struct tune_report *report, bool json, FILE *out)
