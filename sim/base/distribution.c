@@ -251,17 +251,12 @@ static bool prepare_mixture(struct distribution *distribution, struct error *err
     return distribution->count > 0 || refuse(error, "expected at least one part");
 }
 
-static int compare(const void *a, const void *b)
-{
-    uint64_t left = *(const uint64_t *)a, right = *(const uint64_t *)b;
-    return (left > right) - (left < right);
-}
-
 static bool prepare_empirical(struct distribution *distribution, struct error *error)
 {
     if (distribution->count == 0)
         return refuse(error, "expected at least one sample");
-    stable_sort(distribution->samples, distribution->count, sizeof *distribution->samples, compare);
+    stable_sort(distribution->samples, distribution->count, sizeof *distribution->samples,
+                compare_numbers);
     return distribution->samples[distribution->count - 1] <= NS_MAX ||
            refuse(error, "expected samples of at most 146 years");
 }

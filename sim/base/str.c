@@ -171,9 +171,20 @@ const char *str_shell(const char *word)
     return str_take(&text);
 }
 
+/* The end gets most of the room: paths and long values tend to differ there. */
 const char *str_shortened(const char *words, size_t width)
 {
+    must(width >= 3);
+    size_t all = text_width(words), head = (width - 2) / 3;
+    if (all <= width)
+        return str("%s", words);
+    return str("%.*s..%s", (int)text_fitting(words, head), words,
+               words + text_fitting(words, all - (width - 2 - head)));
+}
+
+const char *str_file_name(const char *name)
+{
     struct text text = {0};
-    text_shortened(&text, words, width);
+    text_file_name(&text, name);
     return str_take(&text);
 }

@@ -61,6 +61,8 @@ const char *str_duration(uint64_t ns);
 const char *str_at(uint64_t at_ns);
 const char *str_escaped(const char *words);
 const char *str_shell(const char *word);
+const char *str_file_name(const char *name);
+/* Has at most `width` columns: ".." stands for the middle of a longer text. */
 const char *str_shortened(const char *words, size_t width);
 
 #endif

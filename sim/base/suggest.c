@@ -3,10 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-static size_t least(size_t a, size_t b)
-{
-    return a < b ? a : b;
-}
+#include "sim/base/base.h"
 
 static char lower(char c)
 {
@@ -31,9 +28,9 @@ static size_t edit_distance(const char *a, const char *b)
         now[0] = i;
         for (size_t j = 1; j <= b_size; j++) {
             size_t replaced = above[j - 1] + !same(a[i - 1], b[j - 1]);
-            now[j] = least(replaced, least(above[j], now[j - 1]) + 1);
+            now[j] = (size_t)min_u64(replaced, (size_t)min_u64(above[j], now[j - 1]) + 1);
             if (i > 1 && j > 1 && same(a[i - 1], b[j - 2]) && same(a[i - 2], b[j - 1]))
-                now[j] = least(now[j], before[j - 2] + 1);
+                now[j] = (size_t)min_u64(now[j], before[j - 2] + 1);
         }
     }
     return rows[a_size % 3][b_size];

@@ -405,16 +405,3 @@ struct short_text short_name(const char *name, size_t width)
     snprintf(result.text, sizeof result.text, "%.*s~%s", (int)text_fitting(name, head), name, end);
     return result;
 }
-
-/* The end gets most of the room: paths and long values tend to differ there. */
-void text_shortened(struct text *text, const char *words, size_t width)
-{
-    size_t all = text_width(words);
-    must(width >= 3);
-    if (all > width) {
-        size_t head = (width - 2) / 3;
-        text_add(text, "%.*s..", (int)text_fitting(words, head), words);
-        words += text_fitting(words, all - (width - 2 - head));
-    }
-    text_add(text, "%s", words);
-}

@@ -76,8 +76,6 @@ struct short_text short_number(double number, int decimals);
 size_t text_width(const char *text);
 /* How many of its bytes fit into so many columns. */
 size_t text_fitting(const char *text, size_t width);
-/* Adds at most `width` columns of it: ".." stands for the middle of a longer text. */
-void text_shortened(struct text *text, const char *words, size_t width);
 /* At most `width` columns: the middle of a longer text becomes one '~'. width is at most 39 / 4.
  */
 struct short_text short_name(const char *name, size_t width);

@@ -465,8 +465,7 @@ static cJSON *scenario_rows(void)
         list_folder_scenarios(place, NULL, &paths, &misnamed, &(struct error){""});
     free(place);
     paths_close(&misnamed);
-    if (paths.count)
-        stable_sort((void *)paths.items, paths.count, sizeof *paths.items, by_name);
+    stable_sort((void *)paths.items, paths.count, sizeof *paths.items, by_name);
     for (size_t i = 0; i < paths.count; i++) {
         const char *path = paths.items[i], *begin = path;
         for (const char *next; (next = strstr(begin, folder)) != NULL;)

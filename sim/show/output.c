@@ -35,11 +35,7 @@ const char *report_replay(const struct report *report)
 
 char *golden_path(const struct scenario *scenario)
 {
-    struct text path = {0};
-    text_add(&path, "tests/golden/");
-    text_file_name(&path, scenario->given_name);
-    text_add(&path, ".txt");
-    return path.data;
+    return copy_text(str("tests/golden/%s.txt", str_file_name(scenario->given_name)));
 }
 
 enum golden golden_compare(const struct report *report, uint64_t *accepted)

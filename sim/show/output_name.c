@@ -11,31 +11,25 @@
 #include "sim/base/str.h"
 #include "sim/scenario/find.h"
 
-/* Appends to `owner` a line that identifies the scenario, so that two scenarios with the same name
+/* Returns a line that identifies the scenario, so that two scenarios with the same name
  * can be told apart. The line is the path of `file` relative to the output folder, which stays the
  * same when a project is moved. A scenario without a file, such as one from a pipe, is identified
  * by a hash of its content. */
-static void add_scenario_identity(const struct scenario *scenario, const char *file,
-                                  const char *folder, struct text *owner)
+static const char *scenario_identity(const struct scenario *scenario, const char *file,
+                                     const char *folder)
 {
-    char *to = realpath(file, NULL), *from = realpath(folder, NULL);
-    if (to && from) {
-        struct text base = {0};
-        text_add(&base, "%s/", from);
-        size_t common = 0;
-        for (size_t i = 0; to[i] && to[i] == base.data[i]; i++)
-            common = to[i] == '/' ? i + 1 : common;
-        for (const char *at = base.data + common; *at; at++)
-            text_add(owner, "%s", *at == '/' ? "../" : "");
-        text_escape(owner, to + common);
-        text_close(&base);
-    } else if (embedded_text(file)) {
-        text_escape(owner, file);
-    } else {
-        text_add(owner, "digest %016" PRIx64, scenario->digest);
-    }
-    free(to);
-    free(from);
+    char to[PATH_MAX], from[PATH_MAX];
+    if (!realpath(file, to) || !realpath(folder, from))
+        return embedded_text(file) ? str_escaped(file)
+                                   : str("digest %016" PRIx64, scenario->digest);
+    const char *base = str("%s/", from);
+    size_t common = 0;
+    for (size_t i = 0; to[i] && to[i] == base[i]; i++)
+        common = to[i] == '/' ? i + 1 : common;
+    const char *path = str_escaped(to + common);
+    for (const char *at = base + common; (at = strchr(at, '/')); at++)
+        path = str("../%s", path);
+    return path;
 }
 
 /* Returns true if `name` belongs to a scenario in scenarios/ whose file name differs from that of
@@ -88,13 +82,11 @@ static bool init_or_check_names_file(FILE *names)
                       scenario_stem_size(owner) < strlen(owner)));
 }
 
-void reserve_output_name(const struct scenario *scenario, const char *file, const char *folder,
-                         struct text *name)
+const char *reserve_output_name(const struct scenario *scenario, const char *file,
+                                const char *folder)
 {
-    struct text owner = {0}, plain = {0};
     struct error error;
-    text_file_name(&plain, scenario->given_name);
-    const char *candidate = text_of(&plain);
+    const char *plain = str_file_name(scenario->given_name), *candidate = plain;
     FILE *names =
         directories_make(folder, &error) ? fopen(str("%s/.raftsim-names", folder), "a+") : NULL;
     if (names) {
@@ -103,20 +95,18 @@ void reserve_output_name(const struct scenario *scenario, const char *file, cons
         rewind(names);
         int locked = lockf(fileno(names), F_LOCK, 0);
         (void)locked;
-        add_scenario_identity(scenario, file, folder, &owner);
+        const char *owner = scenario_identity(scenario, file, folder);
         bool is_list = init_or_check_names_file(names);
-        for (uint32_t n = 2; is_list && !claim_name(names, candidate, text_of(&owner), file); n++) {
+        for (uint32_t n = 2; is_list && !claim_name(names, candidate, owner, file); n++) {
             /* Truncate the name to 88 characters, so that the file name limit cannot cut off the
              * number. */
-            candidate = str("%.88s-%" PRIu32, text_of(&plain), n);
+            candidate = str("%.88s-%" PRIu32, plain, n);
         }
         fclose(names);
     }
-    if (strcmp(candidate, text_of(&plain)) != 0)
+    if (strcmp(candidate, plain) != 0)
         fprintf(stderr,
                 "raftsim: another scenario is already named %s, so these files are named %s\n",
-                text_of(&plain), candidate);
-    text_add(name, "%s", candidate);
-    text_close(&owner);
-    text_close(&plain);
+                plain, candidate);
+    return candidate;
 }

@@ -5,12 +5,12 @@
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* Appends to `name` the prefix for the file names of the scenario's output in `folder`. The prefix
+/* Returns the prefix for the file names of the scenario's output in `folder`. The prefix
  * is the scenario's name, or NAME-2, NAME-3 ... if another scenario file already uses that name
  * there. FOLDER/.raftsim-names records which file used each name first. A renamed copy of a
  * scenario in scenarios/ cannot claim the original's name. Creates the folder; if that fails, the
  * caller's own write reports the error. */
-void reserve_output_name(const struct scenario *scenario, const char *file, const char *folder,
-                         struct text *name);
+const char *reserve_output_name(const struct scenario *scenario, const char *file,
+                                const char *folder);
 
 #endif

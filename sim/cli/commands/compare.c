@@ -281,10 +281,8 @@ static int compare(struct compare_report *report, const struct compare_flags *gi
 static int check_and_compare(struct compare_report *report, const struct compare_flags *given)
 {
     struct out_folder folder = {.path = given->folder.path};
-    struct text name = {0};
-    text_file_name(&name, report->variants[0].scenario.given_name);
-    text_add(&name, "-compared");
-    struct drawing_wanted page = {.command = "compare", .folder = &folder, .name = str_take(&name)};
+    const char *name = str("%s-compared", str_file_name(report->variants[0].scenario.given_name));
+    struct drawing_wanted page = {.command = "compare", .folder = &folder, .name = name};
     if (report->axis_count)
         matrix_declare_files(&folder, page.name, given->metrics.items,
                              given->metrics.settings.count);

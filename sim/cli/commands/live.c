@@ -234,11 +234,10 @@ static int run_repeatedly_and_compare(const struct prepared *prepared)
                                .folder = given->keep.path};
     struct out_folder folder = {.path = given->out.path || given->json ? given->out.path
                                                                        : "reports/out"};
-    struct text name = {0};
-    if (folder.path)
-        reserve_output_name(study.scenario, study.scenario->file, folder.path, &name);
-    text_add(&name, "-live-%s", study.plan.server->system->name);
-    const struct drawing_wanted chart = {"live", &folder, str_take(&name), &study, live_study_draw};
+    const char *prefix =
+        folder.path ? reserve_output_name(study.scenario, study.scenario->file, folder.path) : "";
+    const char *name = str("%s-live-%s", prefix, study.plan.server->system->name);
+    const struct drawing_wanted chart = {"live", &folder, name, &study, live_study_draw};
     draw_file_names(&folder.declared, "%s", chart.name);
     int status = check_seed_folders_are_usable(prepared, &study);
     if (status == STATUS_HELD)

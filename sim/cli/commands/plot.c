@@ -98,13 +98,12 @@ static int plot_scenario(const char *program, const struct scenario *scenario, c
 {
     const struct plot_flags *given = context;
     struct out_folder folder = {.path = given->folder.path ? given->folder.path : "reports/out"};
-    struct text prefix = {0};
-    reserve_output_name(scenario, scenario->file, folder.path, &prefix);
+    const char *prefix = reserve_output_name(scenario, scenario->file, folder.path);
     const struct picture_plan page = {.scenario = scenario,
                                       .seed = seed_of(&given->seed, scenario),
                                       .program = program,
                                       .settings = &given->settings.settings,
-                                      .name = str_take(&prefix)};
+                                      .name = prefix};
     const char *name = str("%s-seed%" PRIu64, page.name, page.seed);
     out_folder_declare(&folder, "%s.html", name);
     draw_file_names(&folder.declared, "%s", name);

@@ -116,14 +116,12 @@ static int check_folder(struct request *request, const char *scenario_file)
     const struct report_flags *given = request->given;
     const struct scenario *scenario = &request->study.own.scenario;
     bool is_matrix = given->matrix.settings.count > 0;
-    struct text name = {0};
     request->folder.path = given->folder.path;
-    if (!given->folder.path) {
-        reserve_output_name(scenario, scenario_file, "reports/out", &name);
-        request->folder.path = str("reports/out/%s%s", str_take(&name), IF(is_matrix, "/matrix"));
-    }
-    text_file_name(&name, is_matrix ? scenario->given_name : "distribution");
-    request->chart = str_take(&name);
+    if (!given->folder.path)
+        request->folder.path =
+            str("reports/out/%s%s", reserve_output_name(scenario, scenario_file, "reports/out"),
+                IF(is_matrix, "/matrix"));
+    request->chart = is_matrix ? str_file_name(scenario->given_name) : "distribution";
     if (is_matrix)
         matrix_declare_files(&request->folder, request->chart, given->metrics.items,
                              given->metrics.settings.count);

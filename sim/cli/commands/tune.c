@@ -113,10 +113,8 @@ static int search(struct tune *tune, const struct tune_report *report,
                   const struct tune_flags *given)
 {
     struct out_folder folder = {.path = given->folder.path};
-    struct text name = {0};
-    text_file_name(&name, tune->scenario->given_name);
-    text_add(&name, "-tune");
-    const struct drawing_wanted page = {"tune", &folder, str_take(&name), report, tune_web};
+    const char *name = str("%s-tune", str_file_name(tune->scenario->given_name));
+    const struct drawing_wanted page = {"tune", &folder, name, report, tune_web};
     tune_declare_files(&folder, page.name);
     int status = check_output_folder(&folder, &given->folder);
     if (status == STATUS_HELD)

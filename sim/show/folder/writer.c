@@ -8,6 +8,7 @@
 
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
+#include "sim/base/str.h"
 #include "sim/ownership/recognise.h"
 
 static struct joined_path final_path(const struct out_folder *folder, const char *name)
@@ -21,12 +22,9 @@ static struct joined_path staged_path(const struct out_folder *folder, const cha
 }
 
 /* Returns "runs" for "runs/a.html", and "" for a name without a slash. */
-static struct short_text subfolder_of(const char *name)
+static const char *subfolder_of(const char *name)
 {
-    struct short_text subfolder;
-    const char *slash = strchr(name, '/');
-    snprintf(subfolder.text, sizeof subfolder.text, "%.*s", slash ? (int)(slash - name) : 0, name);
-    return subfolder;
+    return IF(strchr(name, '/'), "%.*s", (int)strcspn(name, "/"), name);
 }
 
 static bool is_pattern(const char *name)
@@ -41,8 +39,7 @@ void out_folder_declare(struct out_folder *folder, const char *format, ...)
     va_start(arguments, format);
     text_add_list(&name, format, arguments);
     va_end(arguments);
-    paths_add(&folder->declared, text_of(&name));
-    text_close(&name);
+    paths_add(&folder->declared, str_take(&name));
 }
 
 /* ---- who owns a file ---- */
@@ -97,12 +94,12 @@ static void add_matching_names(const struct out_folder *folder, const char *patt
         paths_add(names, pattern);
         return;
     }
-    const struct short_text subfolder = subfolder_of(pattern);
+    const char *subfolder = subfolder_of(pattern);
     struct paths files = {0};
-    must(*subfolder.text);
-    paths_add_entries(&files, final_path(folder, subfolder.text).text, &(struct error){""});
+    must(*subfolder);
+    paths_add_entries(&files, final_path(folder, subfolder).text, &(struct error){""});
     for (size_t i = 0; i < files.count; i++) {
-        const struct joined_path name = path_join(subfolder.text, path_basename(files.items[i]));
+        const struct joined_path name = path_join(subfolder, path_basename(files.items[i]));
         if (fnmatch(pattern, name.text, 0) == 0)
             paths_add(names, name.text);
     }
@@ -121,15 +118,15 @@ static bool report_write_error(const struct out_folder *folder, const char *name
 static enum folder_check check_output_name_is_writable(const struct out_folder *folder,
                                                        const char *pattern, struct error *error)
 {
-    const struct short_text subfolder = subfolder_of(pattern);
-    const struct joined_path parent = final_path(folder, subfolder.text);
+    const char *subfolder = subfolder_of(pattern);
+    const struct joined_path parent = final_path(folder, subfolder);
     struct paths names = {0};
     if (S_ISDIR(file_mode(parent.text)) && access(parent.text, W_OK) != 0) {
-        report_write_error(folder, subfolder.text, error);
+        report_write_error(folder, subfolder, error);
         return FOLDER_UNWRITABLE;
     }
-    if (*subfolder.text && !S_ISDIR(file_mode(parent.text)))
-        paths_add(&names, subfolder.text);
+    if (*subfolder && !S_ISDIR(file_mode(parent.text)))
+        paths_add(&names, subfolder);
     add_matching_names(folder, pattern, &names);
     bool ok = true;
     for (size_t i = 0; i < names.count && ok; i++)
@@ -191,7 +188,7 @@ static bool check_and_sync_staged_file(const struct out_folder *folder, const ch
     if (!synced || !manifest_hash_file(staged.text, &hash))
         return report_write_error(folder, name, error);
     manifest_add(new_files, name, hash);
-    return directories_make(final_path(folder, subfolder_of(name).text).text, error);
+    return directories_make(final_path(folder, subfolder_of(name)).text, error);
 }
 
 static bool check_and_sync_staged_files(const struct out_folder *folder, struct manifest *new_files,

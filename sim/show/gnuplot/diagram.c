@@ -163,16 +163,12 @@ static bool is_shown_in_seconds(const struct axis *axis)
     return axis->time && axis->to > 1000;
 }
 
-static struct text axis_label(const struct axis *axis)
+static const char *axis_label(const struct axis *axis)
 {
-    struct text label = {0};
-    text_add(&label, "%s", axis->label);
+    const char *scale = IF(axis->log, ", log scale");
     if (axis->time)
-        text_add(&label, " (%s%s)", is_shown_in_seconds(axis) ? "s" : "ms",
-                 axis->log ? ", log scale" : "");
-    else if (axis->log && !strstr(axis->label, "log scale"))
-        text_add(&label, ", log scale");
-    return label;
+        return str("%s (%s%s)", axis->label, is_shown_in_seconds(axis) ? "s" : "ms", scale);
+    return strstr(axis->label, "log scale") ? axis->label : str("%s%s", axis->label, scale);
 }
 
 /* Appends a labelled tick at `at` to a gnuplot tick list, unless it lies outside the axis. */
@@ -223,10 +219,7 @@ static void write_axis(const struct axis *axis, const char *name, double most_ti
         (axis->log ? add_log_ticks : add_linear_ticks)(axis, most_ticks, &ticks);
     fprintf(out, "set grid %s%stics\nset %stics nomirror out scale %s font ',%d'",
             axis->lanes ? "no" : "", name, name, axis->lanes ? "0" : "0.5", POINTS);
-    if (ticks.count)
-        fprintf(out, " (%s)", text_of(&ticks));
-    fputc('\n', out);
-    text_close(&ticks);
+    fprintf(out, "%s\n", IF(ticks.count, " (%s)", str_take(&ticks)));
 }
 
 /* ---- text above the plot area ---- */
@@ -247,12 +240,9 @@ static double estimate_text_width(const char *words, size_t size, int points)
 }
 
 /* Converts pixels to gnuplot's screen coordinates, which run from 0 to 1 from the bottom left. */
-static struct short_text screen_position(const struct layout *layout, double x, double y)
+static const char *screen_position(const struct layout *layout, double x, double y)
 {
-    struct short_text text;
-    snprintf(text.text, sizeof text.text, "screen %.4f, screen %.4f", x / layout->width,
-             1 - y / layout->height);
-    return text;
+    return str("screen %.4f, screen %.4f", x / layout->width, 1 - y / layout->height);
 }
 
 struct words {
@@ -265,7 +255,7 @@ static void write_label(const struct layout *layout, double x, struct words word
 {
     if (layout->out)
         fprintf(layout->out, "set label %s at %s left font ',%d' tc rgb '%s'\n",
-                draw_quoted(words.text), screen_position(layout, x, layout->y).text, words.points,
+                draw_quoted(words.text), screen_position(layout, x, layout->y), words.points,
                 words.colour);
 }
 
@@ -288,13 +278,12 @@ static void write_wrapped_text(struct layout *layout, double x, struct words wor
 {
     struct text all = {0};
     draw_clipped(words.text, TEXT_COLUMNS, &all);
-    for (words.text = text_of(&all); *words.text; layout->y += ROW) {
+    for (words.text = str_take(&all); *words.text; layout->y += ROW) {
         size_t size = bytes_that_fit(words, layout->width - MARGIN - x);
         write_label(layout, x,
                     (struct words){str("%.*s", (int)size, words.text), words.colour, words.points});
         words.text += size + (words.text[size] == ' ');
     }
-    text_close(&all);
 }
 
 static void write_legend_swatch(const struct layout *layout, double x, const struct series *series)
@@ -308,12 +297,12 @@ static void write_legend_swatch(const struct layout *layout, double x, const str
         return;
     if (series->kind == SERIES_DOTS || series->kind == SERIES_RINGS)
         fprintf(layout->out, "set label '' at %s point %s lc rgb '%s'\n",
-                screen_position(layout, x + SWATCH / 2.0, layout->y).text,
+                screen_position(layout, x + SWATCH / 2.0, layout->y),
                 series->kind == SERIES_DOTS ? "pt 7 ps 0.6" : "pt 6 ps 1.1 lw 1.5", colour);
     else
         fprintf(layout->out, "set object rectangle from %s to %s front fc rgb '%s' fs %s\n",
-                screen_position(layout, x, layout->y - half).text,
-                screen_position(layout, x + SWATCH - 5, layout->y + half).text, colour,
+                screen_position(layout, x, layout->y - half),
+                screen_position(layout, x + SWATCH - 5, layout->y + half), colour,
                 series->kind == SERIES_FRAMES ? "empty lw 2"
                 : faint                       ? "transparent solid 0.3 noborder"
                                               : "solid noborder");
@@ -375,9 +364,8 @@ static size_t write_mark_labels(struct layout *layout, size_t first)
         if (layout->out)
             fprintf(layout->out, "set arrow from %s to %s nohead lw 0.8 lc rgb '" GREY "'\n",
                     screen_position(layout, fmax(x + SPACE, fmin(rule, x + width - 2 * SPACE)),
-                                    layout->y + ROW / 2.0)
-                        .text,
-                    screen_position(layout, rule, layout->height - FOOT - layout->panel).text);
+                                    layout->y + ROW / 2.0),
+                    screen_position(layout, rule, layout->height - FOOT - layout->panel));
         free_from = x + width;
         rest -= width;
     }
@@ -390,7 +378,6 @@ static size_t write_mark_labels(struct layout *layout, size_t first)
 static void write_header(struct layout *layout)
 {
     const struct diagram *diagram = layout->diagram;
-    struct text y = axis_label(&diagram->y);
     layout->y = ROW
     / 2 + MARGIN;
     write_wrapped_text(layout, MARGIN,
@@ -399,10 +386,9 @@ static void write_header(struct layout *layout)
     write_wrapped_text(layout, MARGIN, (struct words){text_of(&diagram->note), GREY, POINTS});
     write_legend(layout);
     layout->y += MARGIN;
-    write_wrapped_text(layout, MARGIN, (struct words){text_of(&y), GREY, POINTS});
+    write_wrapped_text(layout, MARGIN, (struct words){axis_label(&diagram->y), GREY, POINTS});
     for (size_t next = 0; next < diagram->count;)
         next = write_mark_labels(layout, next);
-    text_close(&y);
 }
 
 /* ---- script ---- */
@@ -466,7 +452,6 @@ static void write_script(const void *of, FILE *out)
 {
     struct layout layout = *(const struct layout *)of;
     const struct diagram *diagram = layout.diagram;
-    struct text x = axis_label(&diagram->x);
     double width = layout.width, height = layout.height;
     layout.out = out;
     fputs("set encoding utf8\nset border 3 lc rgb '" GREY "'\nset grid lc rgb '#e4e4e4' lt 1 lw 1\n"
@@ -479,10 +464,10 @@ static void write_script(const void *of, FILE *out)
             (diagram->x.to - diagram->x.from) / 2000);
     fprintf(out, "dot_size = %d\n", has_many_data_points(diagram) ? 3 : 6);
     write_header(&layout);
-    fprintf(
-        out, "set label %s at %s center font ',%d' tc rgb '" GREY "'\n", draw_quoted(text_of(&x)),
-        screen_position(&layout, (width + layout.left - RIGHT) / 2, height - ROW / 2.0 - 2).text,
-        POINTS);
+    fprintf(out, "set label %s at %s center font ',%d' tc rgb '" GREY "'\n",
+            draw_quoted(axis_label(&diagram->x)),
+            screen_position(&layout, (width + layout.left - RIGHT) / 2, height - ROW / 2.0 - 2),
+            POINTS);
     double digits = diagram->x.whole ? log10(fmax(diagram->x.to, 1)) : 0;
     write_axis(&diagram->x, "x", (width - layout.left - RIGHT) / fmax(X_TICK, SPACE * digits), out);
     write_axis(&diagram->y, "y", (double)layout.panel / Y_TICK, out);
@@ -499,7 +484,6 @@ static void write_script(const void *of, FILE *out)
         block += diagram->series[i].data.count > 0; /* gnuplot does not count empty blocks */
     }
     fputc('\n', out);
-    text_close(&x);
 }
 
 /* Returns the title of the whole diagram if `part` is 0, or else the name of series number `part`,

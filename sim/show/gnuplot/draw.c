@@ -122,16 +122,14 @@ static const struct chart_file {
 
 void draw_file_names(struct paths *names, const char *format, ...)
 {
-    for (size_t i = 0; i < countof(chart_files); i++) {
-        struct text name = {0};
-        va_list arguments;
-        va_start(arguments, format);
-        text_add_list(&name, format, arguments);
-        va_end(arguments);
-        text_add(&name, ".%s", chart_files[i].ending);
-        paths_add(names, text_of(&name));
-        text_close(&name);
-    }
+    struct text name = {0};
+    va_list arguments;
+    va_start(arguments, format);
+    text_add_list(&name, format, arguments);
+    va_end(arguments);
+    for (size_t i = 0; i < countof(chart_files); i++)
+        paths_add(names, str("%s.%s", text_of(&name), chart_files[i].ending));
+    text_close(&name);
 }
 
 static bool has_trailer(FILE *file, const char *trailer)

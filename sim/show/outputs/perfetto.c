@@ -10,6 +10,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "sim/base/json.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
@@ -27,14 +28,13 @@ static const uint64_t step_ns = 100 * NS_PER_US;
 
 struct line {
     uint64_t at_us;
-    size_t begin, end; /* the event's range in trace.text */
+    char *json;
 };
 
 struct trace {
     const struct report *report;
     const struct scenario *scenario;
     const struct recording *recording;
-    struct text text;
     struct line *lines;
     size_t count, room;
     uint32_t threads;
@@ -69,15 +69,10 @@ static cJSON *event_new(const char *phase, const char *name, const struct thread
 /* Serialises the event with its timestamp into the trace, and frees it. */
 static void add_event(struct trace *trace, uint64_t at_us, cJSON *event)
 {
-    size_t begin = trace->text.count;
     ADD_KEYS(event, KEY("ts", at_us));
-    char *line = cJSON_PrintUnformatted(event);
-    must(line != NULL);
-    text_add(&trace->text, "%s", line);
-    cJSON_free(line);
-    cJSON_Delete(event);
     trace->lines = make_room(trace->lines, &trace->room, trace->count + 1, sizeof *trace->lines);
-    trace->lines[trace->count++] = (struct line){at_us, begin, trace->text.count};
+    trace->lines[trace->count++] = (struct line){at_us, json_text(event)};
+    cJSON_Delete(event);
 }
 
 /* Names a thread, or the process if the thread's number is 0, and sets its sort order. */
@@ -138,8 +133,7 @@ static void add_instant_event(struct trace *trace, struct track *track, const ch
 
 static uint64_t clamp_to_run_end(const struct trace *trace, uint64_t end_ns)
 {
-    uint64_t last_ns = trace->report->run->simulated_ns;
-    return end_ns < last_ns ? end_ns : last_ns;
+    return min_u64(end_ns, trace->report->run->simulated_ns);
 }
 
 /* Adds a slice for the outage. If it ended in an election, adds a nested slice for each phase. */
@@ -464,9 +458,7 @@ static void add_partition_tracks(struct trace *trace)
 static int compare_by_time(const void *a, const void *b)
 {
     const struct line *first = a, *second = b;
-    if (first->at_us != second->at_us)
-        return first->at_us < second->at_us ? -1 : 1;
-    return first->begin < second->begin ? -1 : first->begin > second->begin;
+    return compare_numbers(&first->at_us, &second->at_us);
 }
 
 static void write_header(const struct trace *trace, FILE *out)
@@ -475,8 +467,7 @@ static void write_header(const struct trace *trace, FILE *out)
     cJSON *about = OBJECT(KEY("scenario", trace->scenario->name), KEY("seed", run->seed),
                           KEY("verdict", verdict_name(run_verdict_with_objectives(run))),
                           KEY("replay", report_replay(trace->report)));
-    char *text = cJSON_PrintUnformatted(about);
-    must(text != NULL);
+    char *text = json_text(about);
     fprintf(out, "{\"displayTimeUnit\":\"ms\",\"otherData\":%s,\"traceEvents\":[", text);
     cJSON_free(text);
     cJSON_Delete(about);
@@ -495,12 +486,10 @@ static void write_trace(const struct report *report, FILE *out)
     stable_sort(trace.lines, trace.count, sizeof *trace.lines, compare_by_time);
     write_header(&trace, out);
     for (size_t i = 0; i < trace.count; i++) {
-        const struct line *line = &trace.lines[i];
-        fputs(i ? ",\n" : "\n", out);
-        fwrite(text_of(&trace.text) + line->begin, 1, line->end - line->begin, out);
+        fprintf(out, "%s\n%s", i ? "," : "", trace.lines[i].json);
+        free(trace.lines[i].json);
     }
     fputs("\n]}\n", out);
-    text_close(&trace.text);
     free(trace.lines);
 }
 
