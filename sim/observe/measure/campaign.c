@@ -309,7 +309,6 @@ static void win(struct campaigns *campaigns, const struct cluster_state *cluster
     struct caller *caller = &campaigns->callers[record->node];
     struct term_begun *term = campaigns_term(campaigns, record->term);
     caller->elected_ns = cluster->now_ns;
-    caller->elected_term = record->term;
     campaigns->led = true;
     if (term && !term->leader) {
         term->term = record->term; /* a packed term names its winner */

@@ -7,13 +7,12 @@
 
 /* What is known of a node that may campaign. */
 struct caller {
-    uint32_t open;         /* 1 + position of its campaign under way; 0: none */
-    uint32_t deed;         /* 1 + number of the last clock deed on it; 0: none */
-    uint64_t rejoined_ns;  /* when it last started again, resumed, or could reach a quorum again */
-    uint64_t elected_ns;   /* when it last became leader, */
-    uint64_t elected_term; /* and of which term; 0: never */
-    enum trigger trigger;  /* of its last campaign */
-    bool failed;           /* its last campaign failed, and it has followed nobody since */
+    uint32_t open;        /* 1 + position of its campaign under way; 0: none */
+    uint32_t deed;        /* 1 + number of the last clock deed on it; 0: none */
+    uint64_t rejoined_ns; /* when it last started again, resumed, or could reach a quorum again */
+    uint64_t elected_ns;  /* when it last became leader, */
+    enum trigger trigger; /* of its last campaign */
+    bool failed;          /* its last campaign failed, and it has followed nobody since */
     bool rejoined, cut, paused; /* paused: while its campaign was under way */
     bool refused;               /* somebody refused it in its campaign under way */
 };

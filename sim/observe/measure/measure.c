@@ -47,6 +47,8 @@ void measures_free(struct measures *measures)
     for (size_t i = 0; i < family_count(); i++) {
         if (family_at(i)->close)
             family_at(i)->close(measures->states[i]);
+        if (family_at(i)->tally_width)
+            tally_close(measures->states[i]);
         free(measures->states[i]);
     }
     campaigns_close(&measures->campaigns);
@@ -110,8 +112,11 @@ uint64_t measures_next_edge_ns(const struct measures *measures)
 
 static inline void mark_family(struct measures *measures, size_t index, uint32_t number)
 {
-    if (family_at(index)->mark && family_takes_part(family_at(index), measures))
-        family_at(index)->mark(measures->states[index], measures->cluster, number);
+    const struct family *family = family_at(index);
+    if (family->mark && family_takes_part(family, measures))
+        family->mark(measures->states[index], measures->cluster, number);
+    if (family->tally_width && family_takes_part(family, measures))
+        tally_mark(measures->states[index], number);
 }
 
 static void mark(struct measures *measures, uint32_t number)
@@ -172,6 +177,8 @@ void measures_open(struct measures *measures, const struct cluster_state *cluste
         const struct family *family = family_at(i);
         if (!family_takes_part(family, measures))
             continue;
+        if (family->tally_width)
+            tally_open(measures->states[i], family->tally_width);
         if (family->open)
             family->open(measures->states[i], cluster);
         if (family->observe)
@@ -277,11 +284,9 @@ const void *measures_state(const struct measures *measures, const struct family 
 uint32_t measures_partitions(const struct measures *measures,
                              const struct partition_episode **episodes)
 {
-    const struct family *family = &family_partitions;
-    *episodes = NULL;
-    return family_takes_part(family, measures)
-               ? family->partitions(measures_state(measures, family), episodes)
-               : 0;
+    const struct partition_episodes *all = measures_state(measures, &family_partitions);
+    *episodes = measures_of_topics(measures) ? all->items : NULL;
+    return measures_of_topics(measures) ? all->count : 0;
 }
 
 struct spurious measures_spurious(const struct measures *measures)

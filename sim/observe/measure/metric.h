@@ -31,6 +31,9 @@ struct family {
      * state, or a loss of safety or data, which must be reported whenever it happens. */
     uint32_t rows_at_end;
     size_t state_size;
+    /* If above 0, the state begins with a tally of so many counts. The tally is opened before
+     * `open`, marked after `mark`, and closed with the state. */
+    uint32_t tally_width;
     /* `state` is zeroed memory the first time, and what the last run left in it later. */
     void (*open)(void *state, const struct cluster_state *cluster);
     void (*observe)(void *state, const struct cluster_state *cluster, const struct record *record);
@@ -46,7 +49,6 @@ struct family {
     struct value (*episode)(const struct episode *episode, uint32_t row);
     /* Of one episode of a partition; the one family that has them (METRIC_PARTITION). */
     struct value (*partition)(const struct partition_episode *episode, uint32_t row);
-    uint32_t (*partitions)(const void *state, const struct partition_episode **episodes);
     void (*close)(void *state); /* frees what the state owns */
 };
 
@@ -69,6 +71,9 @@ struct value tally_value(const struct tally *tally, uint32_t which, const struct
 /* What `which` was at the end of the period. */
 struct value tally_at_end(const struct tally *tally, uint32_t which, const struct period *period);
 void tally_close(struct tally *tally);
+/* The `value` of a family whose rows are the counts of its tally. */
+struct value tally_family_value(const void *state, const struct measures *measures, uint32_t row,
+                                const struct period *period);
 
 /* Keeps the whole run's counts and shares at their present values, until they are released. */
 void measures_hold_counts(struct measures *measures);

@@ -40,3 +40,10 @@ void tally_close(struct tally *tally)
     free(tally->marks);
     *tally = (struct tally){0};
 }
+
+struct value tally_family_value(const void *state, const struct measures *measures, uint32_t row,
+                                const struct period *period)
+{
+    (void)measures;
+    return tally_value(state, row, period);
+}

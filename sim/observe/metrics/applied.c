@@ -13,39 +13,11 @@ static const struct metric metrics[] = {
          UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 
-struct applied {
-    struct tally tally;
-};
-
-static void open(void *state, const struct cluster_state *cluster)
-{
-    (void)cluster;
-    tally_open(&((struct applied *)state)->tally, ROWS);
-}
-
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     enum row row = record->kind == RECORD_APPLIED ? APPLIED : DISCARDED;
     (void)cluster;
-    ((struct applied *)state)->tally.now[row] += record->index - record->value;
-}
-
-static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
-{
-    (void)cluster;
-    tally_mark(&((struct applied *)state)->tally, mark);
-}
-
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
-{
-    (void)measures;
-    return tally_value(&((const struct applied *)state)->tally, row, period);
-}
-
-static void close(void *state)
-{
-    tally_close(&((struct applied *)state)->tally);
+    ((struct tally *)state)->now[row] += record->index - record->value;
 }
 
 const struct family family_applied = {
@@ -54,10 +26,8 @@ const struct family family_applied = {
     .kinds = KINDS(RECORD_APPLIED, RECORD_APPLY_DISCARDED),
     .needs = KNOWS_LOGS,
     .rows_at_duration = ALL_ROWS,
-    .state_size = sizeof(struct applied),
-    .open = open,
+    .state_size = sizeof(struct tally),
+    .tally_width = ROWS,
     .observe = observe,
-    .mark = mark,
-    .value = value,
-    .close = close,
+    .value = tally_family_value,
 };

@@ -43,16 +43,6 @@ static const struct metric metrics[] = {
                          UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
-struct totals {
-    struct tally tally;
-};
-
-static void open(void *state, const struct cluster_state *cluster)
-{
-    (void)cluster;
-    tally_open(&((struct totals *)state)->tally, ROWS);
-}
-
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     static const enum row rows[2][4] = {
@@ -61,7 +51,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
                           [CALL_UNKNOWN] = COMMANDS_UNKNOWN},
         [CALL_READ] = {
             [CALL_OK] = READS, [CALL_REFUSED] = READS_REFUSED, [CALL_UNKNOWN] = READS_UNKNOWN}};
-    uint64_t *now = ((struct totals *)state)->tally.now;
+    uint64_t *now = ((struct tally *)state)->now;
     bool reads = witness_call(cluster, record)->kind == CALL_READ;
     uint64_t took_ns = record->at_ns - call_sent_ns(cluster, witness_call(cluster, record));
     now[rows[reads][record->detail]]++;
@@ -73,17 +63,11 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         now[READ_SLOWEST] = took_ns;
 }
 
-static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
-{
-    (void)cluster;
-    tally_mark(&((struct totals *)state)->tally, mark);
-}
-
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
     (void)measures;
-    const struct tally *tally = &((const struct totals *)state)->tally;
+    const struct tally *tally = state;
     if (row == READ_SLOWEST) {
         struct value slowest = tally_at_end(tally, row, period);
         return slowest.number > 0 ? value_of(slowest.number / (double)NS_PER_MS)
@@ -97,12 +81,6 @@ static struct value value(const void *state, const struct measures *measures, ui
     return count > 0 ? value_of(value.number / count / (double)NS_PER_MS) : (struct value){0};
 }
 
-static void close(void *state)
-{
-    struct totals *totals = state;
-    tally_close(&totals->tally);
-}
-
 const struct family family_calls = {
     .metrics = metrics,
     .count = ROWS,
@@ -110,10 +88,8 @@ const struct family family_calls = {
     .kinds = KINDS(RECORD_ANSWERED),
     .rows_at_duration = 1U << READS | 1U << COMMANDS,
     .rows_at_end = 1U << READS_STALE,
-    .state_size = sizeof(struct totals),
-    .open = open,
+    .state_size = sizeof(struct tally),
+    .tally_width = ROWS,
     .observe = observe,
-    .mark = mark,
     .value = value,
-    .close = close,
 };

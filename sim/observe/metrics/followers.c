@@ -43,7 +43,6 @@ static void reset_follower_lag(void *state, const struct cluster_state *cluster)
     struct followers *followers = state;
     (void)cluster;
     *followers = (struct followers){.tally = followers->tally};
-    tally_open(&followers->tally, ROWS);
 }
 
 /* Starts timing how long the connected members take to apply the highest index applied so far. */
@@ -179,10 +178,10 @@ struct lag followers_lag(const struct measures *measures, const struct cluster_s
  * identifies the start or end of a time window, or the end of the run. */
 static void save_lag_at_window_edge(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
+    (void)mark;
     struct followers *followers = state;
     uint64_t open_ns = followers->waiting_count ? cluster->now_ns - followers->round_ns : 0;
     followers->tally.now[LAG] = followers->led ? 1 + max_u64(followers->longest_ns, open_ns) : 0;
-    tally_mark(&followers->tally, mark);
 }
 
 static struct value follower_lag_metric_value(const void *state, const struct measures *measures,
@@ -194,10 +193,7 @@ static struct value follower_lag_metric_value(const void *state, const struct me
     return kept.known && kept.number > 0 ? value_ms((uint64_t)kept.number - 1) : (struct value){0};
 }
 
-static void free_follower_lag(void *state)
-{
-    tally_close(&((struct followers *)state)->tally);
-}
+_Static_assert(offsetof(struct followers, tally) == 0, "see tally_width");
 
 const struct family family_followers = {
     .metrics = metrics,
@@ -206,9 +202,9 @@ const struct family family_followers = {
                    RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_END),
     .needs = KNOWS_LOGS,
     .state_size = sizeof(struct followers),
+    .tally_width = ROWS,
     .open = reset_follower_lag,
     .observe = track_follower_lag,
     .mark = save_lag_at_window_edge,
     .value = follower_lag_metric_value,
-    .close = free_follower_lag,
 };

@@ -28,7 +28,6 @@ static void open(void *state, const struct cluster_state *cluster)
 {
     struct leaders *leaders = state;
     (void)cluster;
-    tally_open(&leaders->tally, DISRUPTED + 1);
     intervals_clear(&leaders->two);
     leaders->leaders = (struct raft_set){{0}};
     leaders->effective = 0;
@@ -79,12 +78,6 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     review(leaders, cluster, record);
 }
 
-static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
-{
-    (void)cluster;
-    tally_mark(&((struct leaders *)state)->tally, mark);
-}
-
 static uint32_t count_episodes(const struct measures *measures, const struct period *period,
                                bool resumed)
 {
@@ -113,9 +106,10 @@ static struct value value(const void *state, const struct measures *measures, ui
 static void close(void *state)
 {
     struct leaders *leaders = state;
-    tally_close(&leaders->tally);
     intervals_close(&leaders->two);
 }
+
+_Static_assert(offsetof(struct leaders, tally) == 0, "see tally_width");
 
 const struct family family_leaders = {
     .metrics = metrics,
@@ -123,9 +117,9 @@ const struct family family_leaders = {
     .kinds = KINDS(RECORD_EFFECTIVE, RECORD_CAMPAIGN, RECORD_BECAME_LEADER, RECORD_BECAME_FOLLOWER,
                    RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED),
     .state_size = sizeof(struct leaders),
+    .tally_width = DISRUPTED + 1,
     .open = open,
     .observe = observe,
-    .mark = mark,
     .value = value,
     .close = close,
 };

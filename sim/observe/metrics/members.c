@@ -18,7 +18,6 @@ static void open(void *state, const struct cluster_state *cluster)
 {
     struct members *members = state;
     (void)cluster;
-    tally_open(&members->tally, ROWS);
     members->seen = 0;
 }
 
@@ -29,32 +28,15 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     members->tally.now[CHANGED] += members_changed(cluster, &members->seen);
 }
 
-static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
-{
-    (void)cluster;
-    tally_mark(&((struct members *)state)->tally, mark);
-}
-
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
-{
-    (void)measures;
-    return tally_value(&((const struct members *)state)->tally, row, period);
-}
-
-static void close(void *state)
-{
-    tally_close(&((struct members *)state)->tally);
-}
+_Static_assert(offsetof(struct members, tally) == 0, "see tally_width");
 
 const struct family family_members = {
     .metrics = metrics,
     .count = ROWS,
     .kinds = MEMBERS_RECORDS,
     .state_size = sizeof(struct members),
+    .tally_width = ROWS,
     .open = open,
     .observe = observe,
-    .mark = mark,
-    .value = value,
-    .close = close,
+    .value = tally_family_value,
 };

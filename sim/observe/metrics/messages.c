@@ -38,19 +38,10 @@ static const struct metric metrics[] = {
 #undef FATE_METRIC
 };
 
-struct messages {
-    struct tally tally;
-};
-
-static void open(void *state, const struct cluster_state *cluster)
-{
-    (void)cluster;
-    tally_open(&((struct messages *)state)->tally, countof(metrics));
-}
-
 static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
-    struct tally *tally = &((struct messages *)state)->tally;
+    (void)mark;
+    struct tally *tally = state;
     const uint64_t *fates = cluster->stream->fates;
     uint64_t all[FATE_COUNT] = {0};
     for (size_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
@@ -58,19 +49,6 @@ static void mark(void *state, const struct cluster_state *cluster, uint32_t mark
             all[fate] += fates[kind * FATE_COUNT + fate];
     memcpy(tally->now, all, sizeof all);
     memcpy(tally->now + FATE_COUNT, fates, sizeof cluster->stream->fates);
-    tally_mark(tally, mark);
-}
-
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
-{
-    (void)measures;
-    return tally_value(&((const struct messages *)state)->tally, row, period);
-}
-
-static void close(void *state)
-{
-    tally_close(&((struct messages *)state)->tally);
 }
 
 const struct family family_messages = {
@@ -78,9 +56,8 @@ const struct family family_messages = {
     .count = countof(metrics),
     .needs = KNOWS_MESSAGES,
     .rows_at_duration = ALL_ROWS,
-    .state_size = sizeof(struct messages),
-    .open = open,
+    .state_size = sizeof(struct tally),
+    .tally_width = countof(metrics),
     .mark = mark,
-    .value = value,
-    .close = close,
+    .value = tally_family_value,
 };

@@ -156,13 +156,6 @@ static struct value partition(const struct partition_episode *episode, uint32_t 
     return (struct value){0};
 }
 
-static uint32_t partitions(const void *state, const struct partition_episode **episodes)
-{
-    const struct partition_episodes *all = state;
-    *episodes = all->items;
-    return all->count;
-}
-
 static enum partition_count count_of(uint32_t row)
 {
     static const enum partition_count counts[ROWS] = {[LEADER_CHANGES] = COUNT_LEADER_CHANGES,
@@ -264,6 +257,5 @@ const struct family family_partitions = {
     .mark = partition_episodes_mark,
     .value = value,
     .partition = partition,
-    .partitions = partitions,
     .close = partition_episodes_close,
 };

@@ -37,13 +37,6 @@ static void finish_snapshot_metrics(void *state, const struct cluster_state *clu
     catch_ups_finish(state, cluster);
 }
 
-/* Returns true if an event at this time counts toward the period's metrics. If the period is the
- * whole run (window 0), every event counts. */
-static bool counts_toward_period(const struct period *period, uint64_t at_ns)
-{
-    return period->window == 0 || period_has(period, at_ns);
-}
-
 /* Counts the snapshots sent in the period: all if `row` is SENT, and otherwise the outdated
  * ones. */
 static struct value count_snapshots(const struct catch_ups *all, uint32_t row,
@@ -51,7 +44,7 @@ static struct value count_snapshots(const struct catch_ups *all, uint32_t row,
 {
     uint32_t count = 0;
     for (size_t i = 0; i < all->snapshot_transfer_count; i++)
-        count += counts_toward_period(period, all->snapshot_transfers[i].sent_ns) &&
+        count += period_has_episode(period, all->snapshot_transfers[i].sent_ns) &&
                  (row == SENT || all->snapshot_transfers[i].outdated_by);
     return value_of(count);
 }
@@ -77,7 +70,7 @@ static struct value longest_catch_up(const struct catch_ups *all, uint32_t row,
     for (size_t i = 0; i < all->count; i++) {
         const struct catch_up *one = &all->items[i];
         uint64_t end_ns = row == DELIVERY ? min_u64(one->restored_ns, one->end_ns) : one->end_ns;
-        if (counts_toward_period(period, one->begin_ns))
+        if (period_has_episode(period, one->begin_ns))
             longest_ns = max_u64(longest_ns, end_ns - one->begin_ns);
     }
     return value_ms(longest_ns);

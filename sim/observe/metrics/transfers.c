@@ -11,30 +11,14 @@ static const struct metric metrics[] = {
               UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
 };
 
-struct transfers {
-    struct tally tally;
-};
-
-static void open(void *state, const struct cluster_state *cluster)
-{
-    (void)cluster;
-    tally_open(&((struct transfers *)state)->tally, ROWS);
-}
-
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
-    struct transfers *transfers = state;
+    struct tally *tally = state;
     (void)cluster;
     if (record->kind == RECORD_TRANSFER_ABORTED)
-        transfers->tally.now[ABORTED]++;
+        tally->now[ABORTED]++;
     else if (record->detail == RAFT_NOTE_CAMPAIGN_TRANSFER)
-        transfers->tally.now[BEGUN]++;
-}
-
-static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
-{
-    (void)cluster;
-    tally_mark(&((struct transfers *)state)->tally, mark);
+        tally->now[BEGUN]++;
 }
 
 static struct value count_done(const struct measures *measures, const struct period *period)
@@ -51,13 +35,8 @@ static struct value count_done(const struct measures *measures, const struct per
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
-    const struct transfers *transfers = state;
-    return row == DONE ? count_done(measures, period) : tally_value(&transfers->tally, row, period);
-}
-
-static void close(void *state)
-{
-    tally_close(&((struct transfers *)state)->tally);
+    const struct tally *tally = state;
+    return row == DONE ? count_done(measures, period) : tally_value(tally, row, period);
 }
 
 const struct family family_transfers = {
@@ -65,10 +44,8 @@ const struct family family_transfers = {
     .count = ROWS,
     .kinds = KINDS(RECORD_CAMPAIGN, RECORD_TRANSFER_ABORTED),
     .needs = KNOWS_MESSAGES,
-    .state_size = sizeof(struct transfers),
-    .open = open,
+    .state_size = sizeof(struct tally),
+    .tally_width = ROWS,
     .observe = observe,
-    .mark = mark,
     .value = value,
-    .close = close,
 };

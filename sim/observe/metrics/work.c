@@ -12,19 +12,9 @@ static const struct metric metrics[] = {
                  METRIC_RUN, WORSE_LOWER},
 };
 
-struct work {
-    struct tally tally;
-};
-
-static void open(void *state, const struct cluster_state *cluster)
-{
-    (void)cluster;
-    tally_open(&((struct work *)state)->tally, ROWS);
-}
-
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
-    uint64_t *now = ((struct work *)state)->tally.now;
+    uint64_t *now = ((struct tally *)state)->now;
     (void)cluster;
     if (record->kind == RECORD_PROPOSED)
         now[PROPOSALS]++;
@@ -34,21 +24,9 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 
 static void mark(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
-    struct work *work = state;
-    work->tally.now[EVENTS] = cluster->events;
-    tally_mark(&work->tally, mark);
-}
-
-static struct value value(const void *state, const struct measures *measures, uint32_t row,
-                          const struct period *period)
-{
-    (void)measures;
-    return tally_value(&((const struct work *)state)->tally, row, period);
-}
-
-static void close(void *state)
-{
-    tally_close(&((struct work *)state)->tally);
+    (void)mark;
+    struct tally *tally = state;
+    tally->now[EVENTS] = cluster->events;
 }
 
 static const uint32_t row_needs[ROWS] = {[EVENTS] = KNOWS_EVENTS, [COMMITS] = KNOWS_LOGS};
@@ -59,10 +37,9 @@ const struct family family_work = {
     .row_needs = row_needs,
     .kinds = KINDS(RECORD_PROPOSED, RECORD_COMMITTED),
     .rows_at_duration = ALL_ROWS,
-    .state_size = sizeof(struct work),
-    .open = open,
+    .state_size = sizeof(struct tally),
+    .tally_width = ROWS,
     .observe = observe,
     .mark = mark,
-    .value = value,
-    .close = close,
+    .value = tally_family_value,
 };
