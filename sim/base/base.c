@@ -61,6 +61,11 @@ void *make_room(void *array, size_t *room, size_t need, size_t size)
     return __builtin_expect(need <= *room, 1) ? array : grow(array, room, need, size);
 }
 
+void *zeroed_room(void *array, size_t *room, size_t need, size_t size)
+{
+    return need ? memset(make_room(array, room, need, size), 0, need * size) : array;
+}
+
 /* Sorts two or more pointers by the items they point to. `spare` has room for half of them. */
 static void merge_sort(char **order, size_t count, char **spare,
                        int (*compare)(const void *, const void *))

@@ -50,6 +50,8 @@ char *copy_text(const char *text);
 
 /* Room for `need` items of `size` bytes in a growing array (doubling); new room is not zeroed. */
 void *make_room(void *array, size_t *room, size_t need, size_t size);
+/* The same, and sets the first `need` items to zero: for an array that each run uses again. */
+void *zeroed_room(void *array, size_t *room, size_t need, size_t size);
 
 /* Like qsort, but equal items keep their order, so that the result does not depend on the C
  * library. `items` may be NULL if `count` is 0. */

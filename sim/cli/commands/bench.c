@@ -115,9 +115,8 @@ static const struct partition_size {
 
 static uint64_t count_of(struct run *run, const char *metric)
 {
-    const struct metric_ref ref = metric_named(metric);
     must(!run->cluster->stream->judge.broken);
-    return (uint64_t)measure_value(run->measures, &ref, 0).number;
+    return (uint64_t)run_metric(run, metric);
 }
 
 static void read_plan(struct scenario *scenario, const char *text)

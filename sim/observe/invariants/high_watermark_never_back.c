@@ -15,9 +15,7 @@ static void open(void *state, const struct cluster_state *cluster)
     const struct metadata_layout *layout = &cluster->scenario->layout;
     size_t count = (size_t)layout->partition_count * layout->stride;
     watermarks->last =
-        make_room(watermarks->last, &watermarks->room, count, sizeof *watermarks->last);
-    if (count > 0)
-        memset(watermarks->last, 0, count * sizeof *watermarks->last);
+        zeroed_room(watermarks->last, &watermarks->room, count, sizeof *watermarks->last);
 }
 
 static void judge(const struct cluster_state *cluster, const struct record *record, uint64_t before)

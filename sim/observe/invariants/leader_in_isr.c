@@ -19,9 +19,7 @@ static void open(void *state, const struct cluster_state *cluster)
 {
     struct heirs *heirs = state;
     size_t count = cluster->scenario->layout.partition_count;
-    heirs->items = make_room(heirs->items, &heirs->room, count, sizeof *heirs->items);
-    if (count > 0)
-        memset(heirs->items, 0, count * sizeof *heirs->items);
+    heirs->items = zeroed_room(heirs->items, &heirs->room, count, sizeof *heirs->items);
 }
 
 static void blame(const struct cluster_state *cluster, uint32_t partition,

@@ -20,9 +20,8 @@ static void open(void *state, const struct cluster_state *cluster)
 {
     struct writers *writers = state;
     size_t count = cluster->scenario->layout.partition_count;
-    writers->earliest = make_room(writers->earliest, &writers->room, count, sizeof(struct writer));
-    if (count > 0)
-        memset(writers->earliest, 0, count * sizeof(struct writer));
+    writers->earliest =
+        zeroed_room(writers->earliest, &writers->room, count, sizeof(struct writer));
     map_clear(&writers->others);
 }
 

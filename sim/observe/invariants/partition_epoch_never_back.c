@@ -19,9 +19,7 @@ static void open(void *state, const struct cluster_state *cluster)
     struct history *history = state;
     const struct metadata_layout *layout = &cluster->scenario->layout;
     size_t count = (size_t)layout->partition_count * (layout->stride + 1);
-    history->items = make_room(history->items, &history->room, count, sizeof *history->items);
-    if (count > 0)
-        memset(history->items, 0, count * sizeof *history->items);
+    history->items = zeroed_room(history->items, &history->room, count, sizeof *history->items);
 }
 
 /* A process that starts anew applies the log from its beginning. */

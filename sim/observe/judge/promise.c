@@ -46,8 +46,7 @@ void promise_book_cache_lost(struct promise_book *book, const struct cluster_sta
     const struct metadata_layout *layout = &cluster->scenario->layout;
     size_t count = (size_t)layout->partition_count * layout->stride;
     if (!book->power) {
-        book->held = make_room(book->held, &book->held_room, count, sizeof *book->held);
-        memset(book->held, 0, count * sizeof *book->held);
+        book->held = zeroed_room(book->held, &book->held_room, count, sizeof *book->held);
         book->power = true;
     }
     uint64_t *held = held_by(book, cluster, record);

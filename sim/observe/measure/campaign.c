@@ -23,8 +23,7 @@ void campaigns_open(struct campaigns *campaigns, const struct cluster_state *clu
 {
     size_t count = (size_t)cluster->node_count + 1;
     campaigns->callers =
-        make_room(campaigns->callers, &campaigns->caller_room, count, sizeof *campaigns->callers);
-    memset(campaigns->callers, 0, count * sizeof *campaigns->callers);
+        zeroed_room(campaigns->callers, &campaigns->caller_room, count, sizeof *campaigns->callers);
     campaigns->refusals = make_room(campaigns->refusals, &campaigns->refusal_room, count,
                                     sizeof *campaigns->refusals);
     campaigns->count = campaigns->term_count = 0;

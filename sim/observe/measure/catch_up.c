@@ -10,8 +10,9 @@ void catch_ups_reset(struct catch_ups *all)
     all->count = all->snapshot_transfer_count = 0;
 }
 
-void catch_ups_close(struct catch_ups *all)
+void catch_ups_close(void *state)
 {
+    struct catch_ups *all = state;
     free(all->items);
     free(all->snapshot_transfers);
     free(all->open);
@@ -117,8 +118,7 @@ static void track_catch_up_progress(void *state, const struct cluster_state *clu
 static void start_tracking_catch_ups(struct catch_ups *all, const struct cluster_state *cluster)
 {
     size_t size = cluster->node_count + 1u;
-    all->open = make_room(all->open, &all->open_room, size, sizeof *all->open);
-    memset(all->open, 0, size * sizeof *all->open);
+    all->open = zeroed_room(all->open, &all->open_room, size, sizeof *all->open);
     cluster_subscribe(
         cluster,
         KINDS(RECORD_APPLIED, RECORD_SNAPSHOT_RESTORED, RECORD_SNAPSHOT_FAILED, RECORD_CRASHED),
@@ -186,8 +186,9 @@ static bool was_snapshot_unnecessary(const struct catch_ups *all,
 
 /* Updates the catch-ups that are unfinished at the end of the run. A follower that has left the
  * cluster, or never needed its snapshot, no longer counts as behind. */
-void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster)
+void catch_ups_finish(void *state, const struct cluster_state *cluster)
 {
+    struct catch_ups *all = state;
     for (uint32_t id = 1; all->count && id <= cluster->node_count; id++) {
         struct catch_up *one = ongoing_catch_up_of(all, id);
         if (!one)

@@ -55,8 +55,8 @@ void catch_ups_reset(struct catch_ups *all);
  * snapshot, so a run without snapshots does no work per applied entry. */
 void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
                             const struct record *record);
-void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster);
-void catch_ups_close(struct catch_ups *all);
+void catch_ups_finish(void *state, const struct cluster_state *cluster);
+void catch_ups_close(void *state);
 
 const struct catch_ups *measures_catch_ups(const struct measures *measures);
 /* Returns the longest open catch-up, or the longest of all if none is open, or NULL. */

@@ -336,9 +336,8 @@ void episodes_open(struct episodes *episodes, struct campaigns *campaigns,
     episodes->changed_ns = 0;
     episodes->serving = episodes->announcing = 0;
     episodes->elected = (struct episode){0};
-    episodes->served_term = make_room(episodes->served_term, &episodes->served_room, count,
-                                      sizeof *episodes->served_term);
-    memset(episodes->served_term, 0, count * sizeof *episodes->served_term);
+    episodes->served_term = zeroed_room(episodes->served_term, &episodes->served_room, count,
+                                        sizeof *episodes->served_term);
     add(episodes, 0, CAUSE_START)->quorum_ns = UINT64_MAX;
     stopwatch_set(&last(episodes)->no_quorum, true, 0);
 }

@@ -66,16 +66,11 @@ bool measures_of_topics(const struct measures *measures)
     return measures->cluster->brokers != NULL;
 }
 
-bool measures_of_calls(const struct measures *measures)
-{
-    return measures->cluster->calls != NULL;
-}
-
 bool family_takes_part(const struct family *family, const struct measures *measures)
 {
     return (!family->of_topics || measures_of_topics(measures)) &&
            (!family->of_consumers || measures->cluster->scenario->consumer_count) &&
-           (!family->of_calls || measures_of_calls(measures));
+           (!family->of_calls || measures->cluster->calls);
 }
 
 /* ---- windows ---- */
@@ -427,8 +422,14 @@ static int ascending(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-static void add_sample(struct measures *measures, struct samples *samples, struct value value)
+static void add_sample(struct measures *measures, struct samples *samples, struct value value,
+                       bool unended)
 {
+    samples->unended += unended;
+    if (unended)
+        samples->last = (struct value){0};
+    if (!value.known)
+        return;
     measures->items = make_room(measures->items, &measures->item_room, (size_t)samples->count + 1,
                                 sizeof(double));
     measures->items[samples->count++] = value.number;
@@ -449,11 +450,7 @@ static void add_episodes(struct measures *measures, const struct metric_ref *ref
             !period_has_episode(period, episode->begin_ns))
             continue;
         struct value value = episode_value(ref, episode, &unended);
-        samples->unended += unended;
-        if (unended)
-            samples->last = (struct value){0};
-        if (value.known)
-            add_sample(measures, samples, value);
+        add_sample(measures, samples, value, unended);
     }
 }
 
@@ -468,11 +465,7 @@ static void add_partitions(struct measures *measures, const struct metric_ref *r
             !period_has_episode(period, episodes[i].begin_ns))
             continue;
         struct value value = partition_value(ref, &episodes[i], &unended);
-        samples->unended += unended;
-        if (unended)
-            samples->last = (struct value){0};
-        if (value.known)
-            add_sample(measures, samples, value);
+        add_sample(measures, samples, value, unended);
     }
 }
 
@@ -490,10 +483,9 @@ struct samples measure_samples(struct measures *measures, const struct metric_re
     if (ref->metric->kind == METRIC_RUN) {
         const struct family *family = family_at(ref->family);
         struct value value = measure_value(measures, ref, window);
-        if (value.known)
-            add_sample(measures, &samples, value);
-        else if (family->unended)
-            samples.unended = family->unended(measures, ref->row, &period);
+        bool unended =
+            !value.known && family->unended && family->unended(measures, ref->row, &period);
+        add_sample(measures, &samples, value, unended);
     } else if (ref->metric->kind == METRIC_EPISODE) {
         add_episodes(measures, ref, &period, &samples);
     } else {

@@ -271,7 +271,6 @@ void metric_names(void (*each)(void *context, const char *name, const struct met
                   void *context);
 /* Did the run have topics, as a family of_topics needs; calls, as one of_calls does? */
 bool measures_of_topics(const struct measures *measures);
-bool measures_of_calls(const struct measures *measures);
 /* The full names that a run has something to say about, in the table's order (with
  * failover[cause].X for each cause that occurred): calls `each` with name and reference. */
 void metric_each(const struct measures *measures,

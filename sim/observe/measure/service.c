@@ -6,6 +6,7 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/witness.h"
 #include "sim/observe/measure/faulty_node.h"
+#include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/measure/repair.h"
 
@@ -118,22 +119,16 @@ static void begin_request(struct service *service, struct flow *requests, enum f
     requests->pending++;
 }
 
-static void keep_longest_duration(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
-{
-    if (to_ns > from_ns && to_ns - from_ns > *longest_ns)
-        *longest_ns = to_ns - from_ns;
-}
-
 /* Updates the longest wait of this kind in the whole run, and in each of the scenario's time
  * windows. A window counts the part of the wait that lies within it. */
 static void update_longest_waits(struct service *service, enum flow_kind kind, struct interval wait)
 {
     const struct scenario *scenario = service->cluster->scenario;
-    keep_longest_duration(&service->longest_ns[0][kind], wait.from_ns, wait.to_ns);
+    keep_longest(&service->longest_ns[0][kind], wait.from_ns, wait.to_ns);
     for (uint32_t i = 0; i < scenario->window_count; i++)
-        keep_longest_duration(&service->longest_ns[i + 1][kind],
-                              max_u64(wait.from_ns, scenario->windows[i].from_ns),
-                              min_u64(wait.to_ns, scenario->windows[i].to_ns));
+        keep_longest(&service->longest_ns[i + 1][kind],
+                     max_u64(wait.from_ns, scenario->windows[i].from_ns),
+                     min_u64(wait.to_ns, scenario->windows[i].to_ns));
 }
 
 /* Updates service->later and service->calm_ns, the longest waits after a first success. Also adds

@@ -250,8 +250,7 @@ void silence_watch_open(struct silence_watch **kept, const struct cluster_state 
         return;
     struct silence_watch *watch = *kept = *kept ? *kept : allocate(1, sizeof *watch);
     watch->count = cluster->node_count;
-    watch->nodes = make_room(watch->nodes, &watch->room, watch->count + 1, sizeof *watch->nodes);
-    memset(watch->nodes, 0, (watch->count + 1) * sizeof *watch->nodes);
+    watch->nodes = zeroed_room(watch->nodes, &watch->room, watch->count + 1, sizeof *watch->nodes);
     cluster_subscribe(
         cluster,
         KINDS(RECORD_SENT, RECORD_LOST, RECORD_DELIVERED, RECORD_CAMPAIGN, RECORD_BECAME_LEADER,

@@ -6,8 +6,7 @@
 void tally_open(struct tally *tally, uint32_t width)
 {
     tally->width = width;
-    tally->now = make_room(tally->now, &tally->now_room, width, sizeof *tally->now);
-    memset(tally->now, 0, width * sizeof *tally->now);
+    tally->now = zeroed_room(tally->now, &tally->now_room, width, sizeof *tally->now);
 }
 
 void tally_mark(struct tally *tally, uint32_t mark)

@@ -110,12 +110,10 @@ static void start_measuring_apply_stalls(void *state, const struct cluster_state
         return;
     stalls->nodes = make_room(stalls->nodes, &stalls->node_room, cluster->node_count + 1U,
                               sizeof *stalls->nodes);
-    stalls->longest_ns = make_room(stalls->longest_ns, &stalls->longest_room,
-                                   scenario->window_count + 1U, sizeof *stalls->longest_ns);
+    stalls->longest_ns = zeroed_room(stalls->longest_ns, &stalls->longest_room,
+                                     scenario->window_count + 1U, sizeof *stalls->longest_ns);
     for (uint32_t node = 0; node <= cluster->node_count; node++)
         stalls->nodes[node] = (struct node_stall){.since_ns = NS_MAX};
-    for (uint32_t i = 0; i <= scenario->window_count; i++)
-        stalls->longest_ns[i] = 0;
     stalls->ended = (struct apply_stalls){0};
     cluster_subscribe(cluster,
                       KINDS(RECORD_PROPOSED, RECORD_CALLED, RECORD_SERVING, RECORD_CRASHED,

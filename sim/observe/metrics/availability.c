@@ -57,12 +57,6 @@ static void open(void *state, const struct cluster_state *cluster)
         availability->gaps_ns[i] = 0;
 }
 
-static void keep_longest(uint64_t *gap_ns, uint64_t from_ns, uint64_t to_ns)
-{
-    if (to_ns > from_ns && to_ns - from_ns > *gap_ns)
-        *gap_ns = to_ns - from_ns;
-}
-
 static void end_gap(struct availability *availability, const struct cluster_state *cluster)
 {
     const struct scenario *scenario = cluster->scenario;

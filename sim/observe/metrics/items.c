@@ -15,8 +15,7 @@ static void reset_action_outcomes(void *state, const struct cluster_state *clust
 {
     struct action_outcomes *all = state;
     size_t count = cluster->scenario->item_count + 1;
-    all->items = make_room(all->items, &all->item_room, count, sizeof *all->items);
-    memset(all->items, 0, count * sizeof *all->items);
+    all->items = zeroed_room(all->items, &all->item_room, count, sizeof *all->items);
     all->elects = false;
     all->led_ns = NS_MAX;
     all->campaign_ns = 0;
@@ -71,9 +70,8 @@ static void remember_requested_leaders(struct action_outcomes *all,
     const struct item *entry = &cluster->scenario->items[operation->item];
     bool only_unclean = *(const uint32_t *)item_param(entry, "type", FIELD_CHOICE) != 0;
     if (!all->elects) {
-        all->partitions = make_room(all->partitions, &all->partition_room, layout->partition_count,
-                                    sizeof *all->partitions);
-        memset(all->partitions, 0, layout->partition_count * sizeof *all->partitions);
+        all->partitions = zeroed_room(all->partitions, &all->partition_room,
+                                      layout->partition_count, sizeof *all->partitions);
         all->elects = true;
     }
     for (size_t i = 0; i < operation->partition_count; i++) {

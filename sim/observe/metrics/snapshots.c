@@ -32,11 +32,6 @@ static void reset_snapshot_metrics(void *state, const struct cluster_state *clus
     catch_ups_reset(state);
 }
 
-static void finish_snapshot_metrics(void *state, const struct cluster_state *cluster)
-{
-    catch_ups_finish(state, cluster);
-}
-
 /* Counts the snapshots sent in the period: all if `row` is SENT, and otherwise the outdated
  * ones. */
 static struct value count_snapshots(const struct catch_ups *all, uint32_t row,
@@ -86,11 +81,6 @@ static struct value snapshot_metric_value(const void *state, const struct measur
                          : longest_catch_up(state, row, period);
 }
 
-static void free_snapshot_metrics(void *state)
-{
-    catch_ups_close(state);
-}
-
 const struct family family_snapshots = {
     .metrics = metrics,
     .count = ROWS,
@@ -101,7 +91,7 @@ const struct family family_snapshots = {
     .state_size = sizeof(struct catch_ups),
     .open = reset_snapshot_metrics,
     .observe = catch_ups_observe_sent,
-    .finish = finish_snapshot_metrics,
+    .finish = catch_ups_finish,
     .value = snapshot_metric_value,
-    .close = free_snapshot_metrics,
+    .close = catch_ups_close,
 };

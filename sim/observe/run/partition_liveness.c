@@ -51,8 +51,7 @@ void partition_liveness_open(struct partition_liveness *state, const struct clus
         (!options->heartbeat_ns || options->heartbeat_ns >= options->timeout_ns))
         return;
     state->due_ns = partition_election_limit_ns(scenario);
-    state->eligible = make_room(state->eligible, &state->room, count, sizeof *state->eligible);
-    memset(state->eligible, 0, count * sizeof *state->eligible);
+    state->eligible = zeroed_room(state->eligible, &state->room, count, sizeof *state->eligible);
     cluster_subscribe(cluster, KINDS(RECORD_PARTITION_CHANGED),
                       (struct subscription){.observe = track_eligible_replicas, .state = state});
 }

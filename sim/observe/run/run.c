@@ -26,8 +26,6 @@ void run_execute(struct run *run, const struct scenario *scenario, uint64_t seed
 
 double run_metric(const struct run *run, const char *name)
 {
-    struct metric_ref ref;
-    bool known = metric_resolve(name, &ref, NULL);
-    must(known);
+    const struct metric_ref ref = metric_named(name);
     return measure_value(run->measures, &ref, 0).number;
 }

@@ -35,10 +35,8 @@ static void subscribe(void *context, const struct cluster_state *cluster)
 
 static bool same(const struct record *a, const struct record *b)
 {
-    return a->at_ns == b->at_ns && a->kind == b->kind && a->node == b->node && a->peer == b->peer &&
-           a->term == b->term && a->index == b->index && a->value == b->value &&
-           a->message == b->message && a->detail == b->detail && a->reject == b->reject &&
-           a->prevote == b->prevote;
+    return record_same(a, b) && a->message == b->message && a->detail == b->detail &&
+           a->reject == b->reject && a->prevote == b->prevote;
 }
 
 static void add_field(struct text *text, const char *name, uint64_t own, uint64_t other)

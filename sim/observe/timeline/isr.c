@@ -133,10 +133,8 @@ void isr_history_open(struct isr_history *history, const struct cluster_state *c
     history->partition_count = partitions;
     if (partitions == 0)
         return;
-    history->partitions = make_room(history->partitions, &history->partition_room, partitions,
-                                    sizeof *history->partitions);
-    for (uint32_t i = 0; i < partitions; i++)
-        history->partitions[i] = (struct latest){0};
+    history->partitions = zeroed_room(history->partitions, &history->partition_room, partitions,
+                                      sizeof *history->partitions);
     cluster_subscribe(cluster,
                       KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT,
                             RECORD_PAUSED, RECORD_RESUMED),

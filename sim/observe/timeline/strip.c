@@ -15,7 +15,7 @@ struct state {
 struct strip {
     struct lane *lanes; /* [1 .. node_count] */
     struct state *states;
-    uint32_t node_count, node_room;
+    uint32_t node_count;
     uint32_t effective;
     struct term_change *terms;
     size_t term_count, term_room;
@@ -252,33 +252,27 @@ struct strip *strip_new(void)
     return strip;
 }
 
-static void make_lanes(struct strip *strip, uint32_t node_count)
+static void free_lists(struct strip *strip)
 {
-    if (node_count > strip->node_room) {
-        struct lane *lanes = allocate(node_count + 1u, sizeof *lanes);
-        if (strip->lanes)
-            memcpy(lanes, strip->lanes, (strip->node_room + 1u) * sizeof *lanes);
-        free(strip->lanes);
-        free(strip->states);
-        strip->lanes = lanes;
-        strip->states = allocate(node_count + 1u, sizeof *strip->states);
-        strip->node_room = node_count;
-    }
-    strip->node_count = node_count;
-    for (uint32_t node = 0; node <= node_count; node++) {
-        strip->lanes[node].count = strip->lanes[node].led_on_ns =
-            strip->lanes[node].unregistered_ns = strip->lanes[node].panics = 0;
-        strip->states[node] = (struct state){0};
-    }
+    for (uint32_t node = 0; strip->lanes && node <= strip->node_count; node++)
+        free(strip->lanes[node].items);
+    free(strip->lanes);
+    free(strip->states);
+    free(strip->terms);
+    free(strip->spans);
+    free(strip->answers);
+    free(strip->members);
 }
 
 void strip_open(void *context, const struct cluster_state *cluster)
 {
     struct strip *strip = context;
-    make_lanes(strip, cluster->scenario->node_count);
-    strip->term_count = strip->span_count = strip->answer_count = strip->member_count = 0;
-    strip->members_seen = 0;
-    strip->effective = 0;
+    uint32_t count = cluster->scenario->node_count;
+    free_lists(strip);
+    *strip = (struct strip){.lanes = allocate(count + 1u, sizeof *strip->lanes),
+                            .states = allocate(count + 1u, sizeof *strip->states),
+                            .node_count = count,
+                            .isr = strip->isr};
     cluster_subscribe(
         cluster, KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_TERM),
         (struct subscription){.observe = observe_node, .state = strip});
@@ -300,14 +294,7 @@ void strip_free(struct strip *strip)
 {
     if (!strip)
         return;
-    for (uint32_t node = 0; strip->lanes && node <= strip->node_room; node++)
-        free(strip->lanes[node].items);
-    free(strip->lanes);
-    free(strip->states);
-    free(strip->terms);
-    free(strip->spans);
-    free(strip->answers);
-    free(strip->members);
+    free_lists(strip);
     isr_history_free(strip->isr);
     free(strip);
 }

@@ -19,9 +19,7 @@ struct partitions_page {
 
 static struct value metric(const struct page *page, const char *name)
 {
-    struct metric_ref ref;
-    bool known = metric_resolve(name, &ref, NULL);
-    must(known);
+    const struct metric_ref ref = metric_named(name);
     return measure_value(page->report->run->measures, &ref, 0);
 }
 
