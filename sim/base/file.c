@@ -10,6 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/base/paths.h"
+#include "sim/base/str.h"
 #include "sim/base/text.h"
 
 static bool failed(struct error *error, const char *path)
@@ -37,28 +39,16 @@ static int descriptor_behind(const char *path)
 static char *follow_links(const char *path)
 {
     enum { LINKS_MAX = 40 };
-    char *place = copy_text(path), target[PATH_MAX];
+    char target[PATH_MAX];
     for (int links = 0; links < LINKS_MAX; links++) {
-        ssize_t size = readlink(place, target, sizeof target);
+        ssize_t size = readlink(path, target, sizeof target);
         if (size <= 0)
-            return place;
-        const char *slash = target[0] == '/' ? NULL : strrchr(place, '/');
-        struct text next = {0};
-        text_bytes(&next, place, slash ? (size_t)(slash - place) + 1 : 0);
-        text_bytes(&next, target, (size_t)size);
-        free(place);
-        place = next.data;
+            return copy_text(path);
+        int folder = target[0] == '/' ? 0 : (int)(path_basename(path) - path);
+        path = str("%.*s%.*s", folder, path, (int)size, target);
     }
-    free(place);
     errno = ELOOP;
     return NULL;
-}
-
-static char *name_beside(const char *path)
-{
-    struct text name = {0};
-    text_add(&name, "%s.part-%ld", path, (long)getpid());
-    return name.data;
 }
 
 /* One left behind by a process of the same number that was killed is in nobody's use. */
@@ -94,7 +84,7 @@ static int open_descriptor(struct file_out *file)
     file->place = follow_links(file->path);
     if (!file->place)
         return -1;
-    file->beside = name_beside(file->place);
+    file->beside = copy_text(str("%s.part-%ld", file->place, (long)getpid()));
     int descriptor = create(file->beside);
     if (descriptor >= 0 && exists)
         fchmod(descriptor, old.st_mode & 0777);
@@ -178,20 +168,11 @@ char *file_text(const char *path)
 
 bool directories_make(const char *path, struct error *error)
 {
-    char *copy = copy_text(path);
-    bool made = true;
-    for (char *at = copy + 1; made; at++) {
-        char here = *at;
-        if (here != '/' && here != '\0')
-            continue;
-        *at = '\0';
-        made = mkdir(copy, 0777) == 0 || errno == EEXIST;
-        *at = here;
-        if (here == '\0')
-            break;
-    }
-    free(copy);
-    return made || refuse(error, "cannot create the directory %.300s: %s", path, strerror(errno));
+    for (int end = 1; path[end - 1]; end++)
+        if ((path[end] == '/' || !path[end]) && mkdir(str("%.*s", end, path), 0777) != 0 &&
+            errno != EEXIST)
+            return refuse(error, "cannot create the directory %.300s: %s", path, strerror(errno));
+    return true;
 }
 
 bool file_starts_with(const char *path, const char *start)

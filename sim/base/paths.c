@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "sim/base/embedded.h"
+#include "sim/base/str.h"
 #include "sim/base/text.h"
 
 void paths_add(struct paths *paths, const char *path)
@@ -61,11 +62,9 @@ const char *path_basename(const char *path)
 }
 
 /* Returns the folder that contains `path`, such as "a/." for "a/b". */
-static struct joined_path folder_of(const char *path)
+static const char *folder_of(const char *path)
 {
-    struct joined_path folder;
-    snprintf(folder.text, sizeof folder.text, "%.*s.", (int)(path_basename(path) - path), path);
-    return folder;
+    return str("%.*s.", (int)(path_basename(path) - path), path);
 }
 
 bool path_is_same_output(const char *one, const char *other)
@@ -74,7 +73,7 @@ bool path_is_same_output(const char *one, const char *other)
     if (stat(one, &file) == 0)
         return S_ISREG(file.st_mode) && path_is_same(one, other);
     return strcmp(path_basename(one), path_basename(other)) == 0 &&
-           path_is_same(folder_of(one).text, folder_of(other).text);
+           path_is_same(folder_of(one), folder_of(other));
 }
 
 static int compare_paths(const void *a, const void *b)
@@ -92,22 +91,16 @@ bool paths_add_entries(struct paths *paths, const char *folder, struct error *er
 {
     DIR *stream = opendir(folder);
     struct dirent *entry;
-    struct text path = {0};
     size_t before = paths->count, length = strlen(folder);
     if (!stream)
         return refuse(error, "cannot read %.300s: %s", folder, strerror(errno));
     while (length > 1 && folder[length - 1] == '/')
         length--;
-    while ((entry = readdir(stream)) != NULL) {
-        if (entry->d_name[0] == '.')
-            continue;
-        text_clear(&path);
-        text_bytes(&path, folder, length);
-        text_add(&path, "%s%s", folder[length - 1] == '/' ? "" : "/", entry->d_name);
-        paths_add(paths, text_of(&path));
-    }
+    const char *slash = folder[length - 1] == '/' ? "" : "/";
+    while ((entry = readdir(stream)) != NULL)
+        if (entry->d_name[0] != '.')
+            paths_add(paths, str("%.*s%s%s", (int)length, folder, slash, entry->d_name));
     closedir(stream);
-    text_close(&path);
     if (paths->count > before + 1)
         stable_sort(paths->items + before, paths->count - before, sizeof *paths->items,
                     compare_paths);
@@ -130,14 +123,11 @@ bool starts_with(const char *text, const char *start)
 static void add_built_in_files_below(struct paths *paths, const char *folder,
                                      bool (*is_wanted)(const char *path))
 {
-    struct text path = {0};
     for (const char *name = NULL; (name = embedded_next(folder, name)) != NULL;) {
-        text_clear(&path);
-        text_add(&path, "%s%s%s", folder, ends_with(folder, "/") ? "" : "/", name);
-        if (is_wanted(text_of(&path)))
-            paths_add(paths, text_of(&path));
+        const char *path = str("%s%s%s", folder, ends_with(folder, "/") ? "" : "/", name);
+        if (is_wanted(path))
+            paths_add(paths, path);
     }
-    text_close(&path);
 }
 
 bool paths_add_recursively(struct paths *paths, const char *folder,

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "raft/chance.h"
+#include "sim/base/str.h"
 #include "sim/base/suggest.h"
 
 enum { DIGITS_MAX = 160, EXPONENT_MAX = 400 };
@@ -363,9 +364,7 @@ static bool refuse_bare(const char *text, const struct duration_fault *fault, st
 {
     int before = (int)(fault->number - text), size = (int)(fault->unit - fault->number);
     int64_t ms;
-    char number[24] = "";
-    if ((size_t)size < sizeof number)
-        memcpy(number, fault->number, (size_t)size);
+    const char *number = str("%.*s", size, fault->number);
     if (whole_parse(number, &ms) && ms >= 1000 && ms <= UINT32_MAX)
         return refuse(error, "missing unit: write \"%.*s%sms\" or \"%.*s%s\"", before, text, number,
                       before, text, duration_write((uint64_t)ms * NS_PER_MS).text);
@@ -429,25 +428,9 @@ bool signed_duration_read(const char *text, int64_t *ns, struct error *error)
 /* The largest unit that the time holds at least once; decimals say the rest. */
 struct short_text duration_write(uint64_t ns)
 {
-    static const struct {
-        uint64_t ns;
-        const char *name;
-        int places;
-    } units[] = {{NS_PER_S, "s", 9}, {NS_PER_MS, "ms", 6}, {NS_PER_US, "us", 3}, {1, "ns", 0}};
-    struct short_text text;
-    size_t unit = 0;
-    while (ns < units[unit].ns && unit < countof(units) - 1)
-        unit++;
-    if (ns == 0)
-        unit = 0;
-    int size = snprintf(text.text, sizeof text.text, "%" PRIu64, ns / units[unit].ns);
-    uint64_t rest = ns % units[unit].ns;
-    if (rest > 0)
-        size += snprintf(text.text + size, sizeof text.text - (size_t)size, ".%0*" PRIu64,
-                         units[unit].places, rest);
-    while (rest > 0 && text.text[size - 1] == '0')
-        size--;
-    snprintf(text.text + size, sizeof text.text - (size_t)size, "%s", units[unit].name);
+    struct short_text text = short_exact_time(ns);
+    char *space = strchr(text.text, ' ');
+    memmove(space, space + 1, strlen(space));
     return text;
 }
 
@@ -518,13 +501,9 @@ bool seed_parse(const char *text, uint64_t *seed)
 
 bool seeds_parse(const char *text, uint64_t *first, uint64_t *last)
 {
-    char from[24] = "";
     const char *dots = strstr(text, "..");
     int64_t a, b;
-    size_t size = dots ? (size_t)(dots - text) : strlen(text);
-    if (size >= sizeof from)
-        return false;
-    memcpy(from, text, size);
+    const char *from = dots ? str("%.*s", (int)(dots - text), text) : text;
     if (!whole_parse(from, &a) || !whole_parse(dots ? dots + 2 : from, &b) || a < 0 || b < a)
         return false;
     *first = (uint64_t)a;

@@ -12,10 +12,7 @@ bool take_patterns(void *field, const char *argument, struct error *error)
         size_t size = strcspn(at, ",");
         if (!size)
             return refuse(error, "expected names separated by commas, got '%.60s'", argument);
-        struct text pattern = {0};
-        text_bytes(&pattern, at, size);
-        paths_add(field, text_of(&pattern));
-        text_close(&pattern);
+        strs_add(field, str("%.*s", (int)size, at));
         at += size;
         if (!*at)
             return true;
@@ -29,7 +26,7 @@ static bool matches(const char *pattern, const char *name)
     return fnmatch(pattern, name, 0) == 0;
 }
 
-static bool any_matches(const struct paths *patterns, const char *name)
+static bool any_matches(const struct strs *patterns, const char *name)
 {
     for (size_t i = 0; i < patterns->count; i++)
         if (matches(patterns->items[i], name))
@@ -37,8 +34,8 @@ static bool any_matches(const struct paths *patterns, const char *name)
     return false;
 }
 
-static bool check_patterns(const char *flag, const struct paths *patterns,
-                           const struct paths *names, const char *noun, struct error *error)
+static bool check_patterns(const char *flag, const struct strs *patterns, const struct paths *names,
+                           const char *noun, struct error *error)
 {
     for (size_t i = 0; i < patterns->count; i++) {
         struct suggestion nearest = {.word = patterns->items[i]};
@@ -62,15 +59,9 @@ bool selection_check(const struct selection *selection, const struct paths *name
 const char *selection_why_skipped(const struct selection *selection, const char *name,
                                   const char *other_name)
 {
-    const struct paths *only = &selection->only, *skip = &selection->skip;
+    const struct strs *only = &selection->only, *skip = &selection->skip;
     if (any_matches(skip, name) || any_matches(skip, other_name))
         return "left out by --skip";
     bool chosen = !only->count || any_matches(only, name) || any_matches(only, other_name);
     return chosen ? NULL : "left out by --only";
-}
-
-void selection_close(struct selection *selection)
-{
-    paths_close(&selection->only);
-    paths_close(&selection->skip);
 }

@@ -23,18 +23,17 @@
 #include <unistd.h>
 
 #include "sim/base/file.h"
+#include "sim/base/paths.h"
+#include "sim/base/str.h"
 #include "sim/base/text.h"
 
 /* Reads up to two numbers from a file. A missing number, or a word such as "max", gives 0. */
 static void read_two_numbers(const char *folder, const char *name, int64_t numbers[2])
 {
-    struct text path = {0};
-    text_add(&path, "%s/%s", folder, name);
-    char *content = file_text(text_of(&path)), *at = content;
+    char *content = file_text(path_join(folder, name).text), *at = content;
     for (int i = 0; i < 2; i++)
         numbers[i] = at ? strtoll(at, &at, 10) : 0;
     free(content);
-    text_close(&path);
 }
 
 /* Returns one cgroup's quota in CPUs, rounded up, or UINT32_MAX if it has none. */
@@ -52,25 +51,20 @@ static uint64_t cgroup_quota(const char *folder, bool is_v2)
  * cgroup, mounted as the root, so missing folders are skipped. */
 static uint64_t smallest_quota(const char *root, const char *cgroup, bool is_v2)
 {
-    struct text folder = {0};
     uint64_t smallest = UINT32_MAX;
     for (int end = (int)strlen(cgroup); end >= 0; end--) {
         if (cgroup[end] != '/' && cgroup[end] != '\0')
             continue;
-        text_clear(&folder);
-        text_add(&folder, "%s/sys/fs/cgroup%s%.*s", root, is_v2 ? "" : "/cpu", end, cgroup);
-        smallest = min_u64(smallest, cgroup_quota(text_of(&folder), is_v2));
+        const char *folder = str("%s/sys/fs/cgroup%s%.*s", root, is_v2 ? "" : "/cpu", end, cgroup);
+        smallest = min_u64(smallest, cgroup_quota(folder, is_v2));
     }
-    text_close(&folder);
     return smallest;
 }
 
 uint32_t system_cpu_limit(const char *root)
 {
-    struct text path = {0};
     uint64_t limit = UINT32_MAX;
-    text_add(&path, "%s/proc/self/cgroup", root);
-    char *lines = file_text(text_of(&path)), *rest = NULL;
+    char *lines = file_text(path_join(root, "proc/self/cgroup").text), *rest = NULL;
     /* A line is ID:CONTROLLERS:CGROUP. Version 2 lists no controllers. */
     for (char *line = lines ? strtok_r(lines, "\n", &rest) : NULL; line;
          line = strtok_r(NULL, "\n", &rest)) {
@@ -85,7 +79,6 @@ uint32_t system_cpu_limit(const char *root)
             limit = min_u64(limit, smallest_quota(root, cgroup + 1, is_v2));
     }
     free(lines);
-    text_close(&path);
     return (uint32_t)limit;
 }
 

@@ -305,6 +305,15 @@ static struct short_text in_unit(uint64_t ns, uint64_t unit, const char *name)
     return result;
 }
 
+struct short_text short_exact_time(uint64_t ns)
+{
+    if (ns == 0 || ns >= NS_PER_S)
+        return in_unit(ns, NS_PER_S, "s");
+    if (ns >= NS_PER_MS)
+        return in_unit(ns, NS_PER_MS, "ms");
+    return ns >= NS_PER_US ? in_unit(ns, NS_PER_US, "us") : in_unit(ns, 1, "ns");
+}
+
 struct short_text short_duration(uint64_t ns)
 {
     static const struct {
@@ -314,11 +323,7 @@ struct short_text short_duration(uint64_t ns)
     for (size_t i = 0; i < countof(whole); i++)
         if (ns >= 2 * whole[i].ns && ns % whole[i].ns == 0)
             return in_unit(ns / whole[i].ns, 1, whole[i].name);
-    if (ns == 0 || ns >= NS_PER_S)
-        return in_unit(ns, NS_PER_S, "s");
-    if (ns >= NS_PER_MS)
-        return in_unit(ns, NS_PER_MS, "ms");
-    return ns >= NS_PER_US ? in_unit(ns, NS_PER_US, "us") : in_unit(ns, 1, "ns");
+    return short_exact_time(ns);
 }
 
 struct span_unit span_unit_of(double ms)

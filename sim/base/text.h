@@ -63,6 +63,8 @@ struct span_unit {
 struct span_unit span_unit_of(double ms);
 /* A configured duration, exactly: "150 ms", "1.5 s", "250 us", "2 h". */
 struct short_text short_duration(uint64_t ns);
+/* The same without minutes and hours: "7200 s". */
+struct short_text short_exact_time(uint64_t ns);
 /* Simulated time in seconds, to the millisecond: "2.140 s". */
 struct short_text short_at(uint64_t at_ns);
 /* The same to the microsecond, in groups: "4.218 331 s". */

@@ -134,19 +134,9 @@ static cJSON *metric_row(size_t index)
                KEY("worse", worse_name(metric->worse)), KEY("also_as", if_any(other_names)));
 }
 
-static size_t cause_count(void)
-{
-    return CAUSE_COUNT;
-}
-
 static cJSON *cause_row(size_t index)
 {
     return new_row(cause_name((enum cause)index), cause_info((enum cause)index)->help);
-}
-
-static size_t harm_count(void)
-{
-    return HARM_COUNT;
 }
 
 static cJSON *harm_row(size_t index)
@@ -294,11 +284,6 @@ static cJSON *preset_row(size_t index)
 
 /* ---- records, messages, distributions, targets ---- */
 
-static size_t record_count(void)
-{
-    return RECORD_KINDS;
-}
-
 static cJSON *record_row(size_t index)
 {
     static const char *const details[] = {[DETAIL_NONE] = "",
@@ -318,11 +303,6 @@ static cJSON *record_row(size_t index)
     return ROW(info->name, info->help, KEY("peer", if_text(info->peer)),
                KEY("index", if_text(info->index)), KEY("value", if_text(info->value)),
                KEY("detail", if_text(details[info->detail])), KEY("hashed", info->hashed));
-}
-
-static size_t message_count(void)
-{
-    return RAFT_MSG_KINDS;
 }
 
 static cJSON *message_row(size_t index)
@@ -377,11 +357,6 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_BROKER_VERSIONS_REPLY] = "lets the broker send heartbeats on that connection",
     };
     return new_row(raft_message_name((enum raft_message_kind)index), help[index]);
-}
-
-static size_t law_count(void)
-{
-    return DISTRIBUTION_HISTOGRAM + 1;
 }
 
 static cJSON *law_row(size_t index)
@@ -506,11 +481,11 @@ static const struct catalogue catalogues[] = {
      .row = metric_row},
     {.name = "causes",
      .help = "reasons for losing a leader, as in failover[CAUSE]",
-     .count = cause_count,
+     .size = CAUSE_COUNT,
      .row = cause_row},
     {.name = "harms",
      .help = "problems that raftsim detects, the most serious first",
-     .count = harm_count,
+     .size = HARM_COUNT,
      .row = harm_row},
     {.name = "invariants",
      .help = "safety rules that raftsim checks (also: list rules)",
@@ -534,13 +509,13 @@ static const struct catalogue catalogues[] = {
      .row = option_row},
     {.name = "records",
      .help = "events that appear in traces and can trigger an action",
-     .count = record_count,
+     .size = RECORD_KINDS,
      .row = record_row},
     {.name = "distributions",
      .help = "probability distributions for random delays",
-     .count = law_count,
+     .size = DISTRIBUTION_HISTOGRAM + 1,
      .row = law_row},
-    {.name = "messages", .help = "message types", .count = message_count, .row = message_row},
+    {.name = "messages", .help = "message types", .size = RAFT_MSG_KINDS, .row = message_row},
     {.name = "targets",
      .help = "ways to select nodes, such as leader",
      .count = target_count,
@@ -567,7 +542,8 @@ cJSON *catalogue_rows(const struct catalogue *catalogue)
     if (catalogue->rows)
         return catalogue->rows();
     cJSON *rows = cJSON_CreateArray();
-    for (size_t i = 0; i < catalogue->count(); i++)
+    size_t count = catalogue->count ? catalogue->count() : catalogue->size;
+    for (size_t i = 0; i < count; i++)
         ADD_ITEM(rows, catalogue->row(i));
     return rows;
 }

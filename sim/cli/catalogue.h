@@ -10,6 +10,7 @@ struct catalogue {
     const char *name;
     const char *help;
     size_t (*count)(void);
+    size_t size; /* replaces `count` if the number of rows is a constant */
     /* The whole row; the caller owns it. */
     cJSON *(*row)(size_t index);
     /* A table of files has these instead. Reading hundreds of files takes long, so `rows` has their

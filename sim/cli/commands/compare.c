@@ -514,13 +514,12 @@ static int command(int argc, char **argv)
     if (!cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error))
         return command_fail("compare", STATUS_USAGE, error.text);
     enum flags_end end = flags_read(&command_compare, argc, argv, &given, &operands);
-    int status = end != FLAGS_GO ? flags_status(end)
-                 : !check_mode(&given, argv[operands], &error)
-                     ? command_fail("compare", STATUS_USAGE, error.text)
-                 : given.cluster.preset ? compare_preset(argv[0], &given)
-                                        : compare_file(argv[0], &given, argv[operands]);
-    selection_close(&given.selection);
-    return status;
+    if (end != FLAGS_GO)
+        return flags_status(end);
+    if (!check_mode(&given, argv[operands], &error))
+        return command_fail("compare", STATUS_USAGE, error.text);
+    return given.cluster.preset ? compare_preset(argv[0], &given)
+                                : compare_file(argv[0], &given, argv[operands]);
 }
 
 const struct command command_compare = {

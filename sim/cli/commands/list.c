@@ -270,29 +270,26 @@ static void add_description(struct text *text, const cJSON *row, bool with_file)
 }
 
 /* Lower case without hyphens, so that "prevote" finds "Pre-vote". */
-static void add_folded(struct text *text, const char *words)
+static const char *folded(const char *words)
 {
+    struct text text = {0};
     for (; *words; words++)
         if (*words != '-')
-            text_add(text, "%c", tolower((unsigned char)*words));
+            text_add(&text, "%c", tolower((unsigned char)*words));
+    return str_take(&text);
 }
 
 /* Is each of the words in the row's name or description? */
 static bool matches(const cJSON *row, const char *words)
 {
-    struct text all = {0}, wanted = {0};
-    add_folded(&all, string_of(row, "name"));
-    add_folded(&all, " ");
-    add_folded(&all, string_of(row, "help"));
-    add_folded(&wanted, words);
-    bool found = true;
-    char *rest = NULL;
-    for (const char *word = wanted.data ? strtok_r(wanted.data, " ", &rest) : NULL; word && found;
-         word = strtok_r(NULL, " ", &rest))
-        found = strstr(text_of(&all), word) != NULL;
-    text_close(&wanted);
-    text_close(&all);
-    return found;
+    const char *all = folded(JOIN(" ", string_of(row, "name"), string_of(row, "help")));
+    for (words = folded(words); *words; words += strspn(words, " ")) {
+        const char *word = str("%.*s", (int)strcspn(words, " "), words);
+        if (!strstr(all, word))
+            return false;
+        words += strlen(word);
+    }
+    return true;
 }
 
 /* Does a word of the text begin the phrase? Case, blanks and hyphens do not count. */

@@ -67,14 +67,12 @@ static size_t add_fault(struct plot *plot, const struct span *spans, size_t coun
                         .name_width = PAGE_NAME_WIDTH_MAX};
     struct deed joined;
     size_t used = deeds_join(plot->report->run->cluster, spans, count, &joined);
-    plot->faults =
-        make_room(plot->faults, &plot->fault_room, plot->fault_count + 1, sizeof *plot->faults);
-    struct plot_fault *fault = &plot->faults[plot->fault_count++];
     uint64_t end_ns = joined.action->ends_by ? spans[0].end_ns : spans[0].begin_ns;
-    *fault = (struct plot_fault){.begin_ns = spans[0].begin_ns, .end_ns = end_ns};
-    if (end_ns > plot->report->run->simulated_ns)
-        fault->end_ns = plot->report->run->simulated_ns;
-    fault->label = deed_text(&page, &joined);
+    plot->faults = str_scope_grow(plot->faults, plot->fault_count, sizeof *plot->faults);
+    plot->faults[plot->fault_count++] =
+        (struct plot_fault){.begin_ns = spans[0].begin_ns,
+                            .end_ns = min_u64(end_ns, plot->report->run->simulated_ns),
+                            .label = deed_text(&page, &joined)};
     return used;
 }
 
@@ -196,7 +194,6 @@ void plot_open(struct plot *plot, const struct report *report)
 
 void plot_close(struct plot *plot)
 {
-    free(plot->faults);
     free(plot->symptoms.items);
     free(plot->readings);
     free_led_partitions(&plot->led);
@@ -282,19 +279,14 @@ static void fault_data(const struct plot *plot, bool labels, FILE *out)
         const struct plot_fault *fault = &plot->faults[i];
         double from = plot_seconds(fault->begin_ns), to = plot_seconds(fault->end_ns);
         uint32_t row = fault->row + !plot->named;
-        if (!labels) {
+        if (!labels)
             fprintf(out, "%.9f %.9f %u\n", from, to, row);
-        } else if (plot->named) {
-            fprintf(out, "%.9f %u %d ", plot_seconds(fault->label_ns), row, fault->leftward);
-            fputs(draw_column(fault->label), out);
-            fputc('\n', out);
-        }
+        else if (plot->named)
+            fprintf(out, "%.9f %u %d %s\n", plot_seconds(fault->label_ns), row, fault->leftward,
+                    draw_column(fault->label));
     }
-    if (labels && !plot->named) {
-        fputs("0 0 0 ", out);
-        fputs(draw_column(text_of(&plot->summary)), out);
-        fputc('\n', out);
-    }
+    if (labels && !plot->named)
+        fprintf(out, "0 0 0 %s\n", draw_column(text_of(&plot->summary)));
 }
 
 void plot_data(const struct plot *plot, FILE *out)

@@ -21,7 +21,7 @@ struct plot {
         bool leftward;
         const char *label;
     } * faults;
-    size_t fault_count, fault_room;
+    size_t fault_count;
     uint32_t rows;
     bool named;                   /* every fault has its label, else `summary` names them all */
     struct text summary;          /* "46 actions of the plan: 9 crash, ..." */

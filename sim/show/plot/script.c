@@ -1,6 +1,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/show/lanes.h"
 #include "sim/show/plot/data.h"
 #include "sim/show/plot/plot.h"
 #include "sim/show/run_judgement.h"
@@ -89,12 +90,9 @@ static void begin_plot(const struct sheet *sheet, const char *bottom, const char
 }
 
 /* How boxes of a look are filled, in the words of gnuplot. */
-static struct short_text filling(const struct look_style *style)
+static const char *filling(const struct look_style *style)
 {
-    struct short_text text = {"solid"};
-    if (style->pattern)
-        snprintf(text.text, sizeof text.text, "pattern %d", style->pattern);
-    return text;
+    return style->pattern ? str("pattern %d", style->pattern) : "solid";
 }
 
 /* ---- its parts, from top to bottom ---- */
@@ -297,7 +295,7 @@ static void lanes(const struct sheet *sheet)
         fprintf(sheet->out,
                 "%sdata index %d using 1:3:1:2:3:4 with boxxyerror lc rgb '%s' fs %s border lc "
                 "rgb '%s'",
-                join, (int)order[i], style->colour, filling(style).text, style->border);
+                join, (int)order[i], style->colour, filling(style), style->border);
         join = ", \\\n     ";
     }
     fprintf(sheet->out, "%s\nunset label\n", *join ? "" : "NaN");
@@ -366,11 +364,7 @@ static uint64_t highest_term(const struct plot *plot)
 static uint64_t term_step(uint64_t term)
 {
     enum { NUMBERS = 4 };
-    static const uint64_t digits[] = {1, 2, 5};
-    for (uint64_t power = 1;; power *= 10)
-        for (size_t i = 0; i < countof(digits); i++)
-            if (digits[i] * power > (term ? term - 1 : 0) / NUMBERS)
-                return digits[i] * power;
+    return round_up_to_1_2_5((term + NUMBERS - 1) / NUMBERS);
 }
 
 static void terms(const struct sheet *sheet)
@@ -395,7 +389,7 @@ static void terms(const struct sheet *sheet)
 struct entry {
     const char *name, *colour, *border;
     double height;
-    struct short_text filling;
+    const char *filling;
 };
 
 static struct entry entry_of(enum look look)
@@ -413,7 +407,7 @@ static uint32_t legend_entries(const struct plot *plot, struct entry *entries)
             entries[count++] = entry_of(order[i]);
     if (plot->fault_count)
         entries[count++] =
-            (struct entry){"scenario action", FAULT_COLOUR, FAULT_COLOUR, 0.8, {FAULT_FILLING}};
+            (struct entry){"scenario action", FAULT_COLOUR, FAULT_COLOUR, 0.8, FAULT_FILLING};
     return count;
 }
 
@@ -426,7 +420,7 @@ static void put_entry(const struct sheet *sheet, uint32_t x, uint32_t y, const s
             "set object rectangle from screen %.4f, screen %.4f to screen %.4f, screen %.4f front "
             "fc rgb '%s' fs %s border lc rgb '%s'\n",
             across(x), bottom, across(x + SWATCH), bottom + entry->height * lane / sheet->end,
-            entry->colour, entry->filling.text, entry->border);
+            entry->colour, entry->filling, entry->border);
     put(sheet, x + SWATCH + 6, y, entry->name, "left font ',10'");
 }
 

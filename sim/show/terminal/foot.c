@@ -38,11 +38,10 @@ static void brief_foot(const struct page *page)
 static void all_commands(const struct page *page)
 {
     const char *replay = report_replay(page->report);
-    struct text name = {0};
-    text_file_name(&name, page->scenario->given_name);
+    const char *name = str_file_name(page->scenario->given_name);
     page_command(page, "again", make_can(page) ? make_command(page, "sim") : replay);
     page_command(page, "why", page_seed_command(page, "explain"));
-    page_command(page, "trace", str("%s --trace %s.jsonl", replay, str_take(&name)));
+    page_command(page, "trace", str("%s --trace %s.jsonl", replay, name));
     page_command(page, "plot", plot_command(page));
     page_command(page, "how often",
                  str("%s --seeds 1..%d", report_command(page->report, "sweep"), SWEEP_SEEDS));

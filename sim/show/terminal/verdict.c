@@ -63,10 +63,8 @@ static void print_results(const struct results *results, struct doc *doc)
         results_print(results, doc);
         return;
     }
-    if (results->runs > 1) {
-        doc_text(doc);
+    if (results->runs > 1)
         results_add_boxes_json(results, doc_json_add_item(doc));
-    }
     DOC_SECTION(doc, "RESULTS");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
         DOC_SAY(doc, results_text(results, kind), .label = result_name(kind));
