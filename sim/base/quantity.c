@@ -1,7 +1,5 @@
 #include "sim/base/quantity.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "raft/chance.h"

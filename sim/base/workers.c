@@ -1,7 +1,6 @@
 #include "sim/base/workers.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>

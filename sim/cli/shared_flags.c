@@ -8,13 +8,11 @@
 
 #include "sim/backends/backend.h"
 #include "sim/backends/library.h"
-#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/base/str.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/observe/measure/metric.h"
-#include "sim/observe/run/run.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/settings.h"
 #include "sim/study/batch/batch.h"

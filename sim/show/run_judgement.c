@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "sim/observe/run/run.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/tally.h"

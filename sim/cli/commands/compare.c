@@ -1,5 +1,4 @@
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/file.h"
@@ -10,7 +9,6 @@
 #include "sim/cli/command.h"
 #include "sim/cli/junit_times.h"
 #include "sim/cli/shared_flags.h"
-#include "sim/observe/measure/metric.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/gnuplot/web.h"

@@ -10,7 +10,6 @@
 #include "sim/cli/shared_flags.h"
 #include "sim/diagnose/dates.h"
 #include "sim/diagnose/diagnose.h"
-#include "sim/observe/run/run.h"
 #include "sim/show/terminal/page.h"
 
 enum { ADVICE_SEEDS = 200 };

@@ -11,7 +11,6 @@
 #include "sim/live/compare/page.h"
 #include "sim/live/driver/accept.h"
 #include "sim/live/lab/lab.h"
-#include "sim/scenario/settings.h"
 #include "sim/show/objectives.h"
 #include "sim/show/output.h"
 #include "sim/show/output_name.h"

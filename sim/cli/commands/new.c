@@ -5,7 +5,6 @@
 #include "sim/base/input.h"
 #include "sim/cli/cluster_flags.h"
 #include "sim/cli/command.h"
-#include "sim/scenario/bind.h"
 
 struct new_flags {
     struct cluster_flags cluster;

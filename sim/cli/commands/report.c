@@ -4,7 +4,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/base/file.h"
 #include "sim/base/input.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/paths.h"
@@ -13,7 +12,6 @@
 #include "sim/cli/shared_flags.h"
 #include "sim/observe/pool/objectives.h"
 #include "sim/scenario/settings.h"
-#include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/output_name.h"
 #include "sim/show/terminal/page.h"

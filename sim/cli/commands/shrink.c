@@ -19,7 +19,6 @@
 #include "sim/show/light.h"
 #include "sim/show/notes.h"
 #include "sim/show/run_judgement.h"
-#include "sim/show/terminal/page.h"
 
 struct shrink_flags {
     struct seed_flag seed;

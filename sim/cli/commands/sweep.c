@@ -12,7 +12,6 @@
 #include "sim/cli/shared_flags.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/objectives.h"
-#include "sim/study/batch/batch.h"
 #include "sim/study/needless/needless.h"
 #include "sim/study/sweep/page.h"
 

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
 #include "sim/cli/command.h"

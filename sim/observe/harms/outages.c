@@ -2,7 +2,6 @@
 
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/promise.h"
-#include "sim/observe/measure/partition_episode.h"
 
 /* A client's request timeout is added to the time that the client may wait. The added timeout is
  * capped at these values, which are the defaults of real clients. */

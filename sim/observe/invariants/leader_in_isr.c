@@ -1,5 +1,4 @@
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"

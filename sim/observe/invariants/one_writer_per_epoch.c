@@ -1,5 +1,4 @@
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/base/map.h"
 #include "sim/observe/judge/observer.h"

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "raft/raft.h"
-#include "sim/base/quantity.h"
 
 /* TCP's minimum retransmission timeout, which doubles with each loss. */
 #define FIRST_RETRY_NS (200 * NS_PER_MS)

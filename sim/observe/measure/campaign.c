@@ -6,7 +6,6 @@
 #include "sim/backends/ability.h"
 #include "sim/backends/raftsim_node.h"
 #include "sim/cluster/faults.h"
-#include "sim/observe/measure/cause.h"
 
 static uint64_t patience(const struct cluster_state *cluster)
 {

@@ -3,8 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/quantity.h"
-
 void catch_ups_reset(struct catch_ups *all)
 {
     all->count = all->snapshot_transfer_count = 0;

@@ -1,7 +1,6 @@
 #include "sim/observe/measure/measure.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/observe/measure/catch_up.h"
 #include "sim/observe/measure/episode.h"

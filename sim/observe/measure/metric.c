@@ -1,7 +1,6 @@
 #include "sim/observe/measure/metric.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/suggest.h"

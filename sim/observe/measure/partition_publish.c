@@ -1,5 +1,4 @@
 /* When a change of a leader is known everywhere; the words for what took leaders away. */
-#include <string.h>
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/health.h"

@@ -2,7 +2,6 @@
  * is harmless: that is how operators defragment etcd. */
 #include <stdlib.h>
 
-#include "sim/cluster/calls.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/metric.h"

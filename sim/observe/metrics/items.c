@@ -1,11 +1,9 @@
 #include "sim/observe/metrics/items.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
-#include "sim/observe/judge/chain.h"
 
 /* A leadership transfer counts as done only if a leader is elected within this many election
  * timeouts. */

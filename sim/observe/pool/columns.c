@@ -1,7 +1,6 @@
 #include "sim/observe/pool/columns.h"
 
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,7 +3,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/observe/run/account.h"
 #include "sim/observe/run/objective_samples.h"
 #include "sim/scenario/settings.h"
 

@@ -7,7 +7,6 @@
 #include "sim/observe/measure/repair.h"
 #include "sim/observe/measure/requests.h"
 #include "sim/observe/metrics/items.h"
-#include "sim/observe/run/account.h"
 #include "sim/observe/run/expectation.h"
 #include "sim/observe/run/verdict.h"
 

@@ -7,7 +7,6 @@
 #include "sim/cluster/brokers/own_elector.h"
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
-#include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 

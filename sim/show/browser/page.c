@@ -3,7 +3,6 @@
 #include <string.h>
 #include <zlib.h>
 
-#include "sim/base/file.h"
 #include "sim/base/html.h"
 #include "sim/base/json.h"
 #include "sim/base/object.h"

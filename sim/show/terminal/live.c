@@ -1,7 +1,6 @@
 /* Formats and prints what the terminal report says about a run on real processes. */
 #include <inttypes.h>
 
-#include "sim/base/quantity.h"
 #include "sim/live/driver/facts.h"
 #include "sim/observe/timeline/outcome.h"
 #include "sim/scenario/settings.h"

@@ -1,6 +1,5 @@
 /* Draws the leader and the ISR of partitions over time, around their worst outage. */
 
-#include "sim/base/quantity.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"

@@ -1,7 +1,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/quantity.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/show/ending.h"

@@ -5,7 +5,6 @@
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/harms/series.h"
 #include "sim/observe/judge/promise.h"
-#include "sim/observe/measure/partition_episode.h"
 
 /* FLOW_PARTITION_GAPS is an extra index into search.series. It tracks the periods in which a
  * partition could not acknowledge writes, separately from the waits of its producers. */

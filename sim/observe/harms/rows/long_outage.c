@@ -1,7 +1,6 @@
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/harms/series.h"
 #include "sim/observe/judge/promise.h"
-#include "sim/observe/measure/partition_episode.h"
 
 /* Counts the long outages of the Raft leader and of partitions. In the result, `subject` is 1 + the
  * partition's number if a partition had the longest outage, and 0 otherwise. */

@@ -2,7 +2,6 @@
  * limits for a lost quorum and too few replicas are fixed, so longer timeouts cannot hide them. */
 #include "sim/cluster/sets.h"
 #include "sim/observe/harms/outages.h"
-#include "sim/observe/measure/partition_episode.h"
 
 /* A cluster may lack a quorum, or a partition enough replicas, for this long without a harm. */
 #define NO_FAILOVER_MAX_NS (2 * NS_PER_S)
