@@ -171,10 +171,10 @@ const char *str_shell(const char *word)
     return str_take(&text);
 }
 
-/* The end gets most of the room: paths and long values tend to differ there. */
 const char *str_shortened(const char *words, size_t width)
 {
     must(width >= 3);
+    /* The end gets most of the room: paths and long values tend to differ there. */
     size_t all = text_width(words), head = (width - 2) / 3;
     if (all <= width)
         return str("%s", words);

@@ -200,7 +200,7 @@ static bool has_all_logs(const struct logs *logs)
 
 void print_campaign_table(struct doc *doc, const struct incident *incident)
 {
-    struct campaign_table table = {doc, ORIGIN_LOGS, .rows_max = 40};
+    struct campaign_table table = {doc, .rows_max = 40};
     if (!incident->campaign_count)
         return;
     const char *day = "";

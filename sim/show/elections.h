@@ -38,10 +38,9 @@ struct campaign_row {
 enum { CAMPAIGN_VOTES_WIDTH = 12 };
 
 /* The state of a TERMS table. A node's repeated failed campaigns are merged into one row. Callers
- * set the first three fields. */
+ * set the first two fields. */
 struct campaign_table {
     struct doc *doc;
-    enum origin origin;
     size_t rows_max;
     size_t rows, added, repeats;
     struct campaign_row printed, repeated; /* the last row printed, and its latest repeat */

@@ -10,7 +10,7 @@ struct caller {
     uint32_t open;        /* 1 + position of its campaign under way; 0: none */
     uint32_t deed;        /* 1 + number of the last clock deed on it; 0: none */
     uint64_t rejoined_ns; /* when it last started again, resumed, or could reach a quorum again */
-    uint64_t elected_ns;  /* when it last became leader, */
+    uint64_t elected_ns;  /* when it last became leader */
     enum trigger trigger; /* of its last campaign */
     bool failed;          /* its last campaign failed, and it has followed nobody since */
     bool rejoined, cut, paused; /* paused: while its campaign was under way */

@@ -269,7 +269,7 @@ struct metric_ref metric_of_phase(const struct metric_ref *ref, enum phase phase
  * partition.X, partition[c].X. */
 void metric_names(void (*each)(void *context, const char *name, const struct metric_ref *ref),
                   void *context);
-/* Did the run have topics, as a family of_topics needs; calls, as one of_calls does? */
+/* Did the run have topics, as a family of_topics needs? */
 bool measures_of_topics(const struct measures *measures);
 /* The full names that a run has something to say about, in the table's order (with
  * failover[cause].X for each cause that occurred): calls `each` with name and reference. */

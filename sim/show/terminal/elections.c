@@ -205,7 +205,7 @@ uint32_t page_terms(const struct page *page)
 {
     enum { FEW = 14 };
     bool brief = page->report->brief;
-    struct campaign_table table = {page->doc, ORIGIN_RUN, .rows_max = brief ? 12 : 24};
+    struct campaign_table table = {page->doc, .rows_max = brief ? 12 : 24};
     uint32_t count = 0;
     for (uint32_t i = 0; i < page->campaign_count; i++)
         count += is_listed(page, &page->campaigns[i]);
