@@ -31,6 +31,6 @@ static inline enum paint light_paint(enum light light)
 
 /* Returns the subject of a sentence about a harm, such as "no run", "3 of 20 runs" or "all 20
  * runs". */
-struct short_text format_runs_out_of_total(uint64_t runs, uint64_t all);
+const char *format_runs_out_of_total(uint64_t runs, uint64_t all);
 
 #endif

@@ -17,15 +17,11 @@ const char *result_name(enum result_kind kind)
 
 /* ---- formatting numbers ---- */
 
-struct short_text result_time_text(struct result_time time)
+const char *result_time_text(struct result_time time)
 {
-    struct short_text text = {"-"};
     if (time.until_repaired)
-        return (struct short_text){UNTIL_REPAIRED_TEXT};
-    if (time.known)
-        snprintf(text.text, sizeof text.text, "%s%.28s", time.at_least ? "at least " : "",
-                 str_span_ms(time.ms));
-    return text;
+        return UNTIL_REPAIRED_TEXT;
+    return time.known ? str("%s%s", IF(time.at_least, "at least "), str_span_ms(time.ms)) : "-";
 }
 
 /* Formats a mean or a rate, such as "0.04", "2.1" or "1,204". */
@@ -44,17 +40,9 @@ static const char *percent_text(double share)
     return share < 0.1 ? mean_text(100 * share) : str_number(100 * share, share > 0.99);
 }
 
-static const char *time_text(struct result_time time)
+const char *result_share_text(struct value share)
 {
-    return str("%s", result_time_text(time).text);
-}
-
-struct short_text result_share_text(struct value share)
-{
-    struct short_text text = {"-"};
-    if (share.known)
-        snprintf(text.text, sizeof text.text, "%.28s %%", percent_text(share.number));
-    return text;
+    return share.known ? str("%s %%", percent_text(share.number)) : "-";
 }
 
 static const char *term_word(const struct results *results)
@@ -71,8 +59,8 @@ static const char *mean_per_run(const struct results *results, uint64_t total, c
 
 static const char *p99_and_longest(const struct result_times *times)
 {
-    return str("%slongest %s", IF(times->p99.known, "p99 %s, ", time_text(times->p99)),
-               time_text(times->longest));
+    return str("%slongest %s", IF(times->p99.known, "p99 %s, ", result_time_text(times->p99)),
+               result_time_text(times->longest));
 }
 
 /* Returns a summary such as "p50 1.13 s, p99 2.4 s, longest 3.1 s (n = 1,000)", or just the time if
@@ -80,12 +68,12 @@ static const char *p99_and_longest(const struct result_times *times)
 static const char *time_summary(const struct result_times *times)
 {
     if (times->count == 1)
-        return time_text(times->longest);
+        return result_time_text(times->longest);
     if (times->p50.until_repaired)
         return str(UNTIL_REPAIRED_TEXT " (%s of %s)", str_count(times->unended),
                    str_count(times->count));
     const char *unended = times->longest.until_repaired ? UNTIL_REPAIRED_TEXT : "unfinished";
-    return str("p50 %s, %s (n = %s%s)", time_text(times->p50), p99_and_longest(times),
+    return str("p50 %s, %s (n = %s%s)", result_time_text(times->p50), p99_and_longest(times),
                str_count(times->count),
                IF(times->unended, ", %s %s", str_count(times->unended), unended));
 }
@@ -174,7 +162,8 @@ static const char *per_run_line(const struct results *results, enum result_kind 
         return "";
     uint64_t outages = failover_count(&results->raft) + failover_count(&results->partitions);
     return IF(outages != cause->times.count || outages != results->run_failover.count,
-              "each run's longest: p50 %s, %s", time_text(times.p50), p99_and_longest(&times));
+              "each run's longest: p50 %s, %s", result_time_text(times.p50),
+              p99_and_longest(&times));
 }
 
 /* Returns the Raft leader's convergence times, first-term wins and failures. */
@@ -210,11 +199,11 @@ static struct strs convergence_lines(const struct results *results)
         return STRS(of_runs, of_partitions, of_raft);
     const char *wait =
         IF(results->cold_waits.count, "; %s waited %s%s", results->topics ? "producers" : "clients",
-           median, time_text(results->cold_waits.p50));
+           median, result_time_text(results->cold_waits.p50));
     if (results->only_cold_starts)
         return STRS(of_runs, of_partitions, str("%s%s", of_raft, wait));
     return STRS(of_runs, of_partitions, of_raft,
-                str("cold start: %s%s; %s%s", median, time_text(results->cold_starts.p50),
+                str("cold start: %s%s; %s%s", median, result_time_text(results->cold_starts.p50),
                     first_term_wins(results, results->cold_first_terms), wait));
 }
 
@@ -286,13 +275,13 @@ static void add_cause_lines(const struct results *results, const struct leader_r
     }
     strs_add(lines, IF(others.count, "%slongest %s (n = %s)",
                        cause_prefix(whose, str("%u other causes", leaders->cause_count - named)),
-                       time_text(others.longest), str_count(others.count)));
+                       result_time_text(others.longest), str_count(others.count)));
 }
 
 static const char *failed_share(const struct results *results)
 {
     return IF(results->failed_share.number > 0, "; %s of %s failed",
-              result_share_text(results->failed_share).text,
+              result_share_text(results->failed_share),
               results->producers ? "records" : "requests");
 }
 
@@ -300,10 +289,10 @@ static const char *client_wait_summary(const struct results *results)
 {
     const struct result_times *waits = &results->waits;
     const char *who = results->producers ? "producer" : "client",
-               *longest = time_text(waits->longest);
+               *longest = result_time_text(waits->longest);
     if (waits->count == 1 || waits->p50.until_repaired)
         return str("%ss waited %s%s", who, IF(!waits->longest.at_least, "up to "), longest);
-    return str("%s wait: p50 %s, longest %s", who, time_text(waits->p50), longest);
+    return str("%s wait: p50 %s, longest %s", who, result_time_text(waits->p50), longest);
 }
 
 static const char *why_no_failover(const struct results *results)
@@ -445,24 +434,21 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
                                   (double)count.least + bounds.high / (double)runs};
 }
 
-struct short_text results_main_value(const struct results *results, enum result_kind kind)
+const char *results_main_value(const struct results *results, enum result_kind kind)
 {
     const struct result_cause *cause = results_main_failover(results);
     const struct result_times converged = results_per_run(results, RESULT_CONVERGENCE);
     if (!results->runs)
-        return (struct short_text){"-"};
+        return "-";
     if (kind == RESULT_CONVERGENCE)
         return converged.count                                   ? result_time_text(converged.p50)
-               : results_leaders_of(results, cause)->unconverged ? (struct short_text){"never"}
-                                                                 : (struct short_text){"none"};
+               : results_leaders_of(results, cause)->unconverged ? "never"
+                                                                 : "none";
     if (kind == RESULT_FAILOVER)
-        return cause ? result_time_text(results->run_failover.p50) : (struct short_text){"none"};
-    struct short_text value;
-    snprintf(value.text, sizeof value.text, "%s",
-             results->topics
-                 ? mean_per_run(results, results->partitions.changes.total, "leader change")
-                 : mean_terms(results));
-    return value;
+        return cause ? result_time_text(results->run_failover.p50) : "none";
+    return results->topics
+               ? mean_per_run(results, results->partitions.changes.total, "leader change")
+               : mean_terms(results);
 }
 
 static const char *per_run_caption(const char *metric, const struct result_times *times)
@@ -487,7 +473,7 @@ static const char *convergence_caption(const struct results *results)
     } else if (times.count) {
         elections = str("%s%s (cold start)%s", IF(times.count > 1, "p50 of "),
                         str_counted(times.count, "election"),
-                        IF(times.count > 1, "; longest %s", time_text(times.longest)));
+                        IF(times.count > 1, "; longest %s", result_time_text(times.longest)));
     }
     const char *wins = IF(raft->elections.total, "%s%s",
                           leaders == raft && *whose ? "" : leader_prefix(results, raft),
@@ -497,7 +483,7 @@ static const char *convergence_caption(const struct results *results)
 
 static const char *churn_caption(const struct results *results)
 {
-    return str("%s %s%s%s%s", results_main_value(results, RESULT_CHURN).text,
+    return str("%s %s%s%s%s", results_main_value(results, RESULT_CHURN),
                IF(results->topics, "(partitions) "), results->runs > 1 ? "per run" : "in the run",
                IF(results->topics, "; %s", mean_terms(results)), term_churn_details(results));
 }
@@ -538,7 +524,7 @@ struct box {
 
 static struct box longest_of(uint64_t count, struct result_time time, const char *caption)
 {
-    return (struct box){time_text(time),
+    return (struct box){result_time_text(time),
                         str("%s%s", caption, IF(count > 1, "; longest of %s", str_count(count)))};
 }
 
@@ -567,8 +553,7 @@ void results_add_boxes_json(const struct results *results, cJSON *object)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "results");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        struct short_text value = results_main_value(results, kind);
-        struct box box = {value.text, results_caption(results, kind)};
+        struct box box = {results_main_value(results, kind), results_caption(results, kind)};
         if (results->runs == 1 && kind != RESULT_CHURN && results_main_failover(results))
             box = longest_of_run(results, kind);
         ADD_ITEM(list,

@@ -107,9 +107,9 @@ struct results {
 const char *result_name(enum result_kind kind);
 /* Formats a time with three significant digits, such as "182 ms", "at least 30 s" or "until
  * repaired". Returns "-" if the time is unknown. */
-struct short_text result_time_text(struct result_time time);
+const char *result_time_text(struct result_time time);
 /* Formats a share, such as "14 %" or "<0.01 %". Returns "-" if it is unknown. */
-struct short_text result_share_text(struct value share);
+const char *result_share_text(struct value share);
 /* Returns the slowest cause of any leader's outages, which headlines and charts lead with, or NULL.
  */
 const struct result_cause *results_main_failover(const struct results *results);
@@ -139,7 +139,7 @@ const char *results_text(const struct results *results, enum result_kind kind);
 /* These give the two parts of a summary box in the HTML report: the main value, such as "1.13 s"
  * or "2.1 terms", and the caption below it, such as "p50 of failover_ms, the longest in each of
  * 1,000 runs; p99 2.4 s, longest 3.1 s". */
-struct short_text results_main_value(const struct results *results, enum result_kind kind);
+const char *results_main_value(const struct results *results, enum result_kind kind);
 const char *results_caption(const struct results *results, enum result_kind kind);
 /* Adds the list "results", with {what, value, caption, text} for the box of each result. */
 void results_add_boxes_json(const struct results *results, cJSON *object);

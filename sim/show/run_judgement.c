@@ -136,7 +136,7 @@ static const char *what_was_met(const struct run *run, const struct objective_an
     const char *met =
         objectives_find(answers, OBJECTIVE_MET)
             ? objective_reason_text(deciding_objective(answers))
-            : IF(failover.known, "the longest failover took %s", result_time_text(failover).text);
+            : IF(failover.known, "the longest failover took %s", result_time_text(failover));
     return str("%s%s", JOIN("; ", met, run_checks_text(run)), unjudged_objective_text(answers));
 }
 

@@ -140,15 +140,13 @@ static int decimal_places(double number, bool is_time)
     return number < 1 && !is_time ? 3 : number < 10 ? 2 : number < 100 ? 1 : 0;
 }
 
-struct short_text table_format_statistic(struct table_statistic statistic, bool is_time)
+const char *table_format_statistic(struct table_statistic statistic, bool is_time)
 {
-    struct short_text text = {"-"};
-    if (statistic.known)
-        snprintf(text.text, sizeof text.text, "%s%.36s", statistic.at_least ? ">=" : "",
-                 is_time
-                     ? result_time_text((struct result_time){true, .ms = statistic.value}).text
-                     : short_number(statistic.value, decimal_places(statistic.value, false)).text);
-    return text;
+    double value = statistic.value;
+    if (!statistic.known)
+        return "-";
+    return str("%s%s", IF(statistic.at_least, ">="),
+               is_time ? str_span_ms(value) : str_number(value, decimal_places(value, false)));
 }
 
 /* The interval has the same unit as the value, and is rounded outwards. */
@@ -168,7 +166,7 @@ static const char *interval_text(struct table_statistic statistic, bool is_time)
 struct grid_cell table_statistic_cell(struct table_statistic statistic, bool is_time,
                                       const struct doc *doc)
 {
-    return (struct grid_cell){.words = str("%s", table_format_statistic(statistic, is_time).text),
+    return (struct grid_cell){.words = table_format_statistic(statistic, is_time),
                               .below = IF(statistic.known && statistic.bounds.known,
                                           doc->format == DOC_MARKDOWN ? "(%s)" : "%s",
                                           interval_text(statistic, is_time))};
@@ -256,7 +254,7 @@ static void add_row(struct grid *grid, const struct results_table *table,
         grid_add_cell(grid,
                       table_statistic_cell(table_shown_figures(row, one->quantity)[one->statistic],
                                            one->quantity != QUANTITY_CHURN, doc));
-    GRID_CELL(grid, str("%s", result_share_text(row->failed_share).text));
+    GRID_CELL(grid, result_share_text(row->failed_share));
     GRID_CELL(grid, JOIN("; ", text_of(&row->details),
                          IF(row->unconverged, "%s did not converge",
                             str_counted(row->unconverged, "election"))));

@@ -37,7 +37,7 @@ const char *quantity_title(enum quantity quantity);
 /* Returns "p50", "p99" or "mean", or NULL if the quantity has no such statistic. */
 const char *table_statistic_name(enum quantity quantity, int statistic);
 /* Formats a statistic, such as "1.23 s", ">=30 s" or "2.04". Returns "-" if it is unknown. */
-struct short_text table_format_statistic(struct table_statistic statistic, bool is_time);
+const char *table_format_statistic(struct table_statistic statistic, bool is_time);
 /* Returns a table cell with the statistic's value, and its confidence interval below it. */
 struct grid_cell table_statistic_cell(struct table_statistic statistic, bool is_time,
                                       const struct doc *doc);

@@ -16,7 +16,7 @@ static const char *format_metric_value(const struct live_metric *metric, double 
         return "unfinished";
     if (metric->kind == LIVE_METRIC_COUNTER)
         return str_number(number, number < 10 ? 2 : 1);
-    return str("%s", result_time_text((struct result_time){.known = true, .ms = number}).text);
+    return result_time_text((struct result_time){.known = true, .ms = number});
 }
 
 static const char *format_mean_or_median(const struct live_metric *metric,

@@ -88,10 +88,9 @@ static const char *ending_words(const struct explore_report *report, enum explor
                                           [EXPLORE_DIED] = "crashed raftsim"};
     const struct explore *explore = report->explore;
     const struct explore_counts *counts = &explore->counts;
-    const char *runs =
-        str("%s %s",
-            format_runs_out_of_total(counts->by_end[end], counts->schedules + counts->storms).text,
-            endings[end]);
+    const char *runs = str(
+        "%s %s", format_runs_out_of_total(counts->by_end[end], counts->schedules + counts->storms),
+        endings[end]);
     for (size_t i = 0; i < explore->found_count; i++) {
         const struct discovery *one = &explore->found[i];
         if (one->trial.end != end)
@@ -111,7 +110,7 @@ static const char *worst_harm_words(const struct explore *explore)
     enum harm_id id = harms_first_in_table(counts->unexpected ? counts->unexpected : counts->harms);
     return str(
         "%s%s %s%s", counts->unexpected ? "" : "as expected, ",
-        format_runs_out_of_total(counts->by_harm[id], counts->schedules + counts->storms).text,
+        format_runs_out_of_total(counts->by_harm[id], counts->schedules + counts->storms),
         harm_at(id)->predicate,
         IF(explore->strict && counts->unexpected, "; strict mode fails on any unexpected harm"));
 }

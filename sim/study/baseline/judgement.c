@@ -47,8 +47,7 @@ static const char *warning_text(const struct baseline_check *check)
     if (check->upgrade.count)
         return "this version of raftsim gives other results; save the baseline again";
     if (harms->excused)
-        return str("%s " EXCUSED_PREDICATE,
-                   format_runs_out_of_total(harms->excused, harms->seeds).text);
+        return str("%s " EXCUSED_PREDICATE, format_runs_out_of_total(harms->excused, harms->seeds));
     return objectives_amber_reason(&check->objectives)
                ? objective_reason_text(deciding_objective(&check->objectives))
                : "";

@@ -220,7 +220,7 @@ static enum rating weigh_acks(struct change_verdict *verdict, enum rating rest)
            weaker ? "now" : "no longer", words[harms->ack_risk[weaker]]);
     change_set_reason(verdict, REASON_COPIES,
                       str("acknowledgements are %s in %s%s", weaker ? "weaker" : "stronger",
-                          format_runs_out_of_total(harms->acks.against[weaker], harms->seeds).text,
+                          format_runs_out_of_total(harms->acks.against[weaker], harms->seeds),
                           effect));
     if (!weaker)
         return rest == RATING_WORSE ? RATING_MIXED : RATING_BETTER;

@@ -466,7 +466,7 @@ const char *describe_vanished_symptom(const struct harm_comparison *comparison)
 {
     return IF(comparison->gone, "The symptom that the scenario checks for (%s) is gone in %s.",
               check_names(comparison, comparison->gone & -comparison->gone),
-              format_runs_out_of_total(comparison->gone_runs, comparison->seeds).text);
+              format_runs_out_of_total(comparison->gone_runs, comparison->seeds));
 }
 
 /* Returns the metric that shows the harm in the run that the report gives as an example. */
@@ -504,11 +504,11 @@ const char *harm_change_text(const struct harm_comparison *comparison, uint32_t 
                                 : harm_summary_phrase(row, runs_failed_library(comparison->runs));
     /* Avoid the double negative "no run ended without a leader". */
     if (change->rating == RATING_BETTER && a && !b)
-        return str("%s %s %s, and none did after the change",
-                   format_runs_out_of_total(a, seeds).text, before, predicate);
+        return str("%s %s %s, and none did after the change", format_runs_out_of_total(a, seeds),
+                   before, predicate);
     const char *remark = row == ROW_MISSED ? IF(b, " (%s)", failed_check_names(comparison))
                                            : IF(b && !change->unexpected, " (expected)");
-    return JOIN(", ", str("%s %s%s", format_runs_out_of_total(b, seeds).text, predicate, remark),
+    return JOIN(", ", str("%s %s%s", format_runs_out_of_total(b, seeds), predicate, remark),
                 str("%s %s%s %s", a && a == b ? "as did" : "compared with",
                     IF(a == seeds && a > 1, "all "), a ? str_count(a) : "none", before),
                 amounts_text(comparison, row));

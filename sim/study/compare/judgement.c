@@ -31,7 +31,7 @@ static const char *lead_in(const struct change_verdict *change, const struct com
     const struct harm_comparison *harms = &change->harms;
     if (change->rating == RATING_UNSURE && change->undecided)
         return str("%s ended undecided under B. Also,",
-                   format_runs_out_of_total(harms->undecided.runs[1], harms->seeds).text);
+                   format_runs_out_of_total(harms->undecided.runs[1], harms->seeds));
     if (change_is_unsafe_and_slower(change))
         return "times are longer, but";
     if (change->rating == RATING_MIXED && !change->veto.count)
@@ -72,7 +72,7 @@ const char *compare_side_reason(const struct compare_report *report, uint32_t si
         IF(*elector, "Under B, %s.", elector),
         IF(fails_check, "B fails %s (%s).", variant->missed.name, variant->missed.value),
         IF(change->harms.excused, "Under B, %s " EXCUSED_PREDICATE ".",
-           format_runs_out_of_total(change->harms.excused, change->harms.seeds).text),
+           format_runs_out_of_total(change->harms.excused, change->harms.seeds)),
         change->veto.count && !states_rate ? describe_risky_timeout(report, side) : "");
 }
 

@@ -26,7 +26,7 @@ static const char *time_text(struct result_time time)
 {
     const char *least = time.known && time.at_least ? ">=" : "";
     time.at_least = time.until_repaired = false;
-    return str("%s%s", least, result_time_text(time).text);
+    return str("%s%s", least, result_time_text(time));
 }
 
 /* Returns p50, p99 and maximum, or "none" if `times` is NULL or empty. */
@@ -184,8 +184,8 @@ static void print_side_by_side(const struct compare_report *report, struct doc *
         add_row(&table, a->producers && b->producers ? "producers waited" : "clients waited",
                 times_text(&a->waits), times_text(&b->waits));
     if (has_waits && a->failed_share.number + b->failed_share.number != 0)
-        add_row(&table, "requests failed", str("%s", result_share_text(a->failed_share).text),
-                str("%s", result_share_text(b->failed_share).text));
+        add_row(&table, "requests failed", result_share_text(a->failed_share),
+                result_share_text(b->failed_share));
     doc_grid(doc, &table.grid);
 }
 
@@ -202,7 +202,7 @@ static void print_row_per_scenario(const struct compare_report *report, struct d
         const struct results *results = &report->runs->sides[side].sweep.results;
         GRID_ROW(&grid, side_id(report, side));
         for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
-            GRID_CELL(&grid, str("%s", results_main_value(results, kind).text));
+            GRID_CELL(&grid, results_main_value(results, kind));
     }
     doc_grid(doc, &grid);
 }

@@ -23,13 +23,12 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
         const struct results *a = &report->runs->sides[0].sweep.results,
                              *b = &report->runs->sides[1].sweep.results;
-        const struct short_text values[] = {results_main_value(a, kind),
-                                            results_main_value(b, kind)};
+        const char *values[] = {results_main_value(a, kind), results_main_value(b, kind)};
         const char *of_a = results_caption(a, kind), *of_b = results_caption(b, kind);
         const char *note =
             strcmp(of_a, of_b) == 0 ? str("A and B: %s.", of_a) : str("A: %s. B: %s.", of_a, of_b);
-        web_tile(doc, &(struct web_tile){
-                          result_name(kind), {{values[0].text, "A"}, {values[1].text, "B"}}, note});
+        web_tile(doc,
+                 &(struct web_tile){result_name(kind), {{values[0], "A"}, {values[1], "B"}}, note});
     }
     doc_print(doc, "</div>\n");
 }

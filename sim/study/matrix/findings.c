@@ -109,7 +109,7 @@ static const char *capitalised_metric_title(const struct metric_series *metric)
 /* Formats the value before the change (`index` 0) or after it (`index` 1). */
 static const char *format_delta_value(const struct metric_delta *delta, int index)
 {
-    return str("%s", table_format_statistic(delta->values[index], delta->metric->is_time).text);
+    return table_format_statistic(delta->values[index], delta->metric->is_time);
 }
 
 /* Returns a clause such as "client wait p50 rises from 17 s to 32 s". */

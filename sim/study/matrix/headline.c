@@ -51,7 +51,7 @@ static const char *describe_undecided_rows(const struct matrix *matrix)
     uint32_t rows = rows_count(undecided), first = rows ? first_row_in_set(undecided) : 0;
     const struct sweep *sweep = row_sweep(matrix, first);
     return IF(rows, "At %s, %s ended undecided%s.", matrix_row_name(matrix, first),
-              format_runs_out_of_total(sweep->verdicts[VERDICT_UNDECIDED], sweep->runs).text,
+              format_runs_out_of_total(sweep->verdicts[VERDICT_UNDECIDED], sweep->runs),
               IF(rows > 1, ", as did some runs in %s", str_counted(rows - 1, "other row")));
 }
 
@@ -91,7 +91,7 @@ static const char *describe_harm(const struct matrix *matrix, enum harm_id harm,
     }
     const char *subject =
         varies ? str("up to %s of %s", str_count(most), str_counted(runs->done, "run"))
-               : str("%s", format_runs_out_of_total(most, runs->done).text);
+               : format_runs_out_of_total(most, runs->done);
     return str("%s %s%s", subject, harm_summary_phrase(harm, runs_failed_library(runs)),
                IF(rows != matrix->harmed, " (%s)", matrix_describe_rows(matrix, rows, earlier)));
 }

@@ -79,7 +79,7 @@ static void print_original(const struct compare_report *report, struct doc *doc)
     DOC_SAY(doc, str("Rows are compared with A, %s, which has a median %s of %s.",
                      report->first_row ? "the original scenario" : "the first row",
                      kind == RESULT_FAILOVER ? "failover" : "convergence",
-                     results_main_value(results, kind).text));
+                     results_main_value(results, kind)));
     if (report->first_row && (runs_verdict(report->runs, 0) != VERDICT_PASS ||
                               side_failure(report->runs, 0, VERDICT_SAFETY).runs))
         compare_print_failures(report, VERDICT_PASS, doc);
@@ -297,10 +297,10 @@ static void add_largest_change_tile(const struct matrix *matrix, const struct me
                                         matrix->report->axes[axis].title)};
     for (int end = 0; end < 2; end++) {
         uint64_t harmed = row_sweep(matrix, delta->rows[end])->harmed;
-        tile.numbers[end] = (struct web_number){
-            str("%s", table_format_statistic(delta->values[end], delta->metric->is_time).text),
-            JOIN(" ", matrix_row_name(matrix, delta->rows[end]),
-                 IF(harmed, "(harm in %s)", str_counted(harmed, "run")))};
+        tile.numbers[end] =
+            (struct web_number){table_format_statistic(delta->values[end], delta->metric->is_time),
+                                JOIN(" ", matrix_row_name(matrix, delta->rows[end]),
+                                     IF(harmed, "(harm in %s)", str_counted(harmed, "run")))};
     }
     web_tile(doc, &tile);
 }

@@ -18,8 +18,8 @@ static void store_change_if_visible(struct metric_delta *slot, struct metric_del
                        : rises == (metric->worse == WORSE_HIGHER) ? RATING_WORSE
                                                                   : RATING_BETTER;
     if (ends[0].known && ends[1].known && delta.rating == seen &&
-        strcmp(table_format_statistic(ends[0], metric->is_time).text,
-               table_format_statistic(ends[1], metric->is_time).text) != 0)
+        strcmp(table_format_statistic(ends[0], metric->is_time),
+               table_format_statistic(ends[1], metric->is_time)) != 0)
         *slot = delta;
 }
 

@@ -74,7 +74,7 @@ static void add_run_picker(const struct report_page *report_page, const struct s
 static void add_outage_length(const struct worst *worst, struct doc *doc)
 {
     doc_print(doc, ": %s without %s",
-              result_time_text((struct result_time){true, worst->open, .ms = worst->ms}).text,
+              result_time_text((struct result_time){true, worst->open, .ms = worst->ms}),
               worst->of_partition ? "an acknowledgement" : "a working leader");
 }
 

@@ -12,11 +12,11 @@ void part_tiles(const struct report_page *report_page, struct doc *doc)
     doc_print(doc, "<div class=\"tiles\">\n");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
         web_tile(doc, &(struct web_tile){result_name(kind),
-                                         {{results_main_value(results, kind).text, ""}},
+                                         {{results_main_value(results, kind), ""}},
                                          results_caption(results, kind)});
     if (results->waits.count)
         web_tile(doc, &(struct web_tile){results_wait_name(results),
-                                         {{result_time_text(results->waits.p50).text, ""}},
+                                         {{result_time_text(results->waits.p50), ""}},
                                          results_wait_caption(results)});
     doc_print(doc, "</div>\n");
 }

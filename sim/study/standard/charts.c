@@ -107,7 +107,7 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
         add_bar(
             &diagram, standard, row,
             (struct bar){{.known = wait.known, .number = wait.at_least ? 1.2 * widest_ms : wait.ms},
-                         result_time_text(wait).text,
+                         result_time_text(wait),
                          light,
                          meanings[light]});
     }

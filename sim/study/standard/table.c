@@ -35,8 +35,7 @@ struct grid fault_table(const struct standard *standard, const struct doc *doc)
 
 static const char *time_words(struct table_statistic time)
 {
-    return time.until_repaired ? UNTIL_REPAIRED_TEXT
-                               : str("%s", table_format_statistic(time, true).text);
+    return time.until_repaired ? UNTIL_REPAIRED_TEXT : table_format_statistic(time, true);
 }
 
 static const char *wait_words(const struct standard_row *row)
@@ -48,7 +47,7 @@ static const char *wait_words(const struct standard_row *row)
     struct table_statistic time = {wait.known,
                                    wait.at_least || preset_why_waits_unknown(row->scenario.preset),
                                    wait.ms, .until_repaired = wait.until_repaired};
-    return after_repair ? str("%s*", table_format_statistic(time, true).text) : time_words(time);
+    return after_repair ? str("%s*", table_format_statistic(time, true)) : time_words(time);
 }
 
 static const char *share_words(struct result_time share)

@@ -95,7 +95,7 @@ const char *sweep_harm_text(const struct sweep *sweep, enum harm_id id)
      * already says so. */
     const struct harm_runs *harm = &sweep->news[id];
     uint64_t expected = harm->runs - harm->unexpected;
-    return str("%s %s%s", format_runs_out_of_total(harm->runs, sweep->runs).text,
+    return str("%s %s%s", format_runs_out_of_total(harm->runs, sweep->runs),
                harm_summary_phrase(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL),
                harm->unexpected ? IF(expected, " (expected in %s of them)", str_count(expected))
                                 : IF(!are_all_harms_expected(sweep), ", as expected"));
@@ -138,7 +138,7 @@ static const char *describe_warning_of_runs(const struct sweep *sweep)
         if (objectives_amber_reason(&sweep->objectives))
             return objective_reason_text(deciding_objective(&sweep->objectives));
         return IF(sweep->excused, "%s " EXCUSED_PREDICATE,
-                  format_runs_out_of_total(sweep->excused, sweep->runs).text);
+                  format_runs_out_of_total(sweep->excused, sweep->runs));
     }
     struct strs limits = {0};
     for (enum harm_id id = 0; id < HARM_COUNT; id++)

@@ -29,7 +29,7 @@ static cJSON *raft_outages_json(const struct sweep *sweep)
 static const char *time_text(struct estimate ms)
 {
     const struct result_time time = {ms.at.known, ms.at_least, .ms = ms.at.number};
-    return str("%s", result_time_text(time).text);
+    return result_time_text(time);
 }
 
 /* Returns the distribution, such as "p50 8.21 s, p99 9.3 s, longest 9.4 s". */
