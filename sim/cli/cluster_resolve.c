@@ -13,7 +13,6 @@
 
 enum { NODES_MAX = RAFT_VOTERS_MAX, BROKERS_MAX = 100 };
 
-/* Returns an origin that says that a value came from this command-line flag. */
 static struct spec_origin flag_origin(const char *flag)
 {
     return (struct spec_origin){SPEC_FROM_FLAG, .source = flag};
@@ -41,10 +40,8 @@ static bool has_brokers(const struct cluster_flags *flags)
     return always_has_brokers(flags->preset) || (flags->preset->elector && flags->brokers);
 }
 
-/* Reads the user's settings file, and copies its settings to the entries of `values` that are still
- * unset. The settings reader needs a scenario, so this function builds a minimal one. For Kafka,
- * that scenario has one topic named "*". No per-topic setting matches that name, so the topic gets
- * only the broker-wide settings. */
+/* Reads the user's settings file into `values`, by means of a minimal scenario. For Kafka, its one
+ * topic is named "*", which no per-topic setting matches, so it gets only broker-wide settings. */
 static bool read_settings_file(struct resolved_cluster *cluster, const char *file,
                                const struct cluster_flags *flags, struct system_value *values,
                                struct error *error)
@@ -53,6 +50,8 @@ static bool read_settings_file(struct resolved_cluster *cluster, const char *fil
     cJSON *root = cJSON_Parse(
         always_has_brokers(cluster_spec->preset) ? "{\"topics\": [{\"name\": \"*\"}]}" : "{}");
     cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
+    if (flags->nodes)
+        cJSON_AddNumberToObject(json_member(root, "cluster"), "nodes", (double)flags->nodes);
     cJSON_AddStringToObject(raft, "preset", cluster_spec->preset->name);
     cJSON_AddStringToObject(raft, "settings", file);
     /* The settings reader accepts a file without any known setting only if the file was named on
@@ -209,9 +208,8 @@ static void add_declared_topic(struct resolved_cluster *cluster, const struct cl
 {
     struct cluster_spec *spec = &cluster->cluster_spec;
     struct spec_topic topic = {.origin = origin_of_count(cluster, &declared->replicas)};
-    char subject[sizeof topic.name + 8];
     snprintf(topic.name, sizeof topic.name, "%s", declared->name);
-    snprintf(subject, sizeof subject, "topic %s", declared->name);
+    const char *subject = str("topic %s", declared->name);
     topic.replicas = declared->replicas.value ? declared->replicas.value : spec->replicas;
     if (flags->replicas && topic.replicas > spec->brokers) {
         shape_add_overridden(&cluster->found.shape, subject, str_counted(topic.replicas, "replica"),
@@ -505,6 +503,8 @@ bool cluster_resolve_facts(struct resolved_cluster *cluster, const struct cluste
         !resolve_together(cluster, flags->together, error) ||
         !resolve_client(cluster_spec, flags, error))
         return false;
+    cluster->found.shape.facts[SHAPE_VOTERS].simulated = (uint32_t)cluster_spec->nodes;
+    cluster->found.shape.facts[SHAPE_BROKERS].simulated = (uint32_t)cluster_spec->brokers;
     note_contradicting_counts(cluster);
     build_reproducing_flags(cluster, flags);
     bool ok = resolve_objectives(cluster, changes, error);

@@ -157,6 +157,8 @@ bool bind_nodes(struct reader *reader, const cJSON *value, struct raft_set *memb
 bool bind_topic(struct reader *reader, const cJSON *value, void *member);   /* uint32_t */
 bool bind_brokers(struct reader *reader, const cJSON *value, void *member); /* broker_list */
 bool bind_options(struct reader *reader, const cJSON *value, struct option_changes **member);
+extern const struct field raft_fields[];
+#define RAFT_BOUND_FIELDS (raft_fields + 1) /* without "settings" */
 
 #define ZONE_PREFIX "zone:"
 

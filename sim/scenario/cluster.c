@@ -80,10 +80,13 @@ const struct field cluster_fields[] = {
     {0},
 };
 
-/* Beside the raft options; deployed.h has replaced it when they are read. */
+/* Beside the raft options; deployed.h has replaced "settings" when they are read. */
 const struct field raft_fields[] = {
     {PART("settings", NULL, "text",
           "reads the options from this configuration file of the real system")},
+    {.name = "uncapped_heartbeat",
+     .kind = FIELD_DURATION,
+     .help = "the interval that CommitTimeout would give if --set lengthened HeartbeatTimeout"},
     {0},
 };
 
@@ -249,7 +252,9 @@ static bool read_raft(struct reader *reader, const cJSON *value, void *member)
     struct node_options options = scenario->node_count ? node_options_of(&scenario->nodes[1])
                                                        : preset_options(preset_find("paper"));
     struct node_options before = options;
-    bool ok = bind_changes(reader, value, NULL, &changes) &&
+    const cJSON *interval = json_member(value, "uncapped_heartbeat");
+    bool ok = bind_changes(reader, value, RAFT_BOUND_FIELDS, &changes) &&
+              (!interval || bind_duration(reader, interval, &(uint64_t){0})) &&
               bind_applied(reader, value, &changes, &options);
     for (uint32_t id = 1; id <= scenario->node_count && ok; id++)
         keep_options(&scenario->nodes[id], &options);

@@ -82,11 +82,10 @@ struct deployment {
     struct setting_definition definitions[WANTED_MAX];
     struct hit hits[WANTED_MAX];
     struct system_value values[SYSTEM_SETTINGS_MAX];
-    struct system_value *written; /* for --set; see struct deployed_file */
     struct topic *topics;
     size_t topic_count;
-    cJSON *offsets;         /* the offsets topic, or NULL if there is no consumer */
-    struct text overridden; /* keys of the scenario that win over the file */
+    cJSON *offsets;          /* the offsets topic, or NULL if there is no consumer */
+    struct paths overridden; /* keys of the scenario that win over the file */
 };
 
 /* ---- names to search for ---- */
@@ -181,17 +180,18 @@ static void list_settings_to_search(struct deployment *deployment)
 
 /* ---- values ---- */
 
-/* Parses a broker setting's value: a boolean as 0 or 1, or else a positive whole number. */
-static bool parse_broker_value(const struct broker_setting *setting, const char *text,
-                               double *number)
+/* Parses a value of `broker`, or if that is NULL, of the setting at `position`. */
+static bool parse_value(const struct broker_setting *broker, size_t position, const char *text,
+                        struct system_value *value)
 {
     enum { DIGITS_MAX = 19 }; /* digits of the largest Java long */
-    if (setting->kind == VALUE_SWITCH || setting->kind == VALUE_NEVER) {
-        *number = is_one_of("true", text);
+    if (!broker)
+        return system_value_parse(position, text, value);
+    value->number = is_one_of("true", text);
+    if (broker->kind == VALUE_SWITCH || broker->kind == VALUE_NEVER)
         return is_one_of("true false", text);
-    }
-    *number = (double)strtoull(text, NULL, 10);
-    return !text[strspn(text, "0123456789")] && strlen(text) <= DIGITS_MAX && *number >= 1;
+    value->number = (double)strtoull(text, NULL, 10);
+    return !text[strspn(text, "0123456789")] && strlen(text) <= DIGITS_MAX && value->number >= 1;
 }
 
 /* Returns where to store a setting found in the file: cluster-wide, or with its topic. If the
@@ -228,8 +228,7 @@ static bool store_found_value(struct deployment *deployment, const struct found_
     struct system_value value = {0};
     if (!hit)
         return true;
-    if (definition->broker ? !parse_broker_value(definition->broker, finding->value, &value.number)
-                           : !system_value_parse(definition->position, finding->value, &value))
+    if (!parse_value(definition->broker, definition->position, finding->value, &value))
         return refuse(error, "%s: invalid value for %s: %s",
                       outline_place(outline, finding->line).text, definition->name,
                       text_shown(finding->value).text);
@@ -272,18 +271,6 @@ static bool is_from_flag(const struct deployment *deployment, const cJSON *value
     return deployment->json->marks[value->valueint].setting != 0;
 }
 
-/* Adds `key` to a comma-separated list, unless the list has it already. */
-static void list_key_once(struct text *list, const char *key)
-{
-    for (const char *at = text_of(list); *at; at += strspn(at, ", ")) {
-        size_t size = strcspn(at, ",");
-        if (size == strlen(key) && memcmp(at, key, size) == 0)
-            return;
-        at += size;
-    }
-    text_add(list, "%s%s", list->count ? ", " : "", key);
-}
-
 /* Sets a scenario key to a value from the settings file, unless a value of higher priority exists.
  * From highest to lowest, the priorities are: --set, a file given with --settings, the scenario's
  * own value, a file named in the scenario. --settings beats the scenario because the scenario's
@@ -297,7 +284,8 @@ static void set_key_unless_overridden(struct deployment *deployment, cJSON *obje
     if (own && (size_t)own->valueint < deployment->original_value_count &&
         (is_from_flag(deployment, own) || !is_from_flag(deployment, deployment->settings))) {
         shape_add_overridden(&deployment->lookup.shape, key, value, 0);
-        list_key_once(&deployment->overridden, key);
+        if (!paths_contain(&deployment->overridden, key))
+            paths_add(&deployment->overridden, key);
         return;
     }
     struct error ignored;
@@ -317,12 +305,10 @@ static void set_option(struct deployment *deployment, const struct option_text *
     const char *dot = strchr(option->key, '.');
     cJSON *object = deployment->raft;
     if (dot) {
-        struct text name = {0};
-        text_bytes(&name, option->key, (size_t)(dot - option->key));
-        if (!json_member(object, text_of(&name)))
-            set_key_unless_overridden(deployment, object, text_of(&name), "{}");
-        object = json_member(object, text_of(&name));
-        text_close(&name);
+        const char *name = str("%.*s", (int)(dot - option->key), option->key);
+        if (!json_member(object, name))
+            set_key_unless_overridden(deployment, object, name, "{}");
+        object = json_member(object, name);
     }
     if (cJSON_IsObject(object))
         set_key_unless_overridden(deployment, object, dot ? dot + 1 : option->key,
@@ -335,18 +321,15 @@ static void set_option(struct deployment *deployment, const struct option_text *
 static void write_broker_setting_as_key(struct deployment *deployment, cJSON *object,
                                         const struct broker_setting *setting, double number)
 {
-    struct text value = {0};
+    const char *value = number == 1 ? "true" : "false";
     if (setting->kind == VALUE_MS || setting->kind == VALUE_SECONDS)
-        text_add(&value, "\"%.0f%s\"", number, setting->kind == VALUE_MS ? "ms" : "s");
+        value = str("\"%.0f%s\"", number, setting->kind == VALUE_MS ? "ms" : "s");
     else if (setting->kind == VALUE_COUNT)
-        text_add(&value, "%.0f", number);
-    else if (setting->kind != VALUE_NEVER)
-        text_add(&value, "%s", number == 1 ? "true" : "false");
-    else if (number == 0)
-        text_add(&value, "\"0s\"");
-    if (value.count && cJSON_IsObject(object))
-        set_key_unless_overridden(deployment, object, setting->key, text_of(&value));
-    text_close(&value);
+        value = str("%.0f", number);
+    else if (setting->kind == VALUE_NEVER)
+        value = IF(number == 0, "\"0s\"");
+    if (*value && cJSON_IsObject(object))
+        set_key_unless_overridden(deployment, object, setting->key, value);
 }
 
 /* Applies a broker setting to the elector, or to each topic. */
@@ -391,6 +374,13 @@ static const char *describe_found_setting(const struct lookup *lookup, const cha
                outline_line(&lookup->outline, finding->line).text, owner);
 }
 
+/* A distribution's file is accepted once the user gives a size, unless a setting in it is ignored.
+ */
+static bool lacks_only_size(const struct lookup *lookup)
+{
+    return lookup->relevance == FILE_OF_DISTRIBUTION && !lookup->unused_count;
+}
+
 /* Returns a summary of the settings found, or "" if the file is not recognised as the system's, and
  * has no comment saying that it uses the defaults. */
 static const char *summarise_found_settings(const struct deployment *deployment)
@@ -407,14 +397,20 @@ static const char *summarise_found_settings(const struct deployment *deployment)
     if (!found.count && lookup->defaults_line)
         strs_add(&found, str("the defaults of %s (%s)", lookup->preset,
                              outline_line(&lookup->outline, lookup->defaults_line).text));
-    for (size_t part = 0; part < SHAPE_PARTS && !found.count; part++)
-        if (lookup->shape.facts[part].state || lookup->relevance >= FILE_PLAUSIBLE)
-            strs_add(&found, "default timers");
-    if (!found.count)
+    bool is_recognised =
+        lookup->relevance >= (lookup->has_typo ? FILE_OF_SYSTEM : FILE_PLAUSIBLE) ||
+        (lacks_only_size(lookup) &&
+         json_member(json_member(deployment->json->root, "cluster"), "nodes"));
+    for (size_t part = 0; part < SHAPE_PARTS; part++)
+        is_recognised |= lookup->shape.facts[part].state != SHAPE_NOT_STATED;
+    if (!found.count && !is_recognised)
         return "";
     struct text shape = {0};
     shape_describe_sizes(&lookup->shape, &shape);
     shape_describe_topics_and_pods(&lookup->shape, &shape);
+    if (!found.count)
+        strs_add(&found,
+                 shape.count ? "default timers" : "default timers; nothing was read from it");
     return str("%s%s", strs_join(found, ", "), str_take(&shape));
 }
 
@@ -423,17 +419,21 @@ static const char *summarise_found_settings(const struct deployment *deployment)
 static const char *summarise_file(const struct deployment *deployment, const char *found)
 {
     const struct lookup *lookup = &deployment->lookup;
-    struct strs sought = {0};
+    struct strs sought = {0},
+                overridden = strs_of((const char *const *)deployment->overridden.items,
+                                     deployment->overridden.count);
     for (size_t i = 0; !*found && i < lookup->wanted_count; i++)
         strs_add(&sought, deployment->definitions[i].name);
-    const char *nothing = str(
-        "no setting of %s found%s (if it runs on defaults, add the comment \"" DEFAULTS_MARK "\")",
-        lookup->preset,
-        IF(!lookup->wanted_count,
-           ", because the system has no configurable settings that raftsim simulates"));
+    const char *nothing =
+        str("no setting of %s found%s (if it runs on defaults, %sadd the comment \"" DEFAULTS_MARK
+            "\")",
+            lookup->preset,
+            IF(!lookup->wanted_count,
+               ", because the system has no configurable settings that raftsim simulates"),
+            IF(lacks_only_size(lookup), "give --nodes, or "));
     return JOIN("; ", *found ? found : nothing,
                 IF(deployment->overridden.count, "overridden by the scenario: %s",
-                   text_of(&deployment->overridden)),
+                   strs_join(overridden, ", ")),
                 IF(lookup->unused_count, "not used: %s", text_of(&lookup->unused)),
                 IF(sought.count, "raftsim looks for %s", strs_join(sought, ", ")));
 }
@@ -489,7 +489,6 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     }
     if (ok && found) {
         found->is_empty = !any;
-        memcpy(found->written, deployment->values, sizeof found->written);
         found->shape = lookup->shape;
         found->shape.is_foreign = !any;
         record_skipped_files(&files, &found->shape);
@@ -498,6 +497,14 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     str_scope_end(scope);
     gathered_files_close(&files);
     return ok;
+}
+
+/* Returns the name of the scenario's preset, or NULL if it has none or an unknown one. */
+static const char *preset_of(const struct json *json)
+{
+    const cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
+    const char *name = cJSON_GetStringValue(json_member(raft, "preset"));
+    return name && preset_find(name) ? preset_find(name)->name : NULL;
 }
 
 bool check_preset_is_known(struct json *json, struct error *error)
@@ -518,7 +525,7 @@ bool settings_file_apply_and_extract(struct json *json, const char *const *more_
                                      struct deployed_file *found, struct error *error)
 {
     cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
-    cJSON *settings = json_member(raft, "settings"), *preset = json_member(raft, "preset");
+    cJSON *settings = json_member(raft, "settings");
     struct reader reader = {.json = json, .error = error};
     if (!settings)
         return true;
@@ -527,9 +534,7 @@ bool settings_file_apply_and_extract(struct json *json, const char *const *more_
                             settings_block_hint(settings));
     if (!cJSON_IsString(settings))
         return refuse_got(&reader, settings, "the path of the system's configuration file");
-    const struct preset *system =
-        preset && cJSON_IsString(preset) ? preset_find(preset->valuestring) : NULL;
-    if (!system)
+    if (!preset_of(json))
         return check_preset_is_known(json, error) &&
                refuse_value(
                    &reader, settings,
@@ -543,16 +548,15 @@ bool settings_file_apply_and_extract(struct json *json, const char *const *more_
                                       .caller_sizes_cluster = values != NULL,
                                       .original_value_count = json->mark_count,
                                       .mark = json->marks[settings->valueint],
-                                      .lookup = {.file = path, .preset = system->name}};
+                                      .lookup = {.file = path, .preset = preset_of(json)}};
     bool ok = read_settings_file(deployment, found, error);
     if (ok)
         cJSON_DeleteItemFromObjectCaseSensitive(raft, "settings");
-    for (size_t i = 0; ok && values && i < system_setting_count(); i++)
-        if (!values[i].given)
-            values[i] = deployment->values[i];
+    if (values)
+        memcpy(values, deployment->values, sizeof deployment->values);
     lookup_close(&deployment->lookup);
     free(deployment->topics);
-    text_close(&deployment->overridden);
+    paths_close(&deployment->overridden);
     free(deployment);
     free(path);
     return ok;
@@ -568,14 +572,6 @@ struct assignment {
     size_t position; /* index of the preset's setting with this name, or system_setting_count() */
     const struct broker_setting *broker; /* the broker setting with this name, or NULL */
 };
-
-/* Returns the name of the scenario's preset, or NULL if it has none or an unknown one. */
-static const char *preset_of(const struct json *json)
-{
-    const cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
-    const char *name = cJSON_GetStringValue(json_member(raft, "preset"));
-    return name && preset_find(name) ? preset_find(name)->name : NULL;
-}
 
 /* Returns true if `name` is one of raftsim's own keys in cluster.raft, such as "pre_vote". If a
  * real system has a setting of the same name, --set uses raftsim's key. */
@@ -665,9 +661,7 @@ static bool store_assignment(struct deployment *deployment, const struct assignm
     struct system_value value = {0};
     if (!assignment->broker && assignment->position == system_setting_count())
         return refuse_unknown_setting(deployment, assignment, error);
-    if (assignment->broker
-            ? !parse_broker_value(assignment->broker, assignment->value, &value.number)
-            : !system_value_parse(assignment->position, assignment->value, &value))
+    if (!parse_value(assignment->broker, assignment->position, assignment->value, &value))
         return refuse(error, "--set %.200s: invalid value for %s: %s", assignment->argument,
                       assignment->name, text_shown(assignment->value).text);
     if (assignment->broker && !deployment->topics)
@@ -689,7 +683,7 @@ static bool store_assignment(struct deployment *deployment, const struct assignm
             deployment->values[i].given = NOT_GIVEN;
     /* Accept a unit in --set even if the real system's configuration file would not. */
     value.given = value.given == GIVEN_WITH_UNIT ? GIVEN : value.given;
-    deployment->values[assignment->position] = deployment->written[assignment->position] = value;
+    deployment->values[assignment->position] = value;
     return true;
 }
 
@@ -704,26 +698,6 @@ static bool have_same_timers(const struct raft_options *a, const struct raft_opt
     return same;
 }
 
-/* Many values of a setting give the longest heartbeat interval, so `timers` do not tell which one
- * the user wrote. Restores that value, unless the interval has been changed since. */
-static void restore_capped_heartbeat(struct deployment *deployment,
-                                     const struct raft_options *timers)
-{
-    if (timers->heartbeat != longest_heartbeat(timers))
-        return;
-    for (size_t i = 0; i < system_setting_count(); i++) {
-        if (!deployment->written[i].given || setting_at(i)->controls != HEARTBEAT)
-            continue;
-        const struct system_value derived = deployment->values[i];
-        struct raft_options again;
-        struct error ignored;
-        deployment->values[i] = deployment->written[i];
-        system_options(deployment->lookup.preset, deployment->values, &again, &ignored);
-        if (again.heartbeat != timers->heartbeat)
-            deployment->values[i] = derived;
-    }
-}
-
 /* Converts the scenario's current timers to values of the real system's settings, so that
  * overriding one setting leaves the other timers unchanged. Returns false if the system's settings
  * cannot express these timers. */
@@ -736,14 +710,18 @@ static bool derive_settings_from_timers(struct deployment *deployment, const cha
     struct node_options options = {.burst = false};
     struct raft_options again;
     struct error ignored;
-    bool ok = bind_changes(&reader, deployment->raft, NULL, &changes) &&
+    const cJSON *interval = json_member(deployment->raft, "uncapped_heartbeat");
+    uint64_t uncapped = 0;
+    bool ok = bind_changes(&reader, deployment->raft, raft_fields, &changes) &&
+              (!interval || bind_duration(&reader, interval, &uncapped)) &&
               bind_applied(&reader, deployment->raft, &changes, &options);
     options_close(&changes);
     if (!ok)
         return false;
+    if (options.raft.heartbeat == longest_heartbeat(&options.raft))
+        options.raft.heartbeat = max_u64(options.raft.heartbeat, uncapped);
     options_to_setting_values(preset, &options, deployment->values);
     limit_heartbeat(&options.raft);
-    restore_capped_heartbeat(deployment, &options.raft);
     system_options(preset, deployment->values, &again, &ignored);
     return have_same_timers(&options.raft, &again) ||
            refuse(error,
@@ -757,6 +735,7 @@ static bool derive_settings_from_timers(struct deployment *deployment, const cha
  * is removed only if the new timers count ticks, where it is invalid. */
 static void remove_timer_options(cJSON *raft, const struct raft_options *wanted)
 {
+    cJSON_DeleteItemFromObjectCaseSensitive(raft, "uncapped_heartbeat");
     for (size_t i = 0; i < option_count(); i++) {
         const char *key = option_at(i)->name;
         if (option_is_timer(key) && (wanted->tick_ns || strcmp(key, "timeout_grain") != 0))
@@ -833,7 +812,6 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
 }
 
 bool apply_system_setting_overrides(struct json *json, const uint32_t *positions, uint32_t count,
-                                    struct system_value written[SYSTEM_SETTINGS_MAX],
                                     struct error *error)
 {
     /* An override replaces any value in the scenario. To allow that,
@@ -841,7 +819,6 @@ bool apply_system_setting_overrides(struct json *json, const uint32_t *positions
      * existing value. */
     struct deployment *deployment = allocate(1, sizeof *deployment);
     deployment->json = json;
-    deployment->written = written;
     deployment->raft = json_member(json_member(json->root, "cluster"), "raft");
     deployment->lookup.preset = preset_of(json);
     if (deployment->lookup.preset)

@@ -20,8 +20,6 @@ struct deployed_file {
     /* The file is not the system's. This is allowed only if the command line names the file. */
     bool is_empty;
     struct cluster_shape shape;
-    /* The values as the user wrote them, in the file or in a later --set. */
-    struct system_value written[SYSTEM_SETTINGS_MAX];
 };
 
 /* Replaces cluster.raft.settings, the path of a real system's configuration file, with the Raft
@@ -30,7 +28,7 @@ struct deployed_file {
  * `error` if the file is invalid. */
 bool settings_file_apply(struct json *json, struct deployed_file *found, struct error *error);
 /* Replaces cluster.raft.settings with the Raft options that the file sets. Also copies the file's
- * values to the entries of `values` that are not given yet; `values` may be NULL. `more_files` is
+ * values to `values`, which may be NULL. `more_files` is
  * NULL, or a NULL-terminated list of paths that override the first. */
 bool settings_file_apply_and_extract(struct json *json, const char *const *more_files,
                                      struct system_value values[SYSTEM_SETTINGS_MAX],
@@ -41,9 +39,8 @@ bool settings_file_apply_and_extract(struct json *json, const char *const *more_
 bool assigns_system_setting(const struct json *json, const char *argument);
 /* Applies --set overrides that name a real system's settings, such as election-timeout=2000.
  * `positions` are their indexes in json->settings. All other settings keep the scenario's values.
- * Updates `written`. Returns false and sets `error` if an override is refused. */
+ * Returns false and sets `error` if an override is refused. */
 bool apply_system_setting_overrides(struct json *json, const uint32_t *positions, uint32_t count,
-                                    struct system_value written[SYSTEM_SETTINGS_MAX],
                                     struct error *error);
 
 struct scenario;

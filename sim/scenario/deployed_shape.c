@@ -70,10 +70,11 @@ static void add_node_and_zone_counts(struct json *json, struct json_mark mark, c
 /* Flags a count from the settings file as overridden if the scenario's `value` contradicts it. */
 static void mark_if_overridden(struct shape_count *file_count, uint32_t value)
 {
-    if (shape_count_is_known(file_count) ? value != file_count->value : value < file_count->value) {
-        file_count->is_overridden = true;
-        file_count->simulated = value;
-    }
+    if (file_count->is_overridden)
+        return;
+    file_count->is_overridden =
+        shape_count_is_known(file_count) ? value != file_count->value : value < file_count->value;
+    file_count->simulated = value;
 }
 
 /* Returns the largest replication factor that a settings file may give to this scenario's topics.

@@ -11,7 +11,7 @@ static const struct part {
 } parts[] = {
     {"", {.tables = {scenario_fields}}},
     {"cluster", {.tables = {cluster_fields}}},
-    {"cluster.raft", {.options = true}},
+    {"cluster.raft", {.tables = {RAFT_BOUND_FIELDS}, .options = true}},
     {"network", {.tables = {network_fields, rule_fields}}},
     {"disk", {.tables = {disk_fields}}},
     {"sweep", {.tables = {sweep_fields}}},

@@ -75,9 +75,9 @@ void connections_build_channels(struct scenario *scenario);
 /* May a node, a zone or a window have this name? Otherwise refuses `value`, or its key. */
 bool check_name(const struct reader *reader, const cJSON *value, const char *name);
 
-extern const struct field scenario_fields[], cluster_fields[], override_fields[], raft_fields[],
-    start_fields[], network_fields[], link_fields[], connection_fields[], interface_fields[],
-    rule_fields[], disk_fields[], clock_fields[], client_fields[], propose_fields[], read_fields[],
+extern const struct field scenario_fields[], cluster_fields[], override_fields[], start_fields[],
+    network_fields[], link_fields[], connection_fields[], interface_fields[], rule_fields[],
+    disk_fields[], clock_fields[], client_fields[], propose_fields[], read_fields[],
     produce_fields[], consume_fields[], topic_fields[], elector_fields[], timeline_fields[],
     chaos_fields[], condition_fields[], sweep_fields[], measured_fields[];
 

@@ -454,8 +454,6 @@ static bool apply_all(struct json *json, const struct settings *settings,
                       struct deployed_file *deployed, struct error *error)
 {
     uint32_t *waiting = allocate(settings->count + 1U, sizeof *waiting), count = 0;
-    struct deployed_file own = {0};
-    deployed = deployed ? deployed : &own;
     bool ok = true;
     json->settings = settings->items;
     for (uint32_t i = 0; ok && i <= settings->count; i++) {
@@ -467,12 +465,11 @@ static bool apply_all(struct json *json, const struct settings *settings,
         }
         if (count && (!item || meets_settings(item))) {
             ok = check_preset_is_known(json, error) && settings_file_apply(json, deployed, error) &&
-                 apply_system_setting_overrides(json, waiting, count, deployed->written, error);
+                 apply_system_setting_overrides(json, waiting, count, error);
             count = 0;
         }
         ok = ok && (!item || apply_any(&(struct change){json, i, item, error}));
     }
-    text_close(&own.summary);
     free(waiting);
     return ok;
 }

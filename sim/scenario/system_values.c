@@ -320,7 +320,6 @@ static void compute_timers(const char *preset, struct system_value *values,
         else
             set_timers_from_setting(setting, &was, options, values[i].number);
     }
-    limit_heartbeat(&options->raft);
 }
 
 /* Returns the position of the name or alias under which the user gave the setting, or
@@ -365,6 +364,7 @@ bool system_resolve_settings(const char *preset,
     if (!merge_aliases(preset, given, values, setup, error))
         return false;
     compute_timers(preset, values, &setup->options);
+    limit_heartbeat(&setup->options.raft);
     if (system_check_would_start(preset, values, &setup->options, &check) != SYSTEM_STARTS) {
         setup->blamed = position_as_given(preset, given, check.blamed);
         return refuse(error, "%s", check.why.text);
@@ -373,9 +373,14 @@ bool system_resolve_settings(const char *preset,
         if (check.instead[i] > 0)
             values[i] = (struct system_value){.given = GIVEN, .number = check.instead[i]};
     compute_timers(preset, values, &setup->options);
+    uint64_t uncapped = setup->options.raft.heartbeat;
+    limit_heartbeat(&setup->options.raft);
     if (!check_can_simulate(given, setup, error))
         return false;
     setup->count = timer_options(&setup->options.raft, setup->texts);
+    if (uncapped > setup->options.raft.heartbeat &&
+        uncapped != system_preset_options(preset).raft.heartbeat)
+        add_option_text(setup, "uncapped_heartbeat", "\"%s\"", duration_write(uncapped).text);
     for (size_t i = 0; i < system_setting_count(); i++) {
         uint32_t next = setup->count;
         if (values[i].given)

@@ -74,6 +74,8 @@ plan capped '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "rql
 longer=(--set raft-heartbeat-timeout=5s --set raft-election-timeout=5s)
 expect "--set lengthens the timeout that capped a file's commit timeout" 0 "$program" run "$folder/capped.json" "${longer[@]}"
 tells "and heartbeats become rarer" "heartbeats are 750 ms apart"
+expect "the standard faults keep that commit timeout too" 1 "$program" test --preset rqlite --settings "$folder/rqlite.sh" \
+    "${longer[@]}" --nodes 3 --only crash --runs 2
 expect "an option replaces that commit timeout" 0 "$program" run "$folder/capped.json" --set cluster.raft.heartbeat=75ms "${longer[@]}"
 holds "and heartbeats stay frequent" lacks "when idle"
 

@@ -7,7 +7,9 @@
 
 #include "sim/base/escape.h"
 #include "sim/base/map.h"
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/config/lookup/words.h"
 
 /* ---- one value ---- */
@@ -102,16 +104,14 @@ static bool add_member_names(const char *list, struct map *members)
     static const char between[] = ", \t\n\\\"'";
     bool several = strchr(list, ',') != NULL, literal = !strstr(list, "provider=");
     while (literal && *(list += strspn(list, between))) {
-        char item[300];
         size_t size = strcspn(list, between);
-        snprintf(item, sizeof item, "%.*s", (int)size, list);
+        const char *item = str("%.*s", (int)size, list);
         list += size;
         size_t name = strcspn(item, "=@"), variable = strcspn(item, "$%<(`");
         literal = item[variable]
                       ? item[name] && (several || (name < variable && strchr(item + variable, ':')))
                       : (item[name] && several) || !is_upper_case(item, name);
-        item[name] = '\0';
-        map_put(members, name_hash(item), 0, 0);
+        map_put(members, name_hash(str("%.*s", (int)name, item)), 0, 0);
     }
     return literal;
 }
@@ -377,25 +377,79 @@ static struct shape_count derive_zone_count(const struct evidence *evidence,
     return zones;
 }
 
-/* Returns true if a topic leaves its replicas to brokers that a chart's values configure. */
-static bool topic_inherits_from_chart(const struct server_count *servers,
-                                      const struct cluster_shape *shape)
+/* Searches the files, but not their comments. */
+static bool any_file_contains(const struct outline *outline, const char *wanted)
 {
-    bool inherits = false, has_values = false;
+    for (size_t i = 0; i < outline->source_count; i++) {
+        char before = '\n';
+        for (const char *at = outline->sources[i].text; *at; before = *at++)
+            if ((*at == '#' && strchr(" \t\n", before)) || (*at == '!' && before == '\n'))
+                at += strcspn(at, "\n") - 1;
+            else if (starts_with(at, wanted))
+                return true;
+    }
+    return false;
+}
+
+/* Returns true if the file holds all settings of its servers. That is true of the system's own
+ * configuration file and of Strimzi's resource. It is also true of a file that configures
+ * containers by variables and refers to no other source. */
+static bool is_whole_config(const struct outline_walk *walk)
+{
+    static const char *const references[] = {"env_file", "envFrom", "extends", ".properties"};
+    if (any_file_contains(walk->outline, "{{"))
+        return false;
+    for (size_t i = 0; walk->program && i < walk->layers.count; i++) {
+        const struct layer *layer = &walk->layers.items[i];
+        const struct entry *kafka = entry_member(entry_member(layer->document, "spec"), "kafka");
+        if (entry_member(kafka, "listeners") ||
+            (layer->syntax == walk->program->syntax &&
+             entry_member(layer->document, walk->program->marks)))
+            return true;
+    }
+    if (walk->any_own_file)
+        return walk->scopes.items->has_our_program && !any_file_contains(walk->outline, "envFrom");
+    for (size_t i = 0; i < countof(references); i++)
+        if (any_file_contains(walk->outline, references[i]))
+            return false;
+    for (size_t i = 0; i < walk->clue_count; i++) {
+        const struct clue *clue = &walk->clues[i];
+        if (clue->key->kind == CLUE_ROLES && clue->occurrence.form == FORM_VARIABLE &&
+            scopes_find_enclosing(&walk->scopes, clue->occurrence.scope, SCOPE_PROGRAM))
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if a chart's values configure the brokers, and refer to no other source. */
+static bool is_whole_chart(const struct outline_walk *walk, const struct server_count *servers,
+                           const struct cluster_shape *shape)
+{
+    for (size_t i = 0; i < walk->occurrence_count; i++) {
+        const struct occurrence *key = &walk->occurrences[i];
+        if (is_one_of("existingConfigmap existingSecretConfig extraEnvVarsCM extraEnvVarsSecret "
+                      "envFrom valuesFrom valueFiles",
+                      key->word) &&
+            (key->items || (key->value && is_set_and_on(key))))
+            return false;
+    }
+    bool inherits = false, has_values = false, is_template = any_file_contains(walk->outline, "{{");
     for (uint32_t i = 0; i < shape->topic_count; i++)
         inherits |= !shape->topics[i].replicas.state;
     for (size_t i = 0; i < servers->group_count; i++) {
         const struct server_group *group = &servers->groups[i];
-        const char *elsewhere = entry_text(group->section, "existingConfigmap");
-        if (group->container || (elsewhere && *elsewhere))
+        if (group->container)
             return false;
-        has_values |= !group->object;
+        bool has_brokers =
+            group->roles & SERVER_IS_BROKER &&
+            (group->size != SHAPE_ALL || is_one_of("controller broker", group->section->key));
+        has_values |= (inherits || (has_brokers && !is_template)) &&
+                      (!group->object || is_one_of(HELM_KINDS, entry_text(group->object, "kind")));
     }
-    return inherits && has_values;
+    return has_values;
 }
 
-void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
-                          struct cluster_shape *shape)
+void derive_cluster_shape(const struct outline_walk *walk, struct cluster_shape *shape)
 {
     struct evidence evidence = {0};
     struct shape_count *facts = shape->facts;
@@ -421,9 +475,10 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
     record_unread_inputs(walk, &servers, shape);
     /* Do not assume defaults for a dedicated controller's file: the brokers' files may set these
      * keys. */
-    is_whole = is_whole && !evidence.rejoins && (evidence.has_server || servers.brokers.value) &&
-               evidence.roles.value != SERVER_VOTES;
-    is_whole |= topic_inherits_from_chart(&servers, shape);
+    bool is_whole = is_whole_config(walk) && !evidence.rejoins &&
+                    (evidence.has_server || servers.brokers.value) &&
+                    evidence.roles.value != SERVER_VOTES;
+    is_whole |= is_whole_chart(walk, &servers, shape);
     free(servers.groups);
     for (size_t i = 0; is_whole && i < walk->shape_key_count; i++) {
         const struct shape_key *key = walk->shape_keys[i];
@@ -452,16 +507,22 @@ static const struct entry *parse_embedded_config(struct outline *outline, const 
 }
 
 /* Returns the section of Vault's chart that selects another storage than Raft, or NULL. */
-static const struct entry *chart_mode_without_raft(struct outline *outline,
-                                                   const struct entry *server)
+static const struct entry *chart_mode_without_raft(const struct entry *values, const char *key,
+                                                   struct outline *outline, bool has_default_mode)
 {
+    const struct entry *server = entry_member(values, "server");
+    if (!is_one_of("server", key))
+        return !server && has_default_mode ? entry_member(values, key) : NULL;
+    /* Bitnami's chart has these keys, and no modes. */
+    has_default_mode &= !entry_member(server, "replicaCount config existingConfigMap") &&
+                        !is_enabled(entry_member(server, "dev"));
     const struct entry *mode = entry_member(server, "ha");
-    bool is_ha = is_one_of("true", entry_text(mode, "enabled"));
-    bool is_raft = is_ha && is_one_of("true", entry_text(entry_member(mode, "raft"), "enabled"));
+    bool is_ha = is_enabled(mode);
+    bool is_raft = is_ha && is_enabled(entry_member(mode, "raft"));
     mode = is_raft ? entry_member(mode, "raft") : is_ha ? mode : entry_member(server, "standalone");
     const struct entry *text = entry_member(mode, "config");
     if (!is_ha && !text) /* The chart's own standalone configuration has file storage. */
-        return find_standalone_mode(server) ? server : NULL;
+        return has_default_mode || find_standalone_mode(server) ? server : NULL;
     const struct entry *config = parse_embedded_config(outline, text);
     const struct entry *storage = entry_member(config, "ha_storage");
     storage = storage ? storage : entry_member(config, "storage");
@@ -476,6 +537,8 @@ bool check_servers_use_raft(const struct outline_walk *walk, struct error *error
 {
     struct occurrence other = {0};
     const char *note = NULL;
+    bool has_default_mode = !walk->scopes.has_server && !any_file_contains(walk->outline, "raft") &&
+                            rate_file_relevance(walk) >= FILE_PLAUSIBLE;
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct shape_key *key = walk->clues[i].key;
         const struct occurrence *occurrence = &walk->clues[i].occurrence;
@@ -489,7 +552,7 @@ bool check_servers_use_raft(const struct outline_walk *walk, struct error *error
         const struct entry *section = walk->scopes.items[occurrence->scope].entry;
         const struct entry *mode =
             key->kind == CLUE_HA_CHART
-                ? chart_mode_without_raft(walk->outline, entry_member(section, "server"))
+                ? chart_mode_without_raft(section, key->name, walk->outline, has_default_mode)
                 : NULL;
         bool selects = key->needs ? choice && choice->kind == ENTRY_MAP : is_set_and_on(occurrence);
         if (mode || (key->kind == CLUE_USES_RAFT && !is_set_and_on(occurrence)) ||

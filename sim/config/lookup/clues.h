@@ -6,6 +6,8 @@
 
 #include "sim/config/lookup/walk.h"
 
+#define HELM_KINDS "HelmRelease HelmChart Application"
+
 /* Servers that share the description of their pods. */
 struct server_group {
     const struct entry *section; /* a workload, a service, or a section of a chart or resource */
@@ -31,7 +33,8 @@ enum file_relevance {
     FILE_UNPARSED,
     FILE_OF_OTHERS, /* a client's configuration, or the values of another chart */
     FILE_UNKNOWN,
-    FILE_PLAUSIBLE, /* has keys that other software has too, such as replicaCount */
+    FILE_OF_DISTRIBUTION, /* configures a tool that may install the system */
+    FILE_PLAUSIBLE,       /* has keys that other software has too, such as replicaCount */
     FILE_OF_SYSTEM
 };
 enum file_relevance rate_file_relevance(const struct outline_walk *walk);
@@ -59,10 +62,8 @@ const struct entry *find_standalone_mode(const struct entry *server);
 
 struct server_count count_deployed_servers(const struct outline_walk *walk);
 /* Fills in the cluster's numbers of voters, brokers, zones and replicas from the keys that `walk`
- * found. If `is_whole` is true, the file is a server's whole configuration, so omitted keys have
- * their defaults. */
-void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
-                          struct cluster_shape *shape);
+ * found. In a server's whole configuration, omitted keys have their defaults. */
+void derive_cluster_shape(const struct outline_walk *walk, struct cluster_shape *shape);
 
 /* Returns true if the key appears under one of the paths where it takes effect, such as
  * "/server/ha", and its section is not disabled. For a key that has `needs`, the key's own section

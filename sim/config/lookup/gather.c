@@ -2,7 +2,6 @@
 
 #include <ctype.h>
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -10,6 +9,7 @@
 #include "sim/base/map.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/config/syntax/saved.h"
 
 enum { FILE_MAX = 1 << 20, SEARCHED_MAX = 32 << 20 };
@@ -79,15 +79,13 @@ static bool is_named_as_override(const char *name)
 static bool is_named_after_other_system(const struct lookup *lookup, const char *name)
 {
     bool is_other = false;
-    struct text part = {0};
-    for (; lookup->program && *name; name += part.count + (name[part.count] == '/')) {
-        text_clear(&part);
-        text_bytes(&part, name, strcspn(name, "/"));
+    for (size_t size; lookup->program && *name; name += size + (name[size] == '/')) {
+        size = strcspn(name, "/");
+        const char *part = str("%.*s", (int)size, name);
         for (size_t i = 0; i < lookup->programs.count; i++)
-            if (has_word(text_of(&part), lookup->programs.rows[i].words))
-                is_other = !has_word(text_of(&part), lookup->program->words);
+            if (has_word(part, lookup->programs.rows[i].words))
+                is_other = !has_word(part, lookup->program->words);
     }
-    text_close(&part);
     return is_other;
 }
 
@@ -168,7 +166,7 @@ static bool is_supplement(const struct lookup *lookup, const struct source_file 
     const struct program *program = lookup->program;
     if (!program || relevance == FILE_OF_OTHERS || relevance == FILE_UNPARSED)
         return false;
-    if (has_patches(file))
+    if (has_patches(file) || relevance == FILE_OF_DISTRIBUTION)
         return true;
     /* A budget may select the servers, unless its file has pods of other software. */
     if (strstr(file->text, "apiVersion"))
@@ -279,9 +277,8 @@ static bool add_hidden_env_files(struct gathered_files *files, const struct look
 {
     const char *at = strstr(user.text, "env_file");
     for (; at && (at = strstr(at, ".env")); at++) {
-        char path[PATH_MAX];
-        snprintf(path, sizeof path, "%.*s%.*s", (int)(path_basename(user.path) - user.path),
-                 user.path, (int)name_size(at), at);
+        const char *path = str("%.*s%.*s", (int)(path_basename(user.path) - user.path), user.path,
+                               (int)name_size(at), at);
         if (name_size(at - 1) || !path_is_regular(path) || paths_contain(&files->strings, path))
             continue;
         struct source_file file = {.path = keep_copy(files, path), .rank = files->count};
@@ -403,10 +400,8 @@ void record_skipped_files(const struct gathered_files *files, struct cluster_sha
 {
     for (size_t i = 0; i < files->skipped_count; i++) {
         const struct skipped_file *file = &files->skipped[i];
-        char label[56];
-        snprintf(label, sizeof label, "%.44s (not read)", file->name);
         shape->digest += file->hash;
-        shape_add_other_key(shape, label, file->hash);
+        shape_add_other_key(shape, str("%.44s (not read)", file->name), file->hash);
         if (file->facts)
             shape_add_unread(shape, CAUSE_UNREAD, file->name, file->facts);
     }

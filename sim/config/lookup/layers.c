@@ -6,6 +6,7 @@
 #include "sim/base/map.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/config/lookup/words.h"
 
 struct merger {
@@ -72,11 +73,8 @@ static uint64_t name_of_child(const struct entry *child)
     name = name ? name : entry_text(child, "name");
     if (name)
         return name_hash(name);
-    uint64_t hash = 0;
-    if (is_assignment(word_of(child)))
-        for (const char *at = word_of(child); *at != '='; at++)
-            hash = hash * 131 + (unsigned char)*at;
-    return hash;
+    const char *word = word_of(child);
+    return is_assignment(word) ? name_hash(str("%.*s", (int)strcspn(word, "=") + 1, word)) : 0;
 }
 
 static struct entry *append_copy(struct outline *outline, struct entry *parent,

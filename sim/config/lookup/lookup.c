@@ -10,6 +10,7 @@
 #include "sim/base/json.h"
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/base/suggest.h"
 #include "sim/config/lookup/dangers.h"
 #include "sim/config/lookup/words.h"
@@ -31,21 +32,6 @@ struct resolver {
     struct error *error;
 };
 
-/* The reason why an occurrence of a setting is ignored. `text` may be empty even if `given` is
- * true. */
-struct reason {
-    bool given;
-    char text[160];
-};
-
-/* Returns a reason for ignoring a setting. Its text is the three strings joined. */
-static struct reason make_reason(const char *before, const char *name, const char *after)
-{
-    struct reason reason = {.given = true};
-    snprintf(reason.text, sizeof reason.text, "%s%.60s%s", before, name, after);
-    return reason;
-}
-
 void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, const char *why)
 {
     struct text *text = &lookup->unused;
@@ -53,11 +39,8 @@ void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, c
         text_add(text, "%s", lookup->unused_count == UNUSED_SHOWN + 1 ? " and more" : "");
         return;
     }
-    text_add(text, "%s", text->count ? ", " : "");
-    text_escape(text, name);
-    text_add(text, " (%s%s", outline_line(&lookup->outline, line).text, *why ? ": " : "");
-    text_escape(text, why);
-    text_add(text, ")");
+    text_add(text, "%s%s (%s%s)", text->count ? ", " : "", str_escaped(name),
+             outline_line(&lookup->outline, line).text, IF(*why, ": %s", str_escaped(why)));
 }
 
 /* ---- which program a setting belongs to, and whether that program reads it ---- */
@@ -85,24 +68,23 @@ static enum name_kind classify_setting_prefix(const struct outline_walk *walk,
     return classify_deployment_name(walk->programs, program, word, size);
 }
 
-/* Checks whether the setting is meant for a program other than the simulated system, or is only
- * part of a description. If so, the result's `given` is true and its `text` may say where the
- * setting is. */
-static struct reason why_setting_is_for_other_program(const struct resolver *resolver,
-                                                      const struct occurrence *occurrence)
+/* Returns a reason, which may be "", if the setting is meant for another program or is only part of
+ * a description. Otherwise returns NULL. */
+static const char *why_setting_is_for_other_program(const struct resolver *resolver,
+                                                    const struct occurrence *occurrence)
 {
     enum name_kind prefix = classify_setting_prefix(resolver->walk, occurrence);
     const struct config_scope *other = scopes_find_other_software(
         &resolver->walk->scopes, occurrence->scope, prefix == NAME_OF_SYSTEM);
     if (other && other->server == NO_SERVER && other->holds_ours)
-        return make_reason("applies to a client or tool", "", "");
+        return "applies to a client or tool";
     if (other)
-        return make_reason(other->kind == SCOPE_PROSE ? "in " : "belongs to ",
-                           other->name ? other->name : "another program", "");
+        return str("%s %.60s", other->kind == SCOPE_PROSE ? "in" : "belongs to",
+                   other->name ? other->name : "another program");
     /* An unprefixed key is another program's if a key beside it has the system's prefix. */
     bool bare = occurrence->form == FORM_KEY && !occurrence->prefix && !occurrence->in_own_file &&
                 resolver->walk->scopes.items[occurrence->scope].has_prefixed;
-    return (struct reason){.given = bare || (prefix != NAME_OF_SYSTEM && prefix != NAME_GENERIC)};
+    return bare || (prefix != NAME_OF_SYSTEM && prefix != NAME_GENERIC) ? "" : NULL;
 }
 
 /* Marks the sections that directly contain the simulated system's settings. Also marks whether any
@@ -136,18 +118,17 @@ static void guess_system_containers(const struct resolver *resolver, bool prefix
         struct config_scope *container =
             scopes_find_enclosing(scopes, occurrence->scope, SCOPE_PROGRAM);
         if (container && occurrence->setting < WANTED_MAX &&
-            !why_setting_is_for_other_program(resolver, occurrence).given &&
+            !why_setting_is_for_other_program(resolver, occurrence) &&
             (!prefixed || classify_setting_prefix(walk, occurrence) == NAME_OF_SYSTEM))
             container->assumed = true;
     }
     scopes_treat_assumed_as_system(scopes);
 }
 
-/* Checks whether the program would ignore the setting because it is misspelled or in the wrong
- * section. If so, the result's `given` is true. */
-static struct reason why_setting_is_misspelled(const struct program *program,
-                                               const struct occurrence *occurrence,
-                                               const struct wanted *wanted)
+/* Returns a reason if the setting is misspelled or in the wrong section, or else NULL. */
+static const char *why_setting_is_misspelled(const struct program *program,
+                                             const struct occurrence *occurrence,
+                                             const struct wanted *wanted)
 {
     const char *rest = occurrence->word + occurrence->prefix, *name = wanted->name;
     if (occurrence->in_own_file) {
@@ -157,10 +138,9 @@ static struct reason why_setting_is_misspelled(const struct program *program,
         bool any_case = program->syntax == SYNTAX_YAML || program->syntax == SYNTAX_HCL;
         if ((any_case ? strcasecmp : strcmp)(rest, name) != 0 ||
             (occurrence->prefix && !is_among(section, occurrence->word, occurrence->prefix - 1)))
-            return make_reason("ignored unless it is spelled ", name, "");
+            return str("ignored unless it is spelled %s", name);
         if (occurrence->misplaced)
-            return make_reason(*section ? "ignored outside " : "ignored below the top level",
-                               section, "");
+            return *section ? str("ignored outside %s", section) : "ignored below the top level";
     }
     if (occurrence->form == FORM_VARIABLE && program->variables &&
         !(is_among(program->variables, occurrence->word, occurrence->prefix) &&
@@ -169,25 +149,22 @@ static struct reason why_setting_is_misspelled(const struct program *program,
         text_bytes(&right, program->variables, strcspn(program->variables, " "));
         for (; *name; name++)
             text_add(&right, "%c", strchr("-.", *name) ? '_' : toupper((unsigned char)*name));
-        struct reason reason = make_reason("ignored unless it is spelled ", text_of(&right), "");
-        text_close(&right);
-        return reason;
+        return str("ignored unless it is spelled %s", str_take(&right));
     }
-    return (struct reason){0};
+    return NULL;
 }
 
-/* Returns the reason why this occurrence of a setting has no effect on the simulated system. The
- * result's `given` is false if there is no such reason. */
-static struct reason why_setting_is_ignored(const struct resolver *resolver,
-                                            const struct occurrence *occurrence,
-                                            const struct wanted *wanted)
+/* Returns why this occurrence of a setting has no effect on the simulated system, or NULL. */
+static const char *why_setting_is_ignored(const struct resolver *resolver,
+                                          const struct occurrence *occurrence,
+                                          const struct wanted *wanted)
 {
     const struct program *program = resolver->lookup->program;
-    struct reason reason = why_setting_is_for_other_program(resolver, occurrence);
-    if (reason.given || !program || occurrence->form == FORM_TEXT)
+    const char *reason = why_setting_is_for_other_program(resolver, occurrence);
+    if (reason || !program || occurrence->form == FORM_TEXT)
         return reason;
     if (resolver->config_file && !occurrence->in_own_file)
-        return make_reason("ignored because of --", program->config_flag, "");
+        return str("ignored because of --%s", program->config_flag);
     return why_setting_is_misspelled(program, occurrence, wanted);
 }
 
@@ -306,7 +283,7 @@ static void record_role_or_config_flag(struct resolver *resolver,
 {
     const struct program *program = resolver->lookup->program;
     struct config_scopes *scopes = &resolver->walk->scopes;
-    if (why_setting_is_for_other_program(resolver, occurrence).given)
+    if (why_setting_is_for_other_program(resolver, occurrence))
         return;
     if (occurrence->setting == OCCURRENCE_ROLE) {
         bool word = occurrence->value && occurrence->form != FORM_FLAG;
@@ -316,7 +293,6 @@ static void record_role_or_config_flag(struct resolver *resolver,
                (occurrence->form == FORM_VARIABLE
                     ? !why_setting_is_misspelled(program, occurrence,
                                                  &(struct wanted){.name = program->config_flag})
-                           .given
                     : strcmp(occurrence->word, program->config_flag) == 0)) {
         resolver->config_file = resolver->config_file ? resolver->config_file : occurrence;
         scopes_record_node_settings(scopes, occurrence->scope,
@@ -324,17 +300,15 @@ static void record_role_or_config_flag(struct resolver *resolver,
     }
 }
 
-static struct reason format_node_name_and_line(const struct outline_walk *walk,
-                                               const struct config_scope *node)
+static const char *format_node_name_and_line(const struct outline_walk *walk,
+                                             const struct config_scope *node)
 {
     const struct config_scopes *scopes = &walk->scopes;
     const struct config_scope *container =
         scopes_find_enclosing(scopes, (uint32_t)(node - scopes->items), SCOPE_PROGRAM);
     const char *name = container && container->name ? container->name : node->name;
-    struct reason shown;
-    snprintf(shown.text, sizeof shown.text, "%.40s (%.100s)", name ? name : "one node",
-             outline_line(walk->outline, node->line).text);
-    return shown;
+    return str("%.40s (%.100s)", name ? name : "one node",
+               outline_line(walk->outline, node->line).text);
 }
 
 /* Returns false, with an error, if one node has a setting that another node of the same role lacks.
@@ -359,8 +333,8 @@ static bool check_nodes_agree(const struct resolver *resolver)
         outline_place(&lookup->outline, line).text,
         difference.setting == OCCURRENCE_CONFIG_FILE ? lookup->program->config_flag
                                                      : lookup->wanted[difference.setting].name,
-        format_node_name_and_line(resolver->walk, difference.with).text,
-        format_node_name_and_line(resolver->walk, difference.without).text);
+        format_node_name_and_line(resolver->walk, difference.with),
+        format_node_name_and_line(resolver->walk, difference.without));
 }
 
 /* Returns true if a key that gives the cluster's size, such as initial-cluster, has no effect where
@@ -380,8 +354,7 @@ static bool is_cluster_size_key_ignored(const struct resolver *resolver, const s
     while (clue->key->within && outside.scope && scopes[outside.scope].kind == SCOPE_SECTION &&
            is_one_of(clue->key->within, scopes[outside.scope].name))
         outside.scope = scopes[outside.scope].parent;
-    return why_setting_is_ignored(resolver, &outside, &(struct wanted){.name = clue->key->name})
-               .given ||
+    return why_setting_is_ignored(resolver, &outside, &(struct wanted){.name = clue->key->name}) ||
            scopes_find_enclosing(&walk->scopes, occurrence->scope, SCOPE_TOPIC);
 }
 
@@ -411,7 +384,7 @@ static bool is_danger_in_effect(const struct resolver *resolver, const struct da
         !danger->of_pods && has_word(scopes->items[occurrence->scope].name, "env environment"))
         return false;
     return danger->of_pods ? !scopes_find_other_software(scopes, occurrence->scope, true)
-                           : !why_setting_is_for_other_program(resolver, occurrence).given;
+                           : !why_setting_is_for_other_program(resolver, occurrence);
 }
 
 /* Returns true if the files have a dangerous setting whose name other software is unlikely to use.
@@ -562,6 +535,18 @@ static bool is_misspelling(const struct lookup *lookup, const char *word)
     return suggest_nearest(&suggestion) && suggest_is_spelling(&suggestion);
 }
 
+static void tally_key(const struct resolver *resolver, const struct occurrence *key)
+{
+    const struct config_scopes *scopes = &resolver->walk->scopes;
+    uint32_t number = parse_setting_as_count(resolver->walk, key).value;
+    /* A map is a list of servers only if its name says so, as in Ansible's inventory. */
+    for (const struct entry *item = key->items; item; item = item->next)
+        number += item->key ? has_word(key->word, "hosts members nodes servers")
+                            : !is_flag(word_of(item)) && !is_assignment(word_of(item));
+    if (scopes->items[key->scope].kind != SCOPE_PROSE)
+        shape_tally(&resolver->lookup->shape, key->word, key->value ? key->value : "", number);
+}
+
 /* Records the keys that raftsim does not simulate, for comparing two files. Dangerous values, typos
  * and references to other files also go into lookup->unused, for display. */
 static void record_unsimulated_settings(const struct resolver *resolver)
@@ -574,14 +559,17 @@ static void record_unsimulated_settings(const struct resolver *resolver)
         if (is_source_of_cluster_size(&lookup->shape, occurrence) ||
             record_danger(resolver, *occurrence) || occurrence->setting < WANTED_MAX)
             continue;
+        tally_key(resolver, occurrence);
         uint64_t key = name_hash(occurrence->word), value = hash_of_own_value(occurrence);
         if (value && !occurrence->in_value && !is_identity_or_topic_size(&walk->scopes, occurrence))
             shape_add_other_key(&lookup->shape, occurrence->word, value);
-        if ((is_one_of(INCLUDE_KEYS, occurrence->word) ||
-             is_misspelling(lookup, occurrence->word)) &&
+        bool is_typo = is_misspelling(lookup, occurrence->word);
+        if ((is_typo || is_one_of(INCLUDE_KEYS, occurrence->word)) &&
             !scopes_find_other_software(&walk->scopes, occurrence->scope, false) &&
-            *map_put(&seen, key, 0, i) == i)
+            *map_put(&seen, key, 0, i) == i) {
             lookup_add_unused(lookup, occurrence->word, occurrence->line, "");
+            lookup->has_typo |= is_typo;
+        }
     }
     map_close(&seen);
 }
@@ -620,7 +608,7 @@ static void record_inapplicable_setting(struct lookup *lookup, const struct occu
 
 /* Sorts each occurrence of a setting into lookup->found or lookup->unused, and derives the
  * cluster's size. Returns false, with an error, if the file is refused. */
-static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_config)
+static bool resolve_settings_and_size(struct resolver *resolver)
 {
     struct lookup *lookup = resolver->lookup;
     const struct outline_walk *walk = resolver->walk;
@@ -638,12 +626,12 @@ static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_c
         const struct occurrence *occurrence = &walk->occurrences[i];
         if (occurrence->setting >= WANTED_MAX)
             continue;
-        struct reason reason =
+        const char *reason =
             why_setting_is_ignored(resolver, occurrence, &lookup->wanted[occurrence->setting]);
-        if (!reason.given && lookup->relevance != FILE_OF_OTHERS)
+        if (!reason && lookup->relevance != FILE_OF_OTHERS)
             lookup->relevance = FILE_OF_SYSTEM;
-        if (reason.given)
-            lookup_add_unused(lookup, occurrence->word, occurrence->line, reason.text);
+        if (reason)
+            lookup_add_unused(lookup, occurrence->word, occurrence->line, reason);
         else if (lookup->wanted[occurrence->setting].why_unused)
             record_inapplicable_setting(lookup, occurrence);
         else if (!check_and_store_setting(resolver, occurrence))
@@ -659,7 +647,7 @@ static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_c
         lookup->relevance = FILE_OF_SYSTEM;
     for (uint32_t i = 0; i < lookup->danger_count; i++)
         lookup->shape.dangers[lookup->shape.danger_count++].danger = lookup->dangers[i];
-    derive_cluster_shape(walk, is_whole_config, &lookup->shape);
+    derive_cluster_shape(walk, &lookup->shape);
     record_unsimulated_settings(resolver);
     locate_counts(&lookup->outline, &lookup->shape);
     const struct occurrence *flag = resolver->config_file;
@@ -675,55 +663,14 @@ static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_c
  * value. */
 static uint32_t find_defaults_mark(struct excerpt file)
 {
-    for (size_t at = 0; at < file.size; at++) {
-        const char *text = file.text + at;
-        if (strncmp(text, "raftsim", strlen("raftsim")) != 0)
-            continue;
+    for (const char *text = file.text; (text = strstr(text, "raftsim"));) {
         text += strlen("raftsim");
         text += *text == '"';
         const char *value = text + strspn(text, ": \"");
         if (*text == ':' && strncmp(value, "defaults", strlen("defaults")) == 0)
-            return file.lines[at];
+            return file.lines[text - file.text];
     }
     return 0;
-}
-
-static bool any_file_contains(const struct outline *outline, const char *text)
-{
-    for (size_t i = 0; i < outline->source_count; i++)
-        if (strstr(outline->sources[i].text, text))
-            return true;
-    return false;
-}
-
-/* Returns true if the file holds all settings of its servers. That is true of the system's own
- * configuration file and of Strimzi's resource. It is also true of a file that configures
- * containers by variables and refers to no other source. */
-static bool is_whole_config(const struct outline_walk *walk)
-{
-    static const char *const references[] = {"env_file", "envFrom", "extends", ".properties"};
-    if (any_file_contains(walk->outline, "{{"))
-        return false;
-    for (size_t i = 0; walk->program && i < walk->layers.count; i++) {
-        const struct layer *layer = &walk->layers.items[i];
-        const struct entry *kafka = entry_member(entry_member(layer->document, "spec"), "kafka");
-        if (entry_member(kafka, "listeners") ||
-            (layer->syntax == walk->program->syntax &&
-             entry_member(layer->document, walk->program->marks)))
-            return true;
-    }
-    if (walk->any_own_file)
-        return walk->scopes.items->has_our_program && !any_file_contains(walk->outline, "envFrom");
-    for (size_t i = 0; i < countof(references); i++)
-        if (any_file_contains(walk->outline, references[i]))
-            return false;
-    for (size_t i = 0; i < walk->clue_count; i++) {
-        const struct clue *clue = &walk->clues[i];
-        if (clue->key->kind == CLUE_ROLES && clue->occurrence.form == FORM_VARIABLE &&
-            scopes_find_enclosing(&walk->scopes, clue->occurrence.scope, SCOPE_PROGRAM))
-            return true;
-    }
-    return false;
 }
 
 bool lookup_find_settings(struct lookup *lookup, struct source_file *files, size_t count,
@@ -749,7 +696,7 @@ bool lookup_find_settings(struct lookup *lookup, struct source_file *files, size
         ok = refuse(error, "%.200s: the file is nested too deeply, or has too many aliases",
                     lookup->file);
     struct resolver resolver = {.lookup = lookup, .walk = &walk, .error = error};
-    ok = ok && resolve_settings_and_size(&resolver, is_whole_config(&walk));
+    ok = ok && resolve_settings_and_size(&resolver);
     map_close(&resolver.lines);
     if (ok && !walk.any_content && !lookup->defaults_line)
         ok = refuse(error,

@@ -42,6 +42,7 @@ struct lookup {
     /* The ignored settings, as in "snapshot-count (line 2), heartbeat-interval (line 7)". */
     struct text unused;
     size_t unused_count;
+    bool has_typo;
     uint32_t defaults_line; /* the line of DEFAULTS_MARK, or 0 if the file has none */
     struct cluster_shape shape;
     struct outline outline;

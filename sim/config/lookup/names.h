@@ -28,6 +28,7 @@ struct program {
     const char *marks; /* keys that identify a node's own config file, such as data-dir */
     /* Further keys and kinds of resource that only this system, its chart or its operator has. */
     const char *keys;
+    const char *distributions; /* keys and kinds of the tools that install it, such as kubeadm */
 };
 
 /* The programs of all supported systems. Systems other than the simulated one are included so that

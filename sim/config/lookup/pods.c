@@ -1,12 +1,12 @@
 /* Reads what can happen to the servers' pods: whether a replaced pod keeps its disk, and how many
  * pods can go down together. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/map.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/dangers.h"
 #include "sim/config/lookup/words.h"
@@ -70,7 +70,7 @@ static bool looks_like_data(const char *system_words, const char *name, const ch
 {
     return has_word(name, "data datadir") || has_word(path, "data") ||
            (path && (starts_with(path, "/var/lib/") || starts_with(path, "/bitnami/")) &&
-            is_one_of(system_words, base_name(path)));
+            is_one_of(system_words, path_basename(path)));
 }
 
 /* Returns true if a chart's values add a persistent volume of their own for the data. */
@@ -132,10 +132,7 @@ static const char *expand_variable(const struct outline_walk *walk, const char *
     found = found ? found : value;
     if (starts_with(found, "${") && strstr(found, ":-"))
         found = strstr(found, ":-") + 2;
-    size_t room = strlen(found) + strlen(rest) + 1;
-    char *expanded = outline_allocate(walk->outline, room, 1);
-    snprintf(expanded, room, "%.*s%s", (int)strcspn(found, "}"), found, rest);
-    return expanded;
+    return str("%.*s%s", (int)strcspn(found, "}"), found, rest);
 }
 
 /* Returns the data directory that the container or the shared files state. It has no word if they
@@ -206,10 +203,11 @@ static void consider_mount(struct data_mount *best, const struct entry *item, co
     if (!path)
         return;
     best->has_variable |= strchr(path, '$') != NULL;
-    best->may_last |= *path && !ephemeral && !has_word(base_name(path), CONFIG_WORDS);
+    best->may_last |= *path && !ephemeral && !has_word(path_basename(path), CONFIG_WORDS);
     size_t size = strcspn(path, ":"), fit = 0;
     size -= size && path[size - 1] == '/';
-    bool is_log_folder = !ephemeral && is_one_of("raft member server jetstream", base_name(path));
+    bool is_log_folder =
+        !ephemeral && is_one_of("raft member server jetstream", path_basename(path));
     if (!best->directory)
         fit = looks_like_data(best->system_words, name, path);
     else if ((strncmp(best->directory, path, size) == 0 && strchr("/,", best->directory[size])) ||
@@ -321,14 +319,12 @@ static void read_place_on_volume(const struct server_group *group, const struct 
     const char *folder = entry_text(mount->item, "subPath subPathExpr");
     const char *rest =
         mount->directory ? mount->directory + strnlen(mount->directory, mount->fit) : "";
-    struct text place = {0};
-    text_add(&place, ".%s%s%s", folder ? "/" : "", folder ? folder : "", rest);
+    const char *place = str(".%s%s%s", folder ? "/" : "", folder ? folder : "", rest);
     if (mount->directory)
-        record_directories(shape, text_of(&place));
-    text_add(&place, ":%.*s", (int)source_size(source), source);
-    if (is_one_disk(group, mount->item) && !strchr(text_of(&place), '$') &&
-        group->size != SHAPE_ALL &&
-        (*map_put(users, name_hash(text_of(&place)), 0, 0) += group->size) > 1) {
+        record_directories(shape, place);
+    place = str("%s:%.*s", place, (int)source_size(source), source);
+    if (is_one_disk(group, mount->item) && !strchr(place, '$') && group->size != SHAPE_ALL &&
+        (*map_put(users, name_hash(place), 0, 0) += group->size) > 1) {
         struct shape_count count =
             count_with_source(&(struct occurrence){.word = "volume", .line = mount->item->line}, 0);
         count.is_contradiction = mount->directory != NULL;
@@ -336,23 +332,19 @@ static void read_place_on_volume(const struct server_group *group, const struct 
             mark_value_unreadable(count, "%s several servers the same data directory",
                                   mount->directory ? "gives" : "may give");
     }
-    text_close(&place);
 }
 
 /* Records a volume's identity. Generated claims are also named after `owner`, which may be NULL. */
 static void record_volume(struct cluster_shape *shape, const char *source,
                           const struct entry *owner)
 {
-    struct text name = {0};
     size_t first = strcspn(source, "/");
-    text_add(&name, "%s:", word_of(entry_member(entry_member(owner, "metadata"), "name")));
-    if (is_among("$PWD ${PWD}", source, first)) {
-        text_add(&name, ".");
-        source += first;
-    }
-    text_bytes(&name, source, source_size(source));
-    record_location(shape, "data-volume", text_of(&name), name.count);
-    text_close(&name);
+    if (is_among("$PWD ${PWD}", source, first))
+        source = str(".%s", source + first);
+    const char *name =
+        str("%s:%.*s", word_of(entry_member(entry_member(owner, "metadata"), "name")),
+            (int)source_size(source), source);
+    record_location(shape, "data-volume", name, strlen(name));
 }
 
 /* Returns true if the group's data directory is known to be on a lasting volume. */

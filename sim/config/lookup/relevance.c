@@ -34,6 +34,8 @@ static enum file_relevance relevance_of_key(const struct outline_walk *walk,
         (is_one_of(program->keys, key->value) ||
          classify_program_path(walk->programs, program, key->value) == NAME_OF_SYSTEM))
         return FILE_OF_SYSTEM;
+    if (is_one_of(program->distributions, is_one_of("kind", key->word) ? key->value : key->word))
+        return FILE_OF_DISTRIBUTION;
     bool is_subchart =
         key->items && is_one_of(program->words, key->word) &&
         !is_one_of("false", entry_text(entry_member(scope->entry, key->word), "enabled"));

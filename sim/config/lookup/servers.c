@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "sim/base/map.h"
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/words.h"
 
-#define HELM_KINDS "HelmRelease HelmChart Application"
 #define HELM_KEYS "spec values valuesObject valuesContent helm source sources"
 #define TOOL_WORDS                                                                                 \
     "backup box cli client clients consumer create defrag exporter gateway init injector "         \
@@ -33,6 +33,12 @@ static struct occurrence occurrence_from_entry(const struct entry *member)
                                .line = member->line,
                                .value = member->kind == ENTRY_TEXT ? member->value.text : NULL,
                                .items = member->first};
+}
+
+static struct shape_count count_of_entry(const struct entry *member, uint32_t value)
+{
+    const struct occurrence occurrence = occurrence_from_entry(member);
+    return count_with_source(&occurrence, value);
 }
 
 /* ---- paths ---- */
@@ -151,11 +157,6 @@ static void add_group(struct server_count *servers, struct server_group group)
 
 /* ---- charts and operators ---- */
 
-static bool is_enabled(const struct entry *section)
-{
-    return is_one_of("true", entry_text(section, "enabled"));
-}
-
 static unsigned roles_of_section(const struct shape_key *key, const struct entry *section)
 {
     const struct entry *listed = entry_member(section, "roles");
@@ -203,15 +204,16 @@ static void add_groups_of_charts(const struct outline_walk *walk, struct server_
         if (object && object->server) /* a workload, whose containers form the groups */
             continue;
         text_clear(&path);
+        if (!scope->entry || !build_section_path(walk, scope, false, &path))
+            continue;
         /* NATS's chart describes its pods apart from their number. */
         const struct entry *pod =
             entry_member(entry_member(entry_member(scope->entry, "podTemplate"), "merge"), "spec");
-        if (pod && build_section_path(walk, scope, false, &path) && !path.count)
+        if (pod && !path.count)
             add_group(servers, (struct server_group){.section = pod,
                                                      .roles = SERVER_VOTES,
                                                      .size = servers->voters.value});
-        text_clear(&path);
-        if (scope->entry && !scope->is_disabled && build_section_path(walk, scope, false, &path))
+        if (!scope->is_disabled)
             add_group_of_section(walk, scope->entry, object ? object->entry : NULL,
                                  path.count ? text_of(&path) : "/", servers);
     }
@@ -243,12 +245,10 @@ static void count_servers_of_chart_mode(const struct outline_walk *walk,
         const struct entry *ha = entry_member(server, "ha"), *mode = entry_member(server, "dev");
         if (!is_enabled(mode))
             mode = find_standalone_mode(server);
-        if (mode) {
-            struct occurrence occurrence = occurrence_from_entry(mode);
-            servers->voters = count_with_source(&occurrence, 1);
-        } else if (ha && !servers->voters.state && !entry_member(ha, "replicas")) {
+        if (mode)
+            servers->voters = count_of_entry(mode, 1);
+        else if (ha && !servers->voters.state && !entry_member(ha, "replicas"))
             servers->voters = (struct shape_count){SHAPE_DEFAULT, 3, .key = "server.ha.replicas"};
-        }
     }
 }
 
@@ -302,11 +302,9 @@ static void discard_counts_if_two_clusters(const struct outline_walk *walk,
             scope->kind == SCOPE_OBJECT ? entry_member(scope->entry, "kind") : NULL;
         if (!kind || !is_one_of(walk->program->words, word_of(kind)) || !seen++)
             continue;
-        struct occurrence occurrence = occurrence_from_entry(kind);
-        add_servers(
-            walk, servers,
-            mark_value_unreadable(count_with_source(&occurrence, 0), "begins a second cluster"),
-            servers->brokers.state ? SERVER_IS_BOTH : SERVER_VOTES);
+        add_servers(walk, servers,
+                    mark_value_unreadable(count_of_entry(kind, 0), "begins a second cluster"),
+                    servers->brokers.state ? SERVER_IS_BOTH : SERVER_VOTES);
     }
 }
 
@@ -374,7 +372,7 @@ static enum server_verdict classify_container(const struct outline_walk *walk,
     /* Flags without a program go to the image's entry point, which is the server. */
     const struct entry *command = entry_member(entry, "entrypoint command args");
     bool has_flags = is_flag(word_of(command && command->first ? command->first : command));
-    const char *image = base_name(word_of(entry_member(entry, "image")));
+    const char *image = path_basename(word_of(entry_member(entry, "image")));
     bool is_stock_server =
         stateful && is_among(walk->program->words, image, strcspn(image, ":@")) &&
         (!command || scope->has_our_program || command_has_word(entry, "server"));
@@ -599,10 +597,9 @@ static void count_servers_from_files(const struct outline_walk *walk, struct ser
             entry_member(walk->layers.items[i].document, walk->program->role);
         if (!id || (walk->program->role && (!role || is_one_of("false", word_of(role)))))
             continue;
-        struct occurrence occurrence = occurrence_from_entry(id);
         if (*map_put(&seen, name_hash(word_of(id)), 0, i) != i)
             continue;
-        add_servers(walk, &files, count_with_source(&occurrence, 1),
+        add_servers(walk, &files, count_of_entry(id, 1),
                     system_has_key_of_kind(walk, CLUE_ROLES)
                         ? kafka_roles_in_setting(&(struct occurrence){.value = word_of(role)})
                         : SERVER_VOTES);
@@ -627,9 +624,7 @@ static void mark_repeated_ids(const struct outline_walk *walk, struct server_cou
         if (!id || !is_one_of("node.id", id->key) || strchr(word_of(id), '$') ||
             *map_put(&seen, name_hash(word_of(id)), 0, i) == i)
             continue;
-        struct occurrence occurrence = occurrence_from_entry(id);
-        servers->voters =
-            as_contradiction(count_with_source(&occurrence, 0), "is the same in two files");
+        servers->voters = as_contradiction(count_of_entry(id, 0), "is the same in two files");
     }
     map_close(&seen);
 }
@@ -645,10 +640,8 @@ static void mark_missing_servers(const struct outline_walk *walk, struct server_
     if (walk->layers.count != 1 || !is_one_of("server", walk->program->role))
         return;
     const struct entry *role = entry_member(walk->layers.items->document, "server");
-    if (role && is_one_of("false", role->first ? entry_text(role, "enabled") : word_of(role))) {
-        struct occurrence occurrence = {.word = role->key, .line = role->line};
-        servers->voters = as_contradiction(count_with_source(&occurrence, 0), "is turned off");
-    }
+    if (role && is_one_of("false", role->first ? entry_text(role, "enabled") : word_of(role)))
+        servers->voters = as_contradiction(count_of_entry(role, 0), "is turned off");
 }
 
 /* Counts voters and brokers from the replica keys of charts and operators, or else from the file's

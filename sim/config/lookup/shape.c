@@ -105,8 +105,9 @@ static const struct unapplied_setting *find_unapplied(const struct cluster_shape
 }
 
 static void add_unapplied(struct cluster_shape *shape, struct unapplied_setting setting,
-                          uint64_t hash)
+                          const char *key, uint64_t hash)
 {
+    escape_into(setting.key, sizeof setting.key, key);
     const struct unapplied_setting *known = find_unapplied(shape, setting.key);
     if (!known && shape->unapplied_count < UNAPPLIED_MAX)
         shape->unapplied[shape->unapplied_count++] = setting;
@@ -119,17 +120,14 @@ void shape_add_overridden(struct cluster_shape *shape, const char *key, const ch
                           uint32_t line)
 {
     struct unapplied_setting setting = {.line = line};
-    escape_into(setting.key, sizeof setting.key, key);
     escape_into(setting.value, sizeof setting.value, value);
-    add_unapplied(shape, setting, name_hash(value));
+    add_unapplied(shape, setting, key, name_hash(value));
 }
 
 void shape_add_unread(struct cluster_shape *shape, enum unapplied_cause cause, const char *name,
                       uint64_t hash)
 {
-    struct unapplied_setting setting = {.cause = cause};
-    escape_into(setting.key, sizeof setting.key, name);
-    add_unapplied(shape, setting, hash);
+    add_unapplied(shape, (struct unapplied_setting){.cause = cause}, name, hash);
 }
 
 void shape_override_disks(struct cluster_shape *shape)
@@ -165,6 +163,19 @@ void shape_add_other_key(struct cluster_shape *shape, const char *key, uint64_t 
     if (!known && shape->other_count < OTHER_KEYS_MAX)
         shape->others[shape->other_count++] = other;
     shape->others[known ? (size_t)(known - shape->others) : shape->other_count - 1].hash += hash;
+}
+
+void shape_tally(struct cluster_shape *shape, const char *key, const char *value, uint32_t number)
+{
+    const struct key_tally new = {(uint32_t)name_hash(key), (uint32_t)name_hash(value) + number,
+                                  (uint16_t)min_u64(number, UINT16_MAX), 1};
+    for (struct key_tally *old = shape->tallies; old < shape->tallies + shape->tally_count; old++)
+        if (old->key == new.key && old->value == new.value) {
+            old->count++;
+            return;
+        }
+    if (shape->tally_count < TALLIES_MAX)
+        shape->tallies[shape->tally_count++] = new;
 }
 
 /* ---- comparing two files: a is the original, b the changed one ---- */
@@ -241,6 +252,59 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
     text_add(pair->text, "%s (%s: %s)", part_names[part], new->state ? new->key : old->key, change);
     if (is_risk && !new->is_contradiction)
         add_way_to_accept(pair->text, accepted_names[part]);
+}
+
+struct key_counts {
+    uint32_t all, equal, at_least;
+};
+
+/* Counts the occurrences of a tally's key: with any value, with its value, and with no less. */
+static struct key_counts count_key(const struct cluster_shape *shape, const struct key_tally *like)
+{
+    struct key_counts counts = {0};
+    for (const struct key_tally *one = shape->tallies; one < shape->tallies + shape->tally_count;
+         one++)
+        if (one->key == like->key) {
+            counts.all += one->count;
+            counts.equal += one->value == like->value ? one->count : 0U;
+            counts.at_least += one->number >= like->number ? one->count : 0U;
+        }
+    return counts;
+}
+
+/* Returns a key whose number, length or occurrences fell from `size`, or NULL. A key or value that
+ * disappears everywhere, as an old image does, was changed for all servers alike. */
+static const char *find_shrunken_key(const struct shape_pair *pair, uint32_t size)
+{
+    const struct cluster_shape *old = pair->a;
+    for (const struct key_tally *one = old->tallies; one < old->tallies + old->tally_count; one++) {
+        const struct key_counts a = count_key(old, one), b = count_key(pair->b, one);
+        bool shrinks = (one->number == size && b.at_least < a.at_least) ||
+                       (a.all == size && b.all && b.all < size) || (a.equal == size && b.equal);
+        if (!shrinks || b.equal >= a.equal)
+            continue;
+        for (uint32_t i = 0; i < old->other_count; i++)
+            if ((uint32_t)name_hash(old->others[i].key) == one->key)
+                return old->others[i].key;
+        return "a list or key";
+    }
+    return old->tally_count == TALLIES_MAX ? "one of too many keys to compare" : NULL;
+}
+
+/* If the number of servers was not read, anything of that size may be what sets it. */
+static void report_unread_size(struct shape_pair *pair, size_t role)
+{
+    const struct shape_count *old = &pair->a->facts[role], *new = &pair->b->facts[role];
+    if (old->simulated < 2 || new->state == SHAPE_STATED || pair->b->accepts_fact[role] ||
+        (new->state == SHAPE_DEFAULT &&new->value == old->simulated) ||
+        (old->state && stated_values_differ(old, new)))
+        return;
+    const char *key = find_shrunken_key(pair, old->simulated);
+    if (!key || !begin_difference(pair, true))
+        return;
+    text_add(pair->text, "%s, which may now give fewer than %u %s", key, old->simulated,
+             part_names[role]);
+    add_way_to_accept(pair->text, accepted_names[role]);
 }
 
 static void report_unread(struct shape_pair *pair, const char *name, const char *why)
@@ -390,6 +454,8 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
             report_danger(&pair, &a->dangers[i], &b->dangers[i]);
     for (size_t part = 0; part < SHAPE_PARTS; part++)
         report_size_difference(&pair, part);
+    for (size_t role = 0; role < SHAPE_ROLES; role++)
+        report_unread_size(&pair, role);
     for (uint32_t i = 0; i < a->unapplied_count; i++)
         report_overridden_difference(&pair, a->unapplied[i].key);
     for (uint32_t i = 0; i < b->unapplied_count; i++)

@@ -40,7 +40,7 @@ struct shape_count {
     bool is_join_list;     /* comes from addresses to join, which do not set the size */
     uint64_t hash;         /* a hash of the value's text */
     bool is_overridden;    /* the scenario uses `simulated` instead of `value` */
-    uint32_t simulated;
+    uint32_t simulated;    /* for voters and brokers, set even if the file states no value */
 };
 
 enum {
@@ -51,6 +51,7 @@ enum {
     DANGERS_MAX = 40,
     DANGER_VALUES_MAX = 32,
     UNAPPLIED_MAX = 32,
+    TALLIES_MAX = 2000,
     OTHER_KEYS_MAX = 400
 };
 
@@ -89,6 +90,7 @@ struct danger {
     bool is_derived;       /* found by pods.c, not by a key of this name */
     bool counts_servers;   /* the limit is at most the number of brokers, or else of voters */
     bool loses_data;       /* the server then keeps nothing on disk */
+    bool blocks_restart;   /* without the setting, a restarted server waits for an operator */
     bool of_pods;          /* a key of Kubernetes, not of the server */
     bool of_topics;        /* counts only in a topic's configuration */
     bool is_common_name;   /* clients have it too, so it does not identify a server's file */
@@ -137,6 +139,12 @@ struct other_key {
     uint64_t hash;
 };
 
+/* How often a key has one value. An unread size may be among these. */
+struct key_tally {
+    uint32_t key, value;    /* hashes */
+    uint16_t number, count; /* `number` is the value, or the length of a list, or 0 */
+};
+
 struct cluster_shape {
     uint64_t digest; /* a hash of the files' text */
     struct shape_count facts[SHAPE_PARTS];
@@ -144,7 +152,8 @@ struct cluster_shape {
     struct shape_count together[SHAPE_ROLES];   /* how many pods can go down at once */
     struct shape_topic topics[SHAPE_TOPICS_MAX];
     struct topic_name topic_names[TOPIC_NAMES_MAX];
-    uint32_t topic_name_count;
+    struct key_tally tallies[TALLIES_MAX];
+    uint32_t topic_name_count, tally_count;
     struct danger_state dangers[DANGERS_MAX]; /* one for each danger of the system */
     struct unapplied_setting unapplied[UNAPPLIED_MAX];
     struct other_key others[OTHER_KEYS_MAX];
@@ -167,6 +176,7 @@ void shape_describe_sizes(const struct cluster_shape *shape, struct text *text);
 /* Appends the declared topics, and what is known about disks and shared failures. */
 void shape_describe_topics_and_pods(const struct cluster_shape *shape, struct text *text);
 void shape_add_other_key(struct cluster_shape *shape, const char *key, uint64_t hash);
+void shape_tally(struct cluster_shape *shape, const char *key, const char *value, uint32_t number);
 /* Records the lost disks, or the shared failures, as overridden. */
 void shape_override_disks(struct cluster_shape *shape);
 void shape_override_together(struct cluster_shape *shape);

@@ -1,11 +1,11 @@
 /* Records the inputs that may configure the servers but that raftsim does not apply, so that a
  * change to them never passes silently. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/words.h"
 
@@ -145,11 +145,8 @@ static void record_unseen_variables(const struct outline_walk *walk, const struc
         const struct entry *reference = entry_member(item, "configMapRef secretRef");
         const char *name =
             *word_of(item) ? word_of(item) : entry_text(reference ? reference : item, "name path");
-        if (!name || has_variables_named(walk, name))
-            continue;
-        char label[80];
-        snprintf(label, sizeof label, "%.10s %.60s", list->key, name);
-        shape_add_unread(shape, CAUSE_UNREAD, label, 0);
+        if (name && !has_variables_named(walk, name))
+            shape_add_unread(shape, CAUSE_UNREAD, str("%.10s %.60s", list->key, name), 0);
     }
 }
 
@@ -189,8 +186,7 @@ static void record_replaced_values(const struct outline_walk *walk, struct clust
         uint64_t hash = name_hash(word_of(old));
         for (const struct entry *item = old->first; item; item = item->next)
             hash += name_hash(word_of(item)) + name_hash(word_of(item->last));
-        char label[80];
-        snprintf(label, sizeof label, "%.40s in %.35s", key, path_basename(file->name));
+        const char *label = str("%.40s in %.35s", key, path_basename(file->name));
         /* In a folder, only the names suggest that the files belong together. */
         if (file->name != file->path && can_change_verdict(walk, shape, key))
             shape_add_unread(shape, CAUSE_MASKED, label, hash);

@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/config/lookup/words.h"
 
@@ -215,7 +216,7 @@ static void enter_command_scope(struct outline_walk *walk, const struct entry *w
                                 struct context *context)
 {
     const struct entry *program = program_word(walk->programs, walk->program, words);
-    const char *name = base_name(word_of(program)), *topic = flag_value(words, "--topic");
+    const char *name = path_basename(word_of(program)), *topic = flag_value(words, "--topic");
     struct config_scope scope = {.kind = SCOPE_COMMAND, .name = name, .line = words->line};
     if (is_one_of("echo printf cat tee", name)) { /* they write a file, or a message */
         if (!flag_value(words, ">") && is_one_of("echo printf", name))

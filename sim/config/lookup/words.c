@@ -3,6 +3,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
+
 bool is_flag(const char *word)
 {
     return word[0] == '-' && isalpha((unsigned char)word[1 + (word[1] == '-')]);
@@ -18,9 +20,9 @@ const char *word_of(const struct entry *item)
     return item && item->kind == ENTRY_TEXT ? item->value.text : "";
 }
 
-const char *base_name(const char *path)
+bool is_enabled(const struct entry *section)
 {
-    return strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
+    return is_one_of("true", entry_text(section, "enabled"));
 }
 
 const char *flag_value(const struct entry *words, const char *flags)
@@ -44,7 +46,7 @@ const struct entry *program_word(struct program_table programs, const struct pro
     const struct entry *item = words->first;
     for (bool wrapped = false; item; item = item->next) {
         const char *word = word_of(item);
-        if (is_one_of(wrappers, base_name(word)))
+        if (is_one_of(wrappers, path_basename(word)))
             wrapped = true;
         else if (wrapped && is_one_of("-u -g", word) && item->next)
             item = item->next;
@@ -57,8 +59,8 @@ const struct entry *program_word(struct program_table programs, const struct pro
     if (!*word || strpbrk(word, " \t\n$[") || word[strlen(word) - 1] == ':')
         return NULL;
     bool launcher =
-        is_one_of("java gosu su-exec chroot", base_name(word)) ||
-        (is_one_of("docker podman nerdctl", base_name(word)) && flag_value(words, "run"));
+        is_one_of("java gosu su-exec chroot", path_basename(word)) ||
+        (is_one_of("docker podman nerdctl", path_basename(word)) && flag_value(words, "run"));
     const struct entry *program = item;
     for (const struct entry *later = item; launcher && later; later = later->next)
         if (*word_of(later) != '-' && !strpbrk(word_of(later), "= ") &&

@@ -10,8 +10,8 @@ bool is_flag(const char *word);
 bool is_assignment(const char *word);
 /* Returns the item's text, or "" if the item is NULL or is not text. */
 const char *word_of(const struct entry *item);
-/* Returns the part of the path after the last slash. */
-const char *base_name(const char *path);
+/* Returns true if the section, which may be NULL, has "enabled: true". */
+bool is_enabled(const struct entry *section);
 /* Returns the value of a flag in the command: the part after '=', or else the next word, or else
  * "". `flags` lists names separated by spaces, such as "--version --help". The earliest word of the
  * command that matches one of them is used. Returns NULL if none matches. */

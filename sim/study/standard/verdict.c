@@ -14,7 +14,8 @@ const char *standard_row_label(const struct standard_row *row)
                                                 [STANDARD_WEAKNESS] = JUDGED_WARN,
                                                 [STANDARD_SURVIVED] = JUDGED_PASS};
     must(row->verdict < countof(words));
-    return judgement_word_name(words[row->verdict]);
+    bool needs_operator = row->fault.missing && row->verdict == STANDARD_SURVIVED;
+    return judgement_word_name(needs_operator ? JUDGED_WARN : words[row->verdict]);
 }
 
 static bool is_more_serious(const struct standard_row *row, const struct standard_row *other)
@@ -43,6 +44,9 @@ static const char *describe_row_caveat(const struct standard_row *row)
     const struct objective_answers *answers = &row->outcome.sweep.objectives;
     if (!is_tested(row))
         return IF(!row->skipped && !row->fault.why_not, "not tested, because %s", row->cause);
+    if (row->fault.missing)
+        return str("the settings have no %s, so %s", row->fault.missing->name,
+                   row->fault.missing->why);
     if (strands_client(row))
         return "the client got no service, because it stayed with the faulty node";
     return IF(objectives_find_caution(answers) || objectives_are_too_close(answers), "%s",

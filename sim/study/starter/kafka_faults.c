@@ -1,6 +1,5 @@
 /* Plans the standard faults of a cluster with brokers. */
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -92,11 +91,11 @@ static struct led_by_b1 find_partition_led_by_b1(const struct cluster_spec *give
 }
 
 /* Returns the name of a group whose offsets are stored in this partition. */
-static struct short_text group_name_for_partition(uint32_t partition, uint64_t partitions)
+static const char *group_name_for_partition(uint32_t partition, uint64_t partitions)
 {
-    struct short_text name = {"billing"};
-    for (uint32_t number = 1; group_hash(name.text) % partitions != partition; number++)
-        snprintf(name.text, sizeof name.text, "billing-%u", number);
+    const char *name = "billing";
+    for (uint32_t number = 1; group_hash(name) % partitions != partition; number++)
+        name = str("billing-%u", number);
     return name;
 }
 
@@ -139,8 +138,8 @@ static void add_elector_and_producer(struct fault_plan *plan, uint64_t from_ns)
 /* Writes the topics, the clients and the start of the "timeline" array. The offsets topic has about
  * one partition per broker, because Kafka's 50 would only slow the run down. `consumer_keys` is
  * extra JSON for the consumer. */
-static void add_workload_and_open_timeline(struct fault_plan *plan, uint64_t from_ns,
-                                           const char *consumer_keys)
+void add_workload_and_open_timeline(struct fault_plan *plan, uint64_t from_ns,
+                                    const char *consumer_keys)
 {
     const struct cluster_spec *given = plan->given;
     struct text *text = &plan->keys;
@@ -156,22 +155,8 @@ static void add_workload_and_open_timeline(struct fault_plan *plan, uint64_t fro
              "    {\"consume\": {\"topic\": \"orders\", \"group\": \"%s\", \"from\": \"%s\"}%s}\n"
              "  ],\n"
              "  \"timeline\": [\n",
-             group_name_for_partition(coordinated, offsets_partitions).text,
+             group_name_for_partition(coordinated, offsets_partitions),
              duration_write(from_ns - JOIN_NS).text, consumer_keys);
-}
-
-/* ---- one fault ---- */
-
-static void begin_fault_plan(struct fault_plan *plan, const char *consumer_keys)
-{
-    add_workload_and_open_timeline(plan, plan->warm_ns, consumer_keys);
-    plan_begin_standard_entry(plan);
-}
-
-static void finish_fault_plan(struct fault_plan *plan, enum fault_force force)
-{
-    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, force);
-    plan_end_timeline(plan, STANDARD_FAULT_NS);
 }
 
 /* ---- faults of a broker ---- */
@@ -213,7 +198,8 @@ const struct fault_definition kafka_brief_crash = {"crash", .plan = plan_brief_c
 static void plan_broker_fault(struct fault_plan *plan, const char *words, const char *action,
                               const char *consumer_keys)
 {
-    begin_fault_plan(plan, consumer_keys);
+    add_workload_and_open_timeline(plan, plan->warm_ns, consumer_keys);
+    plan_begin_standard_entry(plan);
     text_add(&plan->description, THE_BROKER "%s", words);
     text_add(&plan->keys, "\"do\": %s", action);
     finish_fault_plan(plan, FAULT_STOPS);
@@ -326,10 +312,8 @@ static void plan_second_failure(struct fault_plan *plan)
  * completes the description. */
 static void plan_controller_fault(struct fault_plan *plan, const char *words, const char *action)
 {
-    begin_fault_plan(plan, "");
-    text_add(&plan->description, "the active controller %s", words);
-    text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"controller\"", action);
-    finish_fault_plan(plan, FAULT_STOPS);
+    plan_fault(plan, FAULT_STOPS, str("the active controller %s", words),
+               str("\"do\": \"%s\", \"node\": \"controller\"", action));
     /* A separate controller leads no partition, so only its own election takes time. */
     if (!plan->given->combined)
         plan->limits =
@@ -354,23 +338,17 @@ static void plan_controller_hung_disk(struct fault_plan *plan)
 
 static void plan_slow_disk(struct fault_plan *plan)
 {
-    begin_fault_plan(plan, "");
-    text_add(&plan->description,
-             "each sync of the active controller takes " STANDARD_SLOW_SYNC_MS " ms");
-    text_add(&plan->keys,
-             "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"" STANDARD_SLOW_SYNC_MS
-             "ms\"");
-    finish_fault_plan(plan, FAULT_SLOWS);
+    plan_fault(
+        plan, FAULT_SLOWS, "each sync of the active controller takes " STANDARD_SLOW_SYNC_MS " ms",
+        "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"" STANDARD_SLOW_SYNC_MS "ms\"");
 }
 
 /* ---- faults of the whole cluster ---- */
 
 static void plan_packet_loss(struct fault_plan *plan)
 {
-    begin_fault_plan(plan, "");
-    text_add(&plan->description, "all links lose 5 %% of their packets");
-    text_add(&plan->keys, "\"do\": \"loss\", \"probability\": 0.05");
-    finish_fault_plan(plan, FAULT_SLOWS);
+    plan_fault(plan, FAULT_SLOWS, "all links lose 5 % of their packets",
+               "\"do\": \"loss\", \"probability\": 0.05");
     plan->limits.wait_ns = compute_scenario_times(plan).calm_ns;
 }
 
@@ -378,40 +356,20 @@ static void plan_zone_failure(struct fault_plan *plan)
 {
     const struct kafka_times at = compute_scenario_times(plan);
     const char *zone = plan->given->zones.names[plan->row->instance];
-    begin_fault_plan(plan, "");
-    text_add(&plan->description, "zone %s loses power", zone);
-    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
-    finish_fault_plan(plan, FAULT_STOPS);
+    plan_fault(plan, FAULT_STOPS, str("zone %s loses power", zone),
+               str("\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone));
     plan->limits = (struct suggested_limits){at.with_controller_ns, at.silent_ns};
-}
-
-static uint64_t node_count(const struct cluster_spec *given)
-{
-    return given->combined ? max_u64(given->brokers, given->nodes) : given->brokers + given->nodes;
 }
 
 static void plan_rolling_restart(struct fault_plan *plan)
 {
     const struct cluster_spec *given = plan->given;
-    begin_fault_plan(plan, "");
-    plan_end_rolling_restart(plan, node_count(given),
-                             plan->row->loses_quorum || given->replicas <= given->min_isr);
+    plan_restarts_in_turn(plan, count_all_nodes(given),
+                          plan->row->loses_quorum || given->replicas <= given->min_isr);
     plan->limits.wait_ns = compute_scenario_times(plan).calm_ns;
 }
 
-static void plan_full_restart(struct fault_plan *plan)
-{
-    begin_fault_plan(plan, "");
-    plan_end_full_restart(plan);
-}
-
 /* ---- faults that the deployment calls for ---- */
-
-static void plan_voters_together(struct fault_plan *plan)
-{
-    begin_fault_plan(plan, "");
-    plan_end_voters_together(plan);
-}
 
 static bool brokers_fail_together(const struct cluster_spec *given)
 {
@@ -424,7 +382,7 @@ static void plan_brokers_together(struct fault_plan *plan)
     const struct cluster_spec *given = plan->given;
     const struct led_by_b1 orders = find_partition_led_by_b1(given, ORDERS_POSITION);
     text_add(&plan->description, "brokers that share a partition go down together");
-    begin_fault_plan(plan, "");
+    begin_fault_plan(plan);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": [\"b1\"");
     for (uint64_t i = 1; i < min_u64(given->brokers_together, given->replicas); i++)
         text_add(&plan->keys, ", \"b%u\"", orders.replicas[i]);
@@ -435,27 +393,19 @@ static void plan_brokers_together(struct fault_plan *plan)
 static void plan_lost_disks(struct fault_plan *plan)
 {
     const struct cluster_spec *given = plan->given;
-    struct text nodes = {0};
+    struct strs nodes = {0};
     for (uint64_t id = 1; id <= max_u64(given->brokers, given->nodes); id++) {
         bool is_broker = id <= given->brokers, has_both_roles = is_broker && given->combined;
         bool loses_voter = given->voters_lose_disks && id <= given->nodes;
         if ((is_broker && given->brokers_lose_disks) || (loses_voter && has_both_roles))
-            text_add(&nodes, "%s\"b%" PRIu64 "\"", nodes.count ? ", " : "[", id);
+            strs_add(&nodes, str("\"b%" PRIu64 "\"", id));
         if (loses_voter && !has_both_roles)
-            text_add(&nodes, "%s\"c%" PRIu64 "\"", nodes.count ? ", " : "[", id);
+            strs_add(&nodes, str("\"c%" PRIu64 "\"", id));
     }
-    text_add(&nodes, "]");
-    begin_fault_plan(plan, "");
-    plan_end_lost_disks(plan, text_of(&nodes));
-    text_close(&nodes);
+    plan_deleted_pods(plan, str("[%s]", strs_join(nodes, ", ")));
 }
 
 /* ---- the table ---- */
-
-static const char *skip_reason_if_single_node(const struct cluster_spec *given)
-{
-    return node_count(given) > 1 ? NULL : "needs a second node";
-}
 
 static const char *skip_reason_if_single_replica(const struct cluster_spec *given)
 {

@@ -115,6 +115,11 @@ static inline uint64_t round_up_to_plain_time(uint64_t ns)
 void plan_begin_timeline_entry(struct text *text, uint64_t first_ns, uint64_t spread_ns);
 /* Begins the entry of a standard fault. */
 void plan_begin_standard_entry(struct fault_plan *plan);
+void add_client_and_begin_timeline(struct fault_plan *plan);
+void add_workload_and_open_timeline(struct fault_plan *plan, uint64_t from_ns,
+                                    const char *consumer_keys);
+/* Writes the cluster's usual clients, and begins a standard entry. */
+void begin_fault_plan(struct fault_plan *plan);
 
 /* A fault that stops something can hold up the cluster until it is repaired. One that only slows
  * things down cannot, so an outage that happens to span its end is an ordinary one. */
@@ -123,16 +128,22 @@ enum fault_force { FAULT_SLOWS, FAULT_STOPS };
 void plan_end_timeline_entry(struct fault_plan *plan, uint64_t for_ns, enum fault_force force);
 /* Closes the timeline of standard faults that take `faults_ns` in all, and sets the duration. */
 void plan_end_timeline(struct fault_plan *plan, uint64_t faults_ns);
-/* These complete the timeline, once its first entry has been begun. `stops_service` says that the
- * cluster cannot spare a node. */
-void plan_end_rolling_restart(struct fault_plan *plan, uint64_t nodes, bool stops_service);
-void plan_end_full_restart(struct fault_plan *plan);
-void plan_end_voters_together(struct fault_plan *plan);
+/* `stops_service` says that the cluster cannot spare a node. */
+void plan_restarts_in_turn(struct fault_plan *plan, uint64_t nodes, bool stops_service);
 /* `nodes` is the JSON target for those whose disks go with their pods. The new pods are not
  * simulated: with empty disks, they form another cluster or none. */
-void plan_end_lost_disks(struct fault_plan *plan, const char *nodes);
+void plan_deleted_pods(struct fault_plan *plan, const char *nodes);
 
 bool voters_fail_together(const struct cluster_spec *given);
 bool pods_lose_disks(const struct cluster_spec *given);
+
+/* Plans one temporary fault. `action` holds the JSON members of its timeline entry. */
+void plan_fault(struct fault_plan *plan, enum fault_force force, const char *description,
+                const char *action);
+void finish_fault_plan(struct fault_plan *plan, enum fault_force force);
+void plan_full_restart(struct fault_plan *plan);
+void plan_voters_together(struct fault_plan *plan);
+uint64_t count_all_nodes(const struct cluster_spec *given);
+const char *skip_reason_if_single_node(const struct cluster_spec *given);
 
 #endif

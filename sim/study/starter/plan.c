@@ -140,8 +140,43 @@ void plan_end_timeline(struct fault_plan *plan, uint64_t faults_ns)
     plan->end_ns = plan->warm_ns + FAULT_LAST_NS + faults_ns + AFTER_REPAIR_NS;
 }
 
-void plan_end_rolling_restart(struct fault_plan *plan, uint64_t nodes, bool stops_service)
+void begin_fault_plan(struct fault_plan *plan)
 {
+    if (plan->given->brokers)
+        add_workload_and_open_timeline(plan, plan->warm_ns, "");
+    else
+        add_client_and_begin_timeline(plan);
+    plan_begin_standard_entry(plan);
+}
+
+void finish_fault_plan(struct fault_plan *plan, enum fault_force force)
+{
+    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, force);
+    plan_end_timeline(plan, STANDARD_FAULT_NS);
+}
+
+void plan_fault(struct fault_plan *plan, enum fault_force force, const char *description,
+                const char *action)
+{
+    text_add(&plan->description, "%s", description);
+    begin_fault_plan(plan);
+    text_add(&plan->keys, "%s", action);
+    finish_fault_plan(plan, force);
+}
+
+uint64_t count_all_nodes(const struct cluster_spec *given)
+{
+    return given->combined ? max_u64(given->brokers, given->nodes) : given->brokers + given->nodes;
+}
+
+const char *skip_reason_if_single_node(const struct cluster_spec *given)
+{
+    return count_all_nodes(given) > 1 ? NULL : "needs a second node";
+}
+
+void plan_restarts_in_turn(struct fault_plan *plan, uint64_t nodes, bool stops_service)
+{
+    begin_fault_plan(plan);
     text_add(&plan->description, "each node in turn is stopped and started again, the leader last");
     text_add(&plan->keys, "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\"",
              duration_write(STEP_NS).text);
@@ -149,8 +184,9 @@ void plan_end_rolling_restart(struct fault_plan *plan, uint64_t nodes, bool stop
     plan_end_timeline(plan, (nodes - 1) * STEP_NS);
 }
 
-void plan_end_full_restart(struct fault_plan *plan)
+void plan_full_restart(struct fault_plan *plan)
 {
+    begin_fault_plan(plan);
     text_add(&plan->description, "all processes are killed at once, and started again");
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"all\"");
     plan_end_timeline_entry(plan, STANDARD_RESTART_NS, FAULT_STOPS);
@@ -162,8 +198,9 @@ bool voters_fail_together(const struct cluster_spec *given)
     return min_u64(given->voters_together, given->nodes) > 1;
 }
 
-void plan_end_voters_together(struct fault_plan *plan)
+void plan_voters_together(struct fault_plan *plan)
 {
+    begin_fault_plan(plan);
     uint64_t count = max_u64(min_u64(plan->given->voters_together, plan->given->nodes), 1);
     text_add(&plan->description, "%s go down together, including the leader",
              short_counted(count, "voter").text);
@@ -171,8 +208,7 @@ void plan_end_voters_together(struct fault_plan *plan)
     for (uint64_t i = 1; i < count; i++)
         text_add(&plan->keys, ", \"follower\"");
     text_add(&plan->keys, "]");
-    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
-    plan_end_timeline(plan, STANDARD_FAULT_NS);
+    finish_fault_plan(plan, FAULT_STOPS);
 }
 
 bool pods_lose_disks(const struct cluster_spec *given)
@@ -180,8 +216,9 @@ bool pods_lose_disks(const struct cluster_spec *given)
     return given->voters_lose_disks || given->brokers_lose_disks;
 }
 
-void plan_end_lost_disks(struct fault_plan *plan, const char *nodes)
+void plan_deleted_pods(struct fault_plan *plan, const char *nodes)
 {
+    begin_fault_plan(plan);
     text_add(&plan->description, "the pods that have no persistent disk are all deleted");
     text_add(&plan->keys, "\"do\": \"destroy\", \"node\": %s}", nodes);
     plan_end_timeline(plan, 0);

@@ -39,28 +39,10 @@ const struct fault_definition raft_brief_crash = {"crash", .plan = plan_brief_cr
 
 /* ---- one fault ---- */
 
-static void add_client_and_begin_timeline(struct fault_plan *plan)
+void add_client_and_begin_timeline(struct fault_plan *plan)
 {
     add_client(plan, WRITE_INTERVAL_NS, plan->warm_ns);
     text_add(&plan->keys, "  \"timeline\": [\n");
-}
-
-static void begin_fault_plan(struct fault_plan *plan)
-{
-    add_client_and_begin_timeline(plan);
-    plan_begin_standard_entry(plan);
-}
-
-/* Plans a scenario with one temporary fault. `action` holds the JSON members of its timeline
- * entry. */
-static void plan_fault(struct fault_plan *plan, enum fault_force force, const char *description,
-                       const char *action)
-{
-    text_add(&plan->description, "%s", description);
-    begin_fault_plan(plan);
-    text_add(&plan->keys, "%s", action);
-    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, force);
-    plan_end_timeline(plan, STANDARD_FAULT_NS);
 }
 
 /* Suggests limits for a failover in which a client's request gets no reply, `timeouts` times in a
@@ -144,8 +126,7 @@ static void plan_zone_failure(struct fault_plan *plan)
                  duration_write(3 * given->zones.longest_ns).text, plan->row->instance + 1);
     plan_begin_standard_entry(plan);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
-    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
-    plan_end_timeline(plan, STANDARD_FAULT_NS);
+    finish_fault_plan(plan, FAULT_STOPS);
     /* A client may time out once at each node of the failed zone. */
     suggest_limits(plan, count_voters_in_zone(given, 0));
     allow_for_returning_node(plan);
@@ -183,28 +164,14 @@ static void plan_follower_hung_disk(struct fault_plan *plan)
 
 static void plan_rolling_restart(struct fault_plan *plan)
 {
-    begin_fault_plan(plan);
     /* Leave time for five nodes, so that the scenario suits a study of the usual sizes. */
-    plan_end_rolling_restart(plan, max_u64(plan->given->nodes, 5), plan->row->loses_quorum);
+    plan_restarts_in_turn(plan, max_u64(plan->given->nodes, 5), plan->row->loses_quorum);
     suggest_limits(plan, 1);
-}
-
-static void plan_full_restart(struct fault_plan *plan)
-{
-    begin_fault_plan(plan);
-    plan_end_full_restart(plan);
-}
-
-static void plan_voters_together(struct fault_plan *plan)
-{
-    begin_fault_plan(plan);
-    plan_end_voters_together(plan);
 }
 
 static void plan_lost_disks(struct fault_plan *plan)
 {
-    begin_fault_plan(plan);
-    plan_end_lost_disks(plan, "\"all\"");
+    plan_deleted_pods(plan, "\"all\"");
 }
 
 /* Plans the replacement of a dead follower. The new member gets a new id, because reusing the
@@ -227,13 +194,6 @@ static void plan_member_replacement(struct fault_plan *plan)
 }
 
 /* ---- the table ---- */
-
-/* Returns the reason for skipping a fault on a single-node cluster, or NULL if the cluster has more
- * nodes. */
-static const char *skip_reason_if_single_node(const struct cluster_spec *given)
-{
-    return given->nodes < 2 ? "needs a second node" : NULL;
-}
 
 const struct fault_definition raft_faults[] = {
     {"crash", "leader crashes", plan_crash, .stops = STOPS_VOTER},

@@ -22,20 +22,17 @@ static void name_fault(const struct cluster_spec *given, struct cluster_fault *r
 {
     const struct fault_definition *fault = row->fault;
     const char *title = fault->title ? fault->title : "";
+    const char *instance = "";
     if (row->topic) {
         uint64_t replicas = row->topic->replicas, min_isr = row->topic->min_isr;
-        snprintf(row->name, sizeof row->name, "%s:%" PRIu64 "-%" PRIu64, fault->name, replicas,
-                 min_isr);
-        snprintf(row->title, sizeof row->title, "RF %" PRIu64 ", ISR %" PRIu64 ", %s", replicas,
-                 min_isr, title);
-    } else if (fault->per_zone && given->zones.count) {
-        const char *zone = given->zones.names[row->instance];
-        snprintf(row->name, sizeof row->name, "%s:%s", fault->name, zone);
-        snprintf(row->title, sizeof row->title, "zone %s %s", zone, title);
-    } else {
-        snprintf(row->name, sizeof row->name, "%s", fault->name);
-        snprintf(row->title, sizeof row->title, "%s%s", fault->per_zone ? "a zone " : "", title);
+        instance = str("%" PRIu64 "-%" PRIu64, replicas, min_isr);
+        title = str("RF %" PRIu64 ", ISR %" PRIu64 ", %s", replicas, min_isr, title);
+    } else if (fault->per_zone) {
+        instance = given->zones.count ? given->zones.names[row->instance] : "";
+        title = *instance ? str("zone %s %s", instance, title) : str("a zone %s", title);
     }
+    snprintf(row->name, sizeof row->name, "%s", JOIN(":", fault->name, instance));
+    snprintf(row->title, sizeof row->title, "%s", title);
 }
 
 struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given,
@@ -53,6 +50,10 @@ struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given
     row.seeds = fault->quiet ? QUIET_SEEDS : FAILOVER_SEEDS;
     row.loses_quorum = 2 * count_stopped_voters(given, &row) >= given->nodes;
     name_fault(given, &row);
+    const struct cluster_shape *shape = fault->stops == STOPS_ALL ? given->shape : NULL;
+    for (uint32_t i = 0; shape && i < shape->danger_count; i++)
+        if (shape->dangers[i].danger->blocks_restart && !shape->dangers[i].count)
+            row.missing = shape->dangers[i].danger;
     const struct cluster_spec tested = cluster_with_topic(given, row.topic);
     if (fault->per_zone && !given->zones.count)
         row.why_not = "needs --zones";

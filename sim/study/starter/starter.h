@@ -138,6 +138,8 @@ struct cluster_fault {
     char name[48];       /* the argument for --fault, such as "crash" or "zone:eu" */
     char title[64];      /* for example "leader crashes" */
     const char *why_not; /* why the fault cannot be tested on this cluster; NULL if it can */
+    /* A setting that the files lack, and without which real servers do not recover; or NULL. */
+    const struct danger *missing;
     const struct fault_definition *fault;
     uint64_t instance; /* the index of the zone or topic, if the fault is tested once for each */
     /* A fault that only some deployments call for is a variant of this ordinary one. Else NULL. */

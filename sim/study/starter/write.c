@@ -72,11 +72,11 @@ static void add_zones(struct text *text, const struct cluster_spec *given)
     text_add(text, "%s,\n", given->brokers ? "}" : "]");
 }
 
-/* Adds a latency with a tail, as on any real network: 1 % of messages take about 1.6 times the
+/* Returns a latency with a tail, as on any real network: 1 % of messages take about 1.6 times the
  * median. Without a tail or loss, every timeout above the round trip would be safe. */
-static void add_latency(struct text *text, uint64_t rtt_ns)
+static const char *latency_key(uint64_t rtt_ns)
 {
-    text_add(text, "\"latency\": {\"lognormal\": [\"%s\", 0.2]}", duration_write(rtt_ns / 2).text);
+    return str("\"latency\": {\"lognormal\": [\"%s\", 0.2]}", duration_write(rtt_ns / 2).text);
 }
 
 /* Adds the histogram, with as many buckets per line as fit. */
@@ -102,16 +102,12 @@ static void add_histogram(struct text *text, const char *buckets)
 }
 
 /* Appends one entry of "links", with the latency between two zones or within one zone. */
-static void add_link(struct text *links, const struct zones *zones, uint64_t from, uint64_t to,
+static void add_link(struct strs *links, const struct zones *zones, uint64_t from, uint64_t to,
                      uint64_t rtt_ns)
 {
-    text_add(links, "%s{\"from\": \"zone:%s\", \"to\": \"zone:%s\", ",
-             links->count ? ",\n                        " : "", zones->names[from],
-             zones->names[to]);
-    if (from != to)
-        text_add(links, "\"both\": true,\n                         ");
-    add_latency(links, rtt_ns);
-    text_add(links, "}");
+    strs_add(links, str("{\"from\": \"zone:%s\", \"to\": \"zone:%s\", %s%s}", zones->names[from],
+                        zones->names[to], IF(from != to, "\"both\": true,\n%25s", ""),
+                        latency_key(rtt_ns)));
 }
 
 /* Adds the latencies between zones and within each zone. The latency within a zone is a tenth of
@@ -120,7 +116,7 @@ static void add_link(struct text *links, const struct zones *zones, uint64_t fro
 static void add_links(struct text *text, const struct cluster_spec *given)
 {
     const struct zones *zones = &given->zones;
-    struct text links = {0};
+    struct strs links = {0};
     for (uint64_t zone = 0; zone < zones->count; zone++)
         for (uint64_t other = zone + 1; other < zones->count; other++)
             if (zones->rtt_ns[zone][other])
@@ -129,8 +125,7 @@ static void add_links(struct text *text, const struct cluster_spec *given)
         if (!given->brokers || zone + zones->count < given->nodes || zone < given->brokers)
             add_link(&links, zones, zone, zone, zones->shortest_ns / 20 * 2);
     if (links.count)
-        text_add(text, ",\n              \"links\": [%s]", text_of(&links));
-    text_close(&links);
+        text_add(text, ",\n              \"links\": [%s]", strs_join(links, str(",\n%24s", "")));
 }
 
 static void add_network(struct text *text, const struct cluster_spec *given)
@@ -141,7 +136,7 @@ static void add_network(struct text *text, const struct cluster_spec *given)
         text_add(text, "\"rtt\": ");
         add_histogram(text, given->rtt);
     } else {
-        add_latency(text, given->zones.longest_ns);
+        text_add(text, "%s", latency_key(given->zones.longest_ns));
     }
     /* Assume 0.1 % packet loss, unless the scenario tries to reproduce the leader changes of a real
      * cluster (`changes`). Made-up loss would distort that comparison. */
@@ -180,19 +175,17 @@ static void add_raft_options(struct text *text, const struct cluster_spec *given
         text_add(text, ", \"settings\": ");
         append_json_string(text, given->file);
     }
-    struct text snapshot = {0};
+    struct strs snapshot = {0};
     for (uint32_t i = 0, written = 0; !given->follows && i < given->setup.count; i++) {
         const char *dot = strchr(options[i].key, '.');
         if (dot)
-            text_add(&snapshot, "%s\"%s\": %s", snapshot.count ? ", " : "", dot + 1,
-                     options[i].value.text);
+            strs_add(&snapshot, str("\"%s\": %s", dot + 1, options[i].value.text));
         else
             text_add(text, "%s\"%s\": %s", written++ % 3 ? ", " : ",\n             ",
                      options[i].key, options[i].value.text);
     }
     if (snapshot.count)
-        text_add(text, ",\n             \"snapshot\": {%s}", text_of(&snapshot));
-    text_close(&snapshot);
+        text_add(text, ",\n             \"snapshot\": {%s}", strs_join(snapshot, ", "));
     text_add(text, "}");
 }
 
@@ -263,18 +256,12 @@ static void add_checks(struct text *text, const struct fault_plan *plan, enum sc
     text_add(text, "  \"strict\": true");
 }
 
-static void add_scenario_name(struct text *text, const struct cluster_spec *given,
-                              const struct cluster_fault *row)
+static const char *scenario_name(const struct cluster_spec *given, const struct cluster_fault *row)
 {
-    text_add(text, "  \"name\": \"");
-    if (given->name)
-        text_add(text, "%s", given->name);
-    else
-        text_add(text, "%s-%s", given->preset->name,
-                 given->changes.count ? "no-fault" : row->fault->name);
-    if (!given->name && row->fault->per_zone)
-        text_add(text, "-%s", given->zones.names[row->instance]);
-    text_add(text, "\",\n");
+    return given->name ? given->name
+                       : JOIN("-", given->preset->name,
+                              given->changes.count ? "no-fault" : row->fault->name,
+                              row->fault->per_zone ? given->zones.names[row->instance] : "");
 }
 
 /* Validates the scenario text written so far, and raises `seeds` to the number that its
@@ -305,8 +292,7 @@ bool write_fault_scenario(struct text *text, const struct cluster_spec *given,
     const struct cluster_spec tested = cluster_with_topic(given, row->topic);
     struct fault_plan plan = plan_standard_fault(&tested, row);
     size_t begin = text->count;
-    text_add(text, "{\n");
-    add_scenario_name(text, given, row);
+    text_add(text, "{\n  \"name\": \"%s\",\n", scenario_name(given, row));
     text_add(text, "  \"description\": \"%s\",\n", text_of(&plan.description));
     text_add(text, "  \"duration\": \"%s\",\n", duration_write(plan.end_ns).text);
     add_cluster(text, &plan);

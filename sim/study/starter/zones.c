@@ -4,9 +4,10 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 
 /* Copies the next item of a comma-separated list, trimmed of spaces. Returns false at the end. */
-static bool next_list_item(const char **list, struct text *item)
+static bool next_list_item(const char **list, const char **item)
 {
     if (!*list)
         return false;
@@ -15,8 +16,7 @@ static bool next_list_item(const char **list, struct text *item)
     *list = first[size] ? first + size + 1 : NULL;
     while (size && first[size - 1] == ' ')
         size--;
-    text_clear(item);
-    text_bytes(item, first, size);
+    *item = str("%.*s", (int)size, first);
     return true;
 }
 
@@ -70,33 +70,26 @@ bool zones_read(struct zones *zones, const char *list, struct error *error)
             "--zones: expected a whole number or names, got %.20s. For Kafka in two sites "
             "with a tie-breaker in a third, try `raftsim sweep kraft-stretch-cluster`",
             list);
-    struct text name = {0};
+    const char *name;
     bool ok = true;
     while (ok && next_list_item(&list, &name))
-        ok = add_zone(zones, text_of(&name), error);
-    text_close(&name);
+        ok = add_zone(zones, name, error);
     return ok;
 }
 
-/* Parses a round-trip time into `ns`, and updates the zones' shortest and longest round trip.
- * Refuses an odd number of nanoseconds. */
-static bool read_rtt(struct zones *zones, const char *time, uint64_t *ns, struct error *error)
+/* Parses a round-trip time, and updates the zones' shortest and longest one. `of_pair` receives it,
+ * and is NULL if the time is for all nodes. */
+static bool read_rtt(struct zones *zones, const char *time, uint64_t *of_pair, struct error *error)
 {
     struct error why;
+    uint64_t of_all, *ns = of_pair ? of_pair : &of_all;
     if (!duration_read(time, ns, &why))
         return refuse(error, "--rtt: %.400s", why.text);
     if (*ns % 2)
         return refuse(error, "--rtt: expected an even number of nanoseconds");
     zones->shortest_ns = min_u64(zones->shortest_ns, *ns);
     zones->longest_ns = max_u64(zones->longest_ns, *ns);
-    return true;
-}
-
-static bool read_nonzero_rtt(struct zones *zones, const char *time, uint64_t *ns,
-                             struct error *error)
-{
-    return read_rtt(zones, time, ns, error) &&
-           (*ns || refuse(error, "--rtt: expected more than 0s between two zones"));
+    return *ns || !of_pair || refuse(error, "--rtt: expected more than 0s between two zones");
 }
 
 /* Parses the round trip of one named pair of zones, such as "A:B=70ms". */
@@ -114,22 +107,22 @@ static bool read_named_pair_rtt(struct zones *zones, const char *item, struct er
     uint64_t *ns = &zones->rtt_ns[min_u64(one, other)][max_u64(one, other)];
     if (*ns)
         return refuse(error, "--rtt: %s:%s is given twice", zones->names[one], zones->names[other]);
-    return read_nonzero_rtt(zones, equals + 1, ns, error);
+    return read_rtt(zones, equals + 1, ns, error);
 }
 
 /* Parses a round trip for every pair of zones. `list` either names the pairs ("a:b=70ms") or has
- * plain times in the order a:b, a:c, b:c. `item` is a scratch buffer. */
-static bool read_all_pair_rtts(struct zones *zones, const char *list, struct text *item,
-                               struct error *error)
+ * plain times in the order a:b, a:c, b:c. */
+static bool read_all_pair_rtts(struct zones *zones, const char *list, struct error *error)
 {
+    const char *item;
     bool named = strchr(list, '=');
-    while (named && next_list_item(&list, item))
-        if (!read_named_pair_rtt(zones, text_of(item), error))
+    while (named && next_list_item(&list, &item))
+        if (!read_named_pair_rtt(zones, item, error))
             return false;
     for (uint64_t one = 0; one < zones->count; one++)
         for (uint64_t other = one + 1; other < zones->count; other++) {
             uint64_t *ns = &zones->rtt_ns[one][other];
-            if (next_list_item(&list, item) && !read_nonzero_rtt(zones, text_of(item), ns, error))
+            if (next_list_item(&list, &item) && !read_rtt(zones, item, ns, error))
                 return false;
             if (!*ns)
                 return refuse(error, "--rtt: the round trip between %s and %s is missing",
@@ -141,15 +134,11 @@ static bool read_all_pair_rtts(struct zones *zones, const char *list, struct tex
 
 bool zones_read_rtts(struct zones *zones, const char *list, struct error *error)
 {
-    uint64_t ns;
     zones->shortest_ns = NS_MAX;
     if (!strpbrk(list, ",="))
-        return read_rtt(zones, list, &ns, error);
+        return read_rtt(zones, list, NULL, error);
     if (zones->count < 2)
         return refuse(error, "--rtt: round trips for pairs of zones need --zones, such as --zones "
                              "us-east,eu-west,ap-south");
-    struct text item = {0};
-    bool ok = read_all_pair_rtts(zones, list, &item, error);
-    text_close(&item);
-    return ok;
+    return read_all_pair_rtts(zones, list, error);
 }

@@ -1,0 +1,55 @@
+# Tests what raftsim concludes from what a file omits, and from sizes that it cannot read.
+. tests/cli/lib/deployments.sh
+
+one='1 replica (default.replication.factor is not set)'
+printf '%s\n' '# {{ managed }}' process.roles=broker node.id=4 log.dirs=/srv >a.properties
+reads "a comment does not turn off a broker's defaults" kraft a.properties "$one"
+echo 'kafka: {broker: {replicaCount: 4}, existingConfigmap: ""}' >a.yaml
+reads "a chart's values have Kafka's defaults" kraft a.yaml "$one"
+for config in 'extraConfig: "default.replication.factor=2"' 'overrideConfiguration: {default.replication.factor: 2}'; do
+    echo "controller: {replicaCount: 3, $config}" >a.yaml
+    reads "  unless ${config%%:*} replaces them" kraft a.yaml "2 replicas"
+done
+for values in 'min.insync.replicas: 2' 'controller: {replicaCount: 3, controllerOnly: true}' \
+    'controller: {replicaCount: 3, extraEnvVarsCM: more}'; do
+    echo "$values" >a.yaml
+    expect "$values is accepted" 0 "$program" new --preset kraft --settings a.yaml
+    tells "  with an assumed factor" '"replication_factor": 3'
+done
+
+restart() { "$program" test --preset vault --settings a.hcl --nodes 3 --only full-restart --runs 2; }
+printf '%s\n' 'disable_mlock = true' 'storage "raft" { path = "/srv" }' >a.hcl
+expect "a Vault without a seal survives a full restart" 0 restart
+tells "  with a warning" WARN unseals
+echo 'seal "awskms" { region = "x" }' >>a.hcl
+expect "so does one that unseals itself" 0 restart
+holds "  without a warning" lacks WARN
+
+# Compares two files in a layout that raftsim does not know. Arguments: old line, new line, flags.
+change()
+{
+    printf '%s\n' 'talosVersion: v1' "$1" >a.yaml
+    printf '%s\n' 'talosVersion: v1' "$2" >b.yaml
+    compare_etcd_settings a b --nodes 3 --only crash --runs 2 "${@:3}"
+}
+expect "a number that falls from the unread size is undecided" 6 change 'pool: {count: 3}' 'pool: {count: 1}'
+tells "  and is named" "count,"
+expect "  unless it is accepted" 0 change 'pool: {count: 3}' 'pool: {count: 1}' --accept-change voters
+expect "so is a shorter list" 6 change 'masters: [a, b, c]' 'masters: [a, b]'
+expect "so is a shorter map of hosts" 6 change 'hosts: {a: x, b: y, c: z}' 'hosts: {a: x}'
+expect "so is a role that fewer nodes have" 6 change 'all: [{cp: true}, {cp: true}, {cp: true}]' \
+    'all: [{cp: true}, {cp: false}, {cp: false}]'
+expect "a number that grows passes" 0 change 'pool: {count: 3}' 'pool: {count: 5}'
+expect "so does another number that falls" 0 change 'pool: {count: 4}' 'pool: {count: 1}'
+expect "so does a new version for every node" 0 change 'all: [{v: a}, {v: a}, {v: a}]' 'all: [{v: b}, {v: b}, {v: b}]'
+
+echo 'kind: ClusterConfiguration' >a.yaml
+reads "kubeadm's file is accepted with --nodes" kubeadm a.yaml "nothing was read" --nodes 3
+refused "  but not without" "--nodes" new --preset kubeadm --settings a.yaml
+refused "  nor for another system" "no setting of" new --preset consul --settings a.yaml --nodes 3
+echo 'etcd: {local: {extraArgs: [{name: election-timout, value: "5000"}]}}' >>a.yaml
+refused "  nor with a misspelt setting" "election-timout" new --preset kubeadm --settings a.yaml --nodes 3
+for values in 'server: {image: {repository: hashicorp/vault}}' 'injector: {enabled: false}'; do
+    echo "$values" >a.yaml
+    refused "Vault's chart has file storage with $values" "Raft" new --preset vault --settings a.yaml --nodes 3
+done
