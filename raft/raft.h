@@ -257,9 +257,6 @@ enum raft_flavor { RAFT_ETCD, RAFT_RAFT_RS, RAFT_PAPER };
  * as the interval of its idle records. */
 enum raft_protocol { RAFT_ORDINARY, RAFT_KRAFT_3_9, RAFT_KRAFT_4_0, RAFT_KRAFT_4_3 };
 
-/* controller.quorum.request.timeout.ms: KRaft gives a request up after this time. */
-#define RAFT_KRAFT_REQUEST_NS UINT64_C(2000000000)
-
 /* How reads are answered (thesis section 6.4). LEASE: while the leader may believe that it leads,
  * and like INDEX when not. LOCAL: by any node, from what it has applied. */
 enum raft_read_way { RAFT_READ_INDEX, RAFT_READ_LEASE, RAFT_READ_LOCAL };

@@ -2,7 +2,6 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include <math.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -202,23 +201,19 @@ static void set_timers_from_setting(const struct setting *setting,
 /* ---- all values ---- */
 
 /* Appends an option's key and formatted value to the list of scenario options in `setup`. */
-__attribute__((format(printf, 3, 4))) static void
-add_option_text(struct system_setup *setup, const char *key, const char *format, ...)
+static void add_option_text(struct system_setup *setup, const char *key, const char *value)
 {
-    va_list arguments;
     must(setup->count < SYSTEM_OPTIONS_MAX);
     struct option_text *option = &setup->texts[setup->count++];
     option->key = key;
-    va_start(arguments, format);
-    vsnprintf(option->value.text, sizeof option->value.text, format, arguments);
-    va_end(arguments);
+    snprintf(option->value.text, sizeof option->value.text, "%s", value);
 }
 
 /* Sets `*option`, and also records it as text under `key` in `setup`. */
 static void set_boolean_option(struct system_setup *setup, const char *key, bool *option, bool on)
 {
     *option = on;
-    add_option_text(setup, key, "%s", on ? "true" : "false");
+    add_option_text(setup, key, on ? "true" : "false");
 }
 
 /* Applies the setting's value to each option that it controls, other than the Raft timers. Most of
@@ -241,36 +236,36 @@ static void set_non_timer_option(const struct setting *setting, double value,
     if (setting->controls & REMOVES_DEAD) {
         double ms = setting_is_time(setting) ? value : value * setting->value;
         options->host.dead_after_ns = round_and_clamp(ms * NS_PER_MS);
-        add_option_text(setup, "remove_dead_after", "\"%s\"",
-                        duration_write(options->host.dead_after_ns).text);
+        add_option_text(setup, "remove_dead_after",
+                        str("\"%s\"", duration_write(options->host.dead_after_ns).text));
     }
     if (setting->controls & MIN_VOTERS) {
         options->host.min_voters = (uint32_t)fmin(value, RAFT_VOTERS_MAX);
-        add_option_text(setup, "min_voters", "%u", options->host.min_voters);
+        add_option_text(setup, "min_voters", str("%u", options->host.min_voters));
     }
     if (setting->controls & PRIORITY) {
         options->raft.priority = (int64_t)value;
-        add_option_text(setup, "priority", "%" PRId64, options->raft.priority);
+        add_option_text(setup, "priority", str("%" PRId64, options->raft.priority));
     }
     if (setting->controls & BOLTDB) {
         options->host.boltdb = on;
-        add_option_text(setup, "log_store", "\"%s\"", on ? "boltdb" : "wal");
+        add_option_text(setup, "log_store", str("\"%s\"", on ? "boltdb" : "wal"));
     }
     if (setting->controls & READ_LEASE)
         options->raft.read_lease_ns = round_and_clamp(value * NS_PER_MS);
     if (setting->controls & SNAPSHOT_EVERY) {
         options->host.snapshot.every =
             round_and_clamp(setting->effective_to ? fmin(value, setting->effective_to) : value);
-        add_option_text(setup, "snapshot.every", "%" PRIu64, options->host.snapshot.every);
+        add_option_text(setup, "snapshot.every", str("%" PRIu64, options->host.snapshot.every));
     }
     if (setting->controls & SNAPSHOT_KEEP) {
         options->host.snapshot.keep = round_and_clamp(value);
-        add_option_text(setup, "snapshot.keep", "%" PRIu64, options->host.snapshot.keep);
+        add_option_text(setup, "snapshot.keep", str("%" PRIu64, options->host.snapshot.keep));
     }
     if (setting->controls & SNAPSHOT_INTERVAL) {
         options->host.snapshot.interval_ns = round_and_clamp(value * NS_PER_MS);
-        add_option_text(setup, "snapshot.interval", "\"%s\"",
-                        duration_write(options->host.snapshot.interval_ns).text);
+        add_option_text(setup, "snapshot.interval",
+                        str("\"%s\"", duration_write(options->host.snapshot.interval_ns).text));
     }
 }
 

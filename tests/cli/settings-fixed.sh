@@ -20,6 +20,9 @@ expect "a value that both sides share passes" 0 gate kraft b.properties c.proper
 tells "  and is listed" "replica.fetch.backoff.ms (line 7: not simulated"
 expect "test passes it too" 0 "$program" test --preset kraft --settings b.properties --brokers 3 --runs 1 --only crash
 tells "  and lists it" "replica.fetch.backoff.ms (line 7: not simulated"
+echo 'controller: {replicaCount: 3}' | tee a.yaml >b.yaml
+echo 'overrideConfiguration: {replica: {fetch: {backoff: {ms: 9}}}}' >>b.yaml
+expect "a chart may nest the parts of its name" 6 gate kraft a.yaml b.yaml
 
 for line in replica.socket.timeout.ms=499 replica.lag.time.max.ms=499 replica.fetch.wait.max.ms=30001; do
     write_broker b.properties "$line"

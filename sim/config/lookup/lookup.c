@@ -688,6 +688,8 @@ bool lookup_find_settings(struct lookup *lookup, struct source_file *files, size
                                 .programs = lookup->programs,
                                 .program = lookup->program,
                                 .wanted = lookup->wanted,
+                                .dangers = lookup->dangers,
+                                .danger_count = lookup->danger_count,
                                 .wanted_count = lookup->wanted_count,
                                 .shape_keys = lookup->shape_keys,
                                 .shape_key_count = lookup->shape_key_count};

@@ -405,12 +405,13 @@ static void visit_list(struct outline_walk *walk, const struct entry *list,
 /* ---- maps ---- */
 
 /* Joins nested keys, as in "controller: {quorum: ..}", into a dotted name. Returns that name if it
- * is a wanted setting, and otherwise the innermost key. */
+ * is a wanted or dangerous setting, and otherwise the innermost key. */
 static const char *join_nested_keys(const struct outline_walk *walk, const struct context *context)
 {
     const char *key = context->key;
-    for (size_t i = 0; i < walk->wanted_count; i++) {
-        const char *name = walk->wanted[i].name;
+    for (size_t i = 0; i < walk->wanted_count + walk->danger_count; i++) {
+        const char *name = i < walk->wanted_count ? walk->wanted[i].name
+                                                  : walk->dangers[i - walk->wanted_count]->name;
         size_t left = strlen(name);
         for (const struct context *at = context; at && at->key; at = at->outer) {
             size_t size = strnlen(at->key, WORD_MAX);

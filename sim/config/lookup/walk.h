@@ -63,7 +63,8 @@ struct outline_walk {
     struct program_table programs;
     const struct program *program; /* NULL for a Raft library, such as raft-rs */
     const struct wanted *wanted;
-    size_t wanted_count;
+    const struct danger *const *dangers;
+    size_t wanted_count, danger_count;
     const struct shape_key *const *shape_keys;
     size_t shape_key_count;
     /* Results; the caller frees the arrays. */

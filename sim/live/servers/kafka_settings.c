@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "raft/defaults.h"
 #include "sim/live/servers/possible.h"
 #include "sim/live/servers/program.h"
 #include "sim/scenario/groups.h"
@@ -15,7 +16,6 @@ enum {
     BROKER_PORT = 9092,
     CONTROLLER_PORT = 9093,
     TIMEOUT_MAX_MS = 1000000000, /* Kafka doubles some timeouts in 32 bits */
-    REPLICA_FETCH_WAIT_MS = 500, /* the default of replica.fetch.wait.max.ms */
     LINGER_MS = 5,               /* the largest default of linger.ms in any version */
     RECORD_BYTES_MAX = 1000000,  /* with its batch header, this is below message.max.bytes */
     /* Creating a partition takes one metadata record, and Kafka allows at most this many records
@@ -81,7 +81,7 @@ static bool supports_partition_options(const struct server *server, const struct
         {"elector.heartbeat", IS_WHOLE_MS(is->heartbeat_ns),
          "takes broker.heartbeat.interval.ms in whole milliseconds, from 1 ms to 11 days"},
         {"elector.replica_lag",
-         IS_WHOLE_MS(is->lag_ns) && is->lag_ns >= REPLICA_FETCH_WAIT_MS * NS_PER_MS,
+         IS_WHOLE_MS(is->lag_ns) && is->lag_ns >= DEFAULT_REPLICA_FETCH_WAIT_MS * NS_PER_MS,
          "takes replica.lag.time.max.ms in whole milliseconds, from 500 ms to 11 days"},
         {"elector.rebalance", is->rebalance_ns % NS_PER_S == 0,
          "takes leader.imbalance.check.interval.seconds in whole seconds"},
