@@ -375,7 +375,7 @@ bool system_resolve_settings(const char *preset,
     setup->count = timer_options(&setup->options.raft, setup->texts);
     if (uncapped > setup->options.raft.heartbeat &&
         uncapped != system_preset_options(preset).raft.heartbeat)
-        add_option_text(setup, "uncapped_heartbeat", "\"%s\"", duration_write(uncapped).text);
+        add_option_text(setup, "uncapped_heartbeat", str("\"%s\"", str_duration(uncapped)));
     for (size_t i = 0; i < system_setting_count(); i++) {
         uint32_t next = setup->count;
         if (values[i].given)
