@@ -2,7 +2,7 @@
 
 use std::ffi::{c_char, c_void};
 
-pub const VERSION: u32 = 6;
+pub const VERSION: u32 = 7;
 
 pub const COMMAND: u32 = 0;
 pub const EMPTY: u32 = 1;
