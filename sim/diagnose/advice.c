@@ -44,13 +44,12 @@ static void run_before_and_after(const struct scenario *logged, struct trial_var
         trials_run(&trials, &without, i + 1);
         trials_run(&trials, with, i + 1);
         const struct score *before = &without.scores[i], *after = &with->scores[i];
-        if (before->decided && after->decided && after->fired >= before->fired) {
+        if (before->decided && after->decided && after->seen.fired >= before->seen.fired) {
             simulation->before_ns += before->amount;
             simulation->after_ns += after->amount;
             simulation->seeds++;
         }
     }
-    variant_close(&without);
 }
 
 /* Simulates the logged faults with and without the setting that should prevent outages with this
@@ -72,14 +71,13 @@ static struct simulation simulate_fix(const struct incident *incident, enum lost
         else
             scale_timeouts(&fix, &logged, stalled + 2, 1);
     }
-    if (fix.count && apply_variant(&fix, &logged, &changed)) {
+    if (fix.sets.count && apply_variant(&fix, &logged, &changed)) {
         const struct raft_options *before = &typical_node(&logged)->options,
                                   *after = &typical_node(&changed)->options;
         simulation.setting = system_describe_raft_changes(logged.preset, before, after);
         if (system_can_change_raft_options(logged.preset, before, after))
             run_before_and_after(&logged, &fix, seeds, &simulation);
     }
-    variant_close(&fix);
     scenario_close(&logged);
     scenario_close(&changed);
     return simulation;

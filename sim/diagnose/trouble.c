@@ -136,9 +136,9 @@ static const char *why_not_force_new_cluster(const struct incident *incident,
            "all remaining members, covering several election attempts.";
 }
 
-static void build_recovery_steps(const struct incident *incident,
-                                 struct recovery_steps *recovery_steps)
+static struct recovery_steps build_recovery_steps(const struct incident *incident)
 {
+    struct recovery_steps steps = {0};
     const struct logs *logs = incident->logs;
     const struct obstacle obstacle = find_election_obstacle(incident);
     struct strs absent = {0};
@@ -160,50 +160,43 @@ static void build_recovery_steps(const struct incident *incident,
     trouble.stays_away = incident->declared_gone && obstacle.kind != OBSTACLE_NONE &&
                          !shows_member_exists(obstacle.reason) && trouble.majority != MAJORITY_LOST;
     trouble.unsure = why_not_force_new_cluster(incident, &trouble);
-    add_cluster_recovery_steps(recovery_steps, &trouble);
+    add_cluster_recovery_steps(&steps, &trouble);
+    return steps;
 }
 
 void print_recovery_steps(struct doc *doc, const struct incident *incident)
 {
-    struct recovery_steps recovery_steps = {.count = 0};
-    build_recovery_steps(incident, &recovery_steps);
+    struct recovery_steps recovery_steps = build_recovery_steps(incident);
     if (recovery_steps.count)
         DOC_SECTION(doc, "WHAT TO DO",
                     .note =
                         IF(recovery_steps.count > 1, ", in this order, until the cluster works"));
     for (const struct step *step = recovery_steps.steps;
          step < recovery_steps.steps + recovery_steps.count; step++)
-        DOC_SAY(doc, text_of(&step->text), .label = str("  %s", step->what), .indent = LABEL_WIDTH,
+        DOC_SAY(doc, step->text, .label = str("  %s", step->what), .indent = LABEL_WIDTH,
                 .paint = step->loses ? PAINT_WARN : PAINT_NONE);
-    recovery_steps_close(&recovery_steps);
 }
 
 const char *describe_recovery(const struct incident *incident)
 {
     struct strs sentences = {0};
-    struct recovery_steps recovery_steps = {.count = 0};
-    build_recovery_steps(incident, &recovery_steps);
+    struct recovery_steps recovery_steps = build_recovery_steps(incident);
     for (uint32_t i = 0; i < recovery_steps.count; i++)
-        strs_add(&sentences, text_of(&recovery_steps.steps[i].text));
-    const char *words = strs_join(sentences, " ");
-    recovery_steps_close(&recovery_steps);
-    return words;
+        strs_add(&sentences, recovery_steps.steps[i].text);
+    return strs_join(sentences, " ");
 }
 
 cJSON *recovery_to_json(const struct incident *incident)
 {
     struct strs warnings = {0}, to_do = {0}, last_resort = {0};
-    struct recovery_steps recovery_steps = {.count = 0};
-    build_recovery_steps(incident, &recovery_steps);
+    struct recovery_steps recovery_steps = build_recovery_steps(incident);
     for (const struct step *step = recovery_steps.steps;
          step < recovery_steps.steps + recovery_steps.count; step++) {
         strs_add(&warnings, step->loses);
-        strs_add(step->kind == RECOVERY_FORCE ? &last_resort : &to_do, text_of(&step->text));
+        strs_add(step->kind == RECOVERY_FORCE ? &last_resort : &to_do, step->text);
     }
-    cJSON *tree = OBJECT(KEY_OR_NULL(warnings.count, "warning", strs_join(warnings, " ")),
-                         KEY_OR_NULL(to_do.count, "to_do", strs_join(to_do, " ")),
-                         KEY_OR_NULL(last_resort.count, "last_resort", strs_join(last_resort, " ")),
-                         KEY("steps", recovery_steps_json(&recovery_steps)));
-    recovery_steps_close(&recovery_steps);
-    return tree;
+    return OBJECT(KEY_OR_NULL(warnings.count, "warning", strs_join(warnings, " ")),
+                  KEY_OR_NULL(to_do.count, "to_do", strs_join(to_do, " ")),
+                  KEY_OR_NULL(last_resort.count, "last_resort", strs_join(last_resort, " ")),
+                  KEY("steps", recovery_steps_json(&recovery_steps)));
 }

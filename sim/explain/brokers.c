@@ -1,7 +1,6 @@
 #include "sim/explain/brokers.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/cluster/brokers/controller_channel.h"
 #include "sim/cluster/faults.h"
@@ -80,23 +79,23 @@ static void record_fencing(struct brokers_seen *seen, const struct cluster_state
     const struct metadata_command *command = &brokers_of(cluster)->commands[record->index - 1];
     if (command->kind != METADATA_FENCE)
         return;
-    const struct contact *contact = &seen->contacts[command->broker];
-    bool heard =
-        contact->controller == record->node && contact->at_ns >= seen->elected_ns[record->node];
-    uint64_t silent_ns = heard ? contact->at_ns : seen->elected_ns[record->node];
+    const struct seen_broker *node = &seen->nodes[command->broker];
+    uint64_t elected_ns = seen->nodes[record->node].elected_ns;
+    bool heard = node->heard_by == record->node && node->heard_ns >= elected_ns;
+    uint64_t silent_ns = heard ? node->heard_ns : elected_ns;
     const struct fault_query pause = {
         .during = timespan_since(silent_ns), .node = command->broker, .effects = EFFECT(PAUSES)};
-    bool ran = node_runs(cluster, command->broker) &&
-               seen->started_ns[command->broker] <= silent_ns && !fault_find(cluster, pause);
+    bool ran = node_runs(cluster, command->broker) && node->started_ns <= silent_ns &&
+               !fault_find(cluster, pause);
     const struct broker *broker = &brokers_of(cluster)->items[command->broker];
     const struct controller_channel *heartbeats = &broker->channels[API_BROKER_HEARTBEAT];
     seen->fencings = make_room(seen->fencings, &seen->fencing_room, seen->fencing_count + 1,
                                sizeof *seen->fencings);
     seen->fencings[seen->fencing_count++] =
         (struct fencing){.at_ns = cluster->now_ns,
-                         .heard_ns = heard ? contact->at_ns : NS_MAX,
-                         .controller_elected_ns = seen->elected_ns[record->node],
-                         .started_ns = seen->started_ns[command->broker],
+                         .heard_ns = heard ? node->heard_ns : NS_MAX,
+                         .controller_elected_ns = elected_ns,
+                         .started_ns = node->started_ns,
                          .broker = (uint16_t)command->broker,
                          .controller = (uint16_t)record->node,
                          .old_controller = awaited_old_controller(seen, heartbeats),
@@ -112,8 +111,10 @@ static void record_heartbeat(struct brokers_seen *seen, const struct cluster_sta
 {
     const struct broker *controller = &brokers_of(cluster)->items[record->node];
     if (controller->metadata.brokers[record->peer].incarnation ==
-        cluster->nodes[record->peer]->incarnation)
-        seen->contacts[record->peer] = (struct contact){cluster->now_ns, record->node};
+        cluster->nodes[record->peer]->incarnation) {
+        seen->nodes[record->peer].heard_ns = cluster->now_ns;
+        seen->nodes[record->peer].heard_by = record->node;
+    }
 }
 
 /* Returns the index of this pair of brokers in the table brokers_seen.answered_ns. */
@@ -141,7 +142,7 @@ static void observe_fetch(struct brokers_seen *seen, const struct cluster_state 
 static void record_slow_wait(struct brokers_seen *seen, const struct cluster_state *cluster,
                              uint32_t broker, uint32_t leader, uint64_t took_ns)
 {
-    struct slowness *slow = &seen->slow[broker];
+    struct slowness *slow = &seen->nodes[broker].slow;
     if (took_ns < SLOW_NS || took_ns >= NS_PER_S || slow->to_ns == cluster->now_ns)
         return;
     if (!slow->count++)
@@ -207,10 +208,10 @@ static void update_brokers_seen(void *state, const struct cluster_state *cluster
         if (record->message == RAFT_MSG_BROKER_HEARTBEAT)
             record_heartbeat(seen, cluster, record);
     } else if (record->kind == RECORD_BECAME_LEADER) {
-        seen->elected_ns[record->node] = cluster->now_ns;
+        seen->nodes[record->node].elected_ns = cluster->now_ns;
         seen->controller = record->node;
     } else if (record->kind == RECORD_STARTED) {
-        seen->started_ns[record->node] = cluster->now_ns;
+        seen->nodes[record->node].started_ns = cluster->now_ns;
         seen->starts =
             make_room(seen->starts, &seen->start_room, seen->start_count + 1, sizeof *record);
         seen->starts[seen->start_count++] = *record;
@@ -238,30 +239,13 @@ static void store_injected_message_drop(void *state, const struct cluster_state 
 void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cluster)
 {
     size_t count = (size_t)cluster->node_count + 1;
-    if (!seen->isr)
-        seen->isr = isr_history_new();
+    seen->isr = isr_history_new();
     isr_history_open(seen->isr, cluster);
-    deliveries_open(&seen->deliveries, cluster);
-    seen->fencing_count = seen->cache_count = seen->drop_count = seen->start_count = 0;
-    seen->wait_count = seen->controller = 0;
-    memset(seen->waiting, 0, sizeof seen->waiting);
-    packed_clear(&seen->arrivals);
     if (!cluster->brokers)
         return;
-    seen->contacts = make_room(seen->contacts, &seen->contact_room, count, sizeof *seen->contacts);
-    seen->elected_ns =
-        make_room(seen->elected_ns, &seen->elected_room, count, sizeof *seen->elected_ns);
-    seen->started_ns =
-        make_room(seen->started_ns, &seen->started_room, count, sizeof *seen->started_ns);
-    seen->slow = make_room(seen->slow, &seen->slow_room, count, sizeof *seen->slow);
-    seen->answered_ns = make_room(seen->answered_ns, &seen->answered_room, count * count,
-                                  sizeof *seen->answered_ns);
-    memset(seen->slow, 0, count * sizeof *seen->slow);
-    memset(seen->answered_ns, 0, count * count * sizeof *seen->answered_ns);
-    for (size_t id = 0; id < count; id++) {
-        seen->contacts[id] = (struct contact){0};
-        seen->elected_ns[id] = seen->started_ns[id] = 0;
-    }
+    deliveries_open(&seen->deliveries, cluster);
+    seen->nodes = allocate(count, sizeof *seen->nodes);
+    seen->answered_ns = allocate(count * count, sizeof *seen->answered_ns);
     if (cluster->brokers->is_kafka)
         cluster_subscribe(
             cluster, KINDS(RECORD_SENT, RECORD_METADATA_PROPOSED, RECORD_CRASHED, RECORD_STARTED),
@@ -286,17 +270,13 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
 void brokers_seen_close(struct brokers_seen *seen)
 {
     isr_history_free(seen->isr);
-    free(seen->contacts);
-    free(seen->elected_ns);
-    free(seen->started_ns);
+    free(seen->nodes);
     free(seen->answered_ns);
     packed_close(&seen->arrivals);
     deliveries_close(&seen->deliveries);
     free(seen->drops);
     free(seen->waits);
     free(seen->starts);
-    free(seen->slow);
     free(seen->fencings);
     free(seen->caches);
-    *seen = (struct brokers_seen){0};
 }

@@ -21,13 +21,6 @@ struct fencing {
     bool ran; /* the broker has been running ever since it last renewed its session */
 };
 
-/* The last heartbeat of a broker's session, and the controller that received it (0 if none did). A
- * restarted broker has no session until it has registered. */
-struct contact {
-    uint64_t at_ns;
-    uint32_t controller;
-};
-
 /* A period in which a Kafka broker was held up by its dealings with the controller. */
 struct broker_wait {
     enum broker_wait_kind {
@@ -56,16 +49,23 @@ struct slowness {
 };
 #define SLOW_NS (50 * NS_PER_MS)
 
+struct seen_broker {
+    /* The last heartbeat of its session, and the controller that received it (0 if none did). A
+     * restarted broker has no session until it has registered. */
+    uint64_t heard_ns;
+    uint32_t heard_by;
+    uint64_t elected_ns; /* when it last became the Raft leader */
+    uint64_t started_ns; /* when its process last started */
+    struct slowness slow;
+};
+
 /* The observer's state. A zeroed struct is empty. */
 struct brokers_seen {
     struct isr_history *isr;
-    struct contact *contacts;  /* [broker] */
-    uint64_t *elected_ns;      /* [node]: when it last became the Raft leader */
-    uint64_t *started_ns;      /* [node]: when its process last started */
+    struct seen_broker *nodes; /* [node] */
     struct fencing *fencings;  /* oldest first */
     struct cache_lost *caches; /* oldest first */
     uint64_t *answered_ns; /* [leader * (nodes + 1) + follower]: time of the latest fetch reply */
-    struct slowness *slow; /* [broker] */
     struct {
         /* at_ns: when the fetch arrived; took_ns: time since the leader's previous reply */
         uint64_t at_ns, took_ns;
@@ -76,16 +76,14 @@ struct brokers_seen {
     struct record *drops;  /* messages that the scenario dropped, oldest first */
     struct record *starts; /* process starts, oldest first */
     size_t drop_count, drop_room, start_count, start_room;
-    size_t answered_room, slow_room;
-    size_t contact_room, elected_room, started_room, fencing_count, fencing_room;
-    size_t cache_count, cache_room;
+    size_t fencing_count, fencing_room, cache_count, cache_room;
     struct broker_wait *waits; /* oldest first */
     size_t wait_count, wait_room;
     struct raft_set waiting[AWAITS_RESTART + 1]; /* the brokers in each kind of wait */
     uint32_t controller;                         /* the latest to be elected */
 };
 
-/* Discards the previous run's data, and subscribes to the cluster if the scenario has topics. */
+/* Subscribes to the cluster if the scenario has topics. */
 void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cluster);
 void brokers_seen_close(struct brokers_seen *seen);
 /* Returns the broker's latest wait of this kind that overlaps the period, or NULL. */

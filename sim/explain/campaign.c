@@ -62,21 +62,18 @@ enum request_outcome vote_request_outcome(const struct campaign *campaign,
     return ballot->writing && !ballot->written ? ANSWER_DISK : ANSWER_UNANSWERED;
 }
 
-const char *answer_name(enum request_outcome answer)
-{
-#define X(id, name, counted, words) name,
-    static const char *const names[] = {ANSWERS(X)};
-#undef X
-    return names[answer];
-}
-
 static const struct {
-    const char *counted, *words;
+    const char *name, *counted, *words;
 } answer_phrases[] = {
-#define X(id, name, counted, words) {counted, words},
+#define X(id, name, counted, words) {name, counted, words},
     ANSWERS(X)
 #undef X
 };
+
+const char *answer_name(enum request_outcome answer)
+{
+    return answer_phrases[answer].name;
+}
 
 /* Returns the phrase, with "was" or "were" for a leading '~'. */
 static const char *phrase_text(const struct explain *explain, const char *phrase, uint64_t count)
@@ -438,9 +435,8 @@ static const char *failure_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     if (campaign->ended)
-        return str(
-            "The campaign failed at %s because %s.", str_at(campaign->ended_ns),
-            translate_raft_terms(explain->page.scenario, campaign_failure_words(explain, at)).text);
+        return str("The campaign failed at %s because %s.", str_at(campaign->ended_ns),
+                   translated_phrase(explain, campaign_failure_words(explain, at)));
     return "The campaign was still in progress when the run ended.";
 }
 

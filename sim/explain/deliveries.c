@@ -240,9 +240,6 @@ static void poll_partitions(void *state, const struct cluster_state *cluster,
 
 void deliveries_open(struct deliveries *all, const struct cluster_state *cluster)
 {
-    deliveries_close(all);
-    if (!cluster->brokers)
-        return;
     all->pending = allocate(cluster->scenario->layout.partition_count, sizeof *all->pending);
     cluster_subscribe(
         cluster,
@@ -268,7 +265,6 @@ void deliveries_close(struct deliveries *all)
     free(all->pending);
     free(all->lookups);
     packed_close(&all->records);
-    *all = (struct deliveries){0};
 }
 
 const struct metadata_request *find_timed_out_metadata_request(const struct deliveries *all,

@@ -65,7 +65,7 @@ struct deliveries {
     size_t lookup_count, lookup_room;
 };
 
-/* Discards the previous run's data, and subscribes to the cluster if the scenario has topics. */
+/* Subscribes to a cluster that has topics. */
 void deliveries_open(struct deliveries *all, const struct cluster_state *cluster);
 void deliveries_close(struct deliveries *all);
 

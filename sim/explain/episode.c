@@ -16,12 +16,9 @@ enum { TOLD_FIRST = 2, TOLD_ALL = 6 };
 static bool had_asked(const struct explain *explain, const struct campaign *campaign,
                       uint32_t voter, uint64_t by_ns)
 {
-    const struct campaign_start *start =
-        &explain->watch->starts[campaign - explain->page.campaigns];
-    for (uint32_t i = start->first; i < start->first + start->count; i++)
-        if (explain->watch->ballots[i].voter == voter)
-            return explain->watch->ballots[i].arrived_ns <= by_ns;
-    return false;
+    const struct watched_vote *ballot =
+        ballot_in(explain->watch, (uint32_t)(campaign - explain->page.campaigns), voter);
+    return ballot && ballot->arrived_ns <= by_ns;
 }
 
 static const char *rival_text(const struct explain *explain, const struct episode *episode,

@@ -39,9 +39,3 @@ void track_message_in_flight(struct flights *flights, const struct record *recor
     if (2 * ++flights->ended > flights->count)
         drop_finished_messages(flights);
 }
-
-void flights_close(struct flights *flights)
-{
-    free(flights->items);
-    *flights = (struct flights){.count = 0};
-}

@@ -16,6 +16,5 @@ struct flights {
 /* Adds a message to the list when it is sent, and removes it when it is delivered or lost. Ignores
  * messages to or from clients. */
 void track_message_in_flight(struct flights *flights, const struct record *record);
-void flights_close(struct flights *flights);
 
 #endif

@@ -98,7 +98,7 @@ static const struct deed *fault_covering_wait(const struct explain *explain,
 {
     const struct fault_query query = {
         .during = timespan(wait->from_ns, wait->to_ns), .node = node, .effects = effects};
-    return node ? longest_fault(explain, query, (wait->to_ns - wait->from_ns) / 2) : NULL;
+    return node ? longest_fault(explain, query, wait_length_ns(wait) / 2) : NULL;
 }
 
 /* Explains why the client got no answer: a problem of the leader, or of the nodes that the client
@@ -124,7 +124,7 @@ static const char *wait_cause_text(const struct explain *explain, const struct s
     };
     const struct client_plan *plan = &explain->page.scenario->clients[wait->flow.number - 1];
     struct raft_set leader = {{0}};
-    uint64_t middle_ns = wait->from_ns + (wait->to_ns - wait->from_ns) / 2;
+    uint64_t middle_ns = wait->from_ns + wait_length_ns(wait) / 2;
     const struct episode *outage = last_outage_begun_by(explain, middle_ns);
     uint32_t id = outage->leader;
     if (!id || plan->kind == CLIENT_PRODUCES)

@@ -30,7 +30,7 @@ static const char *shown_label(const char *label)
                  {"on the way", "messages"},
                  {"nobody", "replicas"},
                  {"ordinary", "impact"}};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+    for (size_t i = 0; i < countof(names); i++)
         if (strcmp(label, names[i].label) == 0)
             return names[i].shown;
     return label;

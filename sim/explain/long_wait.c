@@ -25,7 +25,7 @@ static bool is_wait_unexplained(const struct run *run, const struct service_wait
     const struct client_plan *plan = &run->scenario->clients[wait->flow.number - 1];
     uint64_t usual_ns = longest_request_interval_ns(plan, wait->flow.kind) +
                         2 * health_of(run->cluster)->stall.usual_ns;
-    uint64_t length_ns = wait->to_ns - wait->from_ns;
+    uint64_t length_ns = wait_length_ns(wait);
     bool is_harm = wait->open && harms_have(run->account.harms, HARM_clients_unserved);
     if (plan->kind == CLIENT_PRODUCES || is_harm || length_ns < usual_ns + LONG_WAIT_NS)
         return false;
@@ -39,7 +39,7 @@ const struct service_wait *longest_unexplained_wait(const struct run *run)
     const struct service_wait *longest = NULL;
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++)
-        if ((!longest || wait->to_ns - wait->from_ns > longest->to_ns - longest->from_ns) &&
+        if ((!longest || wait_length_ns(wait) > wait_length_ns(longest)) &&
             is_wait_unexplained(run, wait))
             longest = wait;
     return longest;
@@ -49,5 +49,5 @@ const char *long_wait_text(const struct run *run, const struct service_wait *wai
 {
     return str("%s %s for %s%s", client_or_partition_text(run->scenario, wait->flow),
                wait->flow.kind == FLOW_READS ? "could not read" : "was not served",
-               wait->open ? "at least " : "", str_span(wait->to_ns - wait->from_ns));
+               wait->open ? "at least " : "", str_span(wait_length_ns(wait)));
 }

@@ -22,6 +22,7 @@ struct outage_context {
     const struct isr_change *before;
     /* the fault that the text blamed most recently, so that it is not blamed twice in a row */
     const struct deed *last_named;
+    uint16_t replicas; /* the positions of all replicas, as a bit mask */
 };
 
 const char *setting_name(const struct explain *explain, const char *kafka, const char *own)
@@ -208,9 +209,8 @@ static const char *left_isr_text(const struct outage_context *ctx, uint32_t brok
 static const char *out_of_sync_replicas_text(struct outage_context *ctx,
                                              const struct isr_change *change)
 {
-    uint16_t all = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
     struct strs sentences = {0};
-    for (uint16_t out = (uint16_t)(all & ~change->isr); out; out &= (uint16_t)(out - 1)) {
+    for (uint16_t out = (uint16_t)(ctx->replicas & ~change->isr); out; out &= (uint16_t)(out - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(out),
                  broker = broker_at_position(ctx, position);
         const struct isr_change *left = last_isr_transition(ctx, change, position);
@@ -237,19 +237,19 @@ static const char *out_of_sync_replicas_text(struct outage_context *ctx,
 static const char *isr_text(struct outage_context *ctx)
 {
     const struct isr_change *change = ctx->before;
-    uint16_t all = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
-    uint16_t out = (uint16_t)(all & ~change->isr);
+    uint16_t out = (uint16_t)(ctx->replicas & ~change->isr);
     uint64_t latest_ns = 0;
     for (uint16_t set = change->isr; set; set &= (uint16_t)(set - 1)) {
         uint64_t at_ns = last_isr_transition(ctx, change, (uint32_t)__builtin_ctz(set))->at_ns;
         latest_ns = at_ns > latest_ns ? at_ns : latest_ns;
     }
-    if (!out && metadata_count(all) == 1)
-        return str("%s was the only replica (replication factor 1).", replica_names_text(ctx, all));
+    if (!out && metadata_count(ctx->replicas) == 1)
+        return str("%s was the only replica (replication factor 1).",
+                   replica_names_text(ctx, ctx->replicas));
     if (!out)
-        return str("All replicas (%s) had been in sync since %s.", replica_names_text(ctx, all),
-                   str_at(latest_ns));
-    return str("Of the replicas %s, %s %s in sync. %s", replica_names_text(ctx, all),
+        return str("All replicas (%s) had been in sync since %s.",
+                   replica_names_text(ctx, ctx->replicas), str_at(latest_ns));
+    return str("Of the replicas %s, %s %s in sync. %s", replica_names_text(ctx, ctx->replicas),
                change->isr ? str("only %s", replica_names_text(ctx, change->isr)) : "none",
                was_or_were(change->isr), out_of_sync_replicas_text(ctx, change));
 }
@@ -260,8 +260,7 @@ static const char *isr_text(struct outage_context *ctx)
 static uint16_t replicas_down_at(const struct outage_context *ctx, uint64_t at_ns)
 {
     uint16_t down = 0;
-    for (uint16_t set = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
-         set; set &= (uint16_t)(set - 1)) {
+    for (uint16_t set = ctx->replicas; set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         const struct fault_query query = {.during = timespan_at(at_ns),
                                           .node = broker_at_position(ctx, position),
@@ -320,12 +319,9 @@ static const char *shutdown_handover_text(const struct outage_context *ctx)
         led++;
         moved += was_handed_over_on_shutdown(explain, &all[i]);
     }
-    const struct deed *signal =
-        fault_previous(explain->cluster,
-                       &(struct fault_query){.during = timespan(0, failover->begin_ns),
-                                             .node = failover->lost,
-                                             .effects = EFFECT(SHUTS_DOWN)},
-                       NULL);
+    const struct fault_query sigterm = {timespan_until(failover->begin_ns), .node = failover->lost,
+                                        .effects = EFFECT(SHUTS_DOWN)};
+    const struct deed *signal = fault_find(explain->cluster, sigterm);
     uint64_t stopping_ns = signal ? failover->begin_ns - signal->began_ns : 0;
     const char *began = stopping_ns >= LONG_WAIT_NS
                             ? str("had been shutting down for %s", str_span(stopping_ns))
@@ -424,9 +420,7 @@ static const char *hung_disk_remedy_text(const struct explain *explain, uint32_t
 static const char *blame_stuck_leader(struct outage_context *ctx, uint32_t leader, uint64_t at_ns)
 {
     const struct explain *explain = ctx->explain;
-    uint32_t partition = ctx->outage->partition;
-    const struct raft_set replicas =
-        replicas_of(explain, partition, metadata_all(&explain->page.scenario->layout, partition));
+    const struct raft_set replicas = replicas_of(explain, ctx->outage->partition, ctx->replicas);
     struct blamed_fault disk = fault_hanging_disk(ctx, leader, at_ns), link = {0};
     for (uint32_t id = 0; (id = raft_set_next(&replicas, id));)
         link = likelier_fault(link, fault_of_link(explain, select_replication_messages(
@@ -623,10 +617,7 @@ static const struct isr_change *leaderless_change_after(const struct outage_cont
 static const struct record *first_replica_start(const struct outage_context *ctx, uint64_t from_ns)
 {
     const struct brokers_seen *seen = &ctx->explain->watch->brokers;
-    const struct metadata_layout *layout = &ctx->explain->page.scenario->layout;
-    uint32_t partition = ctx->outage->partition;
-    struct raft_set replicas =
-        replicas_of(ctx->explain, partition, metadata_all(layout, partition));
+    struct raft_set replicas = replicas_of(ctx->explain, ctx->outage->partition, ctx->replicas);
     for (size_t i = 0; i < seen->start_count && seen->starts[i].at_ns < ctx->outage->to_ns; i++)
         if (seen->starts[i].at_ns >= from_ns && raft_set_has(&replicas, seen->starts[i].node))
             return &seen->starts[i];
@@ -636,12 +627,11 @@ static const struct record *first_replica_start(const struct outage_context *ctx
 /* Returns a sentence if the partition has several replicas and all were down at `at_ns`. */
 static const char *all_replicas_down_text(const struct outage_context *ctx, uint64_t at_ns)
 {
-    uint16_t all = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
-    if (metadata_count(all) == 1 || replicas_down_at(ctx, at_ns) != all)
+    if (metadata_count(ctx->replicas) == 1 || replicas_down_at(ctx, at_ns) != ctx->replicas)
         return "";
     const struct record *back = first_replica_start(ctx, at_ns);
     if (!back)
-        return str("All replicas were down: %s.", replica_names_text(ctx, all));
+        return str("All replicas were down: %s.", replica_names_text(ctx, ctx->replicas));
     const struct isr_change *then = isr_at(ctx->isr, ctx->outage->partition, back->at_ns);
     uint16_t bit = metadata_bit(&ctx->explain->page.scenario->layout, then->partition, back->node);
     return str("All replicas were down until %s restarted at %s%s.",
@@ -662,7 +652,7 @@ static const char *eligible_replicas_text(const struct outage_context *ctx,
                                IF(after->elr, " or among the eligible leader replicas (ELR)"),
                                IF(!itself, ", but had no broker session"))
                          : "The ISR was empty.",
-                     IF(may != metadata_all(layout, ctx->outage->partition) && !ctx->topic->unclean,
+                     IF(may != ctx->replicas && !ctx->topic->unclean,
                         "The other replicas may lack acknowledged records, and cannot be elected "
                         "while %s is false.",
                         setting_name(ctx->explain, "unclean.leader.election.enable",
@@ -675,8 +665,7 @@ static void add_no_successor_line(const struct outage_context *ctx, const struct
                                   struct lines *lines)
 {
     const struct isr_change *after = leaderless_change_after(ctx, fencing);
-    const struct metadata_layout *layout = &ctx->explain->page.scenario->layout;
-    if (!after || metadata_count(metadata_all(layout, ctx->outage->partition)) == 1)
+    if (!after || metadata_count(ctx->replicas) == 1)
         return;
     const char *down = all_replicas_down_text(ctx, after->at_ns);
     lines_add(lines, "nobody",
@@ -926,8 +915,7 @@ static const char *why_isr_change_waited_text(const struct outage_context *ctx,
                                               const struct stall_period *period)
 {
     const struct explain *explain = ctx->explain;
-    uint16_t all = metadata_all(&explain->page.scenario->layout, ctx->outage->partition);
-    uint16_t missing = period->too_few ? all & (uint16_t)~period->change->isr : 0;
+    uint16_t missing = period->too_few ? ctx->replicas & (uint16_t)~period->change->isr : 0;
     struct strs sentences = {0};
     /* The full report says this where it lists the replicas that left the ISR. */
     for (uint16_t set = missing; set && is_brief(explain); set &= (uint16_t)(set - 1)) {
@@ -1265,23 +1253,23 @@ static struct outage_context outage_context_of(const struct explain *explain,
         .outage = outage,
         .topic = metadata_topic(&explain->page.scenario->layout, outage->partition),
         .isr = isr,
+        .replicas = metadata_all(&explain->page.scenario->layout, outage->partition),
         .before = isr_at(isr, outage->partition, outage->from_ns ? outage->from_ns - 1 : 0)};
 }
 
-uint32_t describe_partition_outages(const struct explain *explain,
-                                    struct outage_section sections[PARTITION_OUTAGES_SHOWN])
+struct outage_sections describe_partition_outages(const struct explain *explain)
 {
-    struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = run_partition_outages(explain->run, outages);
-    count = (uint32_t)min_u64(count, PARTITION_OUTAGES_SHOWN);
-    for (uint32_t i = 0; i < count; i++) {
-        const struct partition_outage *outage = &outages[i];
+    struct outage_sections all = {0};
+    all.count = run_partition_outages(explain->run, all.outages);
+    all.described = (uint32_t)min_u64(all.count, PARTITION_OUTAGES_SHOWN);
+    for (uint32_t i = 0; i < all.described; i++) {
+        const struct partition_outage *outage = &all.outages[i];
         struct outage_context ctx = outage_context_of(explain, outage);
-        sections[i].title = str("%s (%s to %s)", partition_outage_title(explain, outage),
-                                str_at(outage->from_ns), str_at(outage->to_ns));
-        sections[i].lines = partition_outage_lines(&ctx);
+        all.titles[i] = str("%s (%s to %s)", partition_outage_title(explain, outage),
+                            str_at(outage->from_ns), str_at(outage->to_ns));
+        all.lines[i] = partition_outage_lines(&ctx);
     }
-    return count;
+    return all;
 }
 
 struct lines partition_timeline_lines(const struct explain *explain,

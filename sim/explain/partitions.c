@@ -22,8 +22,8 @@ struct group {
     uint16_t elector;                    /* who decided; 0: nobody */
     uint8_t reason, note;                /* NO_DETAIL: none */
     uint32_t count;
-    uint64_t notes; /* decisions that came to nothing, in all */
-    uint64_t from_ns, to_ns, least_ns, most_ns, detect_least_ns, detect_most_ns;
+    uint64_t notes;                           /* decisions that came to nothing, in all */
+    struct interval began, length, detection; /* the least and the most of each */
 };
 
 static struct index index_open(const struct explain *explain)
@@ -64,11 +64,10 @@ static void find_decision(const struct explain *explain, const struct index *ind
     }
 }
 
-static uint64_t length_of(const struct explain *explain, const struct partition_episode *episode)
+uint64_t failover_length_ns(const struct run *run, const struct partition_episode *failover)
 {
-    uint64_t end_ns =
-        episode->outcome == PARTITION_OPEN ? explain->run->simulated_ns : episode->end_ns;
-    return end_ns - episode->begin_ns;
+    uint64_t end_ns = failover->outcome == PARTITION_OPEN ? run->simulated_ns : failover->end_ns;
+    return end_ns - failover->begin_ns;
 }
 
 static bool alike(const struct group *a, const struct group *b)
@@ -78,33 +77,30 @@ static bool alike(const struct group *a, const struct group *b)
            a->note == b->note && a->ending == b->ending;
 }
 
+static void widen(struct interval *range, uint64_t ns, bool first)
+{
+    range->from_ns = first ? ns : min_u64(range->from_ns, ns);
+    range->to_ns = max_u64(range->to_ns, ns);
+}
+
 static void join(const struct explain *explain, struct group *group, const struct group *one)
 {
     const struct partition_episode *episode = one->one;
-    uint64_t length_ns = length_of(explain, episode);
+    uint64_t length_ns = failover_length_ns(explain->run, episode);
     bool noticed = episode->decided_ns != UINT64_MAX && episode->decided_ns >= episode->begin_ns;
     uint64_t detect_ns = noticed ? episode->decided_ns - episode->begin_ns : 0;
     bool first = !group->count++;
     group->notes += one->notes;
-    if (first || episode->begin_ns < group->from_ns)
-        group->from_ns = episode->begin_ns;
-    if (first || episode->begin_ns > group->to_ns)
-        group->to_ns = episode->begin_ns;
-    if (first || length_ns < group->least_ns)
-        group->least_ns = length_ns;
-    if (first || length_ns > group->most_ns)
-        group->most_ns = length_ns;
-    if (first || detect_ns < group->detect_least_ns)
-        group->detect_least_ns = detect_ns;
-    if (first || detect_ns > group->detect_most_ns)
-        group->detect_most_ns = detect_ns;
+    widen(&group->began, episode->begin_ns, first);
+    widen(&group->length, length_ns, first);
+    widen(&group->detection, detect_ns, first);
 }
 
 /* ---- in words ---- */
 
-static const char *range_text(uint64_t least_ns, uint64_t most_ns)
+static const char *range_text(struct interval range)
 {
-    const char *least = str_span(least_ns), *most = str_span(most_ns);
+    const char *least = str_span(range.from_ns), *most = str_span(range.to_ns);
     return strcmp(least, most) == 0 ? least : str("%s to %s", least, most);
 }
 
@@ -112,10 +108,10 @@ static const char *lost_text(const struct explain *explain, const struct group *
 {
     const struct partition_episode *one = group->one;
     const char *others =
-        group->from_ns == group->to_ns
+        group->began.from_ns == group->began.to_ns
             ? str("The same happened to %s.", format_count_of_others(group->count - 1, "partition"))
             : str("There were %s such cases between %s and %s.", str_count(group->count),
-                  str_at(group->from_ns), str_at(group->to_ns));
+                  str_at(group->began.from_ns), str_at(group->began.to_ns));
     return SENTENCES(str("%s was affected at %s, when %s.",
                          partition_name_of(explain, one->partition), str_at(one->begin_ns),
                          partition_loss_text(explain->cluster, one)),
@@ -133,7 +129,7 @@ static const char *decided_text(const struct explain *explain, const struct grou
         return *no_controller ? no_controller : "No new leader was chosen.";
     }
     const char *after = IF(one->decided_ns >= one->begin_ns && one->cause != PARTITION_LOST_START,
-                           " after %s", range_text(group->detect_least_ns, group->detect_most_ns));
+                           " after %s", range_text(group->detection));
     return SENTENCES(IF(group->reason != NO_DETAIL, "The %s %s made its decision%s (reason: %s).",
                         role, elector, after, metadata_reason_name(group->reason)),
                      IF(group->note != NO_DETAIL,
@@ -144,7 +140,7 @@ static const char *decided_text(const struct explain *explain, const struct grou
 static const char *end_text(const struct explain *explain, const struct group *group)
 {
     const struct partition_episode *one = group->one;
-    const char *length = range_text(group->least_ns, group->most_ns);
+    const char *length = range_text(group->length);
     if (one->outcome == PARTITION_OPEN)
         return str("When the run ended, there had been no %sleader for %s.",
                    IF(one->cause == PARTITION_LOST_STUCK, "working "), length);
@@ -239,7 +235,7 @@ const char *partitions_summary(const struct explain *explain, uint32_t told)
     uint64_t most_ns = 0;
     for (uint32_t i = 0; i < count; i++) {
         uint64_t begin_ns = episodes[i].begin_ns, stopped_ns = episodes[i].stopped_ns;
-        uint64_t end_ns = begin_ns + length_of(explain, &episodes[i]);
+        uint64_t end_ns = begin_ns + failover_length_ns(explain->run, &episodes[i]);
         if (partition_cause_is_fault(episodes[i].cause))
             stopped_ns = begin_ns;
         uint64_t length_ns = stopped_ns < end_ns ? end_ns - stopped_ns : 0;

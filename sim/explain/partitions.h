@@ -15,14 +15,16 @@ const char *exited_brokers_summary(const struct explain *explain);
 /* Returns lines on the partition leader elections that the worst outages do not already cover. */
 struct lines partition_lines(const struct explain *explain);
 enum { PARTITION_OUTAGES_SHOWN = 3 };
-struct outage_section {
-    const char *title;
-    struct lines lines;
+/* The worst partition outages. Only the first PARTITION_OUTAGES_SHOWN are described. */
+struct outage_sections {
+    uint32_t count, described;
+    struct partition_outage outages[PARTITION_OUTAGES_MAX];
+    const char *titles[PARTITION_OUTAGES_SHOWN];
+    struct lines lines[PARTITION_OUTAGES_SHOWN];
 };
-/* Fills `sections` with a description of each of the worst partition outages. Returns their number.
- */
-uint32_t describe_partition_outages(const struct explain *explain,
-                                    struct outage_section sections[PARTITION_OUTAGES_SHOWN]);
+struct outage_sections describe_partition_outages(const struct explain *explain);
+/* An open failover counts up to the end of the run. */
+uint64_t failover_length_ns(const struct run *run, const struct partition_episode *failover);
 /* Lists the few events that determined the length of an outage. */
 struct lines partition_timeline_lines(const struct explain *explain,
                                       const struct partition_outage *outage);

@@ -100,10 +100,8 @@ void observe_quorum_event(struct watch *watch, const struct cluster_state *clust
 {
     track_membership_changes(watch, cluster);
     const struct disk *disk = &cluster->nodes[record->node]->disk;
-    if (record->kind == RECORD_DURABLE && disk->hung) {
-        watch->slow_write_count++;
+    if (record->kind == RECORD_DURABLE && disk->hung)
         watch->slowest_write_ns = max_u64(watch->slowest_write_ns, record->at_ns - disk->began_ns);
-    }
     watch->needs_review |=
         kinds_have(KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED,
                          RECORD_LINKS, RECORD_MEMBERS, RECORD_SERVING, RECORD_DISK_HUNG,

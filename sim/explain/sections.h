@@ -16,10 +16,8 @@ struct lines idle_campaign_lines(const struct explain *explain);
 struct lines violation_lines(const struct explain *explain);
 /* Describes one trace event in a sentence. */
 const char *trace_event_text(const struct explain *explain, const struct record *record);
-/* Describes the current state of each node, and why there is no working leader. */
-struct lines state_lines(const struct explain *explain);
-/* Describes the next campaign and the next working leader. Call it after the run has ended, and
- * pass the lines that state_lines produced, because it may correct their first line. */
-void next_lines(const struct explain *explain, struct lines *lines);
+/* Runs on to options->at_ns, describes the state there, and finishes the run to add what happens
+ * next. Sets *over if the run had ended by that time. */
+struct lines instant_lines(struct explain *explain, struct watch *watch, bool *over);
 
 #endif

@@ -11,17 +11,17 @@ uint32_t slow_replica(const struct explain *explain)
     uint64_t all_ns = 0;
     uint32_t slowest = 0;
     for (uint32_t id = 1; cluster->brokers && id <= cluster->node_count; id++) {
-        all_ns += seen->slow[id].sum_ns;
-        slowest = seen->slow[id].sum_ns > seen->slow[slowest].sum_ns ? id : slowest;
+        all_ns += seen->nodes[id].slow.sum_ns;
+        slowest = seen->nodes[id].slow.sum_ns > seen->nodes[slowest].slow.sum_ns ? id : slowest;
     }
-    return all_ns >= NS_PER_S && seen->slow[slowest].sum_ns * 3 >= all_ns * 2 ? slowest : 0;
+    return all_ns >= NS_PER_S && seen->nodes[slowest].slow.sum_ns * 3 >= all_ns * 2 ? slowest : 0;
 }
 
 /* Returns why the broker `slow` was a slow replica, if that is known: a fault, or a long round trip
  * to the leader. */
 static const char *why_replica_is_slow_text(const struct explain *explain, uint32_t slow)
 {
-    const struct slowness *slowness = &explain->watch->brokers.slow[slow];
+    const struct slowness *slowness = &explain->watch->brokers.nodes[slow].slow;
     struct blamed_fault blamed = fault_delaying_messages(
         explain, select_replication_messages(slow, slowness->leader,
                                              timespan(slowness->from_ns, slowness->to_ns)));
@@ -41,7 +41,7 @@ struct lines slow_replica_lines(const struct explain *explain)
     uint32_t slow = slow_replica(explain);
     if (!slow)
         return lines;
-    const struct slowness *slowness = &explain->watch->brokers.slow[slow];
+    const struct slowness *slowness = &explain->watch->brokers.nodes[slow].slow;
     const char *name = name_of(explain, slow);
     lines_add(&lines, name,
               SENTENCES(str("From %s to %s, writes waited for %s, the slowest replica in the ISR.",

@@ -271,7 +271,7 @@ static void partition_lines(const struct explain *explain, struct lines *lines)
         lines_add(lines, "", partition_state_text(explain->cluster, troubled.partitions[i]));
 }
 
-struct lines state_lines(const struct explain *explain)
+static struct lines state_lines(const struct explain *explain)
 {
     struct lines lines = {0};
     enum { NODES_TOLD = 15 };
@@ -300,7 +300,8 @@ static const char *hindsight_text(const struct explain *explain, const struct ep
                str_at(episode->begin_ns));
 }
 
-void next_lines(const struct explain *explain, struct lines *lines)
+/* Adds the next campaign and the next working leader, and may correct the first line. */
+static void next_lines(const struct explain *explain, struct lines *lines)
 {
     const struct page *page = &explain->page;
     uint64_t at_ns = explain->options->at_ns;
@@ -328,4 +329,16 @@ void next_lines(const struct explain *explain, struct lines *lines)
     }
     if (*campaign_words || *leader_words)
         lines_add(lines, "next", SENTENCES(campaign_words, leader_words));
+}
+
+struct lines instant_lines(struct explain *explain, struct watch *watch, bool *over)
+{
+    *over = watch_go(watch, explain->options->at_ns);
+    reload_outages_and_campaigns(explain);
+    struct lines lines = state_lines(explain);
+    if (!*over)
+        watch_go(watch, NS_MAX);
+    reload_outages_and_campaigns(explain);
+    next_lines(explain, &lines);
+    return lines;
 }

@@ -97,8 +97,8 @@ static struct headline harmless_headline(const struct explain *explain)
     if (open && !count)
         return (struct headline){GAUGE_NOTHING, str("the run ended before there was a working %s",
                                                     leader_noun(explain))};
-    if (wait && wait->to_ns - wait->from_ns > without_ns(explain) &&
-        !find_worst_partition_outage(explain, wait->to_ns - wait->from_ns, NULL))
+    if (wait && wait_length_ns(wait) > without_ns(explain) &&
+        !find_worst_partition_outage(explain, wait_length_ns(wait), NULL))
         return (struct headline){GAUGE_WAIT, long_wait_headline(explain, wait)};
     if (catch_up_is_worst(explain))
         return (struct headline){GAUGE_CATCH_UP,
@@ -164,7 +164,6 @@ static const char *failures_text(const struct explain *explain, uint32_t at)
 {
     const struct term_begun *terms;
     uint32_t failures[FAILURE_COUNT] = {0}, failed = 0, most = 0;
-    uint32_t refused[FAILURE_COUNT] = {0}, most_refused = 0;
     uint32_t count = measures_terms(explain->run->measures, &terms);
     for (uint32_t i = 0; i < count; i++) {
         if (terms[i].episode != at || !term_failed(&terms[i]))
@@ -175,17 +174,14 @@ static const char *failures_text(const struct explain *explain, uint32_t at)
     for (uint32_t i = 0; !failed && i < explain->page.campaign_count; i++) {
         const struct campaign *campaign = &explain->page.campaigns[i];
         if (campaign->episode == at && campaign->prevote && campaign->ended && !campaign->won)
-            refused[campaign->failure]++;
+            failures[campaign->failure]++;
     }
-    for (uint32_t i = 1; i < FAILURE_COUNT; i++) {
+    for (uint32_t i = 1; i < FAILURE_COUNT; i++)
         most = failures[i] > failures[most] ? i : most;
-        most_refused = refused[i] > refused[most_refused] ? i : most_refused;
-    }
-    const char *why =
-        translated_phrase(explain, failure_words((enum failure)(failed ? most : most_refused)));
+    const char *why = translated_phrase(explain, failure_words((enum failure)most));
     if (!failed)
-        return IF(refused[most_refused] > 1, "%s pre-votes failed because %s.",
-                  str_count(refused[most_refused]), why);
+        return IF(failures[most] > 1, "%s pre-votes failed because %s.", str_count(failures[most]),
+                  why);
     if (failed == 1)
         return str("One election failed because %s.", why);
     if (failed == failures[most])

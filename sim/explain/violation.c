@@ -1,7 +1,6 @@
 /* A broken rule: the records that contradict each other, and the messages, writes and crashes that
  * led to them. */
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "sim/explain/cause.h"
 #include "sim/explain/sections.h"
@@ -22,9 +21,10 @@ static uint64_t least_kept(const struct watch *watch)
     return watch->seen_count > SEEN_MAX ? watch->seen_count - SEEN_MAX : 0;
 }
 
+typedef bool record_test(const struct record *record, const struct record *wanted);
+
 /* The last record before `from` that fits; `fits` looks at no other. */
-static uint64_t find_back(const struct watch *watch, uint64_t from,
-                          bool (*fits)(const struct record *, const struct record *),
+static uint64_t find_back(const struct watch *watch, uint64_t from, record_test *fits,
                           const struct record *wanted)
 {
     for (uint64_t i = from; i-- > least_kept(watch);)
@@ -239,8 +239,7 @@ static bool is_elected(const struct record *record, const struct record *wanted)
 }
 
 /* The first record that fits from there on. */
-static uint64_t find_on(const struct watch *watch, uint64_t from,
-                        bool (*fits)(const struct record *, const struct record *),
+static uint64_t find_on(const struct watch *watch, uint64_t from, record_test *fits,
                         const struct record *wanted)
 {
     for (uint64_t i = from; i < watch->seen_count; i++)
@@ -253,8 +252,8 @@ static uint64_t find_on(const struct watch *watch, uint64_t from,
 static void forgotten_lines(const struct explain *explain, const struct forgotten *forgotten,
                             struct lines *lines)
 {
-    bool (*const steps[])(const struct record *, const struct record *) = {
-        forgotten->entry ? stores_entry : votes_for, starts_again, votes_for, is_elected};
+    record_test *const steps[] = {forgotten->entry ? stores_entry : votes_for, starts_again,
+                                  votes_for, is_elected};
     const struct memory_loss *loss = forgotten->loss;
     struct record wanted = {.node = loss->node,
                             .peer = forgotten->leader,

@@ -168,7 +168,6 @@ static void dispatch_transport_event(void *state, const struct cluster_state *cl
 
 void waits_open(struct waits *waits, const struct cluster_state *cluster)
 {
-    waits_close(waits);
     if (cluster->scenario->tcp)
         cluster_subscribe(
             cluster,
@@ -177,7 +176,6 @@ void waits_open(struct waits *waits, const struct cluster_state *cluster)
             (struct subscription){.observe = dispatch_transport_event, .state = waits});
 }
 
-/* Frees the stored message delays and disconnects, and leaves `waits` empty. */
 void waits_close(struct waits *waits)
 {
     for (size_t i = 0; i < waits->list_count; i++)
@@ -186,7 +184,6 @@ void waits_close(struct waits *waits)
     free(waits->disconnects);
     map_close(&waits->list_of);
     map_close(&waits->failures);
-    *waits = (struct waits){0};
 }
 
 /* ---- queries ---- */

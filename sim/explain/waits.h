@@ -51,7 +51,7 @@ struct waits {
     size_t list_count, list_room, disconnect_count, disconnect_room;
 };
 
-/* Discards the previous run's data, and subscribes to the cluster if the scenario simulates TCP. */
+/* Subscribes to the cluster if the scenario simulates TCP. */
 void waits_open(struct waits *waits, const struct cluster_state *cluster);
 void waits_close(struct waits *waits);
 

@@ -1,17 +1,8 @@
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/cluster/world/world.h"
 #include "sim/explain/watch.h"
 #include "sim/observe/measure/cause.h"
-
-struct watch *watch_new(void)
-{
-    struct watch *watch = allocate(1, sizeof *watch);
-    watch->seen = allocate(SEEN_MAX, sizeof *watch->seen);
-    watch->evidence = evidence_new();
-    return watch;
-}
 
 void watch_free(struct watch *watch)
 {
@@ -30,7 +21,7 @@ void watch_free(struct watch *watch)
     evidence_free(watch->evidence);
     brokers_seen_close(&watch->brokers);
     waits_close(&watch->waits);
-    flights_close(&watch->flights);
+    free(watch->flights.items);
     free(watch);
 }
 
@@ -223,7 +214,7 @@ static void watch_commit(struct watch *watch, const struct cluster_state *cluste
         watch->starts[*at].committed_ns = record->at_ns;
 }
 
-static struct watched_vote *ballot_in(const struct watch *watch, uint32_t at, uint32_t voter)
+struct watched_vote *ballot_in(const struct watch *watch, uint32_t at, uint32_t voter)
 {
     const struct campaign_start *start = &watch->starts[at];
     for (uint32_t i = 0; i < start->count; i++)
@@ -453,10 +444,18 @@ static void add_decision(struct watch *watch, const struct record *record)
         .at_ns = record->at_ns,
         .partition = (uint32_t)record->index,
         .elector = (uint16_t)record->node,
-        .chosen = (uint16_t)record->peer,
         .detail = record->detail,
         .note = record->kind == RECORD_ELECTOR_NOTE,
     };
+}
+
+static void watch_coordinator(struct watch *watch, const struct record *record)
+{
+    if (record->detail != COORDINATOR_BLOCKS && record->detail != COORDINATOR_UNBLOCKS)
+        return;
+    watch->blocks =
+        make_room(watch->blocks, &watch->block_room, watch->block_count + 1, sizeof *record);
+    watch->blocks[watch->block_count++] = *record;
 }
 
 /* ---- records ---- */
@@ -513,27 +512,17 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         set_lost_leader(watch, cluster);
     else if (record->kind == RECORD_PARTITION_DECIDED || record->kind == RECORD_ELECTOR_NOTE)
         add_decision(watch, record);
+    else if (record->kind == RECORD_COORDINATOR)
+        watch_coordinator(watch, record);
     else if (record->node)
         watch_timer(watch, cluster, record);
-}
-
-static void observe_coordinator(void *state, const struct cluster_state *cluster,
-                                const struct record *record)
-{
-    struct watch *watch = state;
-    (void)cluster;
-    if (record->detail != COORDINATOR_BLOCKS && record->detail != COORDINATOR_UNBLOCKS)
-        return;
-    watch->blocks =
-        make_room(watch->blocks, &watch->block_room, watch->block_count + 1, sizeof *record);
-    watch->blocks[watch->block_count++] = *record;
 }
 
 static void subscribe(void *context, const struct cluster_state *cluster)
 {
     struct watch *watch = context;
     size_t count = (size_t)cluster->node_count + 1;
-    watch->nodes = make_room(watch->nodes, &watch->node_room, count, sizeof *watch->nodes);
+    watch->nodes = allocate(count, sizeof *watch->nodes);
     for (size_t id = 0; id < count; id++)
         watch->nodes[id] =
             (struct watched_node){.heard_ns = NONE_NS, .quit_ns = NONE_NS, .stopped_ns = NONE_NS};
@@ -541,32 +530,23 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     evidence_open(watch->evidence, cluster);
     brokers_seen_open(&watch->brokers, cluster);
     waits_open(&watch->waits, cluster);
-    watch->block_count = 0;
-    cluster_subscribe(cluster, KINDS(RECORD_COORDINATOR),
-                      (struct subscription){.observe = observe_coordinator, .state = watch});
     cluster_subscribe(cluster, record_all_kinds,
                       (struct subscription){.observe = observe, .state = watch});
     if (watch->more)
         watch->more->subscribe(watch->more->context, cluster);
 }
 
-void watch_begin(struct watch *watch, struct run *run, const struct scenario *scenario,
-                 uint64_t seed, const struct run_options *more)
+struct watch *watch_begin(struct run *run, const struct scenario *scenario, uint64_t seed,
+                          const struct run_options *more)
 {
-    struct run_options options = {.subscribe = subscribe, .context = watch};
-    watch->run = run;
-    watch->more = more;
-    watch->start_count = watch->ballot_count = watch->lost_leader_count = watch->decision_count = 0;
-    watch->loss_count = watch->no_quorum_count = watch->membership_count = 0;
-    watch->slow_write_count = watch->slowest_write_ns = 0;
-    watch->members_from = 0;
-    watch->connected = true;
-    watch->seen_count = watch->step = 0;
-    flights_close(&watch->flights);
-    map_clear(&watch->by_term);
-    map_clear(&watch->by_id);
-    run_prepare(run, scenario, seed, &options);
+    struct watch *watch = allocate(1, sizeof *watch);
+    *watch = (struct watch){.run = run, .more = more, .connected = true};
+    watch->seen = allocate(SEEN_MAX, sizeof *watch->seen);
+    watch->evidence = evidence_new();
+    run_prepare(run, scenario, seed,
+                &(struct run_options){.subscribe = subscribe, .context = watch});
     quorum_update(watch, run->cluster);
+    return watch;
 }
 
 /* A step may draw a new timeout before it says that the old one ran out. */

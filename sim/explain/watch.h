@@ -150,7 +150,7 @@ enum { SEEN_MAX = 1 << 18 };
 struct decision {
     uint64_t at_ns;
     uint32_t partition;
-    uint16_t elector, chosen;
+    uint16_t elector;
     uint8_t detail;
     /* If true, the decision had no effect, and `detail` (enum elector_note_kind) says why, such as
      * that no replica may lead. If false, `detail` (enum metadata_reason) is the reason for the
@@ -212,15 +212,14 @@ struct watch {
     struct memory_loss *losses;
     struct no_quorum *no_quorums;
     struct membership *memberships;
-    /* count and maximum duration of writes that hung and then finished */
-    uint64_t slow_write_count, slowest_write_ns;
-    struct raft_set voters; /* the voters at the last membership check */
+    uint64_t slowest_write_ns; /* of the writes that hung and then finished */
+    struct raft_set voters;    /* the voters at the last membership check */
     uint64_t members_from;
     bool connected;    /* enough voters run and reach each other */
     bool needs_review; /* `connected` may have changed in the current step */
     uint32_t start_count, ballot_count, lost_leader_count, decision_count, loss_count;
     uint32_t no_quorum_count, membership_count;
-    size_t node_room, start_room, ballot_room, lost_leader_room, decision_room, loss_room;
+    size_t start_room, ballot_room, lost_leader_room, decision_room, loss_room;
     size_t no_quorum_room, membership_room;
     /* Finds a campaign's index in `starts`. The first key is 2 * term, plus 1 for a pre-vote. The
      * second key is the candidate. */
@@ -246,6 +245,8 @@ static inline bool node_is_paused(const struct node_state *node)
 
 /* Returns the run's trace event number `position`, or NULL if it is not in the ring buffer. */
 const struct seen *trace_event_at(const struct watch *watch, uint64_t position);
+/* Returns the ballot of `voter` in campaign number `at`, or NULL. */
+struct watched_vote *ballot_in(const struct watch *watch, uint32_t at, uint32_t voter);
 void observe_quorum_event(struct watch *watch, const struct cluster_state *cluster,
                           const struct record *record);
 /* Updates the periods without a quorum. Call it after each step. */

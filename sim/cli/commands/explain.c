@@ -48,7 +48,6 @@ static int explain_scenario(const char *program, const struct scenario *scenario
 {
     const struct explain_flags *given = context;
     struct run *run = run_new();
-    struct watch *watch = watch_new();
     struct report report = {.run = run,
                             .program = program,
                             .settings = &given->settings.settings,
@@ -56,7 +55,7 @@ static int explain_scenario(const char *program, const struct scenario *scenario
                             .colour = colour_wanted(given->colour),
                             .columns = (uint32_t)terminal_columns()};
     run->shows_progress = true;
-    watch_begin(watch, run, scenario, seed_of(&given->seed, scenario), NULL);
+    struct watch *watch = watch_begin(run, scenario, seed_of(&given->seed, scenario), NULL);
     (given->json ? explain_json : explain_page)(&report, watch, &given->options, stdout);
     watch_free(watch);
     run_free(run);

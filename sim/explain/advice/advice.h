@@ -49,7 +49,7 @@ struct advice {
     /* the number of fixes left untested, because the reruns hit their limit on simulated events */
     uint32_t untried;
     uint64_t objective_seeds;    /* on how many seeds the fixes were checked against objectives */
-    struct text why_not_shorter; /* why shorter timeouts are not advised */
+    const char *why_not_shorter; /* why shorter timeouts are not advised, or NULL */
 };
 
 /* Runs the search and fills in `advice`. The caller releases it with advice_close. */
@@ -58,7 +58,7 @@ void advice_close(struct advice *advice);
 
 /* Lists the steps that an operator can take to recover from a lasting quorum loss, or from
  * partitions that have no replica left to lead them (trouble.c). */
-void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice);
+struct recovery_steps list_recovery_steps(const struct explain *explain);
 const char *recovery_title(const struct explain *explain);
 
 /* ---- in words (words.c) ---- */
@@ -80,8 +80,8 @@ uint32_t harms_not_new_after(uint32_t harms);
 bool is_more_frequent(enum harm_id id, uint64_t without, uint64_t with, uint64_t runs);
 /* Sorts `numbers` in place and returns their lower median, or 0 if there are none. */
 uint64_t lower_median(uint64_t *numbers, uint32_t count);
-/* Returns true if fix `a` should be tried and listed before fix `b`. */
-bool ranks_before(const struct fix *a, const struct fix *b);
+/* For stable_sort: the order in which fixes are tried and listed. */
+int compare_fixes_by_rank(const void *one, const void *other);
 /* Finds the faults without which the harm disappears, and adds them to advice->necessary. `run` is
  * the unchanged run on the original seed, and `budget` is in simulated events (necessary.c). */
 void find_necessary_faults(const struct explain *explain, struct advice *advice,

@@ -123,7 +123,7 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
             !fault || (splits_network(scenario, fault) && is_fault_temporary(fixes, entry));
         const char *path = timeline_entry_path(scenario, entry);
         if (part == LINKS && action_does(entry->action, EFFECT(BLOCKS_DIALS)))
-            fix_format(fix, does, "Fix the network, so that firewalls and DNS let servers connect");
+            fix->does = "Fix the network, so that firewalls and DNS let servers connect";
         if (part == ADDRESSES && entry->for_given)
             fix_set(fix, "%s.for=null", path);
         if (part == ADDRESSES) /* the server still restarts */
@@ -131,7 +131,7 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
         else
             fix_set(fix, entry->action->ends_by ? "%s.for=0s" : "%s=null", path);
     }
-    fix->only_mitigates = accidents && fix->variant.count;
+    fix->only_mitigates = accidents && fix->variant.sets.count;
     return fix;
 }
 
@@ -160,8 +160,8 @@ static struct short_text rounded_duration(uint64_t ns)
 static void name_slowness_as_cause(struct fix *fix, const char *what,
                                    const struct distribution *delay)
 {
-    fix_format(fix, condition, "%s that take up to %s", what,
-               str_duration(round_near(distribution_high(delay), 2)));
+    fix->condition =
+        str("%s that take up to %s", what, str_duration(round_near(distribution_high(delay), 2)));
 }
 
 static void propose_faster_disks(struct fixes *fixes)
@@ -169,8 +169,7 @@ static void propose_faster_disks(struct fixes *fixes)
     const struct distribution *fsync = &fixes->scenario->fsync;
     struct fix *fix = add_fault_removal(fixes, DISKS);
     if (fixes->goal->of_partitions)
-        fix_format(fix, does,
-                   "Use faster, healthy disks: a slow or stalled disk holds up its node");
+        fix->does = "Use faster, healthy disks: a slow or stalled disk holds up its node";
     /* Some leaders (hashicorp/raft) cannot apply entries, and so cannot reply to clients, while
      * they write their log. Back-to-back writes then add up to a long delay, so propose a faster
      * disk even if no single write is slow. */
@@ -183,8 +182,7 @@ static void propose_faster_disks(struct fixes *fixes)
             rounded_duration(has_spikes(fixes, fsync) ? distribution_median(fsync) : fast_ns).text);
     name_slowness_as_cause(fix, "disk writes", fsync);
     if (has_spikes(fixes, fsync))
-        fix_format(fix, does,
-                   "Give the Raft log a dedicated, faster disk: write latency must not spike");
+        fix->does = "Give the Raft log a dedicated, faster disk: write latency must not spike";
 }
 
 static void propose_better_cpus_and_clocks(struct fixes *fixes)
@@ -201,7 +199,7 @@ static void propose_better_cpus_and_clocks(struct fixes *fixes)
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].drift_ppm) {
             fix_set(fix, "clocks%s.drift_ppm=0", path_key(scenario->nodes[id].name));
-            fix_format(fix, condition, "clock drift");
+            fix->condition = "clock drift";
         }
 }
 
@@ -212,12 +210,9 @@ static void lower_latency(const struct fixes *fixes, struct fix *fix, const char
 {
     /* Read the rule's latency by making it the default of a copy of the scenario. */
     bool is_rtt = strcmp(key->string, "rtt") == 0;
-    const char *other = is_rtt ? "latency" : "rtt";
     struct trial_variant as_default = {0};
     struct scenario copy = {0};
     char *value = json_text(key);
-    if (json_member(json_member(fixes->tree, "network"), other))
-        variant_add_override(&as_default, "network.%s=null", other);
     variant_add_override(&as_default, "network.%s=%s", key->string, value);
     if (apply_variant(&as_default, fixes->scenario, &copy)) {
         const struct distribution *latency = &copy.classes[0].latency;
@@ -230,7 +225,6 @@ static void lower_latency(const struct fixes *fixes, struct fix *fix, const char
     }
     free(value);
     scenario_close(&copy);
-    variant_close(&as_default);
 }
 
 static void override_rule(const struct fixes *fixes, struct fix *fix, const char *path,
@@ -289,12 +283,12 @@ static void propose_network_fixes(struct fixes *fixes)
     struct fix *fix = add_fault_removal(fixes, LINKS);
     if (loss >= UINT64_MAX / 101) { /* a loss of about 1 % or more counts as a fault */
         override_network_key(fixes, fix, "loss", "0");
-        fix_format(fix, condition, "%s %% packet loss",
-                   short_number(100 * probability_number(loss), 1).text);
+        fix->condition =
+            str("%s %% packet loss", short_number(100 * probability_number(loss), 1).text);
     }
     if (has_spikes(fixes, slowest))
         override_network_latency(fixes, fix, slowest);
-    fix->only_mitigates &= !*fix->condition;
+    fix->only_mitigates &= !fix->condition;
     override_network_key(fixes, fix_add(fixes, &wider), "bandwidth", "10Gbit/s");
     fix = add_fault_removal(fixes, DISTANCE);
     if (is_delay_slow(fixes, slowest) && !has_spikes(fixes, slowest))
@@ -311,13 +305,11 @@ void propose_fault_removals(struct fixes *fixes)
     propose_better_cpus_and_clocks(fixes);
     struct fix *fix = add_fault_removal(fixes, STATE_MACHINES);
     if (fixes->scenario->elector)
-        fix_format(fix, does,
-                   "Keep the state machine from stalling: brokers and controllers must apply "
-                   "metadata changes immediately");
+        fix->does = "Keep the state machine from stalling: brokers and controllers must apply "
+                    "metadata changes immediately";
     else if (system_commands(system_of(fixes->scenario)).defragments)
-        fix_format(fix, does,
-                   "Keep the state machine from stalling: defragment only followers that serve no "
-                   "clients, and split large requests");
+        fix->does = "Keep the state machine from stalling: defragment only followers that serve no "
+                    "clients, and split large requests";
     add_fault_removal(fixes, ADDRESSES);
     add_fault_removal(fixes, CLIENT_LINKS);
     propose_network_fixes(fixes);

@@ -3,7 +3,6 @@
 #include "sim/explain/advice/fix.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/sets.h"
@@ -23,11 +22,11 @@ static fix_proposer *const makers[] = {
 
 struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
 {
-    fixes->items = make_room(fixes->items, &fixes->room, fixes->count + 1, sizeof *fixes->items);
+    fixes->items = str_scope_grow(fixes->items, fixes->count, sizeof *fixes->items);
     struct fix *fix = &fixes->items[fixes->count++];
-    *fix = (struct fix){.kind = kind, .effort = kind->effort, .traits = kind->traits};
-    fix_format(fix, does, "%s", kind->does);
-    fix_format(fix, condition, "%s", kind->condition ? kind->condition : "");
+    *fix = (struct fix){.kind = kind, .effort = kind->effort, .traits = kind->traits, .own = ""};
+    fix->does = kind->does;
+    fix->condition = kind->condition;
     return fix;
 }
 
@@ -71,11 +70,11 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
     pair->undone = first->undone;
     pair->second_undone = second->undone;
     pair->effort = first->effort > second->effort ? first->effort : second->effort;
-    fix_format(pair, does, "%s. In addition, %c%s", does[0], tolower((unsigned char)*does[1]),
-               does[1] + 1);
-    fix_format(pair, both_instructions, "%s, and %c%s", instructions[0],
-               tolower((unsigned char)*instructions[1]), instructions[1] + 1);
-    fix_format(pair, condition, "%s", *first->condition ? first->condition : second->condition);
+    pair->does =
+        str("%s. In addition, %c%s", does[0], tolower((unsigned char)*does[1]), does[1] + 1);
+    pair->both_instructions = str("%s, and %c%s", instructions[0],
+                                  tolower((unsigned char)*instructions[1]), instructions[1] + 1);
+    pair->condition = first->condition ? first->condition : second->condition;
 }
 
 const char *node_list_json(const struct scenario *scenario, const struct raft_set *nodes)
@@ -223,10 +222,10 @@ static void fill_in_flags_and_real_settings(const struct scenario *before,
     const struct node_options from = node_options_of(typical_node(before)),
                               to = node_options_of(typical_node(after));
     if (!*fix->own)
-        fix_format(fix, own, "%s", system_describe_changes(after->preset, &from, &to));
-    for (size_t i = 0; before->elector == &elector_kraft && !*fix->own && i < fix->variant.count;
-         i++)
-        fix_format(fix, own, "%s", kafka_timer_text(after, fix->variant.sets[i]));
+        fix->own = system_describe_changes(after->preset, &from, &to);
+    for (size_t i = 0;
+         before->elector == &elector_kraft && !*fix->own && i < fix->variant.sets.count; i++)
+        fix->own = kafka_timer_text(after, fix->variant.sets.items[i]);
     fix->is_setting = is_configuration_change(fix);
     fix->shortens |= shortens_timeouts(before, after);
     fix->lengthens = min_election_timeout_ns(&to.raft) > min_election_timeout_ns(&from.raft);
@@ -247,14 +246,15 @@ static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
 }
 
 /* Returns true if the fix is worth trying: it suits the harm, the real system allows it, it changes
- * the scenario, and it differs from the first `kept` fixes. If so, also fills in the fix's flags
+ * the scenario, and it differs from the `kept` fixes. If so, also fills in the fix's flags
  * and real settings. */
-static bool check_and_fill_in_fix(const struct fixes *fixes, size_t kept, struct fix *fix)
+static bool check_and_fill_in_fix(const struct fixes *fixes, const struct fixes *kept,
+                                  struct fix *fix)
 {
     struct scenario changed = {0};
-    bool ok = fix->variant.count > 0 && can_address_harm(fix, fixes);
-    for (size_t i = 0; ok && i < kept; i++)
-        ok = !variant_equals(&fixes->items[i].variant, &fix->variant);
+    bool ok = fix->variant.sets.count > 0 && can_address_harm(fix, fixes);
+    for (size_t i = 0; ok && i < kept->count; i++)
+        ok = !variant_equals(&kept->items[i].variant, &fix->variant);
     ok = ok && apply_variant(&fix->variant, fixes->scenario, &changed) &&
          changed.digest != fixes->scenario->digest &&
          !flavor_lacks_more(&changed, fixes->scenario) &&
@@ -264,53 +264,34 @@ static bool check_and_fill_in_fix(const struct fixes *fixes, size_t kept, struct
         ok = changed.clients[i].listens || !fixes->scenario->clients[i].listens;
     if (ok)
         fill_in_flags_and_real_settings(fixes->scenario, &changed, fix);
-    for (size_t i = 0; ok && fix->undone && *fix->own && i < kept; i++)
-        ok = strcmp(fixes->items[i].own, fix->own) != 0;
+    for (size_t i = 0; ok && fix->undone && *fix->own && i < kept->count; i++)
+        ok = strcmp(kept->items[i].own, fix->own) != 0;
     scenario_close(&changed);
     return ok;
 }
 
-/* Drops the fixes that are not worth a rerun, and sorts the rest by effort, easiest first. */
-static void keep_fixes_worth_trying(struct fixes *fixes)
+/* Returns the fixes that are worth a rerun, easiest first. */
+static struct fixes fixes_worth_trying(const struct fixes *all)
 {
-    struct fix *all = fixes->items;
-    size_t count = fixes->count;
-    fixes->items = allocate(count, sizeof *all);
-    fixes->room = count;
-    fixes->count = 0;
+    struct fixes kept = {0};
     for (enum effort effort = 0; effort <= EFFORT_RISKY; effort++)
-        for (size_t i = 0; i < count; i++) {
-            if (all[i].effort != effort)
-                continue;
-            if (check_and_fill_in_fix(fixes, fixes->count, &all[i]))
-                fixes->items[fixes->count++] = all[i];
-            else
-                variant_close(&all[i].variant);
-        }
-    free(all);
+        for (size_t i = 0; i < all->count; i++)
+            if (all->items[i].effort == effort && check_and_fill_in_fix(all, &kept, &all->items[i]))
+                *fix_add(&kept, all->items[i].kind) = all->items[i];
+    return kept;
 }
 
-void list_candidate_fixes(struct fixes *fixes, const struct run *run, const struct goal *goal)
+struct fixes list_candidate_fixes(const struct run *run, const struct goal *goal)
 {
     const struct scenario *scenario = run->scenario;
     struct json json;
     struct error error;
     bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
-    *fixes =
-        (struct fixes){scenario, &typical_node(scenario)->options, json.root, run, .goal = goal};
-    list_settings_objects(fixes);
+    struct fixes all = {scenario, &typical_node(scenario)->options, json.root, run, .goal = goal};
+    list_settings_objects(&all);
     for (size_t i = 0; ok && i < countof(makers); i++)
-        makers[i](fixes);
-    keep_fixes_worth_trying(fixes);
-    free(fixes->objects);
-    *fixes = (struct fixes){.items = fixes->items, .count = fixes->count, .room = fixes->room};
+        makers[i](&all);
+    const struct fixes kept = fixes_worth_trying(&all);
     json_close(&json);
-}
-
-void fixes_close(struct fixes *fixes)
-{
-    for (size_t i = 0; i < fixes->count; i++)
-        variant_close(&fixes->items[i].variant);
-    free(fixes->items);
-    *fixes = (struct fixes){0};
+    return kept;
 }

@@ -7,8 +7,6 @@
 #ifndef SIM_EXPLAIN_ADVICE_FIX_H
 #define SIM_EXPLAIN_ADVICE_FIX_H
 
-#include <stdio.h>
-
 #include "sim/base/json.h"
 #include "sim/cluster/faults.h"
 #include "sim/explain/trials/trial.h"
@@ -63,8 +61,6 @@ struct fix_kind {
     const char *price; /* the drawback of the fix, or NULL if it is negligible */
 };
 
-enum { FIX_TEXT = 280 };
-
 /* How much of the targeted harm remains with a fix. */
 enum level { LEVEL_GONE, LEVEL_LOWER, LEVEL_SAME };
 
@@ -88,6 +84,7 @@ struct fix_result {
     uint64_t changes, changes_before; /* leader changes, summed over all trials */
 };
 
+/* A candidate fix. It belongs to the string scope. */
 struct fix {
     const struct fix_kind *kind, *second; /* `second` is NULL unless this is a pair of fixes */
     /* For `kind` and `second`: a hash of the setting that is undone, or 0. Fixes that undo
@@ -95,11 +92,11 @@ struct fix {
     uint64_t undone, second_undone;
     struct trial_variant variant;
     /* this fix's wording of kind->does (instruction and reason) and of kind->condition */
-    char does[2 * FIX_TEXT], condition[FIX_TEXT];
-    char both_instructions[2 * FIX_TEXT]; /* of a pair: `does` without the reasons */
+    const char *does, *condition;
+    const char *both_instructions; /* of a pair: `does` without the reasons */
     /* how to apply the fix in the real system's own terms: a setting or command, such as
      * "pre-vote = true"; empty if unknown */
-    char own[FIX_TEXT];
+    const char *own;
     enum effort effort;
     uint32_t traits;
     bool names_version; /* `own` names another version, not a setting */
@@ -112,12 +109,12 @@ struct fix {
     bool lengthens;  /* the fix lengthens the election timeout */
     bool is_setting; /* the fix changes the configuration and gives up no protection */
     bool helps;      /* the fix is confirmed and will be advised */
-    /* why the fix makes the scenario worse across seeds, or "" if it does not */
-    char loss[FIX_TEXT];
-    char fatal_zone[FIX_TEXT];   /* a zone whose failure the fix's layout does not survive, or "" */
-    char misses[FIX_TEXT];       /* an objective or check that the fix makes worse, or "" */
-    bool misses_check;           /* `misses` names a check in "expect" */
-    char still_misses[FIX_TEXT]; /* an objective that is missed with and without the fix, or "" */
+    /* why the fix makes the scenario worse across seeds, or NULL */
+    const char *loss;
+    const char *fatal_zone;   /* a zone whose failure the fix's layout does not survive, or NULL */
+    const char *misses;       /* an objective or check that the fix makes worse, or NULL */
+    bool misses_check;        /* `misses` names a check in "expect" */
+    const char *still_misses; /* an objective that is missed with and without the fix, or NULL */
     struct fix_result judgement;
 };
 
@@ -142,24 +139,21 @@ struct fixes {
     const struct run *run;              /* a run of that scenario */
     const struct goal *goal;
     struct fix *items;
-    size_t count, room;
+    size_t count;
     struct settings_object *objects;
-    size_t object_count, object_room;
+    size_t object_count;
 };
 
 /* ---- fix.c ---- */
 
 /* Lists all fixes that the system's users could apply, ordered by effort. `run` is not used after
  * the call. */
-void list_candidate_fixes(struct fixes *fixes, const struct run *run, const struct goal *goal);
-void fixes_close(struct fixes *fixes);
+struct fixes list_candidate_fixes(const struct run *run, const struct goal *goal);
 /* Appends a fix and returns a pointer that is valid until the next call. A fix that is left without
  * changes is dropped later. */
 struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind);
-/* fix_set adds a scenario override to a fix, written as for --set: "cluster.nodes=5". fix_format
- * printf-formats one of the fix's text fields. */
+/* Adds a scenario override to a fix, written as for --set: "cluster.nodes=5". */
 #define fix_set(fix, ...) variant_add_override(&(fix)->variant, __VA_ARGS__)
-#define fix_format(fix, member, ...) snprintf((fix)->member, sizeof(fix)->member, __VA_ARGS__)
 /* A fix's text has the form "instruction: reason". These return its parts as sentences without a
  * full stop. The whole text of a pair of fixes counts as the instruction. */
 const char *fix_instruction(const struct fix *fix);
@@ -219,7 +213,7 @@ void propose_fault_removals(struct fixes *fixes);
 
 /* ---- the settings that the user wrote (written.c) ---- */
 
-/* Fills in fixes->objects, which the caller frees. */
+/* Fills in fixes->objects. */
 void list_settings_objects(struct fixes *fixes);
 /* Makes the fix delete the nodes' own timers and presets. With OF_CLUSTER, also deletes the
  * cluster's timers. */
@@ -240,8 +234,8 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
  * the fix: the scenario's faults name the existing brokers, and so would spare the new ones. */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count);
 /* If the fix changes the voters or the zones, crashes each zone in a run of its own.
- * Returns true, and sets fix->fatal_zone, if the cluster does not survive one of them.
- * `run` is overwritten (members.c). */
-bool layout_fails_in_some_zone(struct trials *trials, struct run *run, struct fix *fix);
+ * Returns a zone whose loss the cluster does not survive, or NULL. `run` is overwritten
+ * (members.c). */
+const char *find_fatal_zone(struct trials *trials, struct run *run, const struct fix *fix);
 
 #endif

@@ -1,6 +1,5 @@
 /* Decides whether a fix helps: it must reduce the most serious harm and add no other harm.
  * sim/study/change later rechecks the fixes that pass. */
-#include <stdlib.h>
 
 #include "sim/explain/advice/advice.h"
 #include "sim/study/change/harms.h"
@@ -130,8 +129,8 @@ uint64_t lower_median(uint64_t *numbers, uint32_t count)
 static bool faults_miss_leader(const struct score *const scores[2], const struct fix *fix)
 {
     return !(fix->traits & (REMOVES_FAULTS | MOVES_LEADER)) &&
-           scores[1]->on_leader < scores[0]->on_leader &&
-           (fix->traits & TIMERS || !scores[1]->on_leader);
+           scores[1]->seen.on_leader < scores[0]->seen.on_leader &&
+           (fix->traits & TIMERS || !scores[1]->seen.on_leader);
 }
 
 struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
@@ -144,8 +143,9 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     uint32_t count = before->tried < after->tried ? before->tried : after->tried, unlike = 0;
     for (uint32_t i = 0; i < count; i++) {
         const struct score *const scores[] = {&before->scores[i], &after->scores[i]};
-        bool same_faults = scores[1]->fired >= scores[0]->fired || !scores[1]->skipped ||
-                           broke_safety_rule(scores[1]) || fix->traits & REMOVES_FAULTS;
+        bool same_faults = scores[1]->seen.fired >= scores[0]->seen.fired ||
+                           !scores[1]->seen.skipped || broke_safety_rule(scores[1]) ||
+                           fix->traits & REMOVES_FAULTS;
         if (!scores[0]->decided || !scores[1]->decided || !same_faults) {
             judgement.other_faults |= i == 0;
             continue;
@@ -160,7 +160,8 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
             counts = false;
         }
         add_run_pair_to_totals(&sums, scores, counts);
-        judgement.single_voter |= scores[1]->fewest_voters == 1 && scores[0]->fewest_voters > 1;
+        judgement.single_voter |=
+            scores[1]->seen.fewest_voters == 1 && scores[0]->seen.fewest_voters > 1;
         judgement.changes_before += scores[0]->changes;
         judgement.changes += scores[1]->changes;
         if (i == 0 || !counts || (!scores[0]->amount && !scores[1]->amount))
@@ -202,16 +203,16 @@ enum fix_group fix_group_of(const struct fix *fix)
     return fix->effort == EFFORT_RESCUE ? GROUP_END_NOW : GROUP_SURVIVE;
 }
 
-bool ranks_before(const struct fix *a, const struct fix *b)
+int compare_fixes_by_rank(const void *one, const void *other)
 {
-    const struct fix_result *of_a = &a->judgement, *of_b = &b->judgement;
+    const struct fix *a = one, *b = other;
     if (a->helps != b->helps)
-        return a->helps;
+        return b->helps - a->helps;
     if ((a->effort == EFFORT_RISKY) != (b->effort == EFFORT_RISKY))
-        return b->effort == EFFORT_RISKY;
-    if (of_a->level != of_b->level)
-        return of_a->level < of_b->level;
-    if (of_a->left != of_b->left)
-        return of_a->left > of_b->left;
-    return a->effort != b->effort ? a->effort < b->effort : !a->second && b->second;
+        return a->effort == EFFORT_RISKY ? 1 : -1;
+    if (a->judgement.level != b->judgement.level)
+        return (int)a->judgement.level - (int)b->judgement.level;
+    if (a->judgement.left != b->judgement.left)
+        return (int)b->judgement.left - (int)a->judgement.left;
+    return a->effort != b->effort ? (int)a->effort - (int)b->effort : !b->second - !a->second;
 }

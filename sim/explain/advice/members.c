@@ -163,9 +163,9 @@ static void propose_spreading_voters(struct fixes *fixes)
     assign_zones_to_nodes(fixes, fix, &shape, &moved);
     exempt_moved_voters(fixes, fix, &moved);
     if (raft_set_count(&moved) > 1 || scenario->zone_count < 3)
-        fix_format(fix, does, "%s: a quorum then survives the loss of any site",
-                   raft_set_count(&moved) > 1 ? "Spread the voters over three zones or sites"
-                                              : "Move a voter to a third site");
+        fix->does = str("%s: a quorum then survives the loss of any site",
+                        raft_set_count(&moved) > 1 ? "Spread the voters over three zones or sites"
+                                                   : "Move a voter to a third site");
 }
 
 /* Returns true if the run's faults hit or cut off all nodes of a zone of `layout`. */
@@ -204,12 +204,10 @@ static uint32_t outages_after_crash(struct trials *trials, const struct trial_va
     fix_set(&crash, "expected_harms=[]");
     fix_set(&crash, "chaos=[]");
     fix_set(&crash, "duration=%s", duration_write(duration_ns).text);
-    fix_set(&crash, "timeline=[{\"at\": \"%s\", \"do\": \"crash\"}]",
-            duration_write(duration_ns / 2).text);
-    fix_set(&crash, "timeline[0].node=%s", node_list_json(layout, &nodes));
+    fix_set(&crash, "timeline=[{\"at\": \"%s\", \"do\": \"crash\", \"node\": %s}]",
+            duration_write(duration_ns / 2).text, node_list_json(layout, &nodes));
     trials_run(trials, &crash.variant, 1);
     uint32_t harms = crash.variant.scores->harms;
-    variant_close(&crash.variant);
     return harms & (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
 }
 
@@ -260,24 +258,23 @@ static bool has_same_layout(const struct scenario *a, const struct scenario *b)
     return memcmp(&a->members.voters, &b->members.voters, sizeof a->members.voters) == 0;
 }
 
-bool layout_fails_in_some_zone(struct trials *trials, struct run *run, struct fix *fix)
+const char *find_fatal_zone(struct trials *trials, struct run *run, const struct fix *fix)
 {
+    const char *fatal = NULL;
     struct scenario changed = {0};
     if (apply_variant(&fix->variant, trials->scenario, &changed) && changed.zone_count &&
         !has_same_layout(trials->scenario, &changed)) {
         run_execute(run, trials->scenario, trials->seed,
                     &(struct run_options){.event_limit = trials->event_limit});
         trials->spent += run->cluster->events;
-        for (uint32_t zone = 0; zone < changed.zone_count && !*fix->fatal_zone; zone++) {
+        for (uint32_t zone = 0; zone < changed.zone_count && !fatal; zone++)
             if (!survives_zone_loss(trials, run, fix, &changed, zone))
-                fix_format(fix, fatal_zone, "zone %s", changed.zones[zone].name);
-        }
-        if (!*fix->fatal_zone && changed.zone_count == 2 &&
-            !survives_zone_loss(trials, run, fix, &changed, changed.zone_count))
-            fix_format(fix, fatal_zone, "the third site");
+                fatal = str("zone %s", changed.zones[zone].name);
+        if (!fatal && changed.zone_count == 2 && !survives_zone_loss(trials, run, fix, &changed, 2))
+            fatal = "the third site";
     }
     scenario_close(&changed);
-    return *fix->fatal_zone;
+    return fatal;
 }
 
 /* Returns the largest group of brokers that crashed or were isolated at one instant. */
@@ -291,9 +288,7 @@ static struct raft_set brokers_lost_together(const struct fixes *fixes)
         if (entry->planned || !targets_are_named(entry->subject))
             continue;
         struct raft_set hit = nodes_hit_together(fixes, fault);
-        for (uint32_t id = 0; (id = raft_set_next(&hit, id));)
-            if (!raft_set_has(&fixes->scenario->brokers, id))
-                raft_set_remove(&hit, id);
+        set_intersect(&hit, &fixes->scenario->brokers);
         if (raft_set_count(&hit) > raft_set_count(&most))
             most = hit;
     }
@@ -323,7 +318,7 @@ static void propose_rack_awareness(struct fixes *fixes)
     struct fix *fix = fix_add(fixes, &aware);
     for (size_t i = 0; i < countof(keys); i++)
         override_cluster_node_list(fixes, fix, keys[i], &racks[i]);
-    fix_format(fix, own, "broker.rack, then kafka-reassign-partitions.sh");
+    fix->own = "broker.rack, then kafka-reassign-partitions.sh";
 }
 
 /* ---- more voters and brokers ---- */
@@ -347,8 +342,8 @@ static bool would_new_node_escape_faults(const struct fixes *fixes, const struct
             raft_set_add(all, isolated);
         else if (fault->action->cause == CAUSE_LINK || (fault->side_count && !scenario->zone_count))
             return raft_set_count(peers) > 2;
-        for (uint32_t id = 0; !isolated && (id = raft_set_next(&fault->hit, id));)
-            raft_set_add(all, id);
+        else
+            set_add_all(all, &fault->hit);
         if (fault->action->cause && !scenario->items[fault->item].chaos &&
             raft_set_count(peers) > 2 && count_common(peers, all) == raft_set_count(peers))
             return true;
@@ -413,15 +408,15 @@ static void propose_more_voters(struct fixes *fixes)
     assign_zones_to_nodes(fixes, fix, &shape, &(struct raft_set){0});
     isolate_from_new_nodes(fixes, fix);
     const char *voters = has_controller(fixes->run) ? "controller" : "voter";
-    fix_format(fix, does, "Run %u %ss instead of %u%s: the quorum then survives %s", wanted, voters,
-               count, scenario->zone_count == 2 ? ", with the new ones at a third site" : "",
-               str_counted(wanted / 2, "failure"));
+    fix->does = str("Run %u %ss instead of %u%s: the quorum then survives %s", wanted, voters,
+                    count, scenario->zone_count == 2 ? ", with the new ones at a third site" : "",
+                    str_counted(wanted / 2, "failure"));
     if (count > 2 && count % 2)
         return;
     fix->effort = count > 2 ? EFFORT_SHAPE : EFFORT_STEP;
-    fix_format(fix, condition, "a cluster of %s, which %s", str_counted(count, voters),
-               count > 2 ? "survives no more failures than the next smaller size"
-                         : "cannot survive any failure");
+    fix->condition = str("a cluster of %s, which %s", str_counted(count, voters),
+                         count > 2 ? "survives no more failures than the next smaller size"
+                                   : "cannot survive any failure");
 }
 
 /* Proposes to promote servers that run without a vote, whether from the start or added as learners.

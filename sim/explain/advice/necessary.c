@@ -2,27 +2,24 @@
  * For an entry that hit several nodes, also reruns it with each node spared. */
 #include <stdlib.h>
 
-#include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
 
 enum { NODES_MAX = 8 };
 
 /* Reruns the scenario with one fault or one of its target nodes left out, as `variant` says.
- * Returns true if the harm disappears. Frees the variant. */
+ * Returns true if the harm disappears. */
 static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant variant,
                                     uint64_t budget)
 {
     struct fix fix = {.variant = variant, .traits = REMOVES_FAULTS | MOVES_LEADER};
     struct trial_variant *const variants[] = {&fix.variant};
     run_variants_against_baseline(&advice->trials, variants, 1, &advice->before, budget);
-    advice->partly_known |= !fix.variant.tried || !fix.variant.scores->decided;
+    advice->partly_known |= !fix.variant.scores->decided;
     struct fix_result judgement = judge_fix(&advice->trials, &advice->before, &fix);
     /* The harm does not count as gone while a more serious harm remains, because the serious harm
      * may only be hiding the lesser one. */
-    bool gone = judgement.level == LEVEL_GONE && judgement.left >= advice->trials.goal.harm &&
-                fix.variant.scores[0].amount < advice->before.scores[0].amount;
-    variant_close(&fix.variant);
-    return gone;
+    return judgement.level == LEVEL_GONE && judgement.left >= advice->trials.goal.harm &&
+           fix.variant.scores[0].amount < advice->before.scores[0].amount;
 }
 
 /* Returns the nodes that the fault must hit for the harm to occur, found by rerunning with each one
@@ -103,5 +100,4 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
     advice->needs_faults = !advice->partly_known && level == LEVEL_GONE;
     advice->needs_no_fault =
         !any_fault || (level == LEVEL_SAME && fault_free.variant.scores[0].amount > 0);
-    variant_close(&fault_free.variant);
 }

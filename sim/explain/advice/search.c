@@ -46,7 +46,7 @@ static bool try_basing_advice_on(struct search *search, struct trial_variant cha
 {
     struct advice *advice = search->advice;
     const struct run *original = search->explain->run;
-    if (!original->scenario->duration_given && !changes.count)
+    if (!original->scenario->duration_given && !changes.sets.count)
         variant_add_override(
             &changes, "duration=%s",
             duration_write(round_up(2 * original->duration_ns + NS_PER_S, 2)).text);
@@ -61,7 +61,6 @@ static bool try_basing_advice_on(struct search *search, struct trial_variant cha
         return true;
     }
     scenario_close(&advice->scenario);
-    variant_close(&changes);
     return false;
 }
 
@@ -94,12 +93,10 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
     enum { SHARE = 40 };
     const struct run *original = search->explain->run;
     const struct goal any = {.harm = HARM_COUNT};
-    struct fixes fixes;
+    const struct fixes fixes = list_candidate_fixes(original, &any);
     bool fixable = false;
-    list_candidate_fixes(&fixes, original, &any);
     for (size_t i = 0; i < fixes.count; i++)
-        fixable |= fixes.items[i].traits & REMOVES_FAULTS && *fixes.items[i].condition;
-    fixes_close(&fixes);
+        fixable |= fixes.items[i].traits & REMOVES_FAULTS && fixes.items[i].condition;
     uint64_t length_ns = min_u64(
         original->duration_ns / (original->events + 1) * (search->budget / SHARE), 3600 * NS_PER_S);
     if (!fixable || length_ns < 2 * original->duration_ns)
@@ -213,17 +210,6 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
 
 /* ---- screening ---- */
 
-/* Sorts the fixes, best first. */
-static void sort_by_rank(struct fixes *fixes)
-{
-    for (size_t i = 1; i < fixes->count; i++)
-        for (size_t k = i; k > 0 && ranks_before(&fixes->items[k], &fixes->items[k - 1]); k--) {
-            struct fix before = fixes->items[k - 1];
-            fixes->items[k - 1] = fixes->items[k];
-            fixes->items[k] = before;
-        }
-}
-
 /* Returns true if the fix shortens a timeout so much that healthy leaders may be deposed. Reruns
  * cannot show this risk, because a scenario has far fewer faults than a real cluster. If `cheaply`
  * is set, skips the part of the check that needs a long simulation. Keeps the first reason for a
@@ -237,8 +223,8 @@ static bool shortens_timeout_too_much(struct advice *advice, const struct fix *f
     else if (fix->shortens && apply_variant(&fix->variant, &advice->scenario, &changed))
         why = (cheaply ? why_shorter_is_ruled_out : why_shorter_is_vetoed)(&advice->scenario,
                                                                            &changed);
-    if (why && !advice->why_not_shorter.count)
-        text_add(&advice->why_not_shorter, "%s", why);
+    if (!advice->why_not_shorter)
+        advice->why_not_shorter = why;
     scenario_close(&changed);
     return why != NULL;
 }
@@ -254,7 +240,7 @@ static bool should_skip_fix(struct advice *advice, const struct fix *fix)
 }
 
 /* Reruns each fix on a few seeds, and moves the fixes that had any effect into the advice. Stops
- * once `share` percent of the event budget is spent. Frees the `fixes` list. */
+ * once `share` percent of the event budget is spent. */
 static void try_fixes_on_few_seeds(struct search *search, struct fixes *fixes, uint64_t share)
 {
     struct advice *advice = search->advice;
@@ -266,19 +252,18 @@ static void try_fixes_on_few_seeds(struct search *search, struct fixes *fixes, u
     run_variants_against_baseline(&advice->trials, variants, count, &advice->before,
                                   search->budget / 100 * share);
     for (size_t i = 0; i < count; i++)
-        advice->untried += !variants[i]->tried || !variants[i]->scores->decided;
+        advice->untried += !variants[i]->scores->decided;
     for (size_t i = 0; i < fixes->count; i++) {
         struct fix *fix = &fixes->items[i];
         const struct score *after = fix->variant.scores, *before = advice->before.scores;
-        if (!after || (after->hash == before->hash && after->amount == before->amount))
+        if (!fix->variant.tried || (after->hash == before->hash && after->amount == before->amount))
             continue;
         fix->judgement = judge_fix(&advice->trials, &advice->before, fix);
         *fix_add(&advice->fixes, fix->kind) = *fix;
-        fix->variant = (struct trial_variant){0};
     }
     free((void *)variants);
-    fixes_close(fixes);
-    sort_by_rank(&advice->fixes);
+    stable_sort(advice->fixes.items, advice->fixes.count, sizeof(struct fix),
+                compare_fixes_by_rank);
 }
 
 /* Returns true if the fix reduces the problem in comparable runs, adds no harm, and does not shrink
@@ -322,13 +307,12 @@ static void list_fix_combinations(struct search *search, const struct fix *first
                     &(struct run_options){.event_limit = advice->trials.event_limit});
         advice->trials.spent += search->run->cluster->events;
         const struct goal left = goal_of(search->run, advice->trials.goal.gauge);
-        list_candidate_fixes(&seconds, search->run, &left);
+        seconds = list_candidate_fixes(search->run, &left);
     }
     for (size_t i = 0; i < seconds.count; i++)
         if (may_be_paired(&seconds.items[i], first) &&
             !is_same_kind_of_fix(&seconds.items[i], first))
             fix_add_pair(pairs, first, &seconds.items[i]);
-    fixes_close(&seconds);
     scenario_close(&changed);
 }
 
@@ -454,12 +438,12 @@ static bool is_worse_across_seeds(struct advice *advice, struct fix *fix)
                              ? find_more_frequent_harm(trial)
                              : HARM_COUNT;
     if (trial->verdict.rating == RATING_WORSE)
-        fix_format(fix, loss, "%s", change_loss_text(&trial->verdict, "without it"));
+        fix->loss = change_loss_text(&trial->verdict, "without it");
     else if (added != HARM_COUNT)
-        fix_format(fix, loss, "%s", harm_change_text(&trial->verdict.harms, added, "without it"));
+        fix->loss = harm_change_text(&trial->verdict.harms, added, "without it");
     change_trial_free(trial);
     scenario_close(&changed);
-    return *fix->loss;
+    return fix->loss;
 }
 
 /* Judges the objectives on the first advice->objective_seeds of the seeds that `test` uses. */
@@ -505,15 +489,15 @@ static bool worsens_objective(struct search *search, struct fix *fix)
     if (!before->count)
         *before = sample_objectives(search, base);
     const struct objective_answers answers = sample_objectives(search, &changed);
-    for (uint32_t i = 0; i < answers.count && !*fix->misses; i++) {
+    for (uint32_t i = 0; i < answers.count && !fix->misses; i++) {
         const struct objective_answer *after = &answers.items[i];
         if (excess_over_limit(after) > excess_over_limit(&before->items[i]))
-            fix_format(fix, misses, "%s (%s)", objective_name_text(after), after->value_text);
+            fix->misses = str("%s (%s)", objective_name_text(after), after->value_text);
         else if (excess_over_limit(after) >= 0)
-            fix_format(fix, still_misses, "%s", objective_name_text(after));
+            fix->still_misses = objective_name_text(after);
     }
     scenario_close(&changed);
-    return *fix->misses;
+    return fix->misses;
 }
 
 /* The same for the checks that the explained run fails. A check that passes does not count, because
@@ -540,7 +524,7 @@ static bool worsens_failed_check(struct search *search, struct fix *fix)
         double limit = before->bound->number;
         fix->misses_check = fabs(after->got.number - limit) > fabs(before->got.number - limit);
         if (fix->misses_check)
-            fix_format(fix, misses, "%s %s", before->expectation->text, before->bound->text);
+            fix->misses = str("%s %s", before->expectation->text, before->bound->text);
     }
     scenario_close(&changed);
     return fix->misses_check;
@@ -590,14 +574,16 @@ static void confirm_fixes(struct search *search)
         trials_run(trials, &advice->before, trials->count);
         trials_run(trials, &fix->variant, trials->count);
         fix->judgement = judge_fix(trials, &advice->before, fix);
-        fix->helps = is_fix_confirmed(advice, fix) &&
-                     !layout_fails_in_some_zone(trials, search->run, fix) &&
-                     !is_worse_across_seeds(advice, fix) && !worsens_objective(search, fix) &&
-                     !worsens_failed_check(search, fix);
+        if (!is_fix_confirmed(advice, fix))
+            continue;
+        fix->fatal_zone = find_fatal_zone(trials, search->run, fix);
+        fix->helps = !fix->fatal_zone && !is_worse_across_seeds(advice, fix) &&
+                     !worsens_objective(search, fix) && !worsens_failed_check(search, fix);
         has_fix[fix_group_of(fix)] |= fix->helps;
     }
     advice->objective_seeds = max_u64(search->objectives[0].runs, search->objectives[1].runs);
-    sort_by_rank(&advice->fixes);
+    stable_sort(advice->fixes.items, advice->fixes.count, sizeof(struct fix),
+                compare_fixes_by_rank);
 }
 
 /* Lists a permanent condition, such as slow disks, as a cause if removing it alone ends the
@@ -606,13 +592,13 @@ static void add_conditions_as_causes(struct advice *advice)
 {
     for (size_t i = 0; i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
-        if (!(fix->helps || *fix->misses) || fix->judgement.level != LEVEL_GONE ||
-            !*fix->condition || fix->second || (i > 0 && !(fix->traits & REMOVES_FAULTS)))
+        if (!(fix->helps || fix->misses) || fix->judgement.level != LEVEL_GONE || !fix->condition ||
+            fix->second || (i > 0 && !(fix->traits & REMOVES_FAULTS)))
             continue;
         if (advice->needs_faults && !advice->necessary.count)
             strs_add(&advice->necessary, "the faults");
         if (!strstr(strs_join(advice->necessary, "\n"), fix->condition))
-            strs_add(&advice->necessary, str("%s", fix->condition));
+            strs_add(&advice->necessary, fix->condition);
     }
 }
 
@@ -636,7 +622,6 @@ void advice_find(const struct explain *explain, struct advice *advice)
     struct search search = {explain, advice, run_new(), event_budget(explain),
                             .goal = goal_of(explain->run, harmless_gauge(explain))};
     struct goal goal = {0};
-    struct fixes singles;
     const struct run *run = explain->run;
     bool stuck = (run_stuck_partition(run) && run->scenario->elector->build) ||
                  run->cluster->stream->blamed.node;
@@ -663,7 +648,7 @@ void advice_find(const struct explain *explain, struct advice *advice)
         find_necessary_faults(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
     }
     if (advice->before.tried && !advice->buggy) {
-        list_candidate_fixes(&singles, search.run, &advice->trials.goal);
+        struct fixes singles = list_candidate_fixes(search.run, &advice->trials.goal);
         try_fixes_on_few_seeds(&search, &singles, SINGLES_SHARE);
         try_fix_combinations(&search);
         confirm_fixes(&search);
@@ -674,9 +659,5 @@ void advice_find(const struct explain *explain, struct advice *advice)
 
 void advice_close(struct advice *advice)
 {
-    variant_close(&advice->staging);
-    variant_close(&advice->before);
     scenario_close(&advice->scenario);
-    fixes_close(&advice->fixes);
-    text_close(&advice->why_not_shorter);
 }

@@ -49,9 +49,8 @@ void propose_snapshot_fixes(struct fixes *fixes)
         fix_set(fix_add(fixes, &seldom), "cluster.raft.snapshot.every=%" PRIu64, 5 * entries);
     for (uint64_t share = 10; share <= 100; share *= 10) {
         struct fix *fix = fix_add(fixes, &smaller);
-        fix_format(fix, does,
-                   "Store less data, by a factor of %" PRIu64 ": smaller snapshots take less time",
-                   share);
+        fix->does = str(
+            "Store less data, by a factor of %" PRIu64 ": smaller snapshots take less time", share);
         if (snapshot->bytes >= 1000 * share)
             fix_set(fix, "cluster.raft.snapshot.size=%" PRIu64 "kB",
                     snapshot->bytes / share / 1000);

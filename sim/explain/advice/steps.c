@@ -52,7 +52,7 @@ static struct system_commands real_system_commands(const struct fixes *fixes)
 /* Stores the real system's command that applies the fix. NULL means that none is known. */
 static void set_operator_command(struct fix *fix, const char *command)
 {
-    fix_format(fix, own, "%s", command ? command : "");
+    fix->own = command ? command : "";
 }
 
 /* ---- new timeline entries ---- */
@@ -62,8 +62,8 @@ static void append_timeline_entry(const struct fixes *fixes, struct fix *fix, ui
                                   const char *more)
 {
     uint32_t position = timeline_count(fixes->scenario);
-    for (size_t i = 0; i < fix->variant.count; i++)
-        position += strstr(fix->variant.sets[i], "]={") != NULL;
+    for (size_t i = 0; i < fix->variant.sets.count; i++)
+        position += strstr(fix->variant.sets.items[i], "]={") != NULL;
     fix_set(fix, "timeline[%u]={\"at\": \"%s\", %s}", position,
             duration_write(round_up(at_ns, 4)).text, more);
 }
@@ -127,12 +127,10 @@ static bool looks_like_retirement(const struct fixes *fixes, const struct deed *
     const struct deed *joined = next_timeline_action(fixes, EFFECT(ADDS_MEMBER), NULL);
     const struct raft_set hit = nodes_hit_together(fixes, fault);
     struct raft_set zones = {0};
-    uint32_t voters = 0;
-    for (uint32_t id = 0; (id = raft_set_next(&hit, id));) {
-        voters += raft_set_has(&scenario->members.voters, id);
+    uint32_t voters = count_common(&scenario->members.voters, &hit);
+    for (uint32_t id = 0; (id = raft_set_next(&hit, id));)
         if (scenario->nodes[id].zone)
             raft_set_add(&zones, scenario->nodes[id].zone);
-    }
     return (joined && joined->began_ns < fault->began_ns) ||
            (scenario->node_count >= 2 * raft_set_count(&hit) && raft_set_count(&hit) > 1 &&
             (voters == raft_set_count(&scenario->members.voters) ||
@@ -166,8 +164,8 @@ static void add_caveat_for_possible_accident(const struct fixes *fixes, struct f
     const char *does = fix->kind->does;
     if (!may_be_accident(fixes, operation))
         return;
-    fix_format(fix, does, "If the downtime was planned, %c%s", *does - 'A' + 'a', does + 1);
-    *fix->condition = '\0';
+    fix->does = str("If the downtime was planned, %c%s", *does - 'A' + 'a', does + 1);
+    fix->condition = NULL;
 }
 
 /* ---- planned stops ---- */
@@ -243,7 +241,7 @@ static void reassign_from_retiring_brokers(const struct fixes *fixes,
                 scenario->topic_names[i], node_list_json(scenario, &staying)));
     schedule->moved = true;
     schedule->free_ns += 2 * schedule->wait_ns;
-    fix_format(schedule->fix, own, "kafka-reassign-partitions.sh");
+    schedule->fix->own = "kafka-reassign-partitions.sh";
 }
 
 /* Adds the timeline entries that must come before node `id` is stopped for good: moving its
@@ -397,7 +395,7 @@ static void propose_spaced_out_steps(struct fixes *fixes, const struct fix_kind 
         any_retired |= is_permanent_stop(operation);
     }
     if (!schedule.late_ns || (schedule.retires && !any_retired))
-        variant_close(&schedule.fix->variant);
+        schedule.fix->variant.sets = (struct strs){0};
     else
         fix_set(schedule.fix, "duration=%s",
                 duration_write(round_up(scenario->duration_ns + schedule.late_ns, 2)).text);
@@ -643,7 +641,7 @@ static void propose_other_transfer_target(struct fixes *fixes)
         struct fix *fix = fix_add(fixes, &other);
         fix_set(fix, "%s.to=%s", timeline_entry_path(scenario, &scenario->items[entry - 1]),
                 scenario->nodes[id].name);
-        fix_format(fix, does, "Transfer leadership to %s instead", scenario->nodes[id].name);
+        fix->does = str("Transfer leadership to %s instead", scenario->nodes[id].name);
     }
 }
 
@@ -717,10 +715,10 @@ static void propose_stopping_faulty_node(struct fixes *fixes)
         struct fix *fix = fix_add(fixes, &stopped);
         pin_fault_to_nodes_hit(fixes, fix, fault);
         append_node_action_to_timeline(fixes, fix, fault->began_ns + alert_ns, "crash", id);
-        fix_format(fix, does,
-                   "Stop the faulty node, %s, with SIGKILL within %s of its fault: the rest of the "
-                   "cluster then carries on",
-                   fixes->scenario->nodes[id].name, str_duration(alert_ns));
+        fix->does =
+            str("Stop the faulty node, %s, with SIGKILL within %s of its fault: the rest of the "
+                "cluster then carries on",
+                fixes->scenario->nodes[id].name, str_duration(alert_ns));
         tried++;
     }
 }

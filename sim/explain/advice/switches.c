@@ -87,7 +87,7 @@ static void propose_option_toggle(struct fixes *fixes, const struct option_toggl
     fix_set(fix, "cluster.raft.preset=%s", preset->pre_vote_preset);
     if (json_member(json_member(json_member(fixes->tree, "cluster"), "raft"), toggle->key))
         fix_set(fix, "cluster.raft.pre_vote=true");
-    fix_format(fix, own, "%s or later", preset->pre_vote_since);
+    fix->own = str("%s or later", preset->pre_vote_since);
     fix->names_version = true;
 }
 
@@ -179,8 +179,7 @@ static void propose_dead_server_settings(struct fixes *fixes)
     if (host->dead_after_ns > 60 * NS_PER_S) {
         struct fix *fix = fix_add(fixes, &removes);
         fix_set(fix, "cluster.raft.remove_dead_after=60s");
-        fix_format(fix, does, "Let the leader remove dead servers sooner%s",
-                   strchr(removes.does, ':'));
+        fix->does = str("Let the leader remove dead servers sooner%s", strchr(removes.does, ':'));
         fix->by_command = true;
     }
     if (!host->dead_after_ns && dead_server_removal_delay_ns(scenario->preset))
@@ -214,8 +213,8 @@ static void propose_safer_reads(struct fixes *fixes)
         fix_set(fix, "cluster.raft.read=lease");
     if (!options->check_quorum)
         fix_set(fix, "cluster.raft.check_quorum=true");
-    if (fix->variant.count)
-        fix_format(fix, does, "%s, and use lease reads with check-quorum", by_lease.does);
+    if (fix->variant.sets.count)
+        fix->does = str("%s, and use lease reads with check-quorum", by_lease.does);
     fix_set(fix, "cluster.raft.read_lease=%s", duration_write(lease_ns).text);
 }
 

@@ -1,8 +1,6 @@
 /* Proposes fixes that change Raft's timers. */
-#include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/quantity.h"
 #include "sim/explain/advice/fix.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/system_settings.h"
@@ -61,7 +59,7 @@ static void propose_default_timeouts(struct fixes *fixes)
     remove_timers(fixes, fix, OF_CLUSTER);
     if (default_ns <= own_ns && own_ns < 3 * default_ns) {
         fix->effort = default_ns < own_ns ? EFFORT_SHORTER : EFFORT_DEFAULTS;
-        *fix->condition = '\0';
+        fix->condition = NULL;
     }
 }
 
@@ -230,11 +228,11 @@ static void propose_same_timers_everywhere(struct fixes *fixes, const struct raf
     struct fix *fix = fix_add(fixes, &equal);
     struct scenario alike = {0};
     remove_timers(fixes, fix, OF_NODE);
-    if (fix->variant.count && apply_variant(&fix->variant, scenario, &alike))
+    if (fix->variant.sets.count && apply_variant(&fix->variant, scenario, &alike))
         override_changed_timers(&fix->variant, &typical_node(&alike)->options, wanted);
     scenario_close(&alike);
     fix->shortens = shortens;
-    fix_format(fix, own, "%s", system_describe_raft_changes(scenario->preset, NULL, wanted));
+    fix->own = system_describe_raft_changes(scenario->preset, NULL, wanted);
 }
 
 /* Returns the options with the longest election timeout that any node had at the start or end of

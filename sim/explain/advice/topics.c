@@ -102,11 +102,11 @@ static void propose_partition_election_rules(struct fixes *fixes)
     struct fix *fix = fix_add(fixes, &eligible);
     if (!scenario->elector_options.elr)
         fix_set(fix, "elector.elr=true");
-    fix_format(fix, own, "eligible.leader.replicas.version = 1, in Kafka 4.0 or later");
+    fix->own = "eligible.leader.replicas.version = 1, in Kafka 4.0 or later";
     fix = fix_add(fixes, &stay);
     if (scenario->elector_options.rebalance_ns)
         fix_set(fix, "elector.rebalance=0s");
-    fix_format(fix, own, "auto.leader.rebalance.enable = false");
+    fix->own = "auto.leader.rebalance.enable = false";
 }
 
 /* ---- topics ---- */
@@ -190,7 +190,7 @@ static void propose_more_offsets_replicas(struct fixes *fixes)
     struct fix *fix = fix_add(fixes, &kind);
     fix_set(fix, "topics[%u].replication_factor=%u",
             (uint32_t)(scenario->offsets - scenario->topics), replicas);
-    fix_format(fix, own, "offsets.topic.replication.factor = %u", replicas);
+    fix->own = str("offsets.topic.replication.factor = %u", replicas);
 }
 
 /* Proposes one fix that adds `step` to the setting row->key of each topic that allows it. The fix
@@ -218,33 +218,31 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
                  JOIN(" ", names[row->key], row->key == UNCLEAN ? word : number.text,
                       IF(scenario->layout.topic_count > 1, "for %s", scenario->topic_names[i])));
         if (row->key == REPLICAS && topic->replication_factor < 3)
-            fix_format(fix, condition, "a replication factor of %u", topic->replication_factor);
+            fix->condition = str("a replication factor of %u", topic->replication_factor);
         /* If the minimum ISR size equals the replication factor, no broker may fail. So lowering
          * the minimum counts as a normal setting, not a risky one, as long as it stays at two or
          * more. */
         if (row->key == IN_SYNC && step < 0 && value >= 2) {
             fix->effort = EFFORT_SETTING;
-            fix_format(fix, condition, "a minimum ISR size of %u", topic->min_insync);
+            fix->condition = str("a minimum ISR size of %u", topic->min_insync);
         }
         most = value > most ? value : most;
     }
     if (row->key == REPLICAS && most > brokers &&
         !add_brokers(fixes, fix, (uint32_t)(most - brokers)))
-        variant_close(&fix->variant);
+        fix->variant.sets = (struct strs){0};
     if (row->key == REPLICAS && most > 3) {
         fix->effort = EFFORT_SERVERS;
         fix->only_mitigates = true;
-        fix_format(
-            fix, does,
+        fix->does =
             "Give each partition more replicas: this helps only if no more brokers fail than "
-            "in this run");
+            "in this run";
     }
     if (row->key == REPLICAS && most > brokers)
-        fix_format(fix, does, "%s",
-                   str("%s, on %d brokers%s", fix_instruction(fix), most,
-                       fix->does + strcspn(fix->does, ":")));
+        fix->does = str("%s, on %d brokers%s", fix_instruction(fix), most,
+                        fix->does + strcspn(fix->does, ":"));
     if (is_kafka(scenario))
-        fix_format(fix, own, "%s", strs_join(own, ", "));
+        fix->own = strs_join(own, ", ");
 }
 
 /* Proposes changes to topic settings, partition election rules and broker timers. */
@@ -306,10 +304,9 @@ static void propose_client_timeouts(struct fixes *fixes, bool longer)
             continue;
         fix_set(fix, "clients[%u].%stimeout=%" PRIu64 "s", i, part, seconds);
         if (never_expires) {
-            fix_format(fix, does,
-                       "Give the clients a request timeout: clients then stop using a leader that "
-                       "does not reply");
-            fix_format(fix, condition, "clients without a request timeout");
+            fix->does = "Give the clients a request timeout: clients then stop using a leader that "
+                        "does not reply";
+            fix->condition = "clients without a request timeout";
         }
     }
 }
@@ -330,7 +327,7 @@ static void propose_larger_producer_buffers(struct fixes *fixes)
         mib = min_u64(max_u64(mib, DEFAULT_MIB), MOST_MIB);
         fix_set(fix, "clients[%u].produce.buffer=%" PRIu64 "MiB", i, mib);
         if (is_kafka(fixes->scenario))
-            fix_format(fix, own, "buffer.memory = %" PRIu64, mib << 20);
+            fix->own = str("buffer.memory = %" PRIu64, mib << 20);
     }
 }
 
@@ -348,7 +345,7 @@ void propose_client_fixes(struct fixes *fixes)
         if (scenario->clients[i].kind == CLIENT_PRODUCES && scenario->clients[i].acks != ACKS_ALL)
             fix_set(fix, "clients[%u].produce.acks=all", i);
     if (is_kafka(scenario))
-        fix_format(fix, own, "acks = all for the producer");
+        fix->own = "acks = all for the producer";
     propose_client_timeouts(fixes, false);
     propose_client_timeouts(fixes, true);
     propose_larger_producer_buffers(fixes);

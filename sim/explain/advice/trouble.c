@@ -82,7 +82,6 @@ static bool repair_ends_outage(const struct explain *explain, const struct raft_
         run_free(run);
     }
     scenario_close(&changed);
-    variant_close(&repair.variant);
     return ends;
 }
 
@@ -136,18 +135,19 @@ static void add_hung_disk_advice(const struct explain *explain, struct recovery_
             explain, &former->hung, REPAIR_ALL, OUTAGES_OF(LEADER),
             time_for_repair(explain, explain->page.episodes[outage_index].begin_ns)))
         return;
-    text_add(add_recovery_step(advice, RECOVERY_START, "disks"),
-             "Fix the disks of %s, or replace these servers. An entry is committed only when a "
-             "quorum has written it to disk.",
-             names_text(explain, &former->hung));
+    steps_add(
+        advice, RECOVERY_START, "disks",
+        str("Fix the disks of %s, or replace these servers. An entry is committed only when a "
+            "quorum has written it to disk.",
+            names_text(explain, &former->hung)));
 }
 
-static bool are_all_running(const struct explain *explain, const struct raft_set *nodes)
+static struct raft_set running_nodes(const struct explain *explain, struct raft_set nodes)
 {
-    for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
+    for (uint32_t id = raft_set_next(&nodes, 0); id; id = raft_set_next(&nodes, id))
         if (!explain->cluster->nodes[id]->running)
-            return false;
-    return true;
+            raft_set_remove(&nodes, id);
+    return nodes;
 }
 
 /* Removes from `nodes` the nodes that had lost their disks at `at_ns`, and returns them. */
@@ -240,6 +240,7 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
     const char *dash = system ? strrchr(system, '-') : NULL;
     struct raft_set absent = absent_voters(missing);
     const struct raft_set erased = extract_erased_nodes(explain, missing->from_ns, &absent);
+    const struct raft_set back = running_nodes(explain, absent);
     uint32_t count = raft_set_count(&absent);
     bool is_over = explain->page.episodes[explain->page.episode_count - 1].outcome != OUTCOME_OPEN;
     struct trouble trouble = {
@@ -252,7 +253,7 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
                                                                        : ABSENT_MIXED,
         .erased = names_text(explain, &erased),
         .erased_count = raft_set_count(&erased),
-        .stays_away = !is_over || !set_empty(&erased) || !are_all_running(explain, &absent),
+        .stays_away = !is_over || !set_empty(&erased) || raft_set_count(&back) < count,
         .majority = is_over                                                   ? MAJORITY_UNKNOWN
                     : are_too_few_voters_up(explain, missing) && missing->hub ? MAJORITY_LOST
                                                                               : MAJORITY_MISSING};
@@ -280,13 +281,14 @@ static void add_quorum_recovery_advice(const struct explain *explain, struct rec
     if (!missing)
         return;
     if (quorum_slowest_write_ns(explain, missing))
-        text_add(add_recovery_step(advice, RECOVERY_START, "disks"),
-                 "Disk writes must finish within the election timeout. Use faster disks, or reduce "
-                 "the load on them (not simulated).");
+        steps_add(
+            advice, RECOVERY_START, "disks",
+            "Disk writes must finish within the election timeout. Use faster disks, or reduce "
+            "the load on them (not simulated).");
     else if (is_membership_unsettled(missing))
-        text_add(add_recovery_step(advice, RECOVERY_START, "return"),
-                 "Until the membership change is complete, a majority of both the old and the new "
-                 "voters must be up and able to reach each other (not simulated).");
+        steps_add(advice, RECOVERY_START, "return",
+                  "Until the membership change is complete, a majority of both the old and the new "
+                  "voters must be up and able to reach each other (not simulated).");
     else
         add_absent_voter_advice(explain, missing, advice);
 }
@@ -304,14 +306,6 @@ struct offline {
     bool unclean;             /* all their topics allow unclean elections */
 };
 #define NO_PARTITION UINT32_MAX
-
-static struct raft_set running_nodes(const struct explain *explain, struct raft_set nodes)
-{
-    for (uint32_t id = raft_set_next(&nodes, 0); id; id = raft_set_next(&nodes, id))
-        if (!explain->cluster->nodes[id]->running)
-            raft_set_remove(&nodes, id);
-    return nodes;
-}
 
 /* If no eligible replica can take over the partition, counts it in `offline`, and merges in its
  * replicas and its unclean election setting. */
@@ -380,10 +374,11 @@ static bool return_restores_partition(const struct explain *explain, struct raft
 static void add_exited_brokers_step(const struct explain *explain, const struct raft_set *exited,
                                     bool needs_repair, struct recovery_steps *advice)
 {
-    text_add(add_recovery_step(advice, RECOVERY_START, "start"),
-             "%s %s again. A broker that exited because it could not register still has its data.",
-             needs_repair ? "Repair the links and disks, then start" : "Start",
-             names_text(explain, exited));
+    steps_add(
+        advice, RECOVERY_START, "start",
+        str("%s %s again. A broker that exited because it could not register still has its data.",
+            needs_repair ? "Repair the links and disks, then start" : "Start",
+            names_text(explain, exited)));
 }
 
 /* Adds advice for an operator on getting leaders for the offline partitions, if there are any. */
@@ -437,13 +432,15 @@ static void add_offline_partition_advice(const struct explain *explain,
         add_partition_recovery_steps(advice, &evidence);
 }
 
-void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice)
+struct recovery_steps list_recovery_steps(const struct explain *explain)
 {
+    struct recovery_steps steps = {0};
     /* Steps for a past quorum loss would read as steps for the partitions that are offline now. */
     if (explain->page.episodes[explain->page.episode_count - 1].outcome == OUTCOME_OPEN ||
         !find_offline_partitions(explain).count)
-        add_quorum_recovery_advice(explain, advice);
-    add_offline_partition_advice(explain, advice);
+        add_quorum_recovery_advice(explain, &steps);
+    add_offline_partition_advice(explain, &steps);
+    return steps;
 }
 
 /* Returns the heading for the recovery steps: about leaders if a partition is offline, or else

@@ -158,7 +158,7 @@ static const char *drawbacks_text(const struct fix *fix)
     const char *cost = fix_price(fix);
     return SENTENCES(IF(fix->judgement.left != HARM_COUNT, "Even with %s, most runs %s.",
                         changes_phrase(fix), harm_at(fix->judgement.left)->predicate),
-                     IF(*fix->still_misses, "It still misses the objective %s.", fix->still_misses),
+                     IF(fix->still_misses, "It still misses the objective %s.", fix->still_misses),
                      IF(*cost, "Cost: %s.", cost));
 }
 
@@ -171,9 +171,10 @@ static const char *fix_settings_text(const struct advice *advice, const struct f
         return fix->own;
     if (*fix->own)
         return JOIN(": ", advice->scenario.preset, fix->own);
-    bool is_short = fix->variant.count == 1 && strlen(fix->variant.sets[0]) < SHORT &&
-                    !(fix->traits & REMOVES_FAULTS) && !strstr(fix->variant.sets[0], "timeline[");
-    return is_short ? fix->variant.sets[0] : "";
+    bool is_short = fix->variant.sets.count == 1 && strlen(fix->variant.sets.items[0]) < SHORT &&
+                    !(fix->traits & REMOVES_FAULTS) &&
+                    !strstr(fix->variant.sets.items[0], "timeline[");
+    return is_short ? fix->variant.sets.items[0] : "";
 }
 
 /* Returns the fix's instruction, such as "Turn pre-vote on (etcd-3.4: pre-vote = true)". */
@@ -243,7 +244,7 @@ static const char *brief_fix_text(const struct advice *advice, const struct fix 
             JOIN("; ", strcmp(wait, str("wait %s", harm)) != 0 ? harm : "", wait,
                  IF(!judgement->seeds, "on this seed only"),
                  IF(judgement->left != HARM_COUNT, "leaves %s", harm_at(judgement->left)->name),
-                 IF(*fix->still_misses, "still misses %s", fix->still_misses))),
+                 IF(fix->still_misses, "still misses %s", fix->still_misses))),
         IF(fix->effort == EFFORT_RISKY, "Cost: %s.", fix_price(fix)));
 }
 
@@ -307,9 +308,9 @@ static void list_confirmed_fixes(const struct explain *explain, const struct adv
 /* Says why a tempting fix is not advised. */
 static const char *objection_text(const struct fix *fix, bool trades_harms)
 {
-    if (*fix->loss)
+    if (fix->loss)
         return str("But across all seeds the result is worse: %s.", fix->loss);
-    if (*fix->fatal_zone)
+    if (fix->fatal_zone)
         return str("But the cluster would not survive the loss of %s.", fix->fatal_zone);
     if (fix->judgement.single_voter)
         return "But the cluster then has a single voter and cannot survive any failure.";
@@ -340,7 +341,7 @@ static const struct fix_kind *add_trade_off_lines(const struct advice *advice, s
         if (fix->helps && fix->lengthens)
             return NULL;
         if (fix->helps ||
-            !(*fix->loss || *fix->fatal_zone || (gains && (trades || judgement->single_voter)) ||
+            !(fix->loss || fix->fatal_zone || (gains && (trades || judgement->single_voter)) ||
               (steadies && judgement->level == LEVEL_SAME)))
             continue;
         lines_add(lines, "trade-off",
@@ -361,7 +362,7 @@ static bool add_objective_conflict_line(const struct advice *advice, struct line
 {
     for (size_t i = 0; i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
-        if (!*fix->misses)
+        if (!fix->misses)
             continue;
         lines_add(lines, "trade-off",
                   str("The following change helps, but is not advised because it misses the "
@@ -549,10 +550,10 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
         list_unhelpful_fixes(advice, safer ? safer : add_trade_off_lines(advice, &lines), &lines);
     else if (advice->trials.goal.harm == HARM_data_lost)
         add_trade_off_lines(advice, &lines);
-    if (advice->why_not_shorter.count)
+    if (advice->why_not_shorter)
         lines_add(&lines, "not tried",
                   str("Shorter server timeouts are not advised. %s",
-                      brief ? "Use -v to see why." : text_of(&advice->why_not_shorter)));
+                      brief ? "Use -v to see why." : advice->why_not_shorter));
     if (advice->untried && advice->before.scores[0].decided) {
         lines_add(&lines, "not tried",
                   str("raftsim skipped %s because the run is long.",

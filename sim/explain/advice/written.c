@@ -14,8 +14,8 @@ static void add_object(struct fixes *fixes, const char *path, const cJSON *json,
         const cJSON *part = parts[i] ? json_member(json, parts[i]) : json;
         if (!cJSON_IsObject(part))
             continue;
-        fixes->objects = make_room(fixes->objects, &fixes->object_room, fixes->object_count + 1,
-                                   sizeof *fixes->objects);
+        fixes->objects =
+            str_scope_grow(fixes->objects, fixes->object_count, sizeof *fixes->objects);
         fixes->objects[fixes->object_count++] =
             (struct settings_object){parts[i] ? str("%s.%s", path, parts[i]) : path, part, owner};
     }
@@ -42,8 +42,9 @@ void list_settings_objects(struct fixes *fixes)
 static bool changes_key(const struct fix *fix, const char *path)
 {
     size_t size = strlen(path);
-    for (size_t i = 0; i < fix->variant.count; i++)
-        if (strncmp(fix->variant.sets[i], path, size) == 0 && fix->variant.sets[i][size] == '=')
+    for (size_t i = 0; i < fix->variant.sets.count; i++)
+        if (strncmp(fix->variant.sets.items[i], path, size) == 0 &&
+            fix->variant.sets.items[i][size] == '=')
             return true;
     return false;
 }
@@ -92,8 +93,8 @@ static void repeat_change_for_nodes(const struct fixes *fixes, struct fix *fix, 
 void extend_fixes_to_all_nodes(struct fixes *fixes)
 {
     for (size_t i = 0; i < fixes->count; i++)
-        for (size_t k = 0, count = fixes->items[i].variant.count; k < count; k++)
-            repeat_change_for_nodes(fixes, &fixes->items[i], fixes->items[i].variant.sets[k]);
+        for (size_t k = 0, count = fixes->items[i].variant.sets.count; k < count; k++)
+            repeat_change_for_nodes(fixes, &fixes->items[i], fixes->items[i].variant.sets.items[k]);
 }
 
 /* Facts about the system and its load are not choices. Protections, which include all settings of
@@ -131,10 +132,10 @@ static void propose_undoing(struct fixes *fixes, enum settings_owner owner, cons
             remove_key(fix, &fixes->objects[i], same);
     }
     fix->traits = cJSON_IsBool(key) ? KEEPS_SAFE | KEEPS_DATA : owner == OF_ELECTOR ? TIMERS : 0;
-    fix_format(fix, condition, "%s setting \"%s\"", owners[owner], key->string);
+    fix->condition = str("%s setting \"%s\"", owners[owner], key->string);
     char *value = json_text(key);
-    fix_format(fix, does, "Undo %s setting %s%s", owners[owner], key->string,
-               IF(!key->child, " = %s", value));
+    fix->does =
+        str("Undo %s setting %s%s", owners[owner], key->string, IF(!key->child, " = %s", value));
     free(value);
     fix->undone = name_hash(fix->condition);
 }

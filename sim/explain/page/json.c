@@ -92,11 +92,6 @@ static void add_episodes(const struct explain *explain, cJSON *tree)
         cJSON_AddItemToArray(episodes, tree_of_episode(explain, i));
 }
 
-static struct strs sets_of(const struct trial_variant *variant)
-{
-    return strs_of((const char *const *)variant->sets, variant->count);
-}
-
 static const char *harm_name_or_null(enum harm_id id)
 {
     return id == HARM_COUNT ? NULL : harm_at(id)->name;
@@ -116,15 +111,14 @@ static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
     const struct fix_result *judgement = &fix->judgement;
     const struct goal *goal = &advice->trials.goal;
     cJSON *tree =
-        OBJECT(KEY("set", sets_of(&fix->variant)), KEY("own_names", *fix->own ? fix->own : NULL),
+        OBJECT(KEY("set", fix->variant.sets), KEY("own_names", or_null(fix->own)),
                KEY("helps", fix->helps), KEY("setting", fix->is_setting),
                KEY("same_faults", (bool)(!judgement->other_faults && !judgement->other_roles)),
                KEY("does", fix->does), KEY("price", or_null(fix_price(fix))),
                KEY("leaves", harm_name_or_null(judgement->left)),
-               KEY("adds", harm_name_or_null(judgement->added)),
-               KEY("worse", *fix->loss ? fix->loss : NULL),
-               KEY_IF(*fix->fatal_zone, "fatal_zone", fix->fatal_zone),
-               KEY_IF(*fix->misses, "misses", fix->misses),
+               KEY("adds", harm_name_or_null(judgement->added)), KEY("worse", fix->loss),
+               KEY_IF(fix->fatal_zone, "fatal_zone", fix->fatal_zone),
+               KEY_IF(fix->misses, "misses", fix->misses),
                KEYS_OF(amount_keys("without", goal, problem_size_to_show(goal, after))),
                KEYS_OF(amount_keys("without_before", goal, problem_size_to_show(goal, before))),
                KEY("terms", after->terms), KEY("terms_before", before->terms),
@@ -143,20 +137,15 @@ static void add_advice(const struct explain *explain, const struct advice *advic
         cJSON_AddItemToArray(list, tree_of_fix(advice, &advice->fixes.items[i]));
     ADD_KEYS(tree, KEY("cause", or_null(necessary_causes_text(advice))),
              KEY("necessary", advice->necessary), KEY("ordinary", advice->is_ordinary_failover),
-             KEY("advice_about", sets_of(&advice->staging)), KEY("advice", list),
+             KEY("advice_about", advice->staging.sets), KEY("advice", list),
              KEY("advice_words", lines_to_json(advice_lines(explain, advice))),
              KEY("objective_seeds", advice->objective_seeds));
 }
 
 static void add_instant(struct explain *explain, struct watch *watch, cJSON *tree)
 {
-    bool over = watch_go(watch, explain->options->at_ns);
-    reload_outages_and_campaigns(explain);
-    struct lines lines = state_lines(explain);
-    if (!over)
-        watch_go(watch, NS_MAX);
-    reload_outages_and_campaigns(explain);
-    next_lines(explain, &lines);
+    bool over;
+    const struct lines lines = instant_lines(explain, watch, &over);
     ADD_KEYS(tree, KEY("at_ms", tree_of_ms(explain->options->at_ns)),
              KEY_IF(over, "run_ended_ms", tree_of_ms(explain->run->simulated_ns)),
              KEY("state", lines_to_json(lines)));
@@ -164,12 +153,11 @@ static void add_instant(struct explain *explain, struct watch *watch, cJSON *tre
 
 static cJSON *tree_of_partition_outages(const struct explain *explain)
 {
-    struct outage_section outages[PARTITION_OUTAGES_SHOWN];
-    uint32_t count = describe_partition_outages(explain, outages);
+    const struct outage_sections worst = describe_partition_outages(explain);
     cJSON *list = cJSON_CreateArray();
-    for (uint32_t i = 0; i < count; i++)
-        ADD_ITEM(list, OBJECT(KEY("title", outages[i].title),
-                              KEY("words", lines_to_json(outages[i].lines))));
+    for (uint32_t i = 0; i < worst.described; i++)
+        ADD_ITEM(list, OBJECT(KEY("title", worst.titles[i]),
+                              KEY("words", lines_to_json(worst.lines[i]))));
     return list;
 }
 
@@ -185,8 +173,7 @@ static void add_run(const struct explain *explain, cJSON *tree)
              KEY("violation", lines_to_json(violation_lines(explain))));
     last_output_add_json(tree, explain->run->last_output.text);
     add_episodes(explain, tree);
-    struct recovery_steps recovery_steps = {.count = 0};
-    list_recovery_steps(explain, &recovery_steps);
+    struct recovery_steps recovery_steps = list_recovery_steps(explain);
     ADD_KEYS(tree, KEY("while_a_leader_served", lines_to_json(idle_campaign_lines(explain))),
              KEY("partition_outages", tree_of_partition_outages(explain)),
              KEY("partitions", lines_to_json(partition_lines(explain))),
@@ -196,7 +183,6 @@ static void add_run(const struct explain *explain, cJSON *tree)
              KEY("connections", lines_to_json(connection_lines(explain))),
              KEY("recovery", recovery_steps_json(&recovery_steps)),
              KEY("if_links_keep_order", lines_to_json(reordering_warning_lines(explain))));
-    recovery_steps_close(&recovery_steps);
 }
 
 void explain_json(const struct report *report, struct watch *watch,

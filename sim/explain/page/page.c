@@ -157,8 +157,7 @@ static const struct service_wait *worst_wait(const struct explain *explain)
     const struct episode *episode = &explain->page.episodes[worst_outage_index(explain)];
     if (harms_have(explain->run->account.harms, HARM_no_leader))
         return NULL;
-    return wait && wait->to_ns - wait->from_ns > outage_duration_ns(explain->run, episode) ? wait
-                                                                                           : NULL;
+    return wait && wait_length_ns(wait) > outage_duration_ns(explain->run, episode) ? wait : NULL;
 }
 
 static uint64_t worst_instant_ns(const struct explain *explain)
@@ -191,10 +190,9 @@ static void foot(const struct explain *explain)
 static void partitions(const struct explain *explain)
 {
     section(explain, "RECORDS LOST", lost_records_lines(explain));
-    struct outage_section outages[PARTITION_OUTAGES_SHOWN];
-    uint32_t count = describe_partition_outages(explain, outages);
-    for (uint32_t i = 0; i < count; i++)
-        section(explain, outages[i].title, outages[i].lines);
+    const struct outage_sections worst = describe_partition_outages(explain);
+    for (uint32_t i = 0; i < worst.described; i++)
+        section(explain, worst.titles[i], worst.lines[i]);
     section(explain, "OTHER PARTITION ELECTIONS", partition_lines(explain));
     section(explain, "A SLOW REPLICA", slow_replica_lines(explain));
 }
@@ -202,15 +200,13 @@ static void partitions(const struct explain *explain)
 static void recovery_and_order(const struct explain *explain)
 {
     struct lines lines = {0};
-    struct recovery_steps recovery_steps = {.count = 0};
-    list_recovery_steps(explain, &recovery_steps);
+    struct recovery_steps recovery_steps = list_recovery_steps(explain);
     for (uint32_t i = 0; i < recovery_steps.count; i++)
-        lines_add(&lines, recovery_steps.steps[i].what, text_of(&recovery_steps.steps[i].text));
+        lines_add(&lines, recovery_steps.steps[i].what, recovery_steps.steps[i].text);
     if (recovery_steps.count &&
         recovery_steps.steps[recovery_steps.count - 1].kind >= RECOVERY_MEMBERS)
         lines_add(&lines, "note", "Steps that change members or can lose data were not simulated.");
     section(explain, recovery_title(explain), lines);
-    recovery_steps_close(&recovery_steps);
     section(explain, "IF MESSAGES ARRIVED IN ORDER", reordering_warning_lines(explain));
 }
 
@@ -304,8 +300,8 @@ void explain_add_page_json(struct explain explain, const struct advice *advice, 
 static void one_instant(struct explain *explain, struct watch *watch)
 {
     const struct page *page = &explain->page;
-    bool over = watch_go(watch, explain->options->at_ns);
-    reload_outages_and_campaigns(explain);
+    bool over;
+    const struct lines lines = instant_lines(explain, watch, &over);
     doc_print(page->doc, "%s, seed %" PRIu64 ", at %s", page->scenario->name,
               page->report->run->seed,
               str_at(over ? explain->run->simulated_ns : explain->options->at_ns));
@@ -313,11 +309,6 @@ static void one_instant(struct explain *explain, struct watch *watch)
         doc_print(page->doc, " (the run ended before %s)\n", str_at(explain->options->at_ns));
     else
         doc_print(page->doc, "%s\n", over ? " (the end of the run)" : "");
-    struct lines lines = state_lines(explain);
-    if (!over)
-        watch_go(watch, NS_MAX);
-    reload_outages_and_campaigns(explain);
-    next_lines(explain, &lines);
     lines_print(page, lines);
 }
 

@@ -5,18 +5,11 @@
 #include "sim/base/object.h"
 #include "sim/scenario/system_tools.h"
 
-struct text *add_recovery_step(struct recovery_steps *recovery, enum recovery_kind kind,
-                               const char *what)
+void steps_add(struct recovery_steps *recovery, enum recovery_kind kind, const char *what,
+               const char *words)
 {
-    must(recovery->count < STEPS_MAX);
-    recovery->steps[recovery->count] = (struct step){.kind = kind, .what = what};
-    return &recovery->steps[recovery->count++].text;
-}
-
-static void add_step(struct recovery_steps *recovery, enum recovery_kind kind, const char *what,
-                     const char *words)
-{
-    text_bytes(add_recovery_step(recovery, kind, what), words, strlen(words));
+    recovery->steps = str_scope_grow(recovery->steps, recovery->count, sizeof *recovery->steps);
+    recovery->steps[recovery->count++] = (struct step){.kind = kind, .what = what, .text = words};
 }
 
 /* Marks the last step as one that can lose data, and appends the sentence `loses` to its text. */
@@ -24,7 +17,7 @@ static void add_data_loss_warning(struct recovery_steps *recovery, const char *l
 {
     struct step *step = &recovery->steps[recovery->count - 1];
     step->loses = loses;
-    text_add(&step->text, " %s", loses);
+    step->text = SENTENCES(step->text, loses);
 }
 
 /* ---- system-specific phrases ---- */
@@ -90,14 +83,14 @@ static bool too_few_voters_have_data(const struct trouble *trouble)
 static void add_lost_disk_step(struct recovery_steps *recovery, const struct trouble *trouble)
 {
     bool one = trouble->erased_count == 1;
-    add_step(recovery, RECOVERY_LOOK, "lost",
-             str("%s lost %s. Do not start %s without data under the old %s, because an empty "
-                 "voter can help elect "
-                 "a leader that lacks acknowledged writes.%s",
-                 trouble->erased, one ? "its disk" : "their disks", one ? "it" : "them",
-                 one ? "identity" : "identities",
-                 IF(too_few_voters_have_data(trouble),
-                    " Too few voters still have their data to form a quorum.")));
+    steps_add(recovery, RECOVERY_LOOK, "lost",
+              str("%s lost %s. Do not start %s without data under the old %s, because an empty "
+                  "voter can help elect "
+                  "a leader that lacks acknowledged writes.%s",
+                  trouble->erased, one ? "its disk" : "their disks", one ? "it" : "them",
+                  one ? "identity" : "identities",
+                  IF(too_few_voters_have_data(trouble),
+                     " Too few voters still have their data to form a quorum.")));
 }
 
 /* Adds the steps that get stopped members running again, depending on why they failed. */
@@ -105,7 +98,7 @@ static void add_start_steps(struct recovery_steps *recovery, const struct advice
 {
     const struct trouble *trouble = advice->trouble;
     if (trouble->reason == REASON_DATA || trouble->damaged)
-        add_step(
+        steps_add(
             recovery, RECOVERY_START, "volume",
             str("The data may be intact elsewhere. Check the data path in %s, and use `findmnt -T "
                 "DIRECTORY` to check that the right volume is mounted. If either is wrong, fix "
@@ -114,14 +107,14 @@ static void add_start_steps(struct recovery_steps *recovery, const struct advice
     switch ((int)trouble->reason) {
     case REASON_OTHER:
         if (trouble->majority != MAJORITY_UNKNOWN && !trouble->absent_count)
-            add_step(recovery, RECOVERY_START, "start",
-                     "Check that the unresponsive members are running and reachable. Start any "
-                     "that are down, keeping their data.");
+            steps_add(recovery, RECOVERY_START, "start",
+                      "Check that the unresponsive members are running and reachable. Start any "
+                      "that are down, keeping their data.");
         break;
     case REASON_NAME:
-        add_step(recovery, RECOVERY_START, "start",
-                 "Check that these members are running. A stopped container or pod has no "
-                 "DNS entry. Start any that are down, keeping their data.");
+        steps_add(recovery, RECOVERY_START, "start",
+                  "Check that these members are running. A stopped container or pod has no "
+                  "DNS entry. Start any that are down, keeping their data.");
         break;
     case REASON_REFUSED:
     case REASON_FAILED:
@@ -129,19 +122,19 @@ static void add_start_steps(struct recovery_steps *recovery, const struct advice
     case REASON_NO_ROUTE:
     case REASON_SILENT:
     case REASON_TIMEOUT:
-        add_step(recovery, RECOVERY_START, "start",
-                 "Check that the unreachable members and their hosts are running. Start any that "
-                 "are down, keeping their data.");
+        steps_add(recovery, RECOVERY_START, "start",
+                  "Check that the unreachable members and their hosts are running. Start any that "
+                  "are down, keeping their data.");
         break;
     case REASON_DISK_FULL:
-        add_step(recovery, RECOVERY_START, "disk",
-                 "Free space on that disk, but do not delete anything in the data directory. Then "
-                 "start the member.");
+        steps_add(recovery, RECOVERY_START, "disk",
+                  "Free space on that disk, but do not delete anything in the data directory. Then "
+                  "start the member.");
         break;
     case REASON_PORT_TAKEN:
-        add_step(recovery, RECOVERY_START, "port",
-                 "Run `ss -ltnp` to find the process that is using the port; it may be an old "
-                 "instance of this member. Stop it, then start the member.");
+        steps_add(recovery, RECOVERY_START, "port",
+                  "Run `ss -ltnp` to find the process that is using the port; it may be an old "
+                  "instance of this member. Stop it, then start the member.");
         break;
     default:
         break;
@@ -156,29 +149,29 @@ static void add_network_repair_advice(struct recovery_steps *recovery,
     const char *const *phrases = advice->phrases;
     switch ((int)advice->trouble->reason) {
     case REASON_NAME:
-        add_step(recovery, RECOVERY_NETWORK, "names",
-                 str("If the members are running, try `getent hosts HOST` on the host that cannot "
-                     "reach them. Fix the DNS records or the names in %s.",
-                     phrases[HOW_PEERS]));
+        steps_add(recovery, RECOVERY_NETWORK, "names",
+                  str("If the members are running, try `getent hosts HOST` on the host that cannot "
+                      "reach them. Fix the DNS records or the names in %s.",
+                      phrases[HOW_PEERS]));
         break;
     case REASON_REFUSED:
     case REASON_FAILED:
     case REASON_GONE:
-        add_step(recovery, RECOVERY_NETWORK, "ports",
-                 str("If the members are running, use `ss -ltn` to check that each listens on the "
-                     "address and port that the others dial. Compare %s with %s. %s",
-                     phrases[HOW_LISTEN], phrases[HOW_PEERS], phrases[HOW_MOVED]));
+        steps_add(recovery, RECOVERY_NETWORK, "ports",
+                  str("If the members are running, use `ss -ltn` to check that each listens on the "
+                      "address and port that the others dial. Compare %s with %s. %s",
+                      phrases[HOW_LISTEN], phrases[HOW_PEERS], phrases[HOW_MOVED]));
         break;
     case REASON_NO_ROUTE:
     case REASON_SILENT:
     case REASON_TIMEOUT:
-        add_step(recovery, RECOVERY_NETWORK, "network",
-                 str("If the members are running, try `nc -vz -w 3 HOST PORT` between them to see "
-                     "whether a firewall blocks the port. %s",
-                     phrases[HOW_MOVED]));
+        steps_add(recovery, RECOVERY_NETWORK, "network",
+                  str("If the members are running, try `nc -vz -w 3 HOST PORT` between them to see "
+                      "whether a firewall blocks the port. %s",
+                      phrases[HOW_MOVED]));
         break;
     case REASON_CERTIFICATE:
-        add_step(
+        steps_add(
             recovery, RECOVERY_NETWORK, "TLS",
             str("Each certificate must be unexpired, signed by a CA that the other members trust, "
                 "and valid for %s. Inspect it with `openssl x509 -noout -text -in CERTIFICATE`, "
@@ -186,12 +179,12 @@ static void add_network_repair_advice(struct recovery_steps *recovery,
                 phrases[HOW_CERTIFIED], phrases[HOW_TLS]));
         break;
     case REASON_PLAINTEXT:
-        add_step(recovery, RECOVERY_NETWORK, "TLS",
-                 str("Turn TLS on for all members or for none. Check %s.", phrases[HOW_TLS]));
+        steps_add(recovery, RECOVERY_NETWORK, "TLS",
+                  str("Turn TLS on for all members or for none. Check %s.", phrases[HOW_TLS]));
         break;
     case REASON_LOGIN:
     case REASON_FORBIDDEN:
-        add_step(recovery, RECOVERY_NETWORK, "login", phrases[HOW_LOGIN]);
+        steps_add(recovery, RECOVERY_NETWORK, "login", phrases[HOW_LOGIN]);
         break;
     default:
         break;
@@ -206,7 +199,7 @@ static void add_replace_member_steps(struct recovery_steps *recovery,
                                      const struct advice_context *advice, const char *which)
 {
     if (advice->trouble->too_few_left) {
-        add_step(
+        steps_add(
             recovery, RECOVERY_MEMBERS, "check",
             str("Do not replace %s yet. It would need a leader to copy the data from, and too few "
                 "other voters are up to elect one. Start the voters that are down, then run "
@@ -214,13 +207,13 @@ static void add_replace_member_steps(struct recovery_steps *recovery,
                 which));
         return;
     }
-    add_step(recovery, RECOVERY_MEMBERS, "check",
-             str("Continue only if the other members hold your data and have elected a leader "
-                 "without %s.",
-                 which));
-    add_step(recovery, RECOVERY_MEMBERS, "replace",
-             str("Stop only that member and move its data directory aside. %s",
-                 advice->phrases[HOW_REPLACE]));
+    steps_add(recovery, RECOVERY_MEMBERS, "check",
+              str("Continue only if the other members hold your data and have elected a leader "
+                  "without %s.",
+                  which));
+    steps_add(recovery, RECOVERY_MEMBERS, "replace",
+              str("Stop only that member and move its data directory aside. %s",
+                  advice->phrases[HOW_REPLACE]));
     add_data_loss_warning(recovery, "This loses any data that exists only on this member.");
 }
 
@@ -234,21 +227,21 @@ static void add_membership_steps(struct recovery_steps *recovery,
     if (trouble->reason == REASON_DATA && trouble->majority != MAJORITY_LOST) {
         add_replace_member_steps(recovery, advice, "the damaged member");
     } else if (trouble->reason == REASON_CLUSTER) {
-        add_step(
+        steps_add(
             recovery, RECOVERY_MEMBERS, "compare",
             str("%s If a member uses the wrong data directory or connects to another cluster, fix "
                 "only that.",
                 phrases[HOW_IDS]));
         add_replace_member_steps(recovery, advice, "the mismatched member");
         if (!trouble->has_leader && phrases[HOW_BOOTSTRAP]) {
-            add_step(recovery, RECOVERY_MEMBERS, "anew",
-                     str("Use this alternative only if the cluster is new and has never stored "
-                         "anything. Stop all members and move their data directories aside. %s",
-                         phrases[HOW_BOOTSTRAP]));
+            steps_add(recovery, RECOVERY_MEMBERS, "anew",
+                      str("Use this alternative only if the cluster is new and has never stored "
+                          "anything. Stop all members and move their data directories aside. %s",
+                          phrases[HOW_BOOTSTRAP]));
             add_data_loss_warning(recovery, "This loses all data in the cluster.");
         }
     } else if (trouble->reason == REASON_STRANGER) {
-        add_step(recovery, RECOVERY_MEMBERS, "compare", phrases[HOW_LISTS]);
+        steps_add(recovery, RECOVERY_MEMBERS, "compare", phrases[HOW_LISTS]);
     }
     if (!trouble->stays_away || trouble->voters == 1 || too_few_voters_have_data(trouble))
         return;
@@ -256,7 +249,7 @@ static void add_membership_steps(struct recovery_steps *recovery,
     const char *words = str("Voters that are permanently gone still count towards the quorum size. "
                             "Once there is a leader, remove those voters%s.",
                             IF(!phrases[HOW_REMOVE] && command, " with `%s`", command));
-    add_step(recovery, RECOVERY_MEMBERS, "remove", SENTENCES(words, phrases[HOW_REMOVE]));
+    steps_add(recovery, RECOVERY_MEMBERS, "remove", SENTENCES(words, phrases[HOW_REMOVE]));
 }
 
 /* ---- a new cluster ---- */
@@ -269,15 +262,15 @@ static void add_restore_steps(struct recovery_steps *recovery, const struct advi
     bool is_alone = advice->trouble->voters == 1;
     enum recovery_kind kind = is_alone ? RECOVERY_MEMBERS : RECOVERY_FORCE;
     const char *how = advice->phrases[HOW_RESTORE];
-    add_step(recovery, kind, "check",
-             is_alone
-                 ? "Continue only if this is the only voter and it cannot start with its data. "
-                   "Copy what is left of its data directory, because no other member has the data."
-                 : "Continue only if no voter can start with its data. Copy every data directory, "
-                   "because even a damaged one may contain writes that no snapshot has.");
-    add_step(recovery, kind, "restore",
-             str("Restore the latest snapshot: %s",
-                 how ? how : "follow the procedure in your system's manual."));
+    steps_add(recovery, kind, "check",
+              is_alone
+                  ? "Continue only if this is the only voter and it cannot start with its data. "
+                    "Copy what is left of its data directory, because no other member has the data."
+                  : "Continue only if no voter can start with its data. Copy every data directory, "
+                    "because even a damaged one may contain writes that no snapshot has.");
+    steps_add(recovery, kind, "restore",
+              str("Restore the latest snapshot: %s",
+                  how ? how : "follow the procedure in your system's manual."));
     add_data_loss_warning(recovery, "This loses all writes since the snapshot.");
 }
 
@@ -294,28 +287,29 @@ static void add_force_cluster_steps(struct recovery_steps *recovery,
         return;
     }
     if (!phrases[HOW_FORCE]) {
-        add_step(recovery, RECOVERY_FORCE, "do not",
-                 "Do not replace a majority with empty members, because they can elect a leader "
-                 "that has none of the data.");
+        steps_add(recovery, RECOVERY_FORCE, "do not",
+                  "Do not replace a majority with empty members, because they can elect a leader "
+                  "that has none of the data.");
         return;
     }
-    add_step(recovery, RECOVERY_FORCE, "check",
-             str("Continue only if no member has a leader and you cannot recover a majority of the "
-                 "voters "
-                 "with their data. Make sure that the missing members are stopped and stay "
-                 "stopped, or you "
-                 "will have two clusters. Copy every remaining data directory.%s",
-                 trouble->damaged ? " A damaged member counts as missing." : ""));
-    add_step(recovery, RECOVERY_FORCE, "force", phrases[HOW_FORCE]);
+    steps_add(
+        recovery, RECOVERY_FORCE, "check",
+        str("Continue only if no member has a leader and you cannot recover a majority of the "
+            "voters "
+            "with their data. Make sure that the missing members are stopped and stay "
+            "stopped, or you "
+            "will have two clusters. Copy every remaining data directory.%s",
+            trouble->damaged ? " A damaged member counts as missing." : ""));
+    steps_add(recovery, RECOVERY_FORCE, "force", phrases[HOW_FORCE]);
     add_data_loss_warning(
         recovery,
         "This can lose acknowledged writes. Any write that the remaining members have not "
         "committed may be lost.");
     if (!phrases[HOW_RESTORE])
         return;
-    add_step(recovery, RECOVERY_FORCE, "restore",
-             str("Restore a snapshot only if no member's data is intact. To do so, %s",
-                 phrases[HOW_RESTORE]));
+    steps_add(recovery, RECOVERY_FORCE, "restore",
+              str("Restore a snapshot only if no member's data is intact. To do so, %s",
+                  phrases[HOW_RESTORE]));
     add_data_loss_warning(recovery, "This loses all writes since the snapshot.");
 }
 
@@ -327,7 +321,7 @@ static void add_do_not_force_step(struct recovery_steps *recovery,
     const char *words = str("Do not force a new cluster%s or empty a data directory. Either can "
                             "lose acknowledged writes.",
                             IF(tool, " (%s)", tool));
-    add_step(recovery, RECOVERY_FORCE, "not yet", SENTENCES(words, advice->trouble->unsure));
+    steps_add(recovery, RECOVERY_FORCE, "not yet", SENTENCES(words, advice->trouble->unsure));
 }
 
 void add_cluster_recovery_steps(struct recovery_steps *recovery, const struct trouble *trouble)
@@ -340,10 +334,10 @@ void add_cluster_recovery_steps(struct recovery_steps *recovery, const struct tr
     bool is_healthy =
         trouble->has_leader && trouble->reason == REASON_OTHER && !trouble->absent_count;
     if (!trouble->is_simulated && !is_healthy && advice.phrases[HOW_STATUS])
-        add_step(recovery, RECOVERY_LOOK, "look",
-                 str("Check for a leader: %s", advice.phrases[HOW_STATUS]));
+        steps_add(recovery, RECOVERY_LOOK, "look",
+                  str("Check for a leader: %s", advice.phrases[HOW_STATUS]));
     else if (!is_healthy && trouble->product && !trouble->system)
-        add_step(
+        steps_add(
             recovery, RECOVERY_LOOK, "look",
             str("raftsim has no commands for %s, so see that product's manual.", trouble->product));
     if (trouble->erased_count)
@@ -351,8 +345,8 @@ void add_cluster_recovery_steps(struct recovery_steps *recovery, const struct tr
     else
         add_start_steps(recovery, &advice);
     if (trouble->absent_count && !too_few_voters_have_data(trouble))
-        add_step(recovery, trouble->absence == ABSENT_CUT_OFF ? RECOVERY_NETWORK : RECOVERY_START,
-                 "return", how_to_restore_absent_voters(trouble));
+        steps_add(recovery, trouble->absence == ABSENT_CUT_OFF ? RECOVERY_NETWORK : RECOVERY_START,
+                  "return", how_to_restore_absent_voters(trouble));
     add_network_repair_advice(recovery, &advice);
     add_membership_steps(recovery, &advice);
     if (trouble->majority == MAJORITY_LOST || too_few_voters_have_data(trouble))
@@ -373,11 +367,11 @@ static void add_unclean_election_step(struct recovery_steps *recovery,
     const char *election = offline->allows_unclean
                                ? ". The topic allows an unclean election"
                                : str(", and request an unclean election%s", command);
-    add_step(recovery, RECOVERY_FORCE, "unclean",
-             str("%s %s %s, which %s not in sync%s.",
-                 offline->in_sync_count ? "If that is not possible," : "Then",
-                 offline->others_run ? "use" : "start", offline->others,
-                 offline->other_count == 1 ? "was" : "were", election));
+    steps_add(recovery, RECOVERY_FORCE, "unclean",
+              str("%s %s %s, which %s not in sync%s.",
+                  offline->in_sync_count ? "If that is not possible," : "Then",
+                  offline->others_run ? "use" : "start", offline->others,
+                  offline->other_count == 1 ? "was" : "were", election));
     add_data_loss_warning(
         recovery,
         "This loses the acknowledged records that the new leader lacks, even if the other "
@@ -388,17 +382,18 @@ void add_partition_recovery_steps(struct recovery_steps *recovery,
                                   const struct offline_partitions *offline)
 {
     if (offline->erased)
-        add_step(recovery, RECOVERY_LOOK, "lost",
-                 str("The records on %s were lost with the disk, and a restart will not bring them "
-                     "back.",
-                     offline->erased));
+        steps_add(
+            recovery, RECOVERY_LOOK, "lost",
+            str("The records on %s were lost with the disk, and a restart will not bring them "
+                "back.",
+                offline->erased));
     if (offline->unconfirmed)
-        add_step(recovery, RECOVERY_START, "in sync",
-                 str("A clean election for %s needs %s, but a simulated repair did not restore a "
-                     "leader. Look for a second problem before you go on.",
-                     offline->names, offline->in_sync));
+        steps_add(recovery, RECOVERY_START, "in sync",
+                  str("A clean election for %s needs %s, but a simulated repair did not restore a "
+                      "leader. Look for a second problem before you go on.",
+                      offline->names, offline->in_sync));
     else if (offline->in_sync_count)
-        add_step(
+        steps_add(
             recovery, RECOVERY_START, "in sync",
             str("For %s, first %s %s with %s intact.%s A clean election needs a replica that was "
                 "last in sync. %s",
@@ -408,13 +403,13 @@ void add_partition_recovery_steps(struct recovery_steps *recovery,
                 offline->lost_cache ? "This loses only the records that were still in the page "
                                       "cache when the power failed."
                                     : "This loses no records."));
-    add_step(recovery, RECOVERY_FORCE, "check",
-             "Continue only if no replica that was in sync can return with its disk.");
+    steps_add(recovery, RECOVERY_FORCE, "check",
+              "Continue only if no replica that was in sync can return with its disk.");
     if (offline->other_count)
         add_unclean_election_step(recovery, offline);
-    add_step(recovery, RECOVERY_FORCE, "empty",
-             "Do this only if every replica's disk is lost. Start a broker with an empty disk and "
-             "a lost broker's id, and request an unclean election if it does not become leader.");
+    steps_add(recovery, RECOVERY_FORCE, "empty",
+              "Do this only if every replica's disk is lost. Start a broker with an empty disk and "
+              "a lost broker's id, and request an unclean election if it does not become leader.");
     add_data_loss_warning(recovery, "This loses all records in the partition.");
 }
 
@@ -439,17 +434,8 @@ cJSON *recovery_steps_json(const struct recovery_steps *recovery)
     cJSON *list = cJSON_CreateArray();
     for (const struct step *step = recovery->steps; step < recovery->steps + recovery->count;
          step++)
-        ADD_ITEM(list,
-                 OBJECT(KEY("what", step->what), KEY("rung", kind_names[step->kind]),
-                        KEY("destructive", (bool)step->loses), KEY("text", text_of(&step->text)),
-                        KEY("commands", backquoted_commands(text_of(&step->text)))));
+        ADD_ITEM(list, OBJECT(KEY("what", step->what), KEY("rung", kind_names[step->kind]),
+                              KEY("destructive", (bool)step->loses), KEY("text", step->text),
+                              KEY("commands", backquoted_commands(step->text))));
     return list;
-}
-
-/* Frees the list of recovery steps. */
-void recovery_steps_close(struct recovery_steps *recovery)
-{
-    for (uint32_t i = 0; i < recovery->count; i++)
-        text_close(&recovery->steps[i].text);
-    recovery->count = 0;
 }

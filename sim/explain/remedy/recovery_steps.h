@@ -7,7 +7,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/logs/log.h"
 
 /* The kinds of recovery step, from the safest to the most dangerous. */
@@ -23,16 +23,14 @@ enum recovery_kind {
 struct step {
     enum recovery_kind kind; /* JSON output calls this "rung" */
     const char *what;        /* the step's short label */
-    struct text text;        /* the instruction, with commands in backquotes */
+    const char *text;        /* the instruction, with commands in backquotes */
     const char *loses; /* the data-loss warning that ends `text`, or NULL if the step is safe */
 };
 
-enum { STEPS_MAX = 16 };
-
 /* The steps that an operator should try, safest first, to get a failed cluster or partition to work
- * again. Initialize it with {0}. */
+ * again. The list belongs to the string scope. */
 struct recovery_steps {
-    struct step steps[STEPS_MAX];
+    struct step *steps;
     uint32_t count;
 };
 
@@ -95,14 +93,11 @@ struct offline_partitions {
 void add_partition_recovery_steps(struct recovery_steps *recovery,
                                   const struct offline_partitions *offline);
 
-/* Appends a recovery step with the label `what`, and returns its text for the caller to fill. The
- * step has no data-loss warning. Steps are not sorted, so add them in the order of enum
- * recovery_kind, safest first. */
-struct text *add_recovery_step(struct recovery_steps *recovery, enum recovery_kind kind,
-                               const char *what);
+/* Appends a step that loses no data. Add steps in the order of enum recovery_kind. */
+void steps_add(struct recovery_steps *recovery, enum recovery_kind kind, const char *what,
+               const char *words);
 /* Returns the steps as a JSON array of {what, rung, destructive, text, commands}. The caller owns
  * it. */
 cJSON *recovery_steps_json(const struct recovery_steps *recovery);
-void recovery_steps_close(struct recovery_steps *recovery);
 
 #endif

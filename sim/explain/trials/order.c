@@ -42,6 +42,5 @@ struct lines reordering_warning_lines(const struct explain *explain)
                 str_count(fifo.scores->losses), str_count(before.losses)));
         add_rerun_command_line(explain, &(struct trial_variant){0}, &fifo, &lines);
     }
-    variant_close(&fifo);
     return lines;
 }

@@ -2,7 +2,6 @@
 #include "sim/explain/trials/trial.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"
@@ -11,48 +10,24 @@
 
 /* ---- variants ---- */
 
-void variant_add_override(struct trial_variant *variant, const char *format, ...)
-{
-    struct text text = {0};
-    va_list arguments;
-    va_start(arguments, format);
-    text_add_list(&text, format, arguments);
-    va_end(arguments);
-    variant->sets = make_room(variant->sets, &variant->room, variant->count + 1, sizeof(char *));
-    variant->sets[variant->count++] = text.data;
-}
-
 void variant_append_changes(struct trial_variant *variant, const struct trial_variant *more)
 {
-    for (size_t i = 0; i < more->count; i++)
-        variant_add_override(variant, "%s", more->sets[i]);
+    for (size_t i = 0; i < more->sets.count; i++)
+        strs_add(&variant->sets, more->sets.items[i]);
 }
 
 /* Returns true if both variants have the same overrides in the same order. Ignores other fields. */
 bool variant_equals(const struct trial_variant *a, const struct trial_variant *b)
 {
-    for (size_t i = 0; a->count == b->count && i < a->count; i++)
-        if (strcmp(a->sets[i], b->sets[i]) != 0)
-            return false;
-    return a->count == b->count;
+    return strcmp(strs_join(a->sets, "\n"), strs_join(b->sets, "\n")) == 0;
 }
 
 bool apply_variant(const struct trial_variant *variant, const struct scenario *scenario,
                    struct scenario *changed)
 {
-    const struct settings settings = {(uint32_t)variant->count, (const char *const *)variant->sets};
+    const struct settings settings = {(uint32_t)variant->sets.count, variant->sets.items};
     struct error error;
     return variant_read(changed, scenario->file, scenario->text, &settings, &error);
-}
-
-/* Frees the variant's overrides and scores, and leaves the variant empty. */
-void variant_close(struct trial_variant *variant)
-{
-    for (size_t i = 0; i < variant->count; i++)
-        free(variant->sets[i]);
-    free((void *)variant->sets);
-    free(variant->scores);
-    *variant = (struct trial_variant){0};
 }
 
 void add_rerun_command_line(const struct explain *explain, const struct trial_variant *first,
@@ -61,9 +36,10 @@ void add_rerun_command_line(const struct explain *explain, const struct trial_va
     struct strs sets = {0};
     struct strs words = STRS(report_command(explain->page.report, "run"),
                              str("--seed %" PRIu64, explain->run->seed));
-    for (size_t i = 0; i < first->count + second->count; i++) {
-        const char *set = i < first->count ? first->sets[i] : second->sets[i - first->count];
-        strs_add(&sets, str("%s", set));
+    for (size_t i = 0; i < first->sets.count + second->sets.count; i++) {
+        const char *set = i < first->sets.count ? first->sets.items[i]
+                                                : second->sets.items[i - first->sets.count];
+        strs_add(&sets, set);
         strs_add(&words, str("--set %s", str_shell(set)));
     }
     struct labelled_line *line = lines_add(lines, "", strs_join(words, " "));
@@ -87,7 +63,9 @@ bool is_setup_entry(const struct item *entry)
 
 /* ---- the scenario of a trial ---- */
 
-bool add_writing_client(const struct scenario *scenario, struct trial_variant *variant)
+/* Adds a client that proposes commands, or a producer for each of the first four topics. Returns
+ * false if the scenario already has such a client. */
+static bool add_writing_client(const struct scenario *scenario, struct trial_variant *variant)
 {
     enum { WRITES_MAX = 1000, TOPICS_MAX = 4 };
     uint32_t topics = scenario->layout.topic_count, next = scenario->client_count;
@@ -122,18 +100,18 @@ bool add_waiting_client(const struct scenario *scenario, struct trial_variant *v
     return true;
 }
 
-/* Applies the changes in `more` to the scenario, unless the result is invalid, and frees `more`.
+/* Applies the changes in `more` to the scenario, unless the result is invalid, and empties `more`.
  * For example, adding a writing client is invalid if the user's library accepts no commands. */
 static void apply_changes_if_valid(struct scenario *scenario, struct trial_variant *more)
 {
     struct scenario changed = {0};
-    if (more->count && apply_variant(more, scenario, &changed)) {
+    if (more->sets.count && apply_variant(more, scenario, &changed)) {
         scenario_close(scenario);
         *scenario = changed;
     } else {
         scenario_close(&changed);
     }
-    variant_close(more);
+    more->sets = (struct strs){0};
 }
 
 /* Seeds each timeline entry's randomness from its action and time, not from its position in the
@@ -255,11 +233,6 @@ static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
 
 /* ---- one trial ---- */
 
-/* The fields of struct score that are counted while the run is in progress. */
-struct observed {
-    uint32_t fired, skipped, on_leader, fewest_voters;
-};
-
 /* Returns true if the fault is aimed at this node. A network fault is aimed at its smaller side. */
 static bool is_aimed_at(const struct deed *fault, uint32_t id)
 {
@@ -317,10 +290,7 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
                                           .subscribe = attach_trial_observer,
                                           .context = &seen});
         score = score_of(run, &trials->goal);
-        score.fired = seen.fired;
-        score.on_leader = seen.on_leader;
-        score.skipped = seen.skipped;
-        score.fewest_voters = seen.fewest_voters;
+        score.seen = seen;
     }
     scenario_close(&scenario);
     return score;
@@ -365,18 +335,25 @@ static bool collect_scores(void *context, uint64_t job, const struct bytes *resu
     const struct round *round = context;
     struct trial_variant *variant = round->variants[round->baseline ? job : 0];
     size_t count = result->size / sizeof *variant->scores;
-    variant->scores = make_room(variant->scores, &variant->score_room, variant->tried + count,
-                                sizeof *variant->scores);
+    must(variant->tried + count <= variant->score_room);
     memcpy(&variant->scores[variant->tried], result->data, result->size);
     for (size_t i = 0; i < count; i++)
         round->trials->spent += variant->scores[variant->tried++].events;
     return round->trials->spent < round->budget;
 }
 
+/* Call it before the batch begins, because collect_scores runs in a shorter scope. */
+static void reserve_scores(struct trial_variant *variant, uint32_t count)
+{
+    while (variant->score_room < count)
+        variant->scores =
+            str_scope_grow(variant->scores, variant->score_room++, sizeof(struct score));
+}
+
 void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count)
 {
     struct round round = {trials, &variant, .first = variant->tried, .budget = UINT64_MAX};
-
+    reserve_scores(variant, count);
     if (count > variant->tried)
         batch_run_in_order(&(struct job_batch){"runs", count - variant->tried, trials->jobs, &round,
                                                .work = run_variant_in_worker,
@@ -388,6 +365,8 @@ void run_variants_against_baseline(struct trials *trials, struct trial_variant *
                                    uint64_t budget)
 {
     struct round round = {trials, variants, baseline, .budget = budget};
+    for (size_t i = 0; i < variant_count; i++)
+        reserve_scores(variants[i], baseline->tried);
     if (variant_count && trials->spent < budget)
         batch_run_in_order(&(struct job_batch){"changes", variant_count, trials->jobs, &round,
                                                .work = run_variant_in_worker,

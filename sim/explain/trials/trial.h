@@ -26,6 +26,13 @@ struct goal {
     uint64_t timeout_ns;
 };
 
+/* What a trial counts while its run is in progress. Only faults with an "at" time count. */
+struct observed {
+    uint32_t fired, skipped; /* faults that began, and faults that found no target */
+    uint32_t on_leader;      /* how many of the fired faults were aimed at the Raft leader */
+    uint32_t fewest_voters;  /* the lowest number of voters at any time */
+};
+
 /* The result of one run. */
 struct score {
     /* a bit per harm; wrong-model is left out, and so is fault-not-fired, because a fix may prevent
@@ -42,13 +49,8 @@ struct score {
     uint32_t terms, losses;
     uint32_t changes; /* leaders elected after the first */
     uint32_t deposed; /* Raft and partition leaders that were replaced while running */
-    /* Of the timeline's faults that have an "at" time: how many began (`fired`), and how many found
-     * no target (`skipped`). */
-    uint32_t fired;
-    uint32_t skipped;
-    uint32_t on_leader;     /* how many of the fired faults were aimed at the Raft leader */
-    uint32_t fewest_voters; /* the lowest number of voters at any time */
-    bool ordinary;          /* no fault cost more than an ordinary failover */
+    struct observed seen;
+    bool ordinary; /* no fault cost more than an ordinary failover */
     /* `decided`: the run gave a result. `missed`: the run failed an expectation. */
     bool decided, missed;
     bool library_failed; /* HARM_safety is due to a failed library, not a broken rule */
@@ -82,10 +84,10 @@ bool amount_is_time(const struct goal *goal);
 
 #define WITHOUT_ANY_FAULT UINT32_MAX
 
-/* A set of changes to a scenario, with its scores. A zeroed struct is the unchanged scenario. */
+/* A set of changes to a scenario, with its scores. A zeroed struct is the unchanged scenario.
+ * Its memory belongs to the string scope. */
 struct trial_variant {
-    char **sets; /* PATH=VALUE */
-    size_t count, room;
+    struct strs sets; /* PATH=VALUE */
     /* 1 + the index of a timeline entry to leave out, or WITHOUT_ANY_FAULT, or 0 */
     uint32_t without;
     struct score *scores; /* the scores of the first `tried` trials */
@@ -93,8 +95,7 @@ struct trial_variant {
     uint32_t tried;
 };
 
-void variant_add_override(struct trial_variant *variant, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+#define variant_add_override(variant, ...) strs_add(&(variant)->sets, str(__VA_ARGS__))
 /* Appends the changes of `more`. */
 void variant_append_changes(struct trial_variant *variant, const struct trial_variant *more);
 bool variant_equals(const struct trial_variant *a, const struct trial_variant *b);
@@ -102,7 +103,6 @@ bool variant_equals(const struct trial_variant *a, const struct trial_variant *b
  * closes `changed` either way. */
 bool apply_variant(const struct trial_variant *variant, const struct scenario *scenario,
                    struct scenario *changed);
-void variant_close(struct trial_variant *variant);
 /* Adds a line with the command that repeats the explained run with the changes of both variants. */
 void add_rerun_command_line(const struct explain *explain, const struct trial_variant *first,
                             const struct trial_variant *second, struct lines *lines);
@@ -134,9 +134,6 @@ struct trials {
     const struct cluster_state *explained; /* the run that is explained, or NULL */
 };
 
-/* Adds a client that proposes commands. If there are topics, adds a producer for each of the first
- * four topics instead. Returns false if the scenario already has such a client. */
-bool add_writing_client(const struct scenario *scenario, struct trial_variant *variant);
 /* Ensures that a writing client exists and waits for replies. Returns false if no change is
  * needed. */
 bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant);

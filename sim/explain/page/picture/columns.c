@@ -1,10 +1,10 @@
 /* Converts a run's trace events for its HTML page. Each distinct sentence is stored once, and
  * events refer to it by index. */
-#include <stdlib.h>
 
 #include "sim/base/map.h"
 #include "sim/cluster/user_log.h"
 #include "sim/explain/page/picture/parts.h"
+#include "sim/explain/sections.h"
 
 /* A table of texts that many trace events share, such as "n1 votes for n2 in term 3". Text 0 is
  * empty. */
@@ -42,7 +42,7 @@ static const char *event_sentence(const struct page_source *source, const struct
         return str("%s finishes a disk write", node);
     if (record->kind == RECORD_USER_LOG)
         return str("%s logs: %s", node, user_log_line(run->cluster, record->value)->text);
-    return describe_run_record(&(struct explained_run){source->report, source->watch}, record);
+    return trace_event_text(source->explain, record);
 }
 
 /* Hashes an event's index and value, so that events with different numbers get different sentences.

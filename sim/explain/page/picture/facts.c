@@ -3,7 +3,13 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "sim/explain/campaign.h"
+#include "sim/explain/cause.h"
+#include "sim/explain/connections.h"
 #include "sim/explain/page/picture/parts.h"
+#include "sim/explain/sections.h"
+#include "sim/explain/summary.h"
+#include "sim/observe/judge/holdup.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/json/tree.h"
@@ -12,16 +18,6 @@
 #include "sim/show/run_judgement.h"
 #include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
-
-static const struct scenario *scenario_of(const struct page_source *source)
-{
-    return source->report->run->scenario;
-}
-
-static struct explained_run explained_run_of(const struct page_source *source)
-{
-    return (struct explained_run){source->report, source->watch};
-}
 
 /* ---- JSON helpers ---- */
 
@@ -45,9 +41,8 @@ static cJSON *node_ids_json(const struct raft_set *set)
 static uint32_t campaign_number_for_role(const struct page_source *source, uint32_t node,
                                          const struct look_change *look)
 {
-    const struct campaign *campaigns;
-    uint32_t count = measures_campaigns(source->report->run->measures, &campaigns);
-    uint32_t low = 0, high = count;
+    const struct campaign *campaigns = source->explain->page.campaigns;
+    uint32_t low = 0, high = source->explain->page.campaign_count;
     if (look->look != LOOK_CANDIDATE && look->look != LOOK_PRECANDIDATE)
         return 0;
     while (low < high) { /* find the first campaign that began later */
@@ -81,8 +76,8 @@ static cJSON *role_history_json(const struct page_source *source, uint32_t node)
 static void add_nodes_json(const struct page_source *source, cJSON *tree)
 {
     cJSON *nodes = cJSON_AddArrayToObject(tree, "nodes");
-    for (uint32_t node = 1; node <= scenario_of(source)->node_count; node++) {
-        const struct scenario *scenario = scenario_of(source);
+    const struct scenario *scenario = source->report->run->scenario;
+    for (uint32_t node = 1; node <= scenario->node_count; node++) {
         const struct node_plan *plan = &scenario->nodes[node];
         cJSON *item = OBJECT(
             KEY("name", plan->name),
@@ -101,12 +96,10 @@ static void add_nodes_json(const struct page_source *source, cJSON *tree)
 static cJSON *fault_to_json(const struct page_source *source, const struct span *span)
 {
     const struct deed *fault = &source->report->run->cluster->deeds[span->number];
-    struct page page = {.report = source->report,
-                        .scenario = scenario_of(source),
-                        .name_width = PAGE_NAME_WIDTH_MAX};
-    const struct item *entry = &page.scenario->items[fault->item];
+    const struct item *entry = &source->explain->page.scenario->items[fault->item];
     return OBJECT(
-        KEY("words", deed_text(&page, fault)), KEY("at", microseconds_json(span->begin_ns)),
+        KEY("words", deed_text(&source->explain->page, fault)),
+        KEY("at", microseconds_json(span->begin_ns)),
         KEY("end", microseconds_json(deed_is_lasting(fault) ? span->end_ns : span->begin_ns)),
         KEY("nodes", node_ids_json(&fault->hit)),
         KEY_IF(entry->id && !entry->chaos && !entry->turns, "id", entry->id),
@@ -136,32 +129,52 @@ static void add_own_writes_json(const struct recording *recording, cJSON *tree)
 
 /* ---- campaigns ---- */
 
+/* Returns when the candidate last heard from a leader, or started. Returns UINT64_MAX if the
+ * campaign was forced, or followed a failed one. */
+static uint64_t last_leader_contact_ns(const struct explain *explain, uint32_t campaign)
+{
+    const struct campaign *campaigns = explain->page.campaigns;
+    const struct campaign_start *start = &explain->watch->starts[campaign];
+    if (is_forced(&campaigns[campaign]) || start->restart.how == RESTART_CAMPAIGN)
+        return UINT64_MAX;
+    /* If the node led after it last heard from a leader, its wait began only when it stepped
+     * down. */
+    for (uint32_t i = campaign; start->heard && i-- > 0 && campaigns[i].at_ns >= start->heard_ns;)
+        if (campaigns[i].node == campaigns[campaign].node && campaigns[i].won &&
+            !campaigns[i].prevote)
+            return start->restart.at_ns;
+    return start->heard ? start->heard_ns : start->restart.at_ns;
+}
+
+/* Describes the delay on a connection, if any, that kept the leader from the candidate. */
+static const char *describe_delayed_heartbeat(const struct explain *explain, uint32_t campaign)
+{
+    const struct message_wait *wait = delay_causing_campaign(explain, campaign);
+    return IF(wait, "the %s %s", message_noun(wait->stall.message).text,
+              delay_phrase_text(explain, wait));
+}
+
 /* Returns the JSON object with which the HTML page shows one campaign. */
 static cJSON *campaign_to_json(const struct page_source *source, uint32_t campaign_index)
 {
-    const struct campaign *campaigns;
-    struct explained_run explained = explained_run_of(source);
-    measures_campaigns(source->report->run->measures, &campaigns);
-    const struct campaign *campaign = &campaigns[campaign_index];
+    const struct campaign *campaign = &source->explain->page.campaigns[campaign_index];
     return OBJECT(
         KEY("node", campaign->node), KEY("at", microseconds_json(campaign->at_ns)),
-        KEY("heard", microseconds_json(last_leader_contact_ns(&explained, campaign_index))),
-        KEY("silence", describe_delayed_heartbeat(&explained, campaign_index)),
+        KEY("heard", microseconds_json(last_leader_contact_ns(source->explain, campaign_index))),
+        KEY("silence", describe_delayed_heartbeat(source->explain, campaign_index)),
         KEY("term", campaign->term),
         KEY_IF(campaign->episode != UINT32_MAX, "outage", campaign->episode),
         KEY("prevote", campaign->prevote), KEY("why", trigger_name(campaign->trigger)),
         KEY("votes", node_ids_json(&campaign->votes)), KEY("voters", campaign->voters),
         KEY("needs", campaign->voters / 2 + 1), KEY("won", campaign->won),
         KEY("failure", campaign->ended ? failure_name(campaign->failure) : ""),
-        KEY("words", describe_campaign(&explained, campaign_index)));
+        KEY("words", campaign_text(source->explain, campaign_index)));
 }
 
 static void add_campaigns_json(const struct page_source *source, cJSON *tree)
 {
-    const struct campaign *campaigns;
-    uint32_t count = measures_campaigns(source->report->run->measures, &campaigns);
     cJSON *list = cJSON_AddArrayToObject(tree, "campaigns");
-    for (uint32_t i = 0; i < count; i++) {
+    for (uint32_t i = 0; i < source->explain->page.campaign_count; i++) {
         struct str_scope scope = str_scope_begin();
         ADD_ITEM(list, campaign_to_json(source, i));
         str_scope_end(scope);
@@ -199,17 +212,32 @@ static cJSON *failover_phases_json(const struct episode *outage)
     return phases;
 }
 
+/* Returns a clause such as "n1 crashed", or "" for the startup election. */
+static const char *describe_episode_cause(const struct explain *explain, uint32_t outage_index)
+{
+    if (!outage_index)
+        return "";
+    const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
+    const struct campaign *first =
+        first_campaign_of_term(explain, former->rival ? former->rival_term : former->term);
+    bool was_deposed =
+        explain->page.episodes[outage_index].cause == CAUSE_UNPLANNED && !former->leads && first;
+    return JOIN(": ", cause_text(explain, outage_index),
+                was_deposed ? translated(explain, "%s campaigned in term %" PRIu64,
+                                         name_of(explain, first->node), first->term)
+                            : "");
+}
+
 /* Returns the JSON object with which the HTML page shows one outage. */
 static cJSON *outage_to_json(const struct page_source *source, const struct outage *row,
                              uint32_t outage_index)
 {
-    struct explained_run explained = explained_run_of(source);
     const struct episode *outage = row->election;
     return OBJECT(KEY("startup", row->cold_start), KEY("at", microseconds_json(outage->begin_ns)),
                   KEY("end", microseconds_json(outage->end_ns)),
-                  KEY("cause", describe_episode_cause(&explained, outage_index)),
+                  KEY("cause", describe_episode_cause(source->explain, outage_index)),
                   KEY("leader", outage->leader), KEY("parts", failover_phases_json(outage)),
-                  KEY("told", episode_paragraphs(&explained, outage_index)));
+                  KEY("told", lines_to_json(episode_lines(source->explain, outage_index))));
 }
 
 /* Adds the array "outages" with the Raft and partition outages. If there are topics, also adds the
@@ -260,13 +288,12 @@ static void add_symptoms_json(const struct page_source *source, cJSON *tree)
 static void add_broken_rule(const struct page_source *source, cJSON *tree)
 {
     const struct run *run = source->report->run;
-    struct explained_run explained = explained_run_of(source);
     if (!run->cluster->stream->judge.broken)
         return;
     ADD_KEYS(tree,
              KEY("broken", OBJECT(KEY("at", microseconds_json(run->cluster->stream->judge.at_ns)),
                                   KEY("rule", run->cluster->stream->judge.rule),
-                                  KEY("told", violation_paragraphs(&explained)))));
+                                  KEY("told", lines_to_json(violation_lines(source->explain))))));
 }
 
 /* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, summary, replay
@@ -275,7 +302,6 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
 {
     const struct run *run = source->report->run;
     const struct judgement judgement = run_judgement(run);
-    struct explained_run explained = explained_run_of(source);
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
              KEY("settings", str("%s, seed %" PRIu64, settings_words(run->scenario), run->seed)),
              KEY("verdict", judgement_word_name(judgement.word)),
@@ -286,7 +312,8 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     add_node_behaviour_warning_json(tree, silent_node_find(run->silence, run->cluster));
     ADD_KEYS(tree, KEY("passed", (bool)(run_verdict_with_objectives(run) == VERDICT_PASS)),
              KEY_IF(scenario_is_kraft(run->scenario), "kraft", (bool)true),
-             KEY("gist", describe_run(&explained)), KEY("replay", report_replay(source->report)),
+             KEY("gist", summary_text(source->explain)),
+             KEY("replay", report_replay(source->report)),
              KEY("end", microseconds_json(run->simulated_ns)),
              KEY("count", source->recording->count), KEY("seen", source->recording->seen));
 }

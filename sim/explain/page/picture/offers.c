@@ -7,6 +7,7 @@
 #include "sim/base/json.h"
 #include "sim/cluster/faults.h"
 #include "sim/explain/page/picture/parts.h"
+#include "sim/explain/trials/trial.h"
 #include "sim/scenario/file_edits.h"
 #include "sim/scenario/time_scale.h"
 
@@ -116,9 +117,7 @@ void add_what_if_menu(const struct page_source *source, cJSON *tree)
     const struct scenario *scenario = source->report->run->scenario;
     cJSON *what_if = cJSON_AddObjectToObject(tree, "whatIf");
     cJSON *offers = cJSON_AddArrayToObject(what_if, "offers");
-    uint32_t position = 0;
-    while (position < scenario->item_count && !scenario->items[position].chaos)
-        position++;
+    uint32_t position = timeline_count(scenario);
     for (size_t i = 0; i < action_count(); i++)
         if (can_offer_as_what_if(scenario, action_at(i)))
             add_what_if_action(action_at(i), offers);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/explain/page/picture/parts.h"
+#include "sim/explain/partitions.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/partition_outage.h"
@@ -11,12 +12,6 @@
 #include "sim/show/ending.h"
 
 enum { ROWS_MAX = 8, NAMES_MAX = 3 };
-
-static uint64_t failover_length_ns(const struct run *run, const struct partition_episode *failover)
-{
-    uint64_t end_ns = failover->outcome == PARTITION_OPEN ? run->simulated_ns : failover->end_ns;
-    return end_ns - failover->begin_ns;
-}
 
 /* Returns the state of the old leader when the outage began, or NULL if that leader was gone. */
 static const char *old_leader_state(const struct partition_episode *failover)
@@ -97,19 +92,13 @@ static void add_failover_phases_json(const struct page_source *source,
     add_outage_phase(phases, "until the new leader takes over", failover->end_ns);
 }
 
-/* Attaches the outage's explanation, which exists only for the worst outages. */
-static void attach_outage_explanation(const struct page_source *source,
-                                      const struct partition_episode *failover,
-                                      const cJSON *explanations, cJSON *item)
+/* Returns the outage's explanation, or NULL: only the worst outages have one. */
+static cJSON *explanation_json(const struct outage_sections *worst, uint64_t begin_ns)
 {
-    struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = run_partition_outages(source->report->run, outages);
-    for (uint32_t i = 0; i < count && i < (uint32_t)cJSON_GetArraySize(explanations); i++)
-        if (outages[i].episode && outages[i].from_ns == failover->begin_ns) {
-            cJSON_AddItemToObject(item, "told",
-                                  cJSON_Duplicate(cJSON_GetArrayItem(explanations, (int)i), true));
-            return;
-        }
+    for (uint32_t i = 0; i < worst->described; i++)
+        if (worst->outages[i].episode && worst->outages[i].from_ns == begin_ns)
+            return lines_to_json(worst->lines[i]);
+    return NULL;
 }
 
 /* Returns the cause, such as "its leader's broker crashed". For several partitions, "its" becomes
@@ -125,7 +114,7 @@ static const char *leader_loss_cause_text(const struct run *run,
  * instant for the same reason. */
 static cJSON *grouped_outage_json(const struct page_source *source,
                                   const struct partition_episode *failovers, uint32_t count,
-                                  const cJSON *explanations)
+                                  const struct outage_sections *worst)
 {
     const struct run *run = source->report->run;
     const struct partition_episode *longest = failovers;
@@ -146,31 +135,28 @@ static cJSON *grouped_outage_json(const struct page_source *source,
                KEY("cause", cause), KEY("leader", longest->leader),
                KEY_IF(old_leader_state(longest), "state", old_leader_state(longest)));
     add_failover_phases_json(source, longest, item);
-    attach_outage_explanation(source, failovers, explanations, item);
-    return item;
+    return ADD_KEYS(item, KEY("told", explanation_json(worst, failovers->begin_ns)));
 }
 
 /* Adds the periods in which producers waited although their partition had a leader most of the
  * time. */
-static void add_write_stalls_json(const struct page_source *source, const cJSON *explanations,
-                                  cJSON *outages)
+static void add_write_stalls_json(const struct page_source *source,
+                                  const struct outage_sections *worst, cJSON *outages)
 {
     const struct run *run = source->report->run;
-    struct partition_outage stalls[PARTITION_OUTAGES_MAX];
-    uint32_t count = run_partition_outages(run, stalls);
-    for (uint32_t i = 0; i < count; i++) {
-        const struct partition_outage *stall = &stalls[i];
+    for (uint32_t i = 0; i < worst->count; i++) {
+        const struct partition_outage *stall = &worst->outages[i];
         if (stall->episode)
             continue;
         const char *cause =
             str("writes stalled on %s%s", partition_name(run->scenario, stall->partition).text,
                 IF(stall->alike, " and %u more", stall->alike));
-        cJSON *told = cJSON_GetArrayItem(explanations, (int)i);
-        ADD_ITEM(outages, OBJECT(KEY("stall", (bool)true), KEY("partitions", stall->alike + 1),
-                                 KEY("at", microseconds_json(stall->from_ns)),
-                                 KEY("end", microseconds_json(stall->open ? NS_MAX : stall->to_ns)),
-                                 KEY("cause", cause), KEY("parts", cJSON_CreateArray()),
-                                 KEY_IF(told, "told", cJSON_Duplicate(told, true))));
+        ADD_ITEM(outages,
+                 OBJECT(KEY("stall", (bool)true), KEY("partitions", stall->alike + 1),
+                        KEY("at", microseconds_json(stall->from_ns)),
+                        KEY("end", microseconds_json(stall->open ? NS_MAX : stall->to_ns)),
+                        KEY("cause", cause), KEY("parts", cJSON_CreateArray()),
+                        KEY_IF(i < worst->described, "told", lines_to_json(worst->lines[i]))));
     }
 }
 
@@ -179,8 +165,7 @@ static void add_write_stalls_json(const struct page_source *source, const cJSON 
 static void add_partition_outages(const struct page_source *source, cJSON *outages)
 {
     const struct measures *measures = source->report->run->measures;
-    cJSON *explanations =
-        partition_outage_paragraphs(&(struct explained_run){source->report, source->watch});
+    const struct outage_sections worst = describe_partition_outages(source->explain);
     struct outage row = {0};
     for (bool more = outage_next(measures, OUTAGES_OF(PARTITION), &row); more;) {
         const struct partition_episode *first = row.failover;
@@ -191,10 +176,9 @@ static void add_partition_outages(const struct page_source *source, cJSON *outag
         } while (more && row.failover == first + count && row.from_ns == first->begin_ns &&
                  row.failover->cause == first->cause);
         if (!partition_episode_is_write_stall(measures, first))
-            ADD_ITEM(outages, grouped_outage_json(source, first, count, explanations));
+            ADD_ITEM(outages, grouped_outage_json(source, first, count, &worst));
     }
-    add_write_stalls_json(source, explanations, outages);
-    cJSON_Delete(explanations);
+    add_write_stalls_json(source, &worst, outages);
 }
 
 /* ---- one chart row per partition ---- */
@@ -287,7 +271,6 @@ static cJSON *partition_history_json(const struct page_source *source, uint32_t 
 void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *outages)
 {
     uint32_t count = source->report->run->scenario->layout.partition_count;
-    struct explained_run explained = {source->report, source->watch};
     if (!count)
         return;
     add_partition_outages(source, outages);
@@ -295,7 +278,8 @@ void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *o
     ADD_KEYS(tree, KEY("partitions",
                        OBJECT(KEY("count", data_partition_count(source->report->run->scenario)),
                               KEY("controller", source->report->run->scenario->elector->controller),
-                              KEY("told", partition_paragraphs(&explained)), KEY("rows", rows))));
+                              KEY("told", lines_to_json(partition_lines(source->explain))),
+                              KEY("rows", rows))));
     bool *chosen = choose_partition_rows(source);
     for (uint32_t i = 0; i < count; i++)
         if (chosen[i])

@@ -4,7 +4,7 @@
 #define SIM_EXPLAIN_PAGE_PICTURE_PARTS_H
 
 #include "sim/base/object.h"
-#include "sim/explain/explain.h"
+#include "sim/explain/words.h"
 #include "sim/observe/timeline/recording.h"
 #include "sim/show/browser/picture.h"
 #include "sim/show/focus.h"
@@ -12,7 +12,7 @@
 /* The data from which a run's HTML page is built. */
 struct page_source {
     const struct report *report;
-    const struct watch *watch;
+    const struct explain *explain;
     const struct recording *recording;
     struct focus focus;
 };

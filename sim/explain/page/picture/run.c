@@ -42,7 +42,6 @@ static void attach_page_observers(void *context, const struct cluster_state *clu
 bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
 {
     struct run *run = run_new();
-    struct watch *watch = watch_new();
     struct recording recording = {.run = run};
     struct picture_observers observers = {strip_new(), &recording, NULL};
     struct run_options options = {.subscribe = attach_page_observers, .context = &observers};
@@ -52,16 +51,19 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
                             .program = picture->program,
                             .settings = picture->settings,
                             .flags = ""};
-    watch_begin(watch, run, picture->scenario, picture->seed, &options);
+    struct watch *watch = watch_begin(run, picture->scenario, picture->seed, &options);
     for (bool goes_on = true; goes_on; states_update(observers.states, run->cluster))
         goes_on = watch_step(watch);
+    const struct judge *judge = &run->cluster->stream->judge;
     recording_finish(&recording, evidence,
-                     find_violation_evidence(&(struct explained_run){&report, watch}, evidence));
+                     judge->broken ? evidence_find(watch->evidence, judge, evidence) : 0);
+    struct explain explain = explain_of(&report, watch, NULL);
+    reload_outages_and_campaigns(&explain);
     text_file_name(name, picture->name);
     text_add(name, "-seed%" PRIu64 ".html", picture->seed);
     struct str_scope scope = str_scope_begin();
     const char *path = str("%s/%s", picture->folder, text_of(name));
-    bool ok = write_html_page(&(struct page_source){&report, watch, &recording, run_focus(run)},
+    bool ok = write_html_page(&(struct page_source){&report, &explain, &recording, run_focus(run)},
                               observers.states, path, error);
     str_scope_end(scope);
     states_free(observers.states);
