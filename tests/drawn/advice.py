@@ -101,14 +101,15 @@ def helpful_advice(explained: Json) -> list[str]:
     return [re.sub(rf"\b(n\d|{'|'.join(NAMES)})\b", "NODE", one["does"]) for one in explained["advice"] if one["helps"]]
 
 
-def harms_on_fresh_seeds(path: Path, sets: list[str], worst: Json) -> tuple[Counter[str], Counter[str], float]:
-    """Runs the scenario, changed by the --set values `sets`, on seeds that `explain` did not use. Returns three values.
+def harms_on_fresh_seeds(path: Path, sets: list[str], worst: Json) -> tuple[Counter[str], Counter[str], float, float]:
+    """Runs the scenario, changed by the --set values `sets`, on seeds that `explain` did not use. Returns four values.
     The first counts the runs that have each harm. The second counts the runs that have or imply each harm. The third is
-    the size of the harm `worst`, such as the outage time, summed over all runs."""
+    the size of the harm `worst`, such as the outage time, summed over all runs. The fourth is the outage time of the
+    Raft leader and the partitions together."""
     flags = [word for one in sets for word in ("--set", one)]
     had: Counter[str] = Counter()
     covered: Counter[str] = Counter()
-    size = 0.0
+    size = outages = 0.0
     of_partition = worst["name"] == "long-outage" and "t/" in worst["text"]
     metrics = ["partition.longest_outage_ms"] if of_partition else SIZES.get(worst["name"], [])
     for seed in FRESH:
@@ -118,7 +119,8 @@ def harms_on_fresh_seeds(path: Path, sets: list[str], worst: Json) -> tuple[Coun
         covered.update(names.union(*(IMPLIED.get(name, set()) for name in names)))
         # A run with the harm counts at least once: a partition whose leader hangs is down, but not leaderless.
         size += max(sum(run["metrics"].get(name) or 0 for name in metrics), worst["name"] in names)
-    return had, covered, size
+        outages += sum(run["metrics"].get(name) or 0 for name in ("outage.total_ms", "partition.longest_outage_ms"))
+    return had, covered, size, outages
 
 
 def check_equivalent(path: Path, scenario: Json, explained: Json) -> list[str]:
@@ -150,11 +152,13 @@ def check_seed(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
         counts["judged"] += 1
         counts["fixes"] += len(fixes)
         worst = harms[0]["name"]
-        before, covered, size_before = harms_on_fresh_seeds(path, [], harms[0])
+        before, covered, size_before, outages_before = harms_on_fresh_seeds(path, [], harms[0])
         for fix in fixes:
-            after, _, size = harms_on_fresh_seeds(path, fix["set"], harms[0])
+            after, _, size, outages = harms_on_fresh_seeds(path, fix["set"], harms[0])
             if before[worst] and size > 0.9 * size_before:
                 wrong.append(f"{fix['does']} leaves {size:g} of {size_before:g} {worst}: {after} instead of {before}")
+            if worst == "long-outage" and before[worst] and outages > outages_before:
+                wrong.append(f"{fix['does']} only moves the outage: {outages:g} ms instead of {outages_before:g}")
             if any(after[name] > covered[name] * 1.25 + 1 for name in after):
                 wrong.append(f"{fix['does']} adds a harm: {after} instead of {before}")
     return [f"{path}: {one}" for one in wrong]
