@@ -31,10 +31,10 @@ isolation='"do": "isolate", "for": "5s", "node"'
 explain_timeline paper '{"at": "5s", '"$isolation"': "n2"}, {"at": "15s", '"$isolation"': "n3"}' --set duration=25s
 claim "a server is not stopped if the churn would stay" 'fix("pre-vote") and [fix("Stop the faulty")] == []'
 explain_timeline redpanda '{"at": "20s", "do": "remove-node", "node": "leader"}' --set cluster.nodes=4 \
-    --set 'objectives={"client.wait_ms": "<= 1s"}'
+    --set 'objectives={"client.wait_ms": "<= 1s", "outage.total_ms": "<= 1ms"}'
 claim "leadership is not transferred to the node that is removed next" \
     'fix("before you remove the leader").set | map(split("=")[1] | fromjson) | .[1].to - .[0] | length == 3'
-holds "a fix says that it still misses an objective" grep -q "still misses.*client.wait_ms" "$folder/out"
+holds "a fix names every objective that it still misses" grep -q "still misses client.wait_ms <= 1s and outage" "$folder/out"
 explain_timeline nomad '{"at": "8s", "do": "disk-stall", "node": "leader"}' --set 'expect={"terms.begun": "<= 0"}'
 claim "a fix may not make a failed check worse" 'any(.advice[]; .misses == "terms.begun <= 0" and (.helps | not))'
 explain_timeline etcd-3.6 '{"at": "8s", "do": "restart", "node": "each:node", "every": "6s"}'
@@ -47,3 +47,7 @@ explain_timeline kraft-3.9 '{"at": "10s", "do": "crash", "node": "partition-lead
     --set 'topics=[{"name": "t", "partitions": 1, "replication_factor": 3}]' \
     --set 'clients=[{"produce": {"topic": "t", "every": "200ms", "give_up": "6s"}}]'
 claim "an undone setting has its old and new value" 'fix("give_up = \"6s\"").own_names == "delivery.timeout.ms = 120000"'
+
+explain_timeline nomad '{"at": "8s", "do": "disk-stall", "node": "leader"}'
+"$program" explain "$folder/case.json" --seeds 2 --set 'expect={"terms.begun": "<= 1"}' >"$folder/out"
+holds "a fix that breaks a passed check says so without -v" says "breaks terms.begun <= 1"

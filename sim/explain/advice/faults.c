@@ -123,7 +123,7 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
             !fault || (splits_network(scenario, fault) && is_fault_temporary(fixes, entry));
         const char *path = timeline_entry_path(scenario, entry);
         if (part == LINKS && action_does(entry->action, EFFECT(BLOCKS_DIALS)))
-            fix->does = "Fix the network, so that firewalls and DNS let servers connect";
+            fix->does = "Fix the network, including firewalls and DNS";
         if (part == ADDRESSES && entry->for_given)
             fix_set(fix, "%s.for=null", path);
         if (part == ADDRESSES) /* the server still restarts */

@@ -114,7 +114,8 @@ struct fix {
     const char *fatal_zone;   /* a zone whose failure the fix's layout does not survive, or NULL */
     const char *misses;       /* an objective or check that the fix makes worse, or NULL */
     bool misses_check;        /* `misses` names a check in "expect" */
-    const char *still_misses; /* an objective that is missed with and without the fix, or NULL */
+    struct strs still_misses; /* objectives that are missed with and without the fix */
+    struct strs breaks;       /* passed checks that the fix fails on their bad side */
     struct fix_result judgement;
 };
 

@@ -494,39 +494,54 @@ static bool worsens_objective(struct search *search, struct fix *fix)
         if (excess_over_limit(after) > excess_over_limit(&before->items[i]))
             fix->misses = str("%s (%s)", objective_name_text(after), after->value_text);
         else if (excess_over_limit(after) >= 0)
-            fix->still_misses = objective_name_text(after);
+            strs_add(&fix->still_misses, objective_name_text(after));
     }
     scenario_close(&changed);
     return fix->misses;
 }
 
-/* The same for the checks that the explained run fails. A check that passes does not count, because
- * it often asserts the very problem that the fix ends. */
-static bool worsens_failed_check(struct search *search, struct fix *fix)
+/* Returns true if a check fails on its bad side after a fix, and was met or closer before. */
+static bool is_check_worse(const struct expectation_result *before,
+                           const struct expectation_result *after)
+{
+    if (!before->bound || after->held || after->unchecked || check_side(after) != CHECK_WORSE)
+        return false;
+    if (before->held)
+        return true;
+    if (before->at_least || !before->got.known)
+        return false;
+    double limit = before->bound->number;
+    return !after->got.known || fabs(after->got.number - limit) > fabs(before->got.number - limit);
+}
+
+/* Returns true if the fix makes a failed check worse, and stores it in fix->misses. A check that
+ * passes often asserts the very problem, such as a hung leader that is never replaced. So a fix may
+ * break it, and names it in fix->breaks. */
+static bool worsens_check(struct search *search, struct fix *fix)
 {
     const struct run *own = search->explain->run;
     struct trials *trials = &search->advice->trials;
     struct scenario changed = {0};
     uint32_t count = 0;
-    if (own->missed_count && apply_variant(&fix->variant, own->scenario, &changed)) {
+    if (own->finding_count && apply_variant(&fix->variant, own->scenario, &changed)) {
         run_execute(
             search->run, &changed, own->seed,
             &(struct run_options){.event_limit = trials->event_limit + own->cluster->events});
         trials->spent += search->run->cluster->events;
         count = (uint32_t)min_u64(own->finding_count, search->run->finding_count);
     }
-    for (uint32_t i = 0; i < count && !fix->misses_check; i++) {
-        const struct expectation_result *before = &own->findings[i],
-                                        *after = &search->run->findings[i];
-        if (!before->bound || before->held || after->held || before->at_least ||
-            !before->got.known || !after->got.known || check_side(after) == CHECK_BETTER)
+    for (uint32_t i = 0; i < count && !fix->misses; i++) {
+        const struct expectation_result *before = &own->findings[i];
+        if (!is_check_worse(before, &search->run->findings[i]))
             continue;
-        double limit = before->bound->number;
-        fix->misses_check = fabs(after->got.number - limit) > fabs(before->got.number - limit);
-        if (fix->misses_check)
-            fix->misses = str("%s %s", before->expectation->text, before->bound->text);
+        const char *check = str("%s %s", before->expectation->text, before->bound->text);
+        if (before->held)
+            strs_add(&fix->breaks, check);
+        else
+            fix->misses = check;
     }
     scenario_close(&changed);
+    fix->misses_check = fix->misses != NULL;
     return fix->misses_check;
 }
 
@@ -578,7 +593,7 @@ static void confirm_fixes(struct search *search)
             continue;
         fix->fatal_zone = find_fatal_zone(trials, search->run, fix);
         fix->helps = !fix->fatal_zone && !is_worse_across_seeds(advice, fix) &&
-                     !worsens_objective(search, fix) && !worsens_failed_check(search, fix);
+                     !worsens_objective(search, fix) && !worsens_check(search, fix);
         has_fix[fix_group_of(fix)] |= fix->helps;
     }
     advice->objective_seeds = max_u64(search->objectives[0].runs, search->objectives[1].runs);

@@ -156,10 +156,12 @@ static const char *other_reruns_text(const struct advice *advice, const struct f
 static const char *drawbacks_text(const struct fix *fix)
 {
     const char *cost = fix_price(fix);
-    return SENTENCES(IF(fix->judgement.left != HARM_COUNT, "Even with %s, most runs %s.",
-                        changes_phrase(fix), harm_at(fix->judgement.left)->predicate),
-                     IF(fix->still_misses, "It still misses the objective %s.", fix->still_misses),
-                     IF(*cost, "Cost: %s.", cost));
+    return SENTENCES(
+        IF(fix->judgement.left != HARM_COUNT, "Even with %s, most runs %s.", changes_phrase(fix),
+           harm_at(fix->judgement.left)->predicate),
+        IF(fix->still_misses.count, "It still misses %s.", strs_and(fix->still_misses)),
+        IF(fix->breaks.count, "It breaks the check %s.", strs_and(fix->breaks)),
+        IF(*cost, "Cost: %s.", cost));
 }
 
 /* Returns the fix's settings: in the real system's terms if known, or else as a --set override if
@@ -244,7 +246,8 @@ static const char *brief_fix_text(const struct advice *advice, const struct fix 
             JOIN("; ", strcmp(wait, str("wait %s", harm)) != 0 ? harm : "", wait,
                  IF(!judgement->seeds, "on this seed only"),
                  IF(judgement->left != HARM_COUNT, "leaves %s", harm_at(judgement->left)->name),
-                 IF(fix->still_misses, "still misses %s", fix->still_misses))),
+                 IF(fix->still_misses.count, "still misses %s", strs_and(fix->still_misses)),
+                 IF(fix->breaks.count, "breaks %s", strs_and(strs_first(fix->breaks, 1))))),
         IF(fix->effort == EFFORT_RISKY, "Cost: %s.", fix_price(fix)));
 }
 
