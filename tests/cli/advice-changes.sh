@@ -51,3 +51,5 @@ claim "an undone setting has its old and new value" 'fix("give_up = \"6s\"").own
 explain_timeline nomad '{"at": "8s", "do": "disk-stall", "node": "leader"}'
 "$program" explain "$folder/case.json" --seeds 2 --set 'expect={"terms.begun": "<= 1"}' >"$folder/out"
 holds "a fix that breaks a passed check says so without -v" says "breaks terms.begun <= 1"
+"$program" explain scenarios/incidents/i3-no-loop.json --seeds 2 >"$folder/out"
+holds "a wait is not compared with that of a run which a violation stopped" eval 'says "1 -> 0; wait" && lacks RISES'

@@ -221,6 +221,9 @@ static const char *wait_change_text(const struct advice *advice, const struct fi
     from_ns = of_run ? before->wait_ns : from_ns;
     to_ns = of_run ? after->wait_ns : to_ns;
     const char *from = str_span(from_ns), *to = str_span(to_ns);
+    if (broke_safety_rule(before)) /* that run stopped early, so its wait is no baseline */
+        return IF(to_ns, "%swait %s%s", IF(!of_run, "median "),
+                  lower_bound_sign(&fix->variant, to_ns), to);
     return IF(from_ns || to_ns, "%swait %s%s%s -> %s%s", IF(!of_run, "median "),
               IF(to_ns > from_ns && strcmp(from, to) != 0, "RISES "),
               lower_bound_sign(&advice->before, from_ns), from,
