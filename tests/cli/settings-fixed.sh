@@ -34,12 +34,15 @@ write_broker b.properties replica.{lag.time.max,fetch.wait.max}.ms=40000 "replic
 reads "an unknown limit refuses nothing" kraft b.properties "not simulated"
 
 write_consul a.hcl
-for block in 'performance { rpc_hold_timeout = "1s" }' 'autopilot { server_stabilization_time = "1m" }'; do
+for block in 'performance { rpc_hold_timeout = "1s" }' 'autopilot { server_stabilization_time = "1m" }' \
+    'autopilot { last_contact_threshold = "1ms" }' 'gossip_lan { suspicion_mult = 9 }'; do
     write_consul b.hcl "$block"
     expect "Consul's $block is undecided" 6 gate consul a.hcl b.hcl
 done
 write_consul b.hcl 'performance { rpc_hold_timeout = "7000ms" }'
 expect "the default in another unit is no change" 0 gate consul a.hcl b.hcl
+write_consul b.hcl 'gossip_wan { suspicion_mult = 9 }'
+expect "gossip between datacenters is not fixed" 0 gate consul a.hcl b.hcl
 
 # Argument: Consul's log store.
 test_slow_disk()
