@@ -92,3 +92,6 @@ expect "so is its untracked file" 2 gitlab "$request" RAFTSIM_SETTINGS=new.yaml
 expect "a failed render does not test a stale file" 2 gitlab RAFTSIM_SETTINGS=new.yaml RAFTSIM_RENDER=false
 expect "a render from untracked files is refused" 2 gitlab "$request" RAFTSIM_SETTINGS=b.yaml RAFTSIM_RENDER='cp new.yaml b.yaml'
 holds "  for that reason" summary_has "tracked files alone"
+expect "a render that would read the new files twice is refused" 2 gitlab "$request" RAFTSIM_SETTINGS=b.yaml \
+    RAFTSIM_RENDER="cp '$(pwd -P)/deploy/etcd.yaml' b.yaml"
+holds "  with the remedy" summary_has "relative paths"
