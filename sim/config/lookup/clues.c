@@ -1,5 +1,6 @@
 #include "sim/config/lookup/clues.h"
 
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -377,18 +378,21 @@ static struct shape_count derive_zone_count(const struct evidence *evidence,
     return zones;
 }
 
-/* Searches the files, but not their comments. */
-static bool any_file_contains(const struct outline *outline, const char *wanted)
+/* Returns the first line below `after` that has the word or sign outside a comment, or 0. */
+static uint32_t find_line_with(const struct outline *outline, const char *wanted, uint32_t after)
 {
     for (size_t i = 0; i < outline->source_count; i++) {
+        uint32_t line = outline->sources[i].lines_before + 1;
         char before = '\n';
-        for (const char *at = outline->sources[i].text; *at; before = *at++)
-            if ((*at == '#' && strchr(" \t\n", before)) || (*at == '!' && before == '\n'))
+        for (const char *at = outline->sources[i].text; *at; before = *at++, line += before == '\n')
+            if ((*at == '#' && strchr(" \t\n{", before)) ||
+                (before == '\n' && at[strspn(at, " \t")] == '!'))
                 at += strcspn(at, "\n") - 1;
-            else if (starts_with(at, wanted))
-                return true;
+            else if (line > after && starts_with(at, wanted) &&
+                     !(isalpha((unsigned char)before) && isalpha((unsigned char)*at)))
+                return line;
     }
-    return false;
+    return 0;
 }
 
 /* Returns true if the file holds all settings of its servers. That is true of the system's own
@@ -397,7 +401,7 @@ static bool any_file_contains(const struct outline *outline, const char *wanted)
 static bool is_whole_config(const struct outline_walk *walk)
 {
     static const char *const references[] = {"env_file", "envFrom", "extends", ".properties"};
-    if (any_file_contains(walk->outline, "{{"))
+    if (find_line_with(walk->outline, "{{", 0))
         return false;
     for (size_t i = 0; walk->program && i < walk->layers.count; i++) {
         const struct layer *layer = &walk->layers.items[i];
@@ -408,9 +412,9 @@ static bool is_whole_config(const struct outline_walk *walk)
             return true;
     }
     if (walk->any_own_file)
-        return walk->scopes.items->has_our_program && !any_file_contains(walk->outline, "envFrom");
+        return walk->scopes.items->has_our_program && !find_line_with(walk->outline, "envFrom", 0);
     for (size_t i = 0; i < countof(references); i++)
-        if (any_file_contains(walk->outline, references[i]))
+        if (find_line_with(walk->outline, references[i], 0))
             return false;
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct clue *clue = &walk->clues[i];
@@ -418,6 +422,22 @@ static bool is_whole_config(const struct outline_walk *walk)
             scopes_find_enclosing(&walk->scopes, clue->occurrence.scope, SCOPE_PROGRAM))
             return true;
     }
+    return false;
+}
+
+/* Returns true if the line is in a part of a chart's values that holds no broker settings. */
+static bool is_beside_brokers(const struct outline_walk *walk, uint32_t line)
+{
+    const struct config_scope *scopes = walk->scopes.items;
+    const struct occurrence *key = NULL, *end = walk->occurrences + walk->occurrence_count;
+    for (const struct occurrence *one = walk->occurrences; one < end; one++)
+        if (one->line <= line && (!key || one->line >= key->line))
+            key = one;
+    for (uint32_t at = key ? key->scope : 0; at; at = scopes[at].parent)
+        if (has_word(scopes[at].name,
+                     key->line == line ? "annotations exporter image labels metrics provisioning ui"
+                                       : "jmx"))
+            return true;
     return false;
 }
 
@@ -430,10 +450,13 @@ static bool is_whole_chart(const struct outline_walk *walk, const struct server_
         if (is_one_of("existingConfigmap existingSecretConfig extraEnvVarsCM extraEnvVarsSecret "
                       "envFrom valuesFrom valueFiles",
                       key->word) &&
-            (key->items || (key->value && is_set_and_on(key))))
+            (key->items || (key->value && is_set_and_on(key))) &&
+            !is_beside_brokers(walk, key->line))
             return false;
     }
-    bool inherits = false, has_values = false, is_template = any_file_contains(walk->outline, "{{");
+    bool inherits = false, has_values = false, is_template = false;
+    for (uint32_t line = 0; !is_template && (line = find_line_with(walk->outline, "{{", line));)
+        is_template = !is_beside_brokers(walk, line);
     for (uint32_t i = 0; i < shape->topic_count; i++)
         inherits |= !shape->topics[i].replicas.state;
     for (size_t i = 0; i < servers->group_count; i++) {
@@ -537,7 +560,7 @@ bool check_servers_use_raft(const struct outline_walk *walk, struct error *error
 {
     struct occurrence other = {0};
     const char *note = NULL;
-    bool has_default_mode = !walk->scopes.has_server && !any_file_contains(walk->outline, "raft") &&
+    bool has_default_mode = !walk->scopes.has_server && !find_line_with(walk->outline, "raft", 0) &&
                             rate_file_relevance(walk) >= FILE_PLAUSIBLE;
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct shape_key *key = walk->clues[i].key;

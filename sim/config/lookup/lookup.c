@@ -535,16 +535,43 @@ static bool is_misspelling(const struct lookup *lookup, const char *word)
     return suggest_nearest(&suggestion) && suggest_is_spelling(&suggestion);
 }
 
+/* Returns the key's number, also from ${NAME:-3}, or the length of its list. A map or a string is a
+ * list only if its name says so. Ansible's inventory has a line per host, or ranges like n[1:3]. */
+static uint64_t size_of_value(const struct occurrence *key)
+{
+    bool names_servers =
+        has_word(key->word, "brokers controllers controlplane controlplanes hosts ips masters "
+                            "members nodes peers planes servers voters");
+    const char *at = key->value ? key->value : "";
+    char *end;
+    uint64_t size = strtoull(strstr(at, ":-") ? strstr(at, ":-") + 2 : at, &end, 10), host_line = 0;
+    if (!strchr("}", *end))
+        for (size = 0; names_servers && *(at += strspn(at, ", \n")); at += strcspn(at, ", \n"))
+            size++;
+    for (const struct entry *item = key->items; item; item = item->next) {
+        const char *range = item->key ? item->key + strcspn(item->key, "[") : word_of(item->first);
+        uint64_t first = strtoull(range + (*range == '['), &end, 10);
+        if (*end == ':' && (item->key || item->line == host_line))
+            size += strtoull(end + 1, NULL, 10) - first;
+        if (item->line != host_line)
+            size += item->key ? names_servers
+                              : !is_flag(word_of(item)) && !is_assignment(word_of(item));
+        host_line = item->kind == ENTRY_UNPARSED ? item->line : host_line;
+    }
+    return size;
+}
+
 static void tally_key(const struct resolver *resolver, const struct occurrence *key)
 {
-    const struct config_scopes *scopes = &resolver->walk->scopes;
-    uint32_t number = parse_setting_as_count(resolver->walk, key).value;
-    /* A map is a list of servers only if its name says so, as in Ansible's inventory. */
-    for (const struct entry *item = key->items; item; item = item->next)
-        number += item->key ? has_word(key->word, "hosts members nodes servers")
-                            : !is_flag(word_of(item)) && !is_assignment(word_of(item));
-    if (scopes->items[key->scope].kind != SCOPE_PROSE)
-        shape_tally(&resolver->lookup->shape, key->word, key->value ? key->value : "", number);
+    const struct config_scope *scopes = resolver->walk->scopes.items, *own = &scopes[key->scope];
+    struct key_tally tally = {.key = (uint32_t)name_hash(key->word), .count = 1};
+    tally.number = (uint16_t)min_u64(size_of_value(key), UINT16_MAX);
+    tally.value = (uint32_t)name_hash(key->value ? key->value : "") + tally.number;
+    tally.section = tally.number && own->name ? (uint32_t)name_hash(own->name) : 0;
+    for (uint32_t at = key->scope; at; at = scopes[at].parent)
+        tally.depth++;
+    if (own->kind != SCOPE_PROSE)
+        shape_tally(&resolver->lookup->shape, tally);
 }
 
 /* Records the keys that raftsim does not simulate, for comparing two files. Dangerous values, typos

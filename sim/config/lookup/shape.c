@@ -165,12 +165,11 @@ void shape_add_other_key(struct cluster_shape *shape, const char *key, uint64_t 
     shape->others[known ? (size_t)(known - shape->others) : shape->other_count - 1].hash += hash;
 }
 
-void shape_tally(struct cluster_shape *shape, const char *key, const char *value, uint32_t number)
+void shape_tally(struct cluster_shape *shape, struct key_tally new)
 {
-    const struct key_tally new = {(uint32_t)name_hash(key), (uint32_t)name_hash(value) + number,
-                                  (uint16_t)min_u64(number, UINT16_MAX), 1};
     for (struct key_tally *old = shape->tallies; old < shape->tallies + shape->tally_count; old++)
-        if (old->key == new.key && old->value == new.value) {
+        if (old->key == new.key && old->value == new.value && old->section == new.section &&
+            old->depth == new.depth) {
             old->count++;
             return;
         }
@@ -254,19 +253,24 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
         add_way_to_accept(pair->text, accepted_names[part]);
 }
 
+/* The occurrences of a tally's key. */
 struct key_counts {
-    uint32_t all, equal, at_least;
+    uint32_t all, equal;                     /* at its depth: with any value, and with its value */
+    uint32_t at_least, same_here, less_here; /* by their number; "here" is its section */
 };
 
-/* Counts the occurrences of a tally's key: with any value, with its value, and with no less. */
 static struct key_counts count_key(const struct cluster_shape *shape, const struct key_tally *like)
 {
     struct key_counts counts = {0};
     for (const struct key_tally *one = shape->tallies; one < shape->tallies + shape->tally_count;
          one++)
         if (one->key == like->key) {
-            counts.all += one->count;
-            counts.equal += one->value == like->value ? one->count : 0U;
+            uint32_t level = one->depth == like->depth ? one->count : 0U;
+            uint32_t here = one->section == like->section ? one->count : 0U;
+            counts.all += level;
+            counts.equal += one->value == like->value ? level : 0U;
+            counts.same_here += one->number == like->number ? here : 0U;
+            counts.less_here += one->number < like->number ? here : 0U;
             counts.at_least += one->number >= like->number ? one->count : 0U;
         }
     return counts;
@@ -277,18 +281,22 @@ static struct key_counts count_key(const struct cluster_shape *shape, const stru
 static const char *find_shrunken_key(const struct shape_pair *pair, uint32_t size)
 {
     const struct cluster_shape *old = pair->a;
+    const char *unnamed =
+        old->tally_count == TALLIES_MAX ? "one of too many keys to compare" : NULL;
     for (const struct key_tally *one = old->tallies; one < old->tallies + old->tally_count; one++) {
         const struct key_counts a = count_key(old, one), b = count_key(pair->b, one);
-        bool shrinks = (one->number == size && b.at_least < a.at_least) ||
-                       (a.all == size && b.all && b.all < size) || (a.equal == size && b.equal);
-        if (!shrinks || b.equal >= a.equal)
+        bool falls = (b.at_least < a.at_least && b.equal < a.equal) ||
+                     (b.same_here < a.same_here && b.less_here > a.less_here);
+        bool is_rarer = a.equal == size && b.equal && b.equal < size && (!one->number || falls);
+        if (!(one->number == size && falls) && !is_rarer &&
+            !(a.all == size && b.all && b.all < size))
             continue;
         for (uint32_t i = 0; i < old->other_count; i++)
             if ((uint32_t)name_hash(old->others[i].key) == one->key)
                 return old->others[i].key;
-        return "a list or key";
+        unnamed = "a list or key";
     }
-    return old->tally_count == TALLIES_MAX ? "one of too many keys to compare" : NULL;
+    return unnamed;
 }
 
 /* If the number of servers was not read, anything of that size may be what sets it. */
@@ -343,10 +351,7 @@ static void report_overridden_difference(struct shape_pair *pair, const char *ke
 
 uint32_t danger_value_hash(const char *value, size_t size)
 {
-    uint32_t hash = 0;
-    for (size_t i = 0; i < size; i++)
-        hash = hash * 131 + (unsigned char)value[i];
-    return hash;
+    return (uint32_t)name_hash(str("%.*s", (int)size, value));
 }
 
 /* Returns true if a value gave way to another one. Servers may come and go with their values. */

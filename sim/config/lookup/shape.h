@@ -141,8 +141,8 @@ struct other_key {
 
 /* How often a key has one value. An unread size may be among these. */
 struct key_tally {
-    uint32_t key, value;    /* hashes */
-    uint16_t number, count; /* `number` is the value, or the length of a list, or 0 */
+    uint32_t key, value, section;  /* hashes; only a number has a section */
+    uint16_t number, depth, count; /* `number` is the value, or the length of a list, or 0 */
 };
 
 struct cluster_shape {
@@ -176,7 +176,7 @@ void shape_describe_sizes(const struct cluster_shape *shape, struct text *text);
 /* Appends the declared topics, and what is known about disks and shared failures. */
 void shape_describe_topics_and_pods(const struct cluster_shape *shape, struct text *text);
 void shape_add_other_key(struct cluster_shape *shape, const char *key, uint64_t hash);
-void shape_tally(struct cluster_shape *shape, const char *key, const char *value, uint32_t number);
+void shape_tally(struct cluster_shape *shape, struct key_tally new);
 /* Records the lost disks, or the shared failures, as overridden. */
 void shape_override_disks(struct cluster_shape *shape);
 void shape_override_together(struct cluster_shape *shape);

@@ -69,10 +69,13 @@ bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
     add_doubt_about_old_sizes(all);
     all->b->doubt.forbids_pass |= loses_sight_of_topic(all);
     all->a = are_simulated_alike(all->tests, all->b) ? all->b : all->tests;
-    for (struct standard_row *row = all->b->rows; row < all->b->end; row++)
+    for (struct standard_row *row = all->b->rows; row < all->b->end; row++) {
+        const struct standard_row *old = find_tested_row(all->tests, row->fault.name);
+        row->was_missing = row->fault.missing && old && old->fault.missing;
         *all->end++ = (struct compared_fault){
             is_tested(row) ? find_tested_row(all->a, row->fault.name) : NULL, row,
             .result.gate = VERDICT_PASS};
+    }
     describe_changed_settings(all, false, &all->edits, &all->edited);
     const char *old_code = settings_backend_flags(all->overrides_of_a);
     const char *new_code = settings_backend_flags(all->request.settings);

@@ -47,8 +47,9 @@ static bool calls_for_warning(const struct compared_fault *fault)
 
 static enum light traffic_light_of_fault(const struct compared_fault *fault)
 {
-    return light_of(fault->result.gate == VERDICT_PASS,
-                    calls_for_warning(fault) || has_shared_weakness(fault));
+    return light_of(fault->result.gate == VERDICT_PASS, calls_for_warning(fault) ||
+                                                            has_shared_weakness(fault) ||
+                                                            fault->b->fault.missing);
 }
 
 /* Returns the command that explains why B did not survive, or else the run that got slower most. */
@@ -113,7 +114,10 @@ static const char *describe_pass(const struct fault_comparison *all)
 {
     struct strs shared = {0};
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
-        if (has_shared_weakness(fault))
+        if (fault->b->was_missing)
+            strs_add(&shared,
+                     str("%s (no %s)", fault->b->fault.name, fault->b->fault.missing->name));
+        else if (has_shared_weakness(fault))
             strs_add(&shared, fault->b->fault.name);
     const struct compared_fault *fault = fault_to_mention(all);
     bool is_newly_weak =

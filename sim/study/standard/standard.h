@@ -23,6 +23,7 @@ struct standard_row {
     struct settings changes;  /* the overrides that apply to it */
     struct scenario scenario; /* the text with these overrides */
     struct fault_outcome outcome;
+    bool was_missing; /* the old settings of a comparison also lack fault.missing */
     uint64_t work_ns;
     enum standard_verdict verdict; /* undecided until the row is judged, unless it is not tested */
     bool skipped;                  /* it is not tested because of --only or --skip */

@@ -44,7 +44,7 @@ static const char *describe_row_caveat(const struct standard_row *row)
     const struct objective_answers *answers = &row->outcome.sweep.objectives;
     if (!is_tested(row))
         return IF(!row->skipped && !row->fault.why_not, "not tested, because %s", row->cause);
-    if (row->fault.missing)
+    if (row->fault.missing && !row->was_missing)
         return str("the settings have no %s, so %s", row->fault.missing->name,
                    row->fault.missing->why);
     if (strands_client(row))
