@@ -229,14 +229,13 @@ static bool store_found_value(struct deployment *deployment, const struct found_
     if (!hit)
         return true;
     if (!parse_value(definition->broker, definition->position, finding->value, &value))
-        return refuse(error, "%s: invalid value for %s: %s",
-                      outline_place(outline, finding->line).text, definition->name,
-                      text_shown(finding->value).text);
+        return refuse(error, "%s: invalid value for %s: %s", outline_place(outline, finding->line),
+                      definition->name, text_shown(finding->value).text);
     if (hit->finding)
         return hit->number == value.number ||
                refuse(error, "%s: %s is %.40s here, but %.40s on %s",
-                      outline_place(outline, finding->line).text, definition->name, finding->value,
-                      hit->finding->value, outline_line(outline, hit->finding->line).text);
+                      outline_place(outline, finding->line), definition->name, finding->value,
+                      hit->finding->value, outline_line(outline, hit->finding->line));
     *hit = (struct hit){finding, value.number};
     if (finding->converted)
         value.given = GIVEN;
@@ -258,7 +257,7 @@ static bool compute_options(const struct deployment *deployment, struct system_s
         if (deployment->hits[i].finding && !deployment->definitions[i].broker &&
             deployment->definitions[i].position == setup->blamed)
             return refuse(error, "%s: %s",
-                          outline_place(&lookup->outline, deployment->hits[i].finding->line).text,
+                          outline_place(&lookup->outline, deployment->hits[i].finding->line),
                           why.text);
     return refuse(error, "%.200s: %s", lookup->file, why.text);
 }
@@ -371,7 +370,7 @@ static const char *describe_found_setting(const struct lookup *lookup, const cha
                             ? str(": for topic %s", str_escaped(finding->topic))
                             : IF(finding->program, ": given to %s", str_escaped(finding->program));
     return str("%s = %s (%s%s)", name, finding->value,
-               outline_line(&lookup->outline, finding->line).text, owner);
+               outline_line(&lookup->outline, finding->line), owner);
 }
 
 /* A distribution's file is accepted once the user gives a size, unless a setting in it is ignored.
@@ -396,7 +395,7 @@ static const char *summarise_found_settings(const struct deployment *deployment)
                                                     deployment->topics[t].hits[i].finding));
     if (!found.count && lookup->defaults_line)
         strs_add(&found, str("the defaults of %s (%s)", lookup->preset,
-                             outline_line(&lookup->outline, lookup->defaults_line).text));
+                             outline_line(&lookup->outline, lookup->defaults_line)));
     bool is_recognised =
         lookup->relevance >= (lookup->has_typo ? FILE_OF_SYSTEM : FILE_PLAUSIBLE) ||
         (lacks_only_size(lookup) &&

@@ -1,9 +1,9 @@
 #include "sim/scenario/deployed_shape.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/str.h"
 #include "sim/scenario/groups.h"
 #include "sim/scenario/scenario.h"
 
@@ -20,9 +20,7 @@ static void add_json_member(struct json *json, struct json_mark mark, cJSON *obj
 static void add_count_member(struct json *json, struct json_mark mark, cJSON *object,
                              const char *key, uint32_t count)
 {
-    char text[16];
-    snprintf(text, sizeof text, "%u", count);
-    add_json_member(json, mark, object, key, cJSON_CreateRaw(text));
+    add_json_member(json, mark, object, key, cJSON_CreateRaw(str("%u", count)));
 }
 
 /* Returns the key's number, or its length if it is a list, or `otherwise` if it is missing. Invalid
@@ -59,11 +57,8 @@ static void add_node_and_zone_counts(struct json *json, struct json_mark mark, c
     if (!shape_count_is_known(&file_counts[SHAPE_ZONES]) || json_member(cluster, "zones"))
         return;
     cJSON *zones = cJSON_CreateArray();
-    for (uint32_t i = 1; i <= file_counts[SHAPE_ZONES].value; i++) {
-        char name[16];
-        snprintf(name, sizeof name, "z%u", i);
-        cJSON_AddItemToArray(zones, cJSON_CreateString(name));
-    }
+    for (uint32_t i = 1; i <= file_counts[SHAPE_ZONES].value; i++)
+        cJSON_AddItemToArray(zones, cJSON_CreateString(str("z%u", i)));
     add_json_member(json, mark, cluster, "zones", zones);
 }
 

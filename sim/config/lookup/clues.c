@@ -1,7 +1,6 @@
 #include "sim/config/lookup/clues.h"
 
 #include <ctype.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,13 +26,10 @@ struct shape_count count_with_source(const struct occurrence *occurrence, uint32
     return count;
 }
 
-/* Returns a copy of `count` that has no value, and has the formatted reason in `why`. */
-struct shape_count mark_value_unreadable(struct shape_count count, const char *format, ...)
+/* Returns a copy of `count` that has no value, and has the reason in `why`. */
+struct shape_count mark_value_unreadable(struct shape_count count, const char *why)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(count.why, sizeof count.why, format, arguments);
-    va_end(arguments);
+    snprintf(count.why, sizeof count.why, "%s", why);
     count.hash += name_hash(count.why);
     count.state = SHAPE_UNREADABLE;
     count.value = 0;
@@ -51,7 +47,7 @@ static struct shape_count explain_unreadable_count(const struct outline_walk *wa
             value = word_of(item);
     bool template =
         strstr(value, TEMPLATE_EXPRESSION) || walk->outline->conditional[occurrence->line];
-    return mark_value_unreadable(count_with_source(occurrence, 0), "%s",
+    return mark_value_unreadable(count_with_source(occurrence, 0),
                                  template             ? "depends on a template"
                                  : strchr(value, '$') ? "depends on a variable"
                                                       : "has a value that raftsim cannot count");
@@ -161,8 +157,8 @@ static struct shape_count contradiction_between(const struct outline_walk *walk,
 {
     a.hash += b.value;
     a.is_contradiction = true;
-    return mark_value_unreadable(a, "gives %u, but %s on %s gives %u", a.value, b.key,
-                                 outline_line(walk->outline, b.line).text, b.value);
+    return mark_value_unreadable(a, str("gives %u, but %s on %s gives %u", a.value, b.key,
+                                        outline_line(walk->outline, b.line), b.value));
 }
 
 /* Merges `next` into `count`, when a file states one quantity (such as the number of voters) more
@@ -223,8 +219,7 @@ static void count_server_in_zone(const struct outline_walk *walk, const struct c
 {
     const struct occurrence *occurrence = &clue->occurrence;
     if (clue->key->note) {
-        evidence->zones =
-            mark_value_unreadable(count_with_source(occurrence, 0), "%s", clue->key->note);
+        evidence->zones = mark_value_unreadable(count_with_source(occurrence, 0), clue->key->note);
     } else if (!occurrence->value || strchr(occurrence->value, '$')) {
         evidence->zones = explain_unreadable_count(walk, occurrence);
     } else if (*occurrence->value && evidence->zones.state != SHAPE_UNREADABLE) {
@@ -370,11 +365,11 @@ static struct shape_count derive_zone_count(const struct evidence *evidence,
     if (servers->state != SHAPE_STATED || servers->value != evidence->zoned)
         return mark_value_unreadable(zones, "is not given for each server");
     if ((evidence->largest_zone - 1) * zones.value >= evidence->zoned)
-        return mark_value_unreadable(zones, "puts %u of %u servers into one zone",
-                                     evidence->largest_zone, evidence->zoned);
+        return mark_value_unreadable(zones, str("puts %u of %u servers into one zone",
+                                                evidence->largest_zone, evidence->zoned));
     if (evidence->most_voters > 1 && (evidence->most_voters - 1) * zones.value >= voters)
-        return mark_value_unreadable(zones, "puts %u of %u controllers into one zone",
-                                     evidence->most_voters, voters);
+        return mark_value_unreadable(
+            zones, str("puts %u of %u controllers into one zone", evidence->most_voters, voters));
     return zones;
 }
 
@@ -584,6 +579,6 @@ bool check_servers_use_raft(const struct outline_walk *walk, struct error *error
             note = key->note;
         }
     }
-    return !note || refuse(error, "%s: %.60s %s", outline_place(walk->outline, other.line).text,
+    return !note || refuse(error, "%s: %.60s %s", outline_place(walk->outline, other.line),
                            other.word, note);
 }

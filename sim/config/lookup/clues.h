@@ -75,7 +75,6 @@ unsigned kafka_roles_in_setting(const struct occurrence *occurrence);
 struct shape_count count_with_source(const struct occurrence *occurrence, uint32_t value);
 struct shape_count parse_setting_as_count(const struct outline_walk *walk,
                                           const struct occurrence *occurrence);
-__attribute__((format(printf, 2, 3))) struct shape_count
-mark_value_unreadable(struct shape_count count, const char *format, ...);
+struct shape_count mark_value_unreadable(struct shape_count count, const char *why);
 
 #endif

@@ -289,25 +289,6 @@ static bool add_hidden_env_files(struct gathered_files *files, const struct look
     return true;
 }
 
-/* Skips the values that do not name the system, if a manifest already deploys the servers. */
-static void skip_unrelated_values(struct gathered_files *files, const struct lookup *lookup,
-                                  size_t first)
-{
-    if (!files->has_workload || files->has_values)
-        return;
-    size_t kept = first;
-    for (size_t i = 0; i < files->skipped_count; i++)
-        files->skipped[i].facts = 0;
-    for (size_t i = first; i < files->count; i++) {
-        const struct source_file *file = &files->items[i];
-        if (may_be_values(file) && !mentions_system(lookup, file->text, true))
-            skip_file(files, file, 0);
-        else
-            files->items[kept++] = *file;
-    }
-    files->count = kept;
-}
-
 /* Returns true if a YAML text has this file name outside its comments. */
 static bool has_uncommented_name(const char *text, const char *name)
 {
@@ -343,15 +324,23 @@ static bool is_unlisted(const struct source_file *file, const struct paths *path
     return has_list && !is_listed;
 }
 
-static void skip_unlisted_manifests(struct gathered_files *files, const struct paths *paths,
-                                    size_t first)
+/* Skips unlisted manifests. If a manifest deploys the servers, also skips values that do not name
+ * the system. */
+static void skip_unused_files(struct gathered_files *files, const struct lookup *lookup,
+                              const struct paths *paths, size_t first)
 {
+    bool is_deployed = files->has_workload && !files->has_values;
     size_t kept = first;
-    for (size_t i = first; i < files->count; i++)
-        if (is_unlisted(&files->items[i], paths))
-            skip_file(files, &files->items[i], 0);
+    for (size_t i = 0; is_deployed && i < files->skipped_count; i++)
+        files->skipped[i].facts = 0;
+    for (size_t i = first; i < files->count; i++) {
+        const struct source_file *file = &files->items[i];
+        if (is_unlisted(file, paths) ||
+            (is_deployed && may_be_values(file) && !mentions_system(lookup, file->text, true)))
+            skip_file(files, file, 0);
         else
-            files->items[kept++] = files->items[i];
+            files->items[kept++] = *file;
+    }
     files->count = kept;
 }
 
@@ -374,8 +363,7 @@ static bool gather_folder(struct gathered_files *files, const struct lookup *loo
         }
     for (size_t i = before; ok && i < files->count; i++)
         ok = add_hidden_env_files(files, lookup, files->items[i], error);
-    skip_unlisted_manifests(files, &paths, before);
-    skip_unrelated_values(files, lookup, before);
+    skip_unused_files(files, lookup, &paths, before);
     map_close(&folders);
     paths_close(&paths);
     return ok && (files->count > before ||

@@ -137,7 +137,7 @@ static bool merge_entry(const struct merger *merger, struct entry *into, const s
     const struct outline *outline = merger->outline;
     if (outline->entry_count > OUTLINE_ENTRIES_MAX)
         return refuse(merger->error, "%s: the file has too many aliases",
-                      outline_place(outline, from->line).text);
+                      outline_place(outline, from->line));
     bool joins =
         merger->is_own ||
         (merger->is_by_name &&
@@ -152,8 +152,8 @@ static bool merge_entry(const struct merger *merger, struct entry *into, const s
         return refuse(merger->error,
                       "%s: %.60s differs from %s, and neither file overrides the other; give only "
                       "the files of one cluster, or number them in order",
-                      outline_place(outline, from->line).text, from->key ? from->key : "this value",
-                      outline_line(outline, into->line).text);
+                      outline_place(outline, from->line), from->key ? from->key : "this value",
+                      outline_line(outline, into->line));
     struct entry *old = append_copy(merger->outline, merger->replaced, into);
     if (is_one_of("enabled type value", old->key)) /* Only the section says what these mean. */
         old->key = merger->section;

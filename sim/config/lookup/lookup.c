@@ -40,7 +40,7 @@ void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, c
         return;
     }
     text_add(text, "%s%s (%s%s)", text->count ? ", " : "", str_escaped(name),
-             outline_line(&lookup->outline, line).text, IF(*why, ": %s", str_escaped(why)));
+             outline_line(&lookup->outline, line), IF(*why, ": %s", str_escaped(why)));
 }
 
 /* ---- which program a setting belongs to, and whether that program reads it ---- */
@@ -179,24 +179,23 @@ static bool check_setting_is_usable(const struct resolver *resolver,
     const struct wanted *wanted = &lookup->wanted[occurrence->setting];
     const char *name = wanted->name;
     uint32_t line = occurrence->line;
-    const struct line_name place = outline_place(&lookup->outline, line);
+    const char *place = outline_place(&lookup->outline, line);
     if (!occurrence->value && occurrence->form == FORM_FLAG && wanted->is_switch)
         return refuse(resolver->error,
-                      "%s: a boolean flag needs \"=\" before its value; write --%s=false",
-                      place.text, name);
+                      "%s: a boolean flag needs \"=\" before its value; write --%s=false", place,
+                      name);
     if (occurrence->form == FORM_TEXT)
         return refuse(resolver->error,
-                      "%s: %s appears here, but raftsim cannot determine its value", place.text,
-                      name);
+                      "%s: %s appears here, but raftsim cannot determine its value", place, name);
     if (!occurrence->value)
-        return refuse(resolver->error, "%s: the value of %s is not in this file", place.text, name);
+        return refuse(resolver->error, "%s: the value of %s is not in this file", place, name);
     if (strstr(occurrence->value, TEMPLATE_EXPRESSION) || lookup->outline.conditional[line])
         return refuse(resolver->error,
-                      "%s: the value of %s depends on a template; use the rendered file",
-                      place.text, name);
+                      "%s: the value of %s depends on a template; use the rendered file", place,
+                      name);
     if (occurrence->form == FORM_FLAG && lookup->program && lookup->program->exact_flags &&
         strcmp(occurrence->word, name) != 0)
-        return refuse(resolver->error, "%s: %s has no flag --%.60s; did you mean --%s?", place.text,
+        return refuse(resolver->error, "%s: %s has no flag --%.60s; did you mean --%s?", place,
                       lookup->preset, occurrence->word, name);
     return true;
 }
@@ -220,9 +219,9 @@ static bool check_flag_variable_conflict(struct resolver *resolver,
     return !other || refuse(resolver->error,
                             "%s: %s refuses to start if %s is set as both a flag and a "
                             "variable (%s)",
-                            outline_place(&lookup->outline, occurrence->line).text, lookup->preset,
+                            outline_place(&lookup->outline, occurrence->line), lookup->preset,
                             lookup->wanted[occurrence->setting].name,
-                            outline_line(&lookup->outline, (uint32_t)*other).text);
+                            outline_line(&lookup->outline, (uint32_t)*other));
 }
 
 /* Returns true if the key is a field of a Kubernetes resource, whose value a tool such as kOps
@@ -251,16 +250,16 @@ static bool check_and_store_setting(struct resolver *resolver, const struct occu
     if (!check_setting_is_usable(resolver, occurrence) ||
         !check_flag_variable_conflict(resolver, occurrence))
         return false;
+    const char *place = outline_place(&lookup->outline, occurrence->line);
+    const char *name = lookup->wanted[occurrence->setting].name;
     if (topic && (!topic->name || !*topic->name || strchr(topic->name, '$')))
-        return refuse(resolver->error, "%s: cannot determine which topic %s applies to",
-                      outline_place(&lookup->outline, occurrence->line).text,
-                      lookup->wanted[occurrence->setting].name);
+        return refuse(resolver->error, "%s: cannot determine which topic %s applies to", place,
+                      name);
     if (broker)
         return refuse(resolver->error,
                       "%s: %s is set only for broker %.40s, but raftsim gives all brokers "
                       "the same settings; use --entity-default, or remove the line",
-                      outline_place(&lookup->outline, occurrence->line).text,
-                      lookup->wanted[occurrence->setting].name, broker->name);
+                      place, name, broker->name);
     if (!topic)
         scopes_record_node_settings(scopes, occurrence->scope, UINT64_C(1) << occurrence->setting,
                                     0);
@@ -307,8 +306,7 @@ static const char *format_node_name_and_line(const struct outline_walk *walk,
     const struct config_scope *container =
         scopes_find_enclosing(scopes, (uint32_t)(node - scopes->items), SCOPE_PROGRAM);
     const char *name = container && container->name ? container->name : node->name;
-    return str("%.40s (%.100s)", name ? name : "one node",
-               outline_line(walk->outline, node->line).text);
+    return str("%.40s (%.100s)", name ? name : "one node", outline_line(walk->outline, node->line));
 }
 
 /* Returns false, with an error, if one node has a setting that another node of the same role lacks.
@@ -330,7 +328,7 @@ static bool check_nodes_agree(const struct resolver *resolver)
         resolver->error,
         "%s: %s is set for %s, but not for %s; use one node's file, and put the differences "
         "in cluster.overrides",
-        outline_place(&lookup->outline, line).text,
+        outline_place(&lookup->outline, line),
         difference.setting == OCCURRENCE_CONFIG_FILE ? lookup->program->config_flag
                                                      : lookup->wanted[difference.setting].name,
         format_node_name_and_line(resolver->walk, difference.with),
@@ -423,7 +421,7 @@ static bool record_danger(const struct resolver *resolver, struct occurrence occ
                                   shape_count_is_known(servers) ? servers->value : 0) &&
             !*state->place) {
             snprintf(state->place, sizeof state->place, "%.79s",
-                     outline_line(&lookup->outline, occurrence.line).text);
+                     outline_line(&lookup->outline, occurrence.line));
             lookup_add_unused(lookup, occurrence.word, occurrence.line, danger->why);
             if (danger->loses_data)
                 lookup->shape.lose_disks[SHAPE_VOTERS] = count_with_source(&occurrence, 1);
@@ -469,7 +467,7 @@ static bool check_start_limits(const struct resolver *resolver)
             if (value > limit)
                 return refuse(resolver->error,
                               "%s: %s refuses to start if %s (%.0f) exceeds %s (%.0f)",
-                              outline_place(&lookup->outline, line).text, lookup->preset, row->name,
+                              outline_place(&lookup->outline, line), lookup->preset, row->name,
                               value, other, limit);
         }
     }
@@ -681,8 +679,8 @@ static bool resolve_settings_and_size(struct resolver *resolver)
     if (flag && !lookup->found_count && !walk->any_own_file && !lookup->defaults_line)
         return refuse(resolver->error,
                       "%s: with --%s, %s ignores all other flags and variables; use %s instead",
-                      outline_place(&lookup->outline, flag->line).text,
-                      lookup->program->config_flag, lookup->preset, text_shown(flag->value).text);
+                      outline_place(&lookup->outline, flag->line), lookup->program->config_flag,
+                      lookup->preset, text_shown(flag->value).text);
     return check_start_limits(resolver) && check_nodes_agree(resolver);
 }
 

@@ -329,8 +329,8 @@ static void read_place_on_volume(const struct server_group *group, const struct 
             count_with_source(&(struct occurrence){.word = "volume", .line = mount->item->line}, 0);
         count.is_contradiction = mount->directory != NULL;
         shape->facts[SHAPE_VOTERS] =
-            mark_value_unreadable(count, "%s several servers the same data directory",
-                                  mount->directory ? "gives" : "may give");
+            mark_value_unreadable(count, str("%s several servers the same data directory",
+                                             mount->directory ? "gives" : "may give"));
     }
 }
 

@@ -6,6 +6,7 @@
 #include "sim/base/map.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/words.h"
 
@@ -55,43 +56,38 @@ bool is_other_chart(const struct outline_walk *walk, const struct entry *values)
     return entry_member(values, walk->program->words) != NULL;
 }
 
-/* Appends the section's path, such as "/server/ha", to `path`. Returns false if the section is
- * disabled or belongs to other software. */
-static bool build_section_path(const struct outline_walk *walk, const struct config_scope *scope,
-                               bool is_named, struct text *path)
+/* Returns the section's path, such as "/server/ha", or "" for the top level. Returns NULL if the
+ * section is disabled or belongs to other software. */
+static const char *section_path(const struct outline_walk *walk, const struct config_scope *scope,
+                                bool is_named)
 {
     const char *key = scope->entry ? scope->entry->key : NULL;
     if (scope == walk->scopes.items)
-        return true;
+        return "";
     if (scope->kind == SCOPE_OBJECT) {
         const char *kind = entry_text(scope->entry, "kind");
         if (is_one_of(HELM_KINDS, kind))
-            return is_named || has_word(scope->name, walk->program->words);
-        text_add(path, "/%.60s", kind);
-        return true;
+            return is_named || has_word(scope->name, walk->program->words) ? "" : NULL;
+        return str("/%.60s", kind);
     }
     bool is_system = key && has_word(key, walk->program->words) &&
                      classify_name_or_path(walk, key) == NAME_OF_SYSTEM &&
                      !has_word(key, "controller agent");
     if (scope->kind == SCOPE_TOPIC || scope->kind == SCOPE_COMMAND ||
         (is_system && is_one_of("false", entry_text(scope->entry, "enabled"))) ||
-        (!scope->parent && !is_named && is_other_chart(walk, scope->entry)) ||
-        !build_section_path(walk, parent_of(walk, scope), is_named || is_system, path))
-        return false;
-    if (key && !is_system && !is_one_of(HELM_KEYS, key))
-        text_add(path, "/%.60s", key);
-    return true;
+        (!scope->parent && !is_named && is_other_chart(walk, scope->entry)))
+        return NULL;
+    const char *path = section_path(walk, parent_of(walk, scope), is_named || is_system);
+    return path && key && !is_system && !is_one_of(HELM_KEYS, key) ? str("%.200s/%.60s", path, key)
+                                                                   : path;
 }
 
 bool is_key_in_effect(const struct outline_walk *walk, const struct clue *clue)
 {
-    struct text path = {0};
     const struct config_scope *scope = &walk->scopes.items[clue->occurrence.scope];
-    bool fits = clue->occurrence.form == FORM_KEY &&
-                build_section_path(walk, scope, false, &path) &&
-                is_one_of(clue->key->paths, path.count ? text_of(&path) : "/");
-    text_close(&path);
-    return fits && (clue->key->needs || !is_one_of("false", entry_text(scope->entry, "enabled")));
+    const char *path = clue->occurrence.form == FORM_KEY ? section_path(walk, scope, false) : NULL;
+    return path && is_one_of(clue->key->paths, *path ? path : "/") &&
+           (clue->key->needs || !is_one_of("false", entry_text(scope->entry, "enabled")));
 }
 
 /* ---- adding up server counts ---- */
@@ -196,28 +192,24 @@ static void add_group_of_section(const struct outline_walk *walk, const struct e
 
 static void add_groups_of_charts(const struct outline_walk *walk, struct server_count *servers)
 {
-    struct text path = {0};
     for (size_t i = 1; i < walk->scopes.count; i++) {
         const struct config_scope *scope = &walk->scopes.items[i];
         const struct config_scope *object =
             scopes_find_enclosing(&walk->scopes, (uint32_t)i, SCOPE_OBJECT);
-        if (object && object->server) /* a workload, whose containers form the groups */
-            continue;
-        text_clear(&path);
-        if (!scope->entry || !build_section_path(walk, scope, false, &path))
+        const char *path = scope->entry ? section_path(walk, scope, false) : NULL;
+        if (!path || (object && object->server)) /* a workload's containers form the groups */
             continue;
         /* NATS's chart describes its pods apart from their number. */
         const struct entry *pod =
             entry_member(entry_member(entry_member(scope->entry, "podTemplate"), "merge"), "spec");
-        if (pod && !path.count)
+        if (pod && !*path)
             add_group(servers, (struct server_group){.section = pod,
                                                      .roles = SERVER_VOTES,
                                                      .size = servers->voters.value});
         if (!scope->is_disabled)
             add_group_of_section(walk, scope->entry, object ? object->entry : NULL,
-                                 path.count ? text_of(&path) : "/", servers);
+                                 *path ? path : "/", servers);
     }
-    text_close(&path);
 }
 
 const struct entry *find_standalone_mode(const struct entry *server)
@@ -612,7 +604,7 @@ static void count_servers_from_files(const struct outline_walk *walk, struct ser
 static struct shape_count as_contradiction(struct shape_count count, const char *why)
 {
     count.is_contradiction = true;
-    return mark_value_unreadable(count, "%s", why);
+    return mark_value_unreadable(count, why);
 }
 
 /* Marks the voters as a contradiction if two of Kafka's files have the same node ID. */

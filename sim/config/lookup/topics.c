@@ -101,7 +101,7 @@ bool read_declared_topics(const struct outline_walk *walk, struct cluster_shape 
             refuse(
                 error,
                 "%s: raftsim tests at most %d topics, with %d combinations of replicas and min ISR",
-                outline_place(walk->outline, scope->line).text, TOPIC_NAMES_MAX, SHAPE_TOPICS_MAX);
+                outline_place(walk->outline, scope->line), TOPIC_NAMES_MAX, SHAPE_TOPICS_MAX);
     }
     free(keys);
     return ok;

@@ -34,12 +34,6 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
 static void parse_string_for_settings(struct outline_walk *walk, struct excerpt text,
                                       const struct context *context);
 
-static struct config_scope *current_scope(const struct outline_walk *walk,
-                                          const struct context *context)
-{
-    return &walk->scopes.items[context->scope];
-}
-
 /* Makes `scope` (a section, container or command) the innermost scope for the settings that follow.
  * Does nothing inside free text (SCOPE_PROSE), such as Kubernetes labels or a "description" key,
  * because nothing in there takes effect. */
@@ -47,7 +41,7 @@ static void enter_scope(struct outline_walk *walk, struct context *context,
                         struct config_scope scope)
 {
     scope.parent = context->scope;
-    if (current_scope(walk, context)->kind != SCOPE_PROSE)
+    if (walk->scopes.items[context->scope].kind != SCOPE_PROSE)
         context->scope = scopes_add(&walk->scopes, scope);
 }
 
@@ -202,14 +196,6 @@ static bool is_command(const struct entry *words, const struct context *context)
     return context->in_command;
 }
 
-/* Returns the single broker that a kafka-configs command changes, or NULL. */
-static const char *single_broker_targeted(const struct entry *words)
-{
-    return is_one_of("brokers", flag_value(words, "--entity-type"))
-               ? flag_value(words, "--entity-name")
-               : flag_value(words, "--broker");
-}
-
 /* If the list is a command line, opens a scope for the settings in it. Opens a further scope if the
  * command targets one Kafka topic or broker. */
 static void enter_command_scope(struct outline_walk *walk, const struct entry *words,
@@ -241,12 +227,12 @@ static void enter_command_scope(struct outline_walk *walk, const struct entry *w
     if (container && context->in_command && !container->node_group)
         container->node_group = name_hash(name);
     enter_scope(walk, context, scope);
+    bool is_entity = is_one_of("brokers", flag_value(words, "--entity-type"));
+    const char *broker = flag_value(words, is_entity ? "--entity-name" : "--broker");
     if (topic)
         enter_scope(walk, context, (struct config_scope){.kind = SCOPE_TOPIC, .name = topic});
-    else if (single_broker_targeted(words))
-        enter_scope(
-            walk, context,
-            (struct config_scope){.kind = SCOPE_BROKER, .name = single_broker_targeted(words)});
+    else if (broker)
+        enter_scope(walk, context, (struct config_scope){.kind = SCOPE_BROKER, .name = broker});
 }
 
 /* Records the setting in a flag: --name=value, --name value, --switch, --noswitch or -Dname=value.
@@ -507,12 +493,6 @@ static void visit_map(struct outline_walk *walk, const struct entry *map,
 
 /* ---- enclosing sections, containers and nodes ---- */
 
-/* Returns the key of the enclosing list or map, or NULL. */
-static const char *outer_key(const struct context *context)
-{
-    return context->outer ? context->outer->key : NULL;
-}
-
 /* Returns the object's scope, classified by its kind or else by its name. A KafkaTopic gives a
  * topic's scope. */
 static struct config_scope scope_of_kubernetes_object(const struct outline_walk *walk,
@@ -560,7 +540,7 @@ static bool ends_with_word(const char *text, const char *ending)
 static struct config_scope scope_of_entry(const struct outline_walk *walk,
                                           const struct entry *entry, const struct context *context)
 {
-    const char *key = context->key, *outer = outer_key(context);
+    const char *key = context->key, *outer = context->outer ? context->outer->key : NULL;
     const struct entry *map = entry->kind == ENTRY_MAP ? entry : NULL;
     const char *name = key ? key : entry_text(map, "name host");
     /* Do not search the values of the system's own properties or TOML file: they hold no commands

@@ -1,12 +1,11 @@
 #include "sim/config/syntax/outline.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#include "sim/base/escape.h"
+#include "sim/base/str.h"
 
 /* ---- memory ---- */
 
@@ -59,26 +58,18 @@ bool outline_names_files(const struct outline *outline)
     return outline->source_count > 1 || outline->sources->name != outline->sources->path;
 }
 
-static struct line_name name_line(const char *file, char separator, uint32_t line)
-{
-    struct line_name name;
-    char escaped[201];
-    escape_into(escaped, sizeof escaped, file);
-    snprintf(name.text, sizeof name.text, "%s%c%u", escaped, separator, line);
-    return name;
-}
-
-struct line_name outline_place(const struct outline *outline, uint32_t line)
+const char *outline_place(const struct outline *outline, uint32_t line)
 {
     const struct source_file *source = outline_source(outline, line);
-    return name_line(source->path, ':', line - source->lines_before);
+    return str("%.200s:%u", str_escaped(source->path), line - source->lines_before);
 }
 
-struct line_name outline_line(const struct outline *outline, uint32_t line)
+const char *outline_line(const struct outline *outline, uint32_t line)
 {
     const struct source_file *source = outline_source(outline, line);
-    return outline_names_files(outline) ? name_line(source->name, ':', line - source->lines_before)
-                                        : name_line("line", ' ', line);
+    return outline_names_files(outline)
+               ? str("%.200s:%u", str_escaped(source->name), line - source->lines_before)
+               : str("line %u", line);
 }
 
 /* ---- entries ---- */

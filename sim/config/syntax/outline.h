@@ -68,13 +68,10 @@ const struct source_file *outline_source(const struct outline *outline, uint32_t
 /* Returns true unless the user gave exactly one file. */
 bool outline_names_files(const struct outline *outline);
 
-struct line_name {
-    char text[216];
-};
 /* Returns "PATH:7", escaped. */
-struct line_name outline_place(const struct outline *outline, uint32_t line);
+const char *outline_place(const struct outline *outline, uint32_t line);
 /* Returns "line 7" if the user gave one file, or else "NAME:7", escaped. */
-struct line_name outline_line(const struct outline *outline, uint32_t line);
+const char *outline_line(const struct outline *outline, uint32_t line);
 
 void outline_close(struct outline *outline);
 /* Returns zeroed memory that lives as long as the outline. */

@@ -3,6 +3,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
+
 static const struct {
     const char *endings;
     bool (*parse)(const struct parse *parse);
@@ -22,16 +24,11 @@ bool refuse_syntax(const struct parse *parse, size_t at, const char *why)
     unsigned column = 1;
     for (size_t i = at; i && parse->source.text[i - 1] != '\n'; i--)
         column += ((unsigned char)parse->source.text[i - 1] & 0xc0) != 0x80; /* UTF-8 */
-    return refuse(parse->error, "%s:%u: %s",
-                  outline_place(parse->outline, parse->source.lines[at]).text, column, why);
+    return refuse(parse->error, "%s:%u: %s", outline_place(parse->outline, parse->source.lines[at]),
+                  column, why);
 }
 
 /* ---- detecting the syntax ---- */
-
-static bool starts_with(const char *text, const char *beginning)
-{
-    return strncmp(text, beginning, strlen(beginning)) == 0;
-}
 
 /* Guesses the syntax from a line that begins with '[': a header, a shell test or a JSON list. */
 static enum syntax syntax_of_header(const char *line)

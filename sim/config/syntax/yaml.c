@@ -9,6 +9,7 @@
 
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
+#include "sim/base/str.h"
 #include "sim/config/syntax/syntax.h"
 
 enum { DIGITS_SIZE = 72 };
@@ -51,12 +52,10 @@ static bool refuse_at_current_event(struct loader *loader, const char *why)
 static bool next_event(struct loader *loader)
 {
     const yaml_parser_t *parser = &loader->parser;
-    char why[200];
     yaml_event_delete(&loader->event);
     if (yaml_parser_parse(&loader->parser, &loader->event))
         return true;
-    snprintf(why, sizeof why, "invalid YAML: %s",
-             parser->problem ? parser->problem : "out of memory");
+    const char *why = str("invalid YAML: %s", parser->problem ? parser->problem : "out of memory");
     return refuse_syntax(loader->parse,
                          parser->error == YAML_READER_ERROR
                              ? min_u64(parser->problem_offset, loader->parse->source.size)

@@ -43,20 +43,17 @@ static bool write_scenario_and_animation(const struct faults_page *page, uint32_
     struct standard *standard = page->standard;
     const struct standard_row *row = &standard->rows[fault_index];
     struct scenario scenario = {0};
-    struct text name = {0};
     struct text file = {0};
-    text_add(&name, "fault-");
-    text_file_name(&name, row->fault.name);
-    const char *saved = str("%s/runs/%s.json", page->final_folder, text_of(&name));
+    const char *name = str("fault-%s", str_file_name(row->fault.name));
+    const char *saved = str("%s/runs/%s.json", page->final_folder, name);
     const struct picture_plan plan = {&scenario,     row->seed, standard->request.program,
-                                      &row->changes, folder,    text_of(&name)};
-    bool ok = write_scenario(row, folder, text_of(&name), error) &&
+                                      &row->changes, folder,    name};
+    bool ok = write_scenario(row, folder, name, error) &&
               variant_read(&scenario, saved, text_of(&row->text), &row->changes, error) &&
               picture_write(&plan, &file, error);
     if (ok)
         text_add(&standard->table.rows[fault_index].link, "runs/%s", text_of(&file));
     scenario_close(&scenario);
-    text_close(&name);
     text_close(&file);
     return ok;
 }
