@@ -45,6 +45,8 @@ change()
 expect "a number that falls from the unread size is undecided" 6 change 'pool: {count: 3}' 'pool: {count: 1}'
 tells "  and is named" "count,"
 expect "  unless it is accepted" 0 change 'pool: {count: 3}' 'pool: {count: 1}' --accept-change voters
+expect "so are two such numbers" 6 change 'pool: {retries: 3, count: 3}' 'pool: {retries: 2, count: 1}'
+holds "  and both are named" judged UNDECIDED "retries and count"
 expect "so is a shorter list" 6 change 'masters: [a, b, c]' 'masters: [a, b]'
 expect "so is a shorter map of hosts" 6 change 'hosts: {a: x, b: y, c: z}' 'hosts: {a: x}'
 expect "so is a role that fewer nodes have" 6 change 'all: [{cp: true}, {cp: true}, {cp: true}]' \

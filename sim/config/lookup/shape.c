@@ -276,13 +276,14 @@ static struct key_counts count_key(const struct cluster_shape *shape, const stru
     return counts;
 }
 
-/* Returns a key whose number, length or occurrences fell from `size`, or NULL. A key or value that
+/* Lists the keys whose number, length or occurrences fell from `size`. A key or value that
  * disappears everywhere, as an old image does, was changed for all servers alike. */
-static const char *find_shrunken_key(const struct shape_pair *pair, uint32_t size)
+static const char *list_shrunken_keys(const struct shape_pair *pair, uint32_t size)
 {
     const struct cluster_shape *old = pair->a;
     const char *unnamed =
         old->tally_count == TALLIES_MAX ? "one of too many keys to compare" : NULL;
+    struct strs keys = {0};
     for (const struct key_tally *one = old->tallies; one < old->tallies + old->tally_count; one++) {
         const struct key_counts a = count_key(old, one), b = count_key(pair->b, one);
         bool falls = (b.at_least < a.at_least && b.equal < a.equal) ||
@@ -292,11 +293,12 @@ static const char *find_shrunken_key(const struct shape_pair *pair, uint32_t siz
             !(a.all == size && b.all && b.all < size))
             continue;
         for (uint32_t i = 0; i < old->other_count; i++)
-            if ((uint32_t)name_hash(old->others[i].key) == one->key)
-                return old->others[i].key;
+            if ((uint32_t)name_hash(old->others[i].key) == one->key &&
+                !is_word_of(old->others[i].key, strs_join(keys, " ")))
+                strs_add(&keys, old->others[i].key);
         unnamed = "a list or key";
     }
-    return unnamed;
+    return keys.count ? strs_and(strs_first(keys, OTHERS_SHOWN)) : unnamed;
 }
 
 /* If the number of servers was not read, anything of that size may be what sets it. */
@@ -307,7 +309,7 @@ static void report_unread_size(struct shape_pair *pair, size_t role)
         (new->state == SHAPE_DEFAULT &&new->value == old->simulated) ||
         (old->state && stated_values_differ(old, new)))
         return;
-    const char *key = find_shrunken_key(pair, old->simulated);
+    const char *key = list_shrunken_keys(pair, old->simulated);
     if (!key || !begin_difference(pair, true))
         return;
     text_add(pair->text, "%s, which may now give fewer than %u %s", key, old->simulated,
