@@ -2,7 +2,6 @@
  * own applied index, which begins at the node's snapshot whenever the node starts. The node's own
  * index is not trusted, because it is often wrong in a node that skips entries. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "sim/observe/judge/observer.h"
 
@@ -13,16 +12,6 @@ struct machine {
     uint64_t applied;  /* all entries up to this index are accounted for */
     uint64_t snapshot; /* index of the last snapshot from a leader; the node may jump to it */
 };
-
-struct machines {
-    struct machine of[RAFT_NODES_MAX + 1];
-};
-
-static void reset_state_machines(void *state, const struct cluster_state *cluster)
-{
-    struct machines *machines = state;
-    memset(machines->of, 0, (cluster->node_count + 1) * sizeof *machines->of);
-}
 
 /* Returns the entry's command id, or 0 if the entry is not a command. */
 static uint64_t command_id_of(struct raft_entry entry)
@@ -88,7 +77,7 @@ static void check_applied_entry(struct machine *machine, const struct cluster_st
 static void check_apply_order(void *state, const struct cluster_state *cluster,
                               const struct record *record)
 {
-    struct machine *machine = &((struct machines *)state)->of[record->node];
+    struct machine *machine = &((struct machine *)state)[record->node];
     if (record->kind == RECORD_MACHINE_STARTED) {
         machine->reported = true;
         machine->started = machine->applied = machine->snapshot = record->index;
@@ -115,7 +104,7 @@ const struct invariant invariant_applied_in_order = {
     .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_MACHINE_STARTED, RECORD_MACHINE_RESTORED, RECORD_MACHINE_APPLIED,
                    RECORD_APPLIED_BACK, RECORD_APPLIED),
-    .state_size = sizeof(struct machines),
-    .open = reset_state_machines,
+    .state_size = sizeof(struct machine),
+    .rows = row_per_node,
     .observe = check_apply_order,
 };

@@ -4,7 +4,6 @@
  * for the follower's reply, which shows how far the logs matched. Other commits are skipped: a
  * library may report them late, or base them on fields of a heartbeat or vote that raftsim cannot
  * see. */
-#include <string.h>
 
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
@@ -19,16 +18,6 @@ struct follower {
     uint64_t commit; /* index committed in that event, which the next reply must cover, or 0 */
     uint32_t leader; /* the sender of the latest request */
 };
-
-struct followers {
-    struct follower of[RAFT_NODES_MAX + 1];
-};
-
-static void reset_followers(void *state, const struct cluster_state *cluster)
-{
-    struct followers *followers = state;
-    memset(followers->of, 0, (cluster->node_count + 1) * sizeof *followers->of);
-}
 
 /* Notes that the follower received an append or snapshot, which may raise the index that it has
  * matched. If this is its only unanswered append, a commit in this event will be checked. */
@@ -83,7 +72,7 @@ static void check_commit_against_reply(struct follower *follower,
 static void check_follower_commits(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {
-    struct follower *follower = &((struct followers *)state)->of[record->node];
+    struct follower *follower = &((struct follower *)state)[record->node];
     uint64_t term = record->kind == RECORD_LOG ? cluster->nodes[record->node]->term : record->term;
     bool reply = record->message == RAFT_MSG_APPEND_REPLY;
     /* Cancel the pending check of a commit. After a new message or a crash, the next reply might
@@ -113,7 +102,7 @@ const struct invariant invariant_commit_only_matched = {
     .needs = KNOWS_MESSAGES | KNOWS_LOGS | KNOWS_EVENTS,
     .kinds = KINDS(RECORD_DELIVERED, RECORD_LOG, RECORD_COMMITTED, RECORD_SENT, RECORD_CRASHED),
     .messages = RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(SNAPSHOT) | RAFT_MSG_BIT(APPEND_REPLY),
-    .state_size = sizeof(struct followers),
-    .open = reset_followers,
+    .state_size = sizeof(struct follower),
+    .rows = row_per_node,
     .observe = check_follower_commits,
 };

@@ -7,12 +7,6 @@ struct losses {
     struct raft_set brokers;
 };
 
-static void reset_storage_losses(void *state, const struct cluster_state *cluster)
-{
-    (void)cluster;
-    *(struct losses *)state = (struct losses){{{0}}};
-}
-
 /* Counts the replicas in the bit mask that hold the records described by `promise`. A broker that
  * lost its disk or page cache counts too, because it may have held them. */
 static uint32_t count_replicas_with_records(const struct losses *losses,
@@ -70,6 +64,5 @@ const struct invariant invariant_committed_by_min_insync = {
     .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_STARTED, RECORD_CACHE_LOST),
     .state_size = sizeof(struct losses),
-    .open = reset_storage_losses,
     .observe = check_high_watermark_replication,
 };

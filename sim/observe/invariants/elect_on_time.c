@@ -48,7 +48,5 @@ const struct invariant invariant_elect_on_time = {
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
     .observe = check_election_deadlines,
-    .state_size = sizeof(struct deadlines),
-    .open = deadlines_open,
-    .close = deadlines_close,
+    WITH_DEADLINES,
 };

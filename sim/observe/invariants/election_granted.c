@@ -43,7 +43,5 @@ const struct invariant invariant_election_granted = {
     SESSION_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
     .observe = check_requested_elections,
-    .state_size = sizeof(struct deadlines),
-    .open = deadlines_open,
-    .close = deadlines_close,
+    WITH_DEADLINES,
 };

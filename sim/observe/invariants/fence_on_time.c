@@ -34,7 +34,5 @@ const struct invariant invariant_fence_on_time = {
     SESSION_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
     .observe = check_fencing_deadlines,
-    .state_size = sizeof(struct deadlines),
-    .open = deadlines_open,
-    .close = deadlines_close,
+    WITH_DEADLINES,
 };

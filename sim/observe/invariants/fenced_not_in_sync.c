@@ -5,12 +5,6 @@ struct fences {
     bool fresh; /* a broker is being fenced; check all partitions once the entry is applied */
 };
 
-static void reset_fence_flag(void *state, const struct cluster_state *cluster)
-{
-    (void)cluster;
-    *(struct fences *)state = (struct fences){false};
-}
-
 /* Reports a fenced broker in the partition's ISR. As an exception, the last in-sync replica may
  * stay in the ISR if it does not lead. Otherwise the ISR would be empty, and no replica could be
  * elected from it later (ignoring KIP-966's eligible leader replicas). */
@@ -62,6 +56,5 @@ const struct invariant invariant_fenced_not_in_sync = {
     .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_PARTITION_CHANGED, RECORD_BROKER_FENCED, RECORD_METADATA_APPLIED),
     .state_size = sizeof(struct fences),
-    .open = reset_fence_flag,
     .observe = check_no_fenced_broker_in_isr,
 };

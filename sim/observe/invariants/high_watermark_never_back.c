@@ -1,21 +1,12 @@
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
-struct watermarks {
-    uint64_t *last; /* [partition * stride + position]: as its leaders said and nothing cut */
-    size_t room;
-};
-
-static void open(void *state, const struct cluster_state *cluster)
+/* The state holds each replica's last high watermark, at [partition * stride + position]. */
+static size_t row_per_replica(const struct cluster_state *cluster)
 {
-    struct watermarks *watermarks = state;
-    const struct metadata_layout *layout = &cluster->scenario->layout;
-    size_t count = (size_t)layout->partition_count * layout->stride;
-    watermarks->last =
-        zeroed_room(watermarks->last, &watermarks->room, count, sizeof *watermarks->last);
+    return (size_t)cluster->scenario->layout.partition_count * cluster->scenario->layout.stride;
 }
 
 static void judge(const struct cluster_state *cluster, const struct record *record, uint64_t before)
@@ -33,19 +24,16 @@ static void judge(const struct cluster_state *cluster, const struct record *reco
                       (unsigned long long)now, (unsigned long long)replica->end);
 }
 
-static void forget(struct watermarks *watermarks, const struct cluster_state *cluster,
-                   uint32_t node)
+static void forget(uint64_t *watermarks, const struct cluster_state *cluster, uint32_t node)
 {
-    const struct metadata_layout *layout = &cluster->scenario->layout;
-    size_t count = (size_t)layout->partition_count * layout->stride;
-    for (size_t i = 0; i < count; i++)
-        if (layout->replicas[i] == node)
-            watermarks->last[i] = 0;
+    for (size_t i = 0, count = row_per_replica(cluster); i < count; i++)
+        if (cluster->scenario->layout.replicas[i] == node)
+            watermarks[i] = 0;
 }
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
-    struct watermarks *watermarks = state;
+    uint64_t *watermarks = state;
     const struct metadata_layout *layout = &cluster->scenario->layout;
     if (record->kind == RECORD_STARTED) {
         if (record->detail == START_WIPED)
@@ -53,20 +41,13 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         return;
     }
     uint32_t position = broker_position(cluster, record->node, (uint32_t)record->index);
-    uint64_t *last = &watermarks->last[record->index * layout->stride + position];
+    uint64_t *last = &watermarks[record->index * layout->stride + position];
     if (record->kind == RECORD_TRUNCATED) {
-        if (*last > record->value)
-            *last = record->value;
+        *last = min_u64(*last, record->value);
         return;
     }
     judge(cluster, record, *last);
     *last = broker_replica(cluster, record->node, (uint32_t)record->index)->high_watermark;
-}
-
-static void close(void *state)
-{
-    struct watermarks *watermarks = state;
-    free(watermarks->last);
 }
 
 const struct invariant invariant_high_watermark_never_back = {
@@ -77,8 +58,7 @@ const struct invariant invariant_high_watermark_never_back = {
     .of_topics = true,
     .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_PARTITION_LED, RECORD_TRUNCATED, RECORD_STARTED),
-    .state_size = sizeof(struct watermarks),
-    .open = open,
+    .state_size = sizeof(uint64_t),
+    .rows = row_per_replica,
     .observe = observe,
-    .close = close,
 };

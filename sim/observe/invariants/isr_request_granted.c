@@ -78,7 +78,5 @@ const struct invariant invariant_isr_request_granted = {
     SESSION_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED, RECORD_ELECTOR_CHANGE),
     .observe = check_isr_requests_granted,
-    .state_size = sizeof(struct deadlines),
-    .open = deadlines_open,
-    .close = deadlines_close,
+    WITH_DEADLINES,
 };

@@ -1,4 +1,3 @@
-#include <stdlib.h>
 
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
@@ -9,16 +8,9 @@ struct heir {
     uint16_t last_leader; /* while nobody leads: may be elected uncleanly (KIP-966) */
 };
 
-struct heirs {
-    struct heir *items; /* [partition] */
-    size_t room;
-};
-
-static void open(void *state, const struct cluster_state *cluster)
+static size_t row_per_partition(const struct cluster_state *cluster)
 {
-    struct heirs *heirs = state;
-    size_t count = cluster->scenario->layout.partition_count;
-    heirs->items = zeroed_room(heirs->items, &heirs->room, count, sizeof *heirs->items);
+    return cluster->scenario->layout.partition_count;
 }
 
 static void blame(const struct cluster_state *cluster, uint32_t partition,
@@ -34,12 +26,12 @@ static void blame(const struct cluster_state *cluster, uint32_t partition,
  * replica may lead as soon as it is in sync, for that may complete a reassignment. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
-    struct heirs *heirs = state;
+    struct heir *heirs = state;
     uint32_t partition = (uint32_t)record->index;
     const struct metadata *metadata = &brokers_of(cluster)->items[record->node].metadata;
     const struct metadata_partition *is = &metadata->partitions[partition];
-    struct heir before = heirs->items[partition];
-    heirs->items[partition] =
+    struct heir before = heirs[partition];
+    heirs[partition] =
         (struct heir){.eligible = is->has_isr ? is->isr | is->elr : 0,
                       .last_leader = (uint16_t)(is->last_leader ? 1u << (is->last_leader - 1) : 0)};
     if (metadata_topic(metadata->layout, partition)->unclean || record->detail == METADATA_FORCED ||
@@ -58,12 +50,6 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         blame(cluster, partition, is, "was not in sync when it was chosen");
 }
 
-static void close(void *state)
-{
-    struct heirs *heirs = state;
-    free(heirs->items);
-}
-
 const struct invariant invariant_leader_in_isr = {
     .name = "leader-in-isr",
     .help = "a partition's leader is in sync, and was in sync when elected, unless the topic "
@@ -72,8 +58,7 @@ const struct invariant invariant_leader_in_isr = {
     .of_topics = true,
     .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_PARTITION_CHANGED),
-    .state_size = sizeof(struct heirs),
-    .open = open,
+    .state_size = sizeof(struct heir),
+    .rows = row_per_partition,
     .observe = observe,
-    .close = close,
 };

@@ -1,4 +1,3 @@
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/observe/judge/observer.h"
@@ -9,17 +8,12 @@ struct epochs {
     uint32_t incarnation, leader_epoch, partition_epoch;
 };
 
-struct history {
-    struct epochs *items; /* [partition * (stride + 1) + position]; the last: as said */
-    size_t room;
-};
-
-static void open(void *state, const struct cluster_state *cluster)
+/* The state is indexed by partition * (stride + 1) + position. The last position holds the epochs
+ * of the committed metadata. */
+static size_t count_rows(const struct cluster_state *cluster)
 {
-    struct history *history = state;
-    const struct metadata_layout *layout = &cluster->scenario->layout;
-    size_t count = (size_t)layout->partition_count * (layout->stride + 1);
-    history->items = zeroed_room(history->items, &history->room, count, sizeof *history->items);
+    return (size_t)cluster->scenario->layout.partition_count *
+           (cluster->scenario->layout.stride + 1);
 }
 
 /* A process that starts anew applies the log from its beginning. */
@@ -40,12 +34,12 @@ static void compare(const struct cluster_state *cluster, struct epochs *before, 
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
-    struct history *history = state;
+    struct epochs *history = state;
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct broker *broker = &brokers_of(cluster)->items[record->node];
     if (record->kind == RECORD_PARTITION_CHANGED) {
         size_t said = (size_t)record->index * (layout->stride + 1) + layout->stride;
-        compare(cluster, &history->items[said], record->node, (uint32_t)record->index,
+        compare(cluster, &history[said], record->node, (uint32_t)record->index,
                 (struct epochs){0, (uint32_t)record->term, (uint32_t)record->value});
         return;
     }
@@ -53,17 +47,11 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         uint32_t partition = broker->touched.items[i]->partition;
         uint32_t position = broker->touched.items[i]->position;
         const struct metadata_partition *known = &broker->metadata.partitions[partition];
-        compare(cluster, &history->items[(size_t)partition * (layout->stride + 1) + position],
+        compare(cluster, &history[(size_t)partition * (layout->stride + 1) + position],
                 record->node, partition,
                 (struct epochs){cluster->nodes[record->node]->incarnation, known->leader_epoch,
                                 known->partition_epoch});
     }
-}
-
-static void close(void *state)
-{
-    struct history *history = state;
-    free(history->items);
 }
 
 const struct invariant invariant_partition_epoch_never_back = {
@@ -74,8 +62,7 @@ const struct invariant invariant_partition_epoch_never_back = {
     .of_topics = true,
     .needs = KNOWS_REPLICAS,
     .kinds = KINDS(RECORD_METADATA_APPLIED, RECORD_PARTITION_CHANGED),
-    .state_size = sizeof(struct history),
-    .open = open,
+    .state_size = sizeof(struct epochs),
+    .rows = count_rows,
     .observe = observe,
-    .close = close,
 };

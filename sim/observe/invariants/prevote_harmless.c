@@ -11,12 +11,6 @@ struct watch {
     struct raft_set led; /* the nodes of KRaft that have led the epoch they are in */
 };
 
-static void open(void *state, const struct cluster_state *cluster)
-{
-    (void)cluster;
-    *(struct watch *)state = (struct watch){0};
-}
-
 /* A node whose own timeout fell due at that instant campaigns first: that is not the request's
  * doing. The timeout of a resigned KRaft leader begins the next epoch, without a campaign.
  * A node may take over an earlier term, in which the sender is already: KRaft's do. */
@@ -49,6 +43,5 @@ const struct invariant invariant_prevote_harmless = {
         KINDS(RECORD_DELIVERED, RECORD_CAMPAIGN, RECORD_TERM, RECORD_VOTED, RECORD_BECAME_LEADER),
     .messages = RAFT_MSG_BIT(PREVOTE),
     .state_size = sizeof(struct watch),
-    .open = open,
     .observe = observe,
 };

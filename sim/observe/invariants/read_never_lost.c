@@ -8,11 +8,6 @@ static struct promise *promise_at(const struct promises *promises, uint64_t posi
     return packed_at(&promises->items, &promise_type, position);
 }
 
-static void open(void *state, const struct cluster_state *cluster)
-{
-    promise_book_open(state, cluster);
-}
-
 /* How many promises are of this epoch or one before it. There is one for each leader epoch. */
 static uint64_t count_until(const struct promises *promises, uint64_t epoch)
 {
@@ -97,11 +92,6 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     }
 }
 
-static void close(void *state)
-{
-    promise_book_close(state);
-}
-
 const struct invariant invariant_read_never_lost = {
     .name = "read-never-lost",
     .help = "every later leader has each record that consumers could read, unless an unclean "
@@ -112,7 +102,7 @@ const struct invariant invariant_read_never_lost = {
     .kinds = KINDS(RECORD_HIGH_WATERMARK, RECORD_PARTITION_LED, RECORD_PARTITION_CHANGED,
                    RECORD_CACHE_LOST),
     .state_size = sizeof(struct promise_book),
-    .open = open,
+    .open = promise_book_open,
     .observe = observe,
-    .close = close,
+    .close = promise_book_close,
 };

@@ -39,7 +39,5 @@ const struct invariant invariant_unfence_on_time = {
     SESSION_RULE,
     .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
     .observe = check_unfencing_deadlines,
-    .state_size = sizeof(struct deadlines),
-    .open = deadlines_open,
-    .close = deadlines_close,
+    WITH_DEADLINES,
 };

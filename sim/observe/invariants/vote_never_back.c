@@ -6,10 +6,6 @@ struct voter {
     bool reports_votes; /* the node has ever reported a vote; some libraries never do */
 };
 
-struct voters {
-    struct voter of[RAFT_NODES_MAX + 1];
-};
-
 /* Checks that a starting node restores the vote that its disk holds. A vote that the disk lost is
  * not the node's mistake. Also resets `voter` to the term and vote on disk. This function and the
  * next are not inlined, to keep the check of each write cheap. */
@@ -51,7 +47,7 @@ __attribute__((noinline)) static void check_vote_not_cleared(const struct voter 
 static void check_vote_is_kept(void *state, const struct cluster_state *cluster,
                                const struct record *record)
 {
-    struct voter *voter = &((struct voters *)state)->of[record->node];
+    struct voter *voter = &((struct voter *)state)[record->node];
     if (record->kind == RECORD_STARTED) {
         check_vote_restored_at_start(voter, cluster, record);
     } else if (!record->peer) {
@@ -70,6 +66,7 @@ const struct invariant invariant_vote_never_back = {
     .source = "Raft paper, figure 2: votedFor is persistent state",
     .needs = KNOWS_DISKS,
     .kinds = KINDS(RECORD_VOTED, RECORD_DURABLE, RECORD_STARTED),
-    .state_size = sizeof(struct voters),
+    .state_size = sizeof(struct voter),
+    .rows = row_per_node,
     .observe = check_vote_is_kept,
 };

@@ -1,4 +1,3 @@
-#include <string.h>
 
 #include "sim/observe/judge/observer.h"
 
@@ -12,16 +11,6 @@ struct candidacy {
     uint64_t term;
     struct log_end log;
 };
-
-struct candidacies {
-    struct candidacy of[RAFT_NODES_MAX + 1];
-};
-
-static void reset_candidacies(void *state, const struct cluster_state *cluster)
-{
-    struct candidacies *candidacies = state;
-    memset(candidacies->of, 0, (cluster->node_count + 1) * sizeof *candidacies->of);
-}
 
 static struct log_end log_end_of(const struct node_state *node)
 {
@@ -79,7 +68,7 @@ static void check_candidate_is_up_to_date(const struct candidacy *candidacy,
 static void track_campaign_or_check_vote(void *state, const struct cluster_state *cluster,
                                          const struct record *record)
 {
-    struct candidacy *candidacy = &((struct candidacies *)state)->of[record->peer];
+    struct candidacy *candidacy = &((struct candidacy *)state)[record->peer];
     if (record->peer == record->node)
         remember_candidate_log(candidacy, cluster->nodes[record->node], record->term);
     else if (candidacy->term == record->term && record->term > 0)
@@ -92,7 +81,7 @@ const struct invariant invariant_vote_up_to_date = {
     .source = "Raft paper, section 5.4.1",
     .needs = KNOWS_LOGS | KNOWS_DISKS,
     .kinds = KINDS(RECORD_VOTED),
-    .state_size = sizeof(struct candidacies),
-    .open = reset_candidacies,
+    .state_size = sizeof(struct candidacy),
+    .rows = row_per_node,
     .observe = track_campaign_or_check_vote,
 };

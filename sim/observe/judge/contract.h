@@ -83,6 +83,8 @@ struct deadlines {
 };
 void deadlines_open(void *state, const struct cluster_state *cluster);
 void deadlines_close(void *state);
+#define WITH_DEADLINES                                                                             \
+    .state_size = sizeof(struct deadlines), .open = deadlines_open, .close = deadlines_close
 
 /* A rule's findings after one call to the elector. They decide whether the deadline of one broker
  * or partition starts, continues or is cancelled. */

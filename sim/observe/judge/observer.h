@@ -20,7 +20,10 @@ struct invariant {
     const uint8_t *kinds; /* records that it wants to see */
     uint64_t messages;    /* and of which messages, a bit each; 0: of all */
     size_t state_size;
-    /* `state` is zeroed memory the first time, and what the last run left in it later. */
+    /* If set, the state is an array of this many rows, each of state_size bytes. */
+    size_t (*rows)(const struct cluster_state *cluster);
+    /* Without `open`, the state is zeroed for each run. With it, the state is a single row that is
+     * zero at first, and later holds what the last run left in it. */
     void (*open)(void *state, const struct cluster_state *cluster);
     void (*observe)(void *state, const struct cluster_state *cluster, const struct record *record);
     void (*close)(void *state); /* frees what the state owns */
@@ -29,6 +32,12 @@ struct invariant {
 #define ROW(name) extern const struct invariant invariant_##name;
 #include "sim/observe/judge/invariants.def"
 #undef ROW
+
+/* The `rows` of a state that is indexed by node id. */
+static inline size_t row_per_node(const struct cluster_state *cluster)
+{
+    return cluster->node_count + 1U;
+}
 
 size_t invariant_count(void);
 const struct invariant *invariant_at(size_t index);

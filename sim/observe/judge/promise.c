@@ -4,8 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-void promise_book_open(struct promise_book *book, const struct cluster_state *cluster)
+void promise_book_open(void *state, const struct cluster_state *cluster)
 {
+    struct promise_book *book = state;
     size_t count = cluster->scenario->layout.partition_count;
     if (count > book->room) {
         promise_book_close(book);
@@ -22,8 +23,9 @@ void promise_book_open(struct promise_book *book, const struct cluster_state *cl
     book->any = book->power = false;
 }
 
-void promise_book_close(struct promise_book *book)
+void promise_book_close(void *state)
 {
+    struct promise_book *book = state;
     for (size_t i = 0; i < book->room; i++)
         packed_close(&book->partitions[i].items);
     arena_close(&book->arena);
@@ -52,8 +54,7 @@ void promise_book_cache_lost(struct promise_book *book, const struct cluster_sta
     uint64_t *held = held_by(book, cluster, record);
     uint64_t end =
         broker_replica(cluster, record->node, (uint32_t)record->index)->end + record->value;
-    if (*held < end)
-        *held = end;
+    *held = max_u64(*held, end);
 }
 
 /* A replica that has fetched again all that it had lost is as good as any other. */

@@ -36,8 +36,8 @@ struct promise_book {
 };
 
 /* Forgets all and keeps the memory, which grows to what the world's plan needs. */
-void promise_book_open(struct promise_book *book, const struct cluster_state *cluster);
-void promise_book_close(struct promise_book *book);
+void promise_book_open(void *book, const struct cluster_state *cluster);
+void promise_book_close(void *book);
 
 /* Makes room for one more promise of this partition. */
 static inline void promise_book_add(struct promise_book *book, struct promises *promises,

@@ -128,7 +128,7 @@ struct run {
     const struct cluster_state *cluster; /* the cluster of the latest run */
     struct observers observers;
     struct measures *measures;
-    void **invariant_states;
+    struct invariant_state *invariant_states;
     struct liveness liveness;
     struct partition_liveness partition_liveness;
     struct silence_watch *silence;

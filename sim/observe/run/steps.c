@@ -12,6 +12,11 @@
 #include "sim/observe/measure/silent_node.h"
 #include "sim/observe/run/settle.h"
 
+struct invariant_state {
+    void *rows;
+    size_t room;
+};
+
 struct run *run_new(void)
 {
     struct run *run = allocate(1, sizeof *run);
@@ -19,7 +24,8 @@ struct run *run_new(void)
     run->measures = measures_new();
     run->invariant_states = allocate(invariant_count(), sizeof *run->invariant_states);
     for (size_t i = 0; i < invariant_count(); i++)
-        run->invariant_states[i] = allocate(1, invariant_at(i)->state_size);
+        run->invariant_states[i] =
+            (struct invariant_state){allocate(1, invariant_at(i)->state_size), 1};
     return run;
 }
 
@@ -27,8 +33,8 @@ void run_free(struct run *run)
 {
     for (size_t i = 0; i < invariant_count(); i++) {
         if (invariant_at(i)->close)
-            invariant_at(i)->close(run->invariant_states[i]);
-        free(run->invariant_states[i]);
+            invariant_at(i)->close(run->invariant_states[i].rows);
+        free(run->invariant_states[i].rows);
     }
     free(run->invariant_states);
     free(run->findings);
@@ -54,11 +60,15 @@ __attribute__((flatten)) static void subscribe_invariants(struct run *run)
         const struct invariant *invariant = invariant_at(i);
         if (!invariant_checks(invariant, run->cluster))
             continue;
+        struct invariant_state *state = &run->invariant_states[i];
+        size_t rows = invariant->rows ? invariant->rows(run->cluster) : 1;
         if (invariant->open)
-            invariant->open(run->invariant_states[i], run->cluster);
+            invariant->open(state->rows, run->cluster);
+        else if (invariant->state_size)
+            state->rows = zeroed_room(state->rows, &state->room, rows, invariant->state_size);
         cluster_subscribe(run->cluster, invariant->kinds,
                           (struct subscription){.observe = invariant->observe,
-                                                .state = run->invariant_states[i],
+                                                .state = state->rows,
                                                 .messages = invariant->messages});
     }
 }
