@@ -437,7 +437,7 @@ const char *summary_text(const struct explain *explain)
     if (find_failed_latency_check(run) != UINT32_MAX)
         strs_add(&sentences, latency_text(explain, find_failed_latency_check(run)));
     strs_add(&sentences,
-             IF(run->liveness_absent, "Liveness was violated: %s.", run_liveness_reason(run).text));
+             IF(run->liveness_absent, "Liveness was violated: %s.", run_liveness_reason(run)));
     strs_add(&sentences, records_lost_summary(explain));
     struct partition_outage outage;
     uint32_t told = UINT32_MAX;
@@ -452,7 +452,7 @@ const char *summary_text(const struct explain *explain)
         strs_add(&sentences, startup_summary(explain));
     strs_add(&sentences,
              IF(!run->liveness_absent && !run->liveness_holds,
-                "Liveness was not checked at the end, because %s.", run_liveness_reason(run).text));
+                "Liveness was not checked at the end, because %s.", run_liveness_reason(run)));
     strs_add(&sentences, exited_brokers_summary(explain));
     strs_add(&sentences, partitions_summary(explain, told));
     strs_add(&sentences, catch_up_summary(explain));

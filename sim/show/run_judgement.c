@@ -154,7 +154,7 @@ static const char *reason(const struct run *run, struct verdict_grounds *grounds
         return str("the same seed gave two different runs: %s", run->why);
     grounds->liveness = verdict == VERDICT_LIVENESS;
     if (grounds->liveness)
-        return str("liveness was violated: %s", run_liveness_reason(run).text);
+        return str("liveness was violated: %s", run_liveness_reason(run));
     if (run->verdict == VERDICT_UNDECIDED)
         return str("%s", run->why);
     if (verdict == VERDICT_UNDECIDED)

@@ -56,7 +56,7 @@ TEST_EACH(a_core_owes_progress_unless_others_can_keep_it_from_that, 0, countof(o
              outsiders[_i].raft, outsiders[_i].timeline, outsiders[_i].asked);
     stage_open(&stage, plan);
     stage_run(&stage);
-    struct liveness_message words = run_liveness(stage.run);
-    ck_assert_str_eq(words.text, outsiders[_i].says);
+    const char *words = run_liveness(stage.run);
+    ck_assert_str_eq(words, outsiders[_i].says);
     stage_close(&stage);
 }

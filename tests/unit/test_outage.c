@@ -175,8 +175,8 @@ TEST_EACH(a_cut_off_voter_with_a_higher_term_causes_no_outage, 0, 2)
     stage_run(&stage);
     ck_assert_uint_gt(stage.run->cluster->nodes[3]->term, stage.run->cluster->nodes[1]->term);
     ck_assert_double_eq(run_metric(stage.run, "outage.count"), 0);
-    struct liveness_message words = run_liveness(stage.run);
-    ck_assert_str_eq(words.text, "holds");
+    const char *words = run_liveness(stage.run);
+    ck_assert_str_eq(words, "holds");
     stage_close(&stage);
 }
 

@@ -1,9 +1,9 @@
 #include "sim/observe/judge/liveness.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "raft/defaults.h"
+#include "sim/base/str.h"
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 
@@ -599,40 +599,29 @@ static const char *wait_began(const struct liveness *liveness, const struct clus
     return "the last leader stopped working";
 }
 
-static void judgement_text(const struct liveness *liveness, const struct cluster_state *cluster,
-                           char *text, size_t size)
+static const char *judgement_text(const struct liveness *liveness,
+                                  const struct cluster_state *cluster)
 {
-    uint64_t until_ns = liveness->absent_until_ns, within_ns = 0;
-    if (liveness->partition) {
-        snprintf(text, size, "%s", liveness->partition);
-        return;
-    }
-    if (liveness->absent) {
-        snprintf(text, size,
-                 "a healthy quorum%s was connected but had no working leader from %s to %s",
-                 bears_outsiders(cluster->scenario) ? " (not necessarily all voters)" : "",
-                 short_at(liveness->absent_from_ns).text,
-                 short_at(until_ns == NS_MAX ? cluster->now_ns : until_ns).text);
-        return;
-    }
+    uint64_t within_ns = 0;
+    if (liveness->partition)
+        return liveness->partition;
+    if (liveness->absent)
+        return str("a healthy quorum%s was connected but had no working leader from %s to %s",
+                   IF(bears_outsiders(cluster->scenario), " (not necessarily all voters)"),
+                   str_at(liveness->absent_from_ns),
+                   str_at(min_u64(liveness->absent_until_ns, cluster->now_ns)));
     const char *why = objection(cluster, &within_ns);
-    if (why)
-        snprintf(text, size, "%s", why);
-    else
-        snprintf(text, size, "the run ends less than %s after %s", short_span(within_ns).text,
-                 wait_began(liveness, cluster, within_ns));
+    return why ? why
+               : str("the run ends less than %s after %s", str_span(within_ns),
+                     wait_began(liveness, cluster, within_ns));
 }
 
-void liveness_reason(const struct liveness *liveness, const struct cluster_state *cluster,
-                     char *text, size_t size)
+const char *liveness_reason(const struct liveness *liveness, const struct cluster_state *cluster)
 {
     uint32_t idle = liveness->absent ? liveness->idle_leader : idle_leader(cluster);
-    judgement_text(liveness, cluster, text, size);
-    size_t length = strlen(text);
-    if (idle)
-        snprintf(text + length, size - length,
-                 "; %s was elected but appended no empty entry, so it could commit nothing",
-                 node_name(cluster, idle));
+    return JOIN("; ", judgement_text(liveness, cluster),
+                IF(idle, "%s was elected but appended no empty entry, so it could commit nothing",
+                   node_name(cluster, idle)));
 }
 
 const char *liveness_needs(const struct liveness *liveness, const struct cluster_state *cluster,

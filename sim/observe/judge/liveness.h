@@ -27,8 +27,7 @@ uint64_t liveness_longest_ns(const struct scenario *scenario);
 /* Does a leader work now, and was one there whenever it was owed? */
 bool liveness_holds(const struct liveness *liveness, const struct cluster_state *cluster);
 /* Of a run that is not live: why liveness is absent, or else why no leader is required. */
-void liveness_reason(const struct liveness *liveness, const struct cluster_state *cluster,
-                     char *text, size_t size);
+const char *liveness_reason(const struct liveness *liveness, const struct cluster_state *cluster);
 
 /* In a run without a leader so far: why progress cannot be judged as things stand, or NULL; then a
  * run up to *until_ns would judge it. */

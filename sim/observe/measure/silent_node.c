@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/str.h"
 #include "sim/cluster/faults.h"
 #include "sim/cluster/stream.h"
 
@@ -299,21 +300,20 @@ static uint64_t overdue_ns(struct watched_node node, const struct cluster_state 
     return waited_ns > allowed_ns && !was_node_timing_disturbed(cluster, id) ? waited_ns : 0;
 }
 
-static void describe_missing_action(const struct watched_node *node,
-                                    const struct cluster_state *cluster, uint32_t id,
-                                    enum required_action action, struct text *text)
+static const char *describe_missing_action(const struct watched_node *node,
+                                           const struct cluster_state *cluster, uint32_t id,
+                                           enum required_action action)
 {
     const struct rule *rule = &rules[action];
     if (action == TIMER)
-        text_add(text,
-                 "%s did not hear from a leader for %s but never campaigned, although its election "
-                 "timeout is at most %s.",
-                 node_name(cluster, id), short_span(overdue_ns(*node, cluster, id, action)).text,
-                 short_duration(node->timeout_ns).text);
-    else
-        text_add(text, "%s %s %s and sent no %s.", node_name(cluster, id), rule->did,
-                 short_counted(node->actions[action].count, rule->unit).text,
-                 node->sent & (UNLABELLED - 1) ? rule->message : "message");
+        return str(
+            "%s did not hear from a leader for %s but never campaigned, although its election "
+            "timeout is at most %s.",
+            node_name(cluster, id), short_span(overdue_ns(*node, cluster, id, action)).text,
+            short_duration(node->timeout_ns).text);
+    return str("%s %s %s and sent no %s.", node_name(cluster, id), rule->did,
+               short_counted(node->actions[action].count, rule->unit).text,
+               node->sent & (UNLABELLED - 1) ? rule->message : "message");
 }
 
 struct silent_node silent_node_find(const struct silence_watch *watch,
@@ -332,13 +332,10 @@ struct silent_node silent_node_find(const struct silence_watch *watch,
         }
         if (!count)
             continue;
-        struct text text = {0};
-        describe_missing_action(&watch->nodes[worst], cluster, worst, action, &text);
-        if (count > 1)
-            text_add(&text, " The same goes for %s.", short_counted(count - 1, "other node").text);
-        snprintf(silence.text, sizeof silence.text, "%s Check that your code %s.", text_of(&text),
+        snprintf(silence.text, sizeof silence.text, "%s%s Check that your code %s.",
+                 describe_missing_action(&watch->nodes[worst], cluster, worst, action),
+                 IF(count > 1, " The same goes for %s.", str_counted(count - 1, "other node")),
                  action == TIMER ? "runs its timers" : "sends these messages");
-        text_close(&text);
     }
     if (*silence.text || !watch || !watch->early.node ||
         was_node_timing_disturbed(cluster, watch->early.node))

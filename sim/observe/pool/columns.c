@@ -4,9 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/str.h"
 #include "sim/base/text.h"
 #include "sim/observe/measure/repair.h"
+#include "sim/observe/run/failure.h"
 #include "sim/observe/run/objective_samples.h"
+#include "sim/observe/run/verdict.h"
 
 /* ---- which ---- */
 
@@ -239,24 +242,13 @@ static uint32_t pack_objectives(const struct run *run, struct bytes *out)
 
 static const char *detail_of(const struct run *run)
 {
-    switch (run->verdict) {
-    case VERDICT_SAFETY:
+    if (run->verdict == VERDICT_SAFETY)
         return run->cluster->stream->judge.detail;
-    case VERDICT_LIVENESS:
-        return run->absence.text;
-    case VERDICT_EXPECTATION:
-        for (uint32_t i = 0; i < run->finding_count; i++)
-            if (!run->findings[i].held && !run->findings[i].unchecked)
-                return run->findings[i].expectation->text;
-        return "";
-    case VERDICT_PASS:
-        return "";
-    case VERDICT_NONDETERMINISTIC:
-    case VERDICT_UNDECIDED:
-    case VERDICT_COUNT:
-        break;
-    }
-    return run->why;
+    if (run->verdict == VERDICT_LIVENESS)
+        return run_liveness(run);
+    if (run->verdict == VERDICT_EXPECTATION)
+        return run_first_missed(run)->text;
+    return run->verdict == VERDICT_PASS ? "" : run->why;
 }
 
 void columns_pack(const struct columns *columns, const struct run *run, struct bytes *out)
@@ -289,16 +281,12 @@ void columns_pack(const struct columns *columns, const struct run *run, struct b
                             .later = text_of(&later),
                             .detail = detail_of(run),
                             .episode_count = measures_episodes(run->measures, &episodes)};
-    struct text detail = {0};
-    if (run->last_output.text[0]) {
-        text_add(&detail, "%s\n%s", result.detail, run->last_output.text);
-        result.detail = text_of(&detail);
-    }
+    if (run->last_output.text[0])
+        result.detail = str("%s\n%s", result.detail, run->last_output.text);
     for (uint32_t c = 0; c < columns->run_count; c++)
         columns->values[c] = number_of(measure_whole_run(run->measures, &columns->run[c].ref));
     result.partition_count = measures_partitions(run->measures, &partitions);
     pack_head(columns, &result, out);
-    text_close(&detail);
     text_close(&later);
     pack_episodes(columns, run, out);
     pack_partitions(columns, run, out);

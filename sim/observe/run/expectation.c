@@ -6,6 +6,7 @@
 #include "sim/base/hint.h"
 #include "sim/base/paths.h"
 #include "sim/base/statistics.h"
+#include "sim/base/str.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/observer.h"
 
@@ -75,24 +76,19 @@ struct episodes_metric episodes_metric(const char *metric)
     return total;
 }
 
-void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t elections,
-                      bool unended)
+const char *null_reason_text(const struct metric_ref *ref, uint64_t elections, bool unended)
 {
-    if (ref->metric->kind == METRIC_REQUEST) {
-        snprintf(text, size, "%s", unended ? "requests failed" : "no client got a reply");
-        return;
-    }
+    if (ref->metric->kind == METRIC_REQUEST)
+        return unended ? "requests failed" : "no client got a reply";
+    if (unended)
+        return "it did not end";
     bool failover = ref->metric->kind != METRIC_RUN && !ref->startup;
-    snprintf(text, size, "%s",
-             unended                      ? "it did not end"
-             : failover && elections == 0 ? "no failover happened"
-                                          : "it did not happen");
+    return failover && elections == 0 ? "no failover happened" : "it did not happen";
 }
 
 bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref, bool unended)
 {
-    return (bound->op == BOUND_LE || bound->op == BOUND_LT) && !unended && !ref->startup &&
-           metric_is_of_failovers(ref);
+    return is_upper_bound(bound) && !unended && !ref->startup && metric_is_of_failovers(ref);
 }
 
 /* ---- what is expected ---- */
@@ -212,13 +208,12 @@ static bool validate_metric_expectation(const struct scenario *scenario,
             return false;
         /* Suggest a known metric with a similar name. If there is none, append the statistic and
          * try again, because it may be part of a metric's name, as in "leaders.count". */
-        char name[128];
-        snprintf(name, sizeof name, "%s", expectation->metric);
+        const char *name = expectation->metric;
         metric_resolve(name, &ref, &nearest);
         if (is_objective)
             suggest_try(&nearest, NEEDLESS_OBJECTIVE);
         if (statistic && !*suggest_hint(&nearest).text) {
-            snprintf(name, sizeof name, "%s.%s", expectation->metric, statistic);
+            name = str("%s.%s", expectation->metric, statistic);
             metric_resolve(name, &ref, &nearest);
         }
         return refuse_at(error, scenario, &expectation->place,
@@ -391,7 +386,7 @@ static bool check_shares_in(const struct scenario *scenario, const struct expect
         struct metric_ref ref;
         const char *statistic;
         if (one->word || !expectation_resolve(one, &ref, &statistic) ||
-            ref.metric->unit != UNIT_FRACTION || (statistic && strcmp(statistic, "count") == 0))
+            unit_of(ref.metric, statistic) != UNIT_FRACTION)
             continue;
         for (const struct bound *bound = one->bounds; bound < one->bounds + one->bound_count;
              bound++)

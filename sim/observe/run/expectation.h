@@ -40,11 +40,10 @@ bool miss_is_final(const struct expectation *expectation, const struct bound *bo
 /* Formats a metric's value, for example as "326.4 ms", "3", "0.998" or "null". */
 void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
                 struct value value);
-/* Writes why a metric has no value, such as "no failover happened". `elections` is the number of
+/* Returns why a metric has no value, such as "no failover happened". `elections` is the number of
  * failovers or startup elections that the metric covers. `unended` is true if some of those
  * elections have not ended. */
-void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t elections,
-                      bool unended);
+const char *null_reason_text(const struct metric_ref *ref, uint64_t elections, bool unended);
 /* For a metric without a value: returns true if `bound` is an upper bound that it misses only
  * because there was no failover to measure. `unended` is true if a failover began but did not
  * end. */

@@ -1,9 +1,7 @@
 #include "sim/observe/run/pace.h"
 
-#include <stdio.h>
-
 #include "sim/base/hint.h"
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 
 bool pace_is_acceptable(struct pace *pace, struct pace_point point)
 {
@@ -19,19 +17,15 @@ bool pace_is_acceptable(struct pace *pace, struct pace_point point)
     return pace->kind == PACE_GOOD;
 }
 
-void pace_describe_stop_reason(const struct pace *pace, uint64_t now_ns, char *text, size_t size)
+const char *pace_describe_stop_reason(const struct pace *pace, uint64_t now_ns)
 {
     static const char advice[] =
         "set \"max_events\"" TERMINAL_HINT(" or --max-events") " to allow more";
     if (pace->kind == PACE_QUEUE_FULL)
-        snprintf(text, size, "a message storm at %s overflowed the event queue",
-                 short_at(now_ns).text);
-    else if (pace->kind == PACE_STORM)
-        snprintf(text, size, "a message storm at %s exceeded the limit of %s pending events; %s",
-                 short_at(now_ns).text, short_count(PACE_WAITING_MAX).text, advice);
-    else
-        snprintf(text, size,
-                 "the limit of %s events was reached at %s, within %s of simulated time; %s",
-                 short_count(PACE_EVENTS).text, short_at(now_ns).text,
-                 short_span(now_ns - pace->since_ns).text, advice);
+        return str("a message storm at %s overflowed the event queue", str_at(now_ns));
+    if (pace->kind == PACE_STORM)
+        return str("a message storm at %s exceeded the limit of %s pending events; %s",
+                   str_at(now_ns), str_count(PACE_WAITING_MAX), advice);
+    return str("the limit of %s events was reached at %s, within %s of simulated time; %s",
+               str_count(PACE_EVENTS), str_at(now_ns), str_span(now_ns - pace->since_ns), advice);
 }

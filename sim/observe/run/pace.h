@@ -33,7 +33,7 @@ struct pace_point {
 /* Returns false if the run must be stopped because simulated time hardly advances or events pile
  * up, and sets pace->kind to the reason. */
 bool pace_is_acceptable(struct pace *pace, struct pace_point point);
-/* Writes the message that explains why the run was stopped at `now_ns`. */
-void pace_describe_stop_reason(const struct pace *pace, uint64_t now_ns, char *text, size_t size);
+/* Returns the message that explains why the run was stopped at `now_ns`. */
+const char *pace_describe_stop_reason(const struct pace *pace, uint64_t now_ns);
 
 #endif

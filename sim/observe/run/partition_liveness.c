@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/str.h"
 #include "sim/cluster/brokers/own_elector.h"
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
@@ -92,9 +93,9 @@ static uint32_t healthy_replica(const struct partition_liveness *state,
     return 0;
 }
 
-/* Appends the step that the controller failed to take, according to its metadata. */
-static void append_why_leaderless(const struct cluster_state *cluster, uint32_t partition,
-                                  uint32_t replica, struct text *text)
+/* Returns the step that the controller failed to take, according to its metadata. */
+static const char *why_leaderless(const struct cluster_state *cluster, uint32_t partition,
+                                  uint32_t replica)
 {
     uint32_t controller = health_of(cluster)->serving;
     const struct metadata *metadata = &cluster->brokers->items[controller].metadata;
@@ -103,26 +104,23 @@ static void append_why_leaderless(const struct cluster_state *cluster, uint32_t 
     const char *name = node_name(cluster, replica), *leader = node_name(cluster, is->leader);
     bool sessions = cluster->brokers->rules->liveness == ELECTOR_BY_HEARTBEAT;
     if (is->leader && !reaches_controller(cluster, is->leader, controller))
-        text_add(text, "the controller did not %s %s, which was %s",
-                 sessions && !metadata->brokers[is->leader].fenced ? "fence" : "replace", leader,
-                 broker_runs(cluster, is->leader) ? "cut off" : "down");
-    else if (sessions &&
-             (!known->epoch || known->incarnation != cluster->nodes[replica]->incarnation))
-        text_add(text, "%s was not registered%s", name, known->epoch ? " after its restart" : "");
-    else if (sessions && known->fenced)
-        text_add(text, "%s was not unfenced", name);
-    else if (!is->assigned)
-        text_add(text, "the partition was never created");
-    else if (is->leader && sessions && !metadata->brokers[is->leader].fenced &&
-             metadata->brokers[is->leader].incarnation == cluster->nodes[is->leader]->incarnation)
-        text_add(text, "%s stayed the leader, but could not acknowledge writes", leader);
-    else if (is->leader)
-        text_add(text, "the old leader %s was fenced, or had not registered since its restart",
-                 leader);
-    else if (is->has_isr && !(is->isr | is->elr))
-        text_add(text, "the ISR was emptied");
-    else
-        text_add(text, "%s was not elected", name);
+        return str("the controller did not %s %s, which was %s",
+                   sessions && !metadata->brokers[is->leader].fenced ? "fence" : "replace", leader,
+                   broker_runs(cluster, is->leader) ? "cut off" : "down");
+    if (sessions && (!known->epoch || known->incarnation != cluster->nodes[replica]->incarnation))
+        return str("%s was not registered%s", name, known->epoch ? " after its restart" : "");
+    if (sessions && known->fenced)
+        return str("%s was not unfenced", name);
+    if (!is->assigned)
+        return "the partition was never created";
+    if (is->leader && sessions && !metadata->brokers[is->leader].fenced &&
+        metadata->brokers[is->leader].incarnation == cluster->nodes[is->leader]->incarnation)
+        return str("%s stayed the leader, but could not acknowledge writes", leader);
+    if (is->leader)
+        return str("the old leader %s was fenced, or had not registered since its restart", leader);
+    if (is->has_isr && !(is->isr | is->elr))
+        return "the ISR was emptied";
+    return str("%s was not elected", name);
 }
 
 /* Returns true if the controller recently heard from a dead replica. Delayed heartbeats keep the
@@ -153,46 +151,35 @@ static bool contract_keeps_leader(const struct cluster_state *cluster, uint32_t 
            reaches_controller(cluster, leader, health_of(cluster)->serving);
 }
 
-/* Returns true if the partition should have a leader but has none, and writes the reason to
- * state->stuck. A leader that still reaches the controller need not be replaced, even if it is
- * faulty. */
-static bool is_partition_stuck(struct partition_liveness *state,
+/* Returns true if the partition should have a leader but has none. A leader that still reaches the
+ * controller need not be replaced, even if it is faulty. */
+static bool is_partition_stuck(const struct partition_liveness *state,
                                const struct cluster_state *cluster, uint32_t partition)
 {
     uint32_t leader = partition_leader(cluster, partition);
     if (leader && reaches_controller(cluster, leader, health_of(cluster)->serving))
         return false;
-    uint32_t replica = healthy_replica(state, cluster, partition);
-    if (!replica || dead_replica_has_session(cluster, partition) ||
-        contract_keeps_leader(cluster, partition))
-        return false;
-    struct text text = {0};
-    text_add(&text,
-             "%s should have had a leader by %s, because %s was in sync and healthy. However, ",
-             partition_name(cluster->scenario, partition).text, short_at(cluster->now_ns).text,
-             node_name(cluster, replica));
-    append_why_leaderless(cluster, partition, replica, &text);
-    snprintf(state->stuck, sizeof state->stuck, "%s", text_of(&text));
-    text_close(&text);
-    return true;
+    return healthy_replica(state, cluster, partition) &&
+           !dead_replica_has_session(cluster, partition) &&
+           !contract_keeps_leader(cluster, partition);
 }
 
-/* Returns true if any partition that has lacked a working leader since `before_ns` is stuck. */
-static bool is_any_partition_stuck(struct partition_liveness *state,
-                                   const struct cluster_state *cluster,
-                                   const struct measures *measures, uint64_t before_ns)
+/* Returns a stuck partition that has lacked a working leader since `before_ns`, or UINT32_MAX. */
+static uint32_t find_stuck_partition(const struct partition_liveness *state,
+                                     const struct cluster_state *cluster,
+                                     const struct measures *measures, uint64_t before_ns)
 {
     const struct partition_gap *gaps;
     const struct partition_episode *elections;
     for (size_t i = 0, count = measures_partition_gaps(measures, &gaps); i < count; i++)
         if (gaps[i].to_ns == NS_MAX && !gaps[i].waits && gaps[i].from_ns <= before_ns &&
             is_partition_stuck(state, cluster, gaps[i].partition))
-            return true;
+            return gaps[i].partition;
     for (uint32_t i = 0, count = measures_partitions(measures, &elections); i < count; i++)
         if (elections[i].cause == PARTITION_LOST_START && elections[i].outcome == PARTITION_OPEN &&
             is_partition_stuck(state, cluster, elections[i].partition))
-            return true;
-    return false;
+            return elections[i].partition;
+    return UINT32_MAX;
 }
 
 void partition_liveness_check(struct partition_liveness *state, struct liveness *liveness,
@@ -210,15 +197,19 @@ void partition_liveness_check(struct partition_liveness *state, struct liveness 
         state->due_ns = quiet_ns + election_limit_ns;
         return;
     }
-    if (!health->serving ||
-        !is_any_partition_stuck(state, cluster, measures, cluster->now_ns - election_limit_ns))
+    if (!health->serving)
         return;
+    uint32_t stuck =
+        find_stuck_partition(state, cluster, measures, cluster->now_ns - election_limit_ns);
     /* liveness_needs returns a reason if Raft cannot be expected to make progress now. The
      * controller may then be unable to commit, so do not report the partition. */
-    if (liveness_needs(liveness, cluster, &until_ns)) {
-        state->stuck[0] = '\0';
+    if (stuck == UINT32_MAX || liveness_needs(liveness, cluster, &until_ns))
         return;
-    }
+    uint32_t replica = healthy_replica(state, cluster, stuck);
+    snprintf(state->stuck, sizeof state->stuck,
+             "%s should have had a leader by %s, because %s was in sync and healthy. However, %s",
+             partition_name(cluster->scenario, stuck).text, str_at(cluster->now_ns),
+             node_name(cluster, replica), why_leaderless(cluster, stuck, replica));
     state->due_ns = NS_MAX;
     if (cluster->brokers->rules->build && !liveness->absent) {
         liveness->absent = true;

@@ -82,10 +82,6 @@ struct expectation_sample {
     uint64_t requests; /* for a metric of requests, how many have this value; otherwise 0 */
 };
 
-struct liveness_message {
-    char text[320];
-};
-
 struct run_options {
     uint64_t event_limit; /* applies in addition to the scenario's max_events; 0 for none */
     /* Simulated time limit if the scenario has no duration; 0 for one hour. */
@@ -140,11 +136,10 @@ struct run {
     /* If undecided: the limit reached, or the action without a target. Else a live run's warning.
      */
     char why[240];
-    struct last_output last_output;  /* the last output of a user's program that failed */
-    const char *linearizable;        /* "holds", "broken" or "unknown"; "holds" if not checked */
-    bool liveness_absent;            /* no leader was elected although one was required */
-    bool liveness_holds;             /* false if liveness was violated or not required */
-    struct liveness_message absence; /* the explanation; set only if liveness_absent */
+    struct last_output last_output; /* the last output of a user's program that failed */
+    const char *linearizable;       /* "holds", "broken" or "unknown"; "holds" if not checked */
+    bool liveness_absent;           /* no leader was elected although one was required */
+    bool liveness_holds;            /* false if liveness was violated or not required */
     /* The run is undecided only because the expectation "liveness": "holds" could not be judged. A
      * sweep counts such a run as passed, unless every run of the sweep has this flag. */
     bool only_unjudged;

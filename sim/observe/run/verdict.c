@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/hint.h"
+#include "sim/base/str.h"
 #include "sim/base/text.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/run/account.h"
@@ -26,21 +27,17 @@ int verdict_status(enum verdict verdict)
 
 /* ---- liveness ---- */
 
-struct liveness_message run_liveness_reason(const struct run *run)
+const char *run_liveness_reason(const struct run *run)
 {
-    struct liveness_message words = {""};
-    if (!run->liveness_holds)
-        liveness_reason(&run->liveness, run->cluster, words.text, sizeof words.text);
-    return words;
+    return run->liveness_holds ? "" : liveness_reason(&run->liveness, run->cluster);
 }
 
-struct liveness_message run_liveness(const struct run *run)
+const char *run_liveness(const struct run *run)
 {
-    struct liveness_message words = {"holds"};
-    if (!run->liveness_holds)
-        snprintf(words.text, sizeof words.text, "%s: %.300s",
-                 run->liveness_absent ? "absent" : "not required", run_liveness_reason(run).text);
-    return words;
+    if (run->liveness_holds)
+        return "holds";
+    return str("%s: %s", run->liveness_absent ? "absent" : "not required",
+               run_liveness_reason(run));
 }
 
 const char *run_stuck_partition(const struct run *run)
@@ -51,9 +48,7 @@ const char *run_stuck_partition(const struct run *run)
 static void judge_liveness(struct run *run)
 {
     run->liveness_absent = run->liveness.absent;
-    run->liveness_holds = !run->liveness_absent && liveness_holds(&run->liveness, run->cluster);
-    if (run->liveness_absent)
-        run->absence = run_liveness(run);
+    run->liveness_holds = liveness_holds(&run->liveness, run->cluster);
 }
 
 /* ---- expectations ---- */
@@ -139,8 +134,8 @@ static void explain_missing(struct run *run, const struct asked *asked, bool une
     if (metric_resolve(episodes_metric(expectation->metric).name, &total, NULL))
         episodes = measure_samples(run->measures, &total, expectation->window);
     finding->nothing_happened = lacks_only_failover(finding->bound, &asked->ref, unended);
-    null_reason_text(finding->got_text, sizeof finding->got_text, &asked->ref,
-                     episodes.count + episodes.unended, unended);
+    snprintf(finding->got_text, sizeof finding->got_text, "%s",
+             null_reason_text(&asked->ref, episodes.count + episodes.unended, unended));
 }
 
 bool run_has_lower_bound(const struct run *run, const struct expectation *expectation,
@@ -275,71 +270,57 @@ static bool is_absence_expected(const struct run *run)
 
 /* Such a run shows nothing of elections, unless its scenario says that there is none, or was
  * written to break a rule. */
-static bool nobody_led(struct run *run)
+static const char *no_leader_reason(const struct run *run)
 {
     const struct term_begun *terms;
     uint32_t count = measures_terms(run->measures, &terms);
     uint64_t until_ns;
     for (uint32_t i = 0; i < count; i++)
         if (terms[i].leader)
-            return false;
+            return NULL;
     if (run->account.expected & (HARM_BIT(safety) | HARM_BIT(no_leader)))
-        return false;
+        return NULL;
     const char *why = liveness_needs(&run->liveness, run->cluster, &until_ns);
-    struct short_text whole = short_duration(run->simulated_ns);
+    const char *whole = str_duration(run->simulated_ns);
     if (why)
-        snprintf(run->why, sizeof run->why,
-                 "no leader was elected in %s; a longer run would not help: %s", whole.text, why);
-    else
-        snprintf(
-            run->why, sizeof run->why,
-            "no leader was elected in %s; run for %s or more to find out whether that is a failure",
-            whole.text, short_duration((until_ns / NS_PER_S + 1) * NS_PER_S).text);
-    return true;
+        return str("no leader was elected in %s; a longer run would not help: %s", whole, why);
+    return str(
+        "no leader was elected in %s; run for %s or more to find out whether that is a failure",
+        whole, str_duration((until_ns / NS_PER_S + 1) * NS_PER_S));
 }
 
-static bool has_unchecked(struct run *run)
+static const char *unchecked_reason(const struct run *run)
 {
     for (uint32_t i = 0; i < run->finding_count; i++)
-        if (run->findings[i].unchecked && !run->findings[i].in_doubt) {
-            snprintf(run->why, sizeof run->why,
-                     "%.120s was not checked, because these processes do not report it",
-                     run->findings[i].expectation->text);
-            return true;
-        }
-    return false;
+        if (run->findings[i].unchecked && !run->findings[i].in_doubt)
+            return str("%.120s was not checked, because these processes do not report it",
+                       run->findings[i].expectation->text);
+    return NULL;
 }
 
 /* The scenario tested nothing of what it was written for. */
-static bool nothing_fired(struct run *run)
+static const char *nothing_fired_reason(const struct run *run)
 {
     if (!harms_have(account_unexpected(&run->account), HARM_fault_not_fired))
-        return false;
+        return NULL;
     if (run->scenario->items[run->account.signs[HARM_fault_not_fired].subject].chaos)
-        return false; /* chaos that hit nothing is amber, also without a timeline */
+        return NULL; /* chaos that hit nothing is amber, also without a timeline */
     for (uint32_t i = 0; i < run->scenario->item_count; i++)
         if (!run->scenario->items[i].chaos &&
             fault_find(run->cluster, (struct fault_query){.item = i + 1}))
-            return false;
-    snprintf(run->why, sizeof run->why,
-             "no timeline item fired, so the run did not test any of them");
-    return true;
+            return NULL;
+    return "no timeline item fired, so the run did not test any of them";
 }
 
-static bool is_in_doubt(struct run *run)
+static const char *doubt_reason(const struct run *run)
 {
-    if (!run->doubt)
-        return false;
     if (is_liveness(run->doubt))
-        snprintf(run->why, sizeof run->why,
-                 "\"liveness\": \"holds\" could not be judged, and the run ends without a working "
-                 "leader; if that is intended, add \"expected_harms\": \"%s\"",
-                 harm_at(HARM_no_leader)->name);
-    else
-        snprintf(run->why, sizeof run->why,
-                 "%.100s is %s and has not ended, so its bound could not be judged",
-                 run->doubt->expectation->text, run->doubt->got_text);
-    return true;
+        return str(
+            "\"liveness\": \"holds\" could not be judged, and the run ends without a working "
+            "leader; if that is intended, add \"expected_harms\": \"%s\"",
+            harm_at(HARM_no_leader)->name);
+    return str("%.100s is %s and has not ended, so its bound could not be judged",
+               run->doubt->expectation->text, run->doubt->got_text);
 }
 
 static const char *missed_target_advice(const struct cluster_state *cluster,
@@ -354,32 +335,30 @@ static const char *missed_target_advice(const struct cluster_state *cluster,
     return could_wait ? "; there was no leader, so try \"wait_for_leader\": true" : "";
 }
 
-static bool is_undecided(struct run *run)
+/* Returns NULL if nothing but a doubtful expectation can leave the run undecided. */
+static const char *undecided_reason(const struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
     if (run->end == RUN_MISSED_TARGET) {
         const struct item *item = &run->scenario->items[cluster->missed_item - 1];
-        snprintf(run->why, sizeof run->why, "%s (%s at %s) matched no target%s", item->place.path,
-                 item->action->name, short_at(cluster->now_ns).text,
-                 missed_target_advice(cluster, item));
-        return true;
+        return str("%s (%s at %s) matched no target%s", item->place.path, item->action->name,
+                   str_at(cluster->now_ns), missed_target_advice(cluster, item));
     }
-    if (run->end != RUN_LIMIT)
-        return has_unchecked(run) || (run->end == RUN_DURATION && nobody_led(run)) ||
-               nothing_fired(run);
+    if (run->end != RUN_LIMIT) {
+        const char *why = unchecked_reason(run);
+        if (!why && run->end == RUN_DURATION)
+            why = no_leader_reason(run);
+        return why ? why : nothing_fired_reason(run);
+    }
     if (run->pace.kind != PACE_GOOD)
-        pace_describe_stop_reason(&run->pace, cluster->now_ns, run->why, sizeof run->why);
-    else if (cluster->popped >= cluster->event_limit)
-        snprintf(run->why, sizeof run->why,
-                 "the limit of %s events was reached at %s; raise \"max_events\"" TERMINAL_HINT(
-                     " or --max-events"),
-                 short_count(cluster->event_limit).text, short_at(cluster->now_ns).text);
-    else
-        snprintf(
-            run->why, sizeof run->why,
-            "the scenario has no duration, and the run reached the limit of %s of simulated time",
-            short_duration(cluster->end_ns).text);
-    return true;
+        return pace_describe_stop_reason(&run->pace, cluster->now_ns);
+    if (cluster->popped >= cluster->event_limit)
+        return str("the limit of %s events was reached at %s; raise \"max_events\"" TERMINAL_HINT(
+                       " or --max-events"),
+                   str_count(cluster->event_limit), str_at(cluster->now_ns));
+    return str(
+        "the scenario has no duration, and the run reached the limit of %s of simulated time",
+        str_duration(cluster->end_ns));
 }
 
 void verdict_find(struct run *run)
@@ -398,7 +377,10 @@ void verdict_find(struct run *run)
         run->missed_count += !finding->held && !finding->unchecked;
         doubts += finding->in_doubt;
     }
-    bool undecided = is_undecided(run), in_doubt = !undecided && is_in_doubt(run);
+    const char *undecided = undecided_reason(run);
+    bool in_doubt = !undecided && run->doubt;
+    if (undecided || in_doubt)
+        snprintf(run->why, sizeof run->why, "%s", undecided ? undecided : doubt_reason(run));
     if (run->cluster->stream->judge.broken && !is_expected(run, "safety"))
         run->verdict = VERDICT_SAFETY;
     else if (run->liveness_absent && !is_absence_expected(run))

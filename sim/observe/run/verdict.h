@@ -9,9 +9,9 @@ const char *verdict_name(enum verdict verdict);
 int verdict_status(enum verdict verdict);
 
 /* "holds", "not required: no healthy quorum ...", "absent: ..." */
-struct liveness_message run_liveness(const struct run *run);
+const char *run_liveness(const struct run *run);
 /* Only the reason; empty if liveness holds. */
-struct liveness_message run_liveness_reason(const struct run *run);
+const char *run_liveness_reason(const struct run *run);
 
 /* Which partition got no leader although it could, and why; or NULL. That fails liveness only if
  * the elector is the user's. */

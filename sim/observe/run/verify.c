@@ -1,8 +1,8 @@
 /* The same plan and seed twice, side by side: every record must be the same. */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
+#include "sim/base/str.h"
 #include "sim/base/text.h"
 #include "sim/observe/run/run.h"
 
@@ -39,59 +39,48 @@ static bool same(const struct record *a, const struct record *b)
            a->reject == b->reject && a->prevote == b->prevote;
 }
 
-static void add_field(struct text *text, const char *name, uint64_t own, uint64_t other)
+static const char *field_if_other(const char *name, uint64_t own, uint64_t other)
 {
-    if (own != other)
-        text_add(text, ", %s %llu", name, (unsigned long long)own);
+    return IF(own != other, "%s %llu", name, (unsigned long long)own);
 }
 
-/* Adds the record at that position, with the fields in which the other run's record differs. */
-static void describe(struct text *text, const struct emitted *emitted, const struct emitted *others,
-                     size_t at)
+/* Describes the record at that position, with the fields in which the other run's differs. */
+static const char *describe(const struct emitted *emitted, const struct emitted *others, size_t at)
 {
-    if (at >= emitted->count) {
-        text_add(text, "nothing");
-        return;
-    }
+    if (at >= emitted->count)
+        return "nothing";
     const struct record *record = &emitted->items[at];
+    const char *head =
+        str("%s of node %u in term %llu at %s", record_info(record->kind)->name, record->node,
+            (unsigned long long)record->term, short_instant(record->at_ns).text);
     const struct record *other = at < others->count ? &others->items[at] : record;
-    text_add(text, "%s of node %u in term %llu at %s",
-             record_info((enum record_kind)record->kind)->name, record->node,
-             (unsigned long long)record->term, short_instant(record->at_ns).text);
     if (record->kind != other->kind)
-        return;
-    if (record->message != other->message && record->kind < MESSAGE_RECORDS)
-        text_add(text, ", %s", raft_message_name((enum raft_message_kind)record->message));
-    else
-        add_field(text, "message", record->message, other->message);
-    add_field(text, "ns", record->at_ns, other->at_ns);
-    add_field(text, "peer", record->peer, other->peer);
-    add_field(text, "index", record->index, other->index);
-    add_field(text, "value", record->value, other->value);
-    add_field(text, "detail", record->detail, other->detail);
-    add_field(text, "reject", record->reject, other->reject);
-    add_field(text, "prevote", record->prevote, other->prevote);
+        return head;
+    return JOIN(", ", head,
+                record->message != other->message && record->kind < MESSAGE_RECORDS
+                    ? raft_message_name(record->message)
+                    : field_if_other("message", record->message, other->message),
+                field_if_other("ns", record->at_ns, other->at_ns),
+                field_if_other("peer", record->peer, other->peer),
+                field_if_other("index", record->index, other->index),
+                field_if_other("value", record->value, other->value),
+                field_if_other("detail", record->detail, other->detail),
+                field_if_other("reject", record->reject, other->reject),
+                field_if_other("prevote", record->prevote, other->prevote));
 }
 
-/* Compares what the last event emitted; false: `why` says where they part. */
-static bool agree(struct emitted *a, struct emitted *b, uint64_t *passed, char *why, size_t size)
+/* Compares what the last event emitted. Returns the first difference, or NULL. */
+static const char *find_difference(struct emitted *a, struct emitted *b, uint64_t *passed)
 {
     size_t at = 0;
     while (at < a->count && at < b->count && same(&a->items[at], &b->items[at]))
         at++;
     *passed += at;
-    if (at == a->count && at == b->count) {
-        a->count = b->count = 0;
-        return true;
-    }
-    struct text text = {0};
-    text_add(&text, "record %s differs: first ", short_count(*passed + 1).text);
-    describe(&text, a, b, at);
-    text_add(&text, "; then ");
-    describe(&text, b, a, at);
-    snprintf(why, size, "%s", text_of(&text));
-    text_close(&text);
-    return false;
+    if (at < a->count || at < b->count)
+        return str("record %s differs: first %s; then %s", str_count(*passed + 1),
+                   describe(a, b, at), describe(b, a, at));
+    a->count = b->count = 0;
+    return NULL;
 }
 
 /* Derived options: the second run must watch the world only as the first does. */
@@ -124,12 +113,12 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
     struct emitted first = {.options = options}, second = {0};
     struct run_options watch_first = watched(options, &first);
     struct run_options watch_second = watched(options, &second);
-    char why[sizeof run->why] = "";
+    const char *difference = NULL;
     uint64_t passed = 0;
     run_prepare(run, scenario, seed, &watch_first);
     run_prepare(again, scenario, seed, &watch_second);
-    bool same_so_far = true, goes_on = true;
-    while (goes_on && same_so_far) {
+    bool goes_on = true;
+    while (goes_on && !difference) {
         goes_on = run_step(run);
         if (user_failure(run))
             break;
@@ -138,19 +127,17 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
             fail_as_second(run, user_failure(again));
             break;
         }
-        same_so_far = agree(&first, &second, &passed, why, sizeof why);
-        if (same_so_far && !both) {
-            snprintf(why, sizeof why, "one run ended at %s, but the other continued",
-                     short_instant(run->cluster->now_ns).text);
-            same_so_far = false;
-        }
+        difference = find_difference(&first, &second, &passed);
+        if (!difference && !both)
+            difference = str("one run ended at %s, but the other continued",
+                             short_instant(run->cluster->now_ns).text);
     }
     while (goes_on)
         goes_on = run_step(run);
     run_judge(run);
-    if (!same_so_far && !user_failure(run)) {
+    if (difference && !user_failure(run)) {
         run->verdict = VERDICT_NONDETERMINISTIC;
-        memcpy(run->why, why, sizeof why);
+        snprintf(run->why, sizeof run->why, "%s", difference);
     }
     run_free(again);
     free(first.items);

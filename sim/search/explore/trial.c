@@ -223,8 +223,8 @@ static void judge(struct testbed *bed, struct trial *trial)
     } else if (run->liveness_absent) {
         trial->end = EXPLORE_LIVENESS;
         snprintf(trial->rule, sizeof trial->rule, "liveness");
-        detail = str("%s%s", harm_words(run, HARM_BIT(no_leader) - 1, "; liveness "),
-                     run_liveness(run).text);
+        detail =
+            str("%s%s", harm_words(run, HARM_BIT(no_leader) - 1, "; liveness "), run_liveness(run));
     } else if (run->end == RUN_LIMIT) {
         trial->end = EXPLORE_UNDECIDED;
         snprintf(trial->rule, sizeof trial->rule, "limit of events");
@@ -239,7 +239,7 @@ static void judge(struct testbed *bed, struct trial *trial)
         trial->end = EXPLORE_HARMED;
         detail = str("%s%s", harm_words(run, 1U << bed->aim, ""),
                      IF(bed->aim == HARM_no_leader && !run->liveness_holds, "; liveness %s",
-                        run_liveness(run).text));
+                        run_liveness(run)));
     }
     if (trial->end == EXPLORE_UNDECIDED)
         snprintf(trial->cause, sizeof trial->cause, "this schedule");

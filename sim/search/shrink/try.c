@@ -118,7 +118,7 @@ static void note(const struct run *run, struct shrink_trial *outcome)
     outcome->absent = run->liveness_absent;
     outcome->in_doubt = run->doubt && run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET;
     snprintf(outcome->why, sizeof outcome->why, "%s",
-             run->verdict == VERDICT_UNDECIDED ? run->why : run_liveness(run).text);
+             run->verdict == VERDICT_UNDECIDED ? run->why : run_liveness(run));
     if (cluster->missed_item > 0)
         outcome->missed = run->scenario->items[cluster->missed_item - 1].key | 1;
     if (cluster->stream->judge.broken) {

@@ -133,7 +133,7 @@ static cJSON *tree_of_head(const struct run *run)
     add_node_behaviour_warning_json(object, silent_node_find(run->silence, run->cluster));
     last_output_add_json(object, run->last_output.text);
     return ADD_KEYS(
-        object, KEY_IF(run->why[0], "why", run->why), KEY("liveness", run_liveness(run).text),
+        object, KEY_IF(run->why[0], "why", run->why), KEY("liveness", run_liveness(run)),
         KEY_IF(run_stuck_partition(run), "partition_not_live", run_stuck_partition(run)),
         KEY("simulated_ms", tree_of_ms(run->duration_ns)),
         KEY_OR_NULL(simulated, "events", run->events));

@@ -9,18 +9,17 @@
 /* Returns a sentence on why the run is not called live, unless that is the verdict's reason. */
 static const char *liveness_caveat(const struct run *run)
 {
-    const struct liveness_message reason = run_liveness_reason(run);
+    const char *reason = run_liveness_reason(run);
     const char *stuck = run_stuck_partition(run);
     if (run->verdict == VERDICT_LIVENESS)
         return "";
     if (run->liveness_holds && stuck)
         return str("%s.", stuck);
     if (run->liveness_absent)
-        return str("Liveness was violated: %s.", reason.text);
+        return str("Liveness was violated: %s.", reason);
     if (!run->liveness_holds && run->cluster->stream->judge.broken && run->cluster->stream->stopped)
         return "The run stopped there, so liveness was not checked.";
-    return IF(!run->liveness_holds, "Liveness was not checked at the end, because %s.",
-              reason.text);
+    return IF(!run->liveness_holds, "Liveness was not checked at the end, because %s.", reason);
 }
 
 const char *verdict_caveats_text(const struct run *run)

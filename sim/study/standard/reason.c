@@ -26,7 +26,7 @@ static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
     run_execute(run, &row->scenario, row->seed, NULL);
     const char *words = harms_have(run->account.harms, id)
                             ? account_harm_text(run, id)
-                            : str("%s", run->liveness_absent ? run_liveness(run).text : run->why);
+                            : str("%s", run->liveness_absent ? run_liveness(run) : run->why);
     if (id == HARM_safety && harms_have(run->account.harms, id))
         words = str("%s: %s", words, run->cluster->stream->judge.sentence);
     /* Leave out the general description of the harm, which the previous sentence already

@@ -240,7 +240,7 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
         write_undecided(&page);
         break;
     case VERDICT_LIVENESS:
-        DOC_SAY(doc, run_liveness(run).text, .indent = 4);
+        DOC_SAY(doc, run_liveness(run), .indent = 4);
         break;
     case VERDICT_NONDETERMINISTIC:
         DOC_SAY(doc, run->why, .indent = 4);

@@ -132,7 +132,8 @@ static void find_bounds(struct sweep *sweep, uint32_t number)
     if (answer->got.known)
         value_text(got, sizeof got, ref.metric, statistic, answer->got);
     else
-        null_reason_text(got, sizeof got, &ref, total ? total->count + total->unended : 0, unended);
+        snprintf(got, sizeof got, "%s",
+                 null_reason_text(&ref, total ? total->count + total->unended : 0, unended));
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
         const struct bound *bound = &expectation->bounds[i];
         struct expectation_result *finding = &sweep->findings[sweep->finding_count++];
