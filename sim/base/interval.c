@@ -26,10 +26,9 @@ void intervals_set(struct intervals *intervals, bool so, uint64_t now_ns)
     intervals->items[intervals->count++] = (struct interval){now_ns, NS_MAX};
 }
 
-static uint64_t within(const struct interval *interval, uint64_t from_ns, uint64_t to_ns)
+uint64_t interval_overlap_ns(struct interval interval, uint64_t from_ns, uint64_t to_ns)
 {
-    uint64_t low = interval->from_ns > from_ns ? interval->from_ns : from_ns;
-    uint64_t high = interval->to_ns < to_ns ? interval->to_ns : to_ns;
+    uint64_t low = max_u64(interval.from_ns, from_ns), high = min_u64(interval.to_ns, to_ns);
     return high > low ? high - low : 0;
 }
 
@@ -37,7 +36,7 @@ uint64_t intervals_sum(const struct intervals *intervals, uint64_t from_ns, uint
 {
     uint64_t sum = 0;
     for (size_t i = 0; i < intervals->count; i++)
-        sum += within(&intervals->items[i], from_ns, to_ns);
+        sum += interval_overlap_ns(intervals->items[i], from_ns, to_ns);
     return sum;
 }
 

@@ -8,6 +8,14 @@ struct interval {
     uint64_t from_ns, to_ns;
 };
 
+static inline uint64_t interval_length_ns(struct interval interval)
+{
+    return interval.to_ns - interval.from_ns;
+}
+
+/* Returns how much of the interval lies within [from_ns, to_ns). */
+uint64_t interval_overlap_ns(struct interval interval, uint64_t from_ns, uint64_t to_ns);
+
 /* {0} is empty. The last one may still be open: its to_ns is NS_MAX. */
 struct intervals {
     struct interval *items;

@@ -66,7 +66,8 @@ static const char *group_wait_text(const struct explain *explain, const struct s
     const struct consumer_flow *flow =
         &measures_service(explain->run->measures)->consumers[wait->flow.number];
     const struct client_plan *plan = &scenario->clients[flow->client - 1];
-    const struct stall writes = partition_longest_wait(explain->run->measures, flow->lag.partition);
+    const struct interval writes =
+        partition_longest_wait(explain->run->measures, flow->lag.partition);
     uint64_t coordinator_ns = coordinator_wait_ns(explain->watch, flow->client, wait);
     if (coordinator_ns < LONG_WAIT_NS &&
         wait_length_ns(wait) < writes.to_ns - writes.from_ns + LONG_WAIT_NS)

@@ -72,9 +72,7 @@ const struct metadata_topic *flow_topic(const struct harm_view *view, struct flo
         return &scenario->topics[scenario->layout.topic_of[partition]];
     }
     const struct client_plan *plan = &scenario->clients[id.number - 1];
-    return plan->kind == CLIENT_PRODUCES || plan->kind == CLIENT_CONSUMES
-               ? &scenario->topics[plan->topic]
-               : NULL;
+    return client_uses_topic(plan) ? &scenario->topics[plan->topic] : NULL;
 }
 
 bool outage_affects_topic(const struct outage *outage, const struct metadata_topic *topic)
@@ -140,12 +138,6 @@ uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
            min_u64(longest_request_timeout_ns(view->cluster->scenario, id), left_ns);
 }
 
-static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to_ns)
-{
-    from_ns = max_u64(from_ns, during.from_ns);
-    return max_u64(from_ns, min_u64(to_ns, during.to_ns)) - from_ns;
-}
-
 /* Returns how much of `during` is covered by outages that affect `topic`. Counting may stop once
  * the sum reaches the length of `during`. */
 static uint64_t outage_overlap_ns(const struct harm_view *view, struct interval during,
@@ -156,7 +148,7 @@ static uint64_t outage_overlap_ns(const struct harm_view *view, struct interval 
          total_ns < during.to_ns - during.from_ns &&
          outage_next(view->measures, OUTAGES_OF(LEADER) | OUTAGES_OF(WRITES), &one);)
         if (outage_affects_topic(&one, topic))
-            total_ns += overlap_ns(during, one.from_ns, one.to_ns);
+            total_ns += interval_overlap_ns(during, one.from_ns, one.to_ns);
     return total_ns;
 }
 

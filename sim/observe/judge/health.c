@@ -13,7 +13,7 @@ static const uint8_t *const health_kinds =
     KINDS(RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
           RECORD_BECAME_LEADER, RECORD_COMMITTED, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
           RECORD_RESUMED, RECORD_LINKS, RECORD_MEMBERS, RECORD_DISK_HUNG, RECORD_TRANSFERRING,
-          RECORD_LOG, RECORD_ACTION_BEGIN, RECORD_ACTION_END);
+          RECORD_ACTION_BEGIN, RECORD_ACTION_END);
 
 const struct raft_members *health_members(const struct cluster_state *cluster, uint32_t id)
 {
@@ -41,11 +41,12 @@ bool members_quorum(const struct raft_members *members, const struct raft_set *s
     return is_majority(&members->voters, set) && is_majority(&members->outgoing, set);
 }
 
-uint32_t health_reach(const struct cluster_state *cluster, uint32_t id, bool both,
-                      struct raft_set *reached)
+/* Finds the running voters that `id` can reach, itself included. With `both`, they must reach it.
+ */
+static void health_reach(const struct cluster_state *cluster, uint32_t id, bool both,
+                         struct raft_set *reached)
 {
     const struct raft_members *members = health_members(cluster, id);
-    uint32_t count = 0;
     *reached = (struct raft_set){{0}};
     for (uint32_t word = 0; word <= cluster->node_count / 64; word++) {
         uint64_t found = 0;
@@ -56,11 +57,9 @@ uint32_t health_reach(const struct cluster_state *cluster, uint32_t id, bool bot
                 (both && !link_up(cluster, to, id)))
                 continue;
             found |= left & -left;
-            count++;
         }
         reached->bits[word] = found;
     }
-    return count;
 }
 
 bool health_has_quorum(const struct cluster_state *cluster, uint32_t id)
@@ -275,12 +274,10 @@ static uint64_t hindered_ns(const struct cluster_state *cluster, const struct he
         return since_ns;
     uint64_t silent_ns =
         node->held ? node->held_since_ns : health_silent_since_ns(cluster, node->id);
-    if (silent_ns < since_ns)
-        since_ns = silent_ns;
+    since_ns = min_u64(since_ns, silent_ns);
     if (node->disk.hung && node->options.leader_writes_first && node->disk.began_ns < since_ns)
         since_ns = node->disk.began_ns;
-    uint64_t lost_ns = quorum_lost_ns(cluster, health);
-    return lost_ns < since_ns ? lost_ns : since_ns;
+    return min_u64(since_ns, quorum_lost_ns(cluster, health));
 }
 
 /* Dates the outage of the leader that worked until now. A higher term that deposed it within a
@@ -300,9 +297,7 @@ static uint64_t date_outage(const struct cluster_state *cluster, struct health *
     health->stalled = waits_ns < since_ns && (health->stuck || since_ns - waits_ns > normal_ns);
     if (health->stalled)
         since_ns = waits_ns;
-    if (since_ns < stall->committed_ns)
-        since_ns = stall->committed_ns;
-    return since_ns > health->serving_since_ns ? since_ns : health->serving_since_ns;
+    return max_u64(since_ns, max_u64(stall->committed_ns, health->serving_since_ns));
 }
 
 static void say(const struct cluster_state *cluster, enum record_kind kind, uint32_t leader,
@@ -576,11 +571,6 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 {
     struct health *health = state;
     const struct node_state *node = cluster->nodes[record->node];
-    if (record->kind == RECORD_LOG) {
-        if (stall_is_watching(&health->stall, cluster, record->node))
-            stall_on_append(&health->stall, cluster);
-        return;
-    }
     if (record->kind == RECORD_COMMITTED) {
         if (counts_when_applied(cluster, health, record->node))
             health->stall.deferred = record->index;
@@ -612,9 +602,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         review(cluster);
 }
 
-/* Where logs cannot be seen, a command that is sent to the leader stands for its entry. */
-static void observe_proposed(void *state, const struct cluster_state *cluster,
-                             const struct record *record)
+static void observe_append(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     struct health *health = state;
     if (stall_is_watching(&health->stall, cluster, record->node))
@@ -633,9 +622,11 @@ void health_open(const struct cluster_state *cluster)
     stall_open(&health->stall, cluster);
     cluster_subscribe(cluster, health_kinds,
                       (struct subscription){.observe = observe, .state = health});
-    if (!cluster_knows(cluster, KNOWS_LOGS))
-        cluster_subscribe(cluster, KINDS(RECORD_PROPOSED),
-                          (struct subscription){.observe = observe_proposed, .state = health});
+    /* Where logs cannot be seen, a command that is sent to the leader stands for its entry. */
+    cluster_subscribe(cluster,
+                      cluster_knows(cluster, KNOWS_LOGS) ? KINDS(RECORD_LOG)
+                                                         : KINDS(RECORD_LOG, RECORD_PROPOSED),
+                      (struct subscription){.observe = observe_append, .state = health});
     health->sees_applies = cluster->calls && !cluster->brokers &&
                            cluster_knows(cluster, KNOWS_EVENTS) &&
                            syncs_may_be_slow(cluster->scenario);

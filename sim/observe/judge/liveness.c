@@ -70,18 +70,14 @@ static bool is_disturbed(const struct cluster_state *cluster, uint32_t from, uin
     return loss_on(cluster, from, to) > SMALL_LOSS;
 }
 
-static bool linked(const struct cluster_state *cluster, uint32_t a, uint32_t b)
-{
-    return link_up(cluster, a, b) && link_up(cluster, b, a);
-}
-
 /* ---- the core: a quorum that nothing stands in the way of ---- */
 
 static void well_around(const struct cluster_state *cluster, uint32_t id, struct raft_set *core)
 {
     *core = (struct raft_set){{0}};
     for (uint32_t other = 1; other <= cluster->node_count; other++)
-        if (is_voter(cluster, other) && is_well(cluster, other) && linked(cluster, id, other))
+        if (is_voter(cluster, other) && is_well(cluster, other) &&
+            linked_both_ways(cluster, id, other))
             raft_set_add(core, other);
 }
 
@@ -89,7 +85,7 @@ static bool all_linked(const struct cluster_state *cluster, const struct raft_se
 {
     for (uint32_t a = raft_set_next(core, 0); a; a = raft_set_next(core, a))
         for (uint32_t b = raft_set_next(core, a); b; b = raft_set_next(core, b))
-            if (!linked(cluster, a, b) || is_disturbed(cluster, a, b) ||
+            if (!linked_both_ways(cluster, a, b) || is_disturbed(cluster, a, b) ||
                 is_disturbed(cluster, b, a))
                 return false;
     return true;
@@ -168,10 +164,8 @@ struct timing {
 
 static void widen_by(struct timing *timing, uint64_t low_ns, uint64_t high_ns)
 {
-    if (low_ns < timing->least_ns)
-        timing->least_ns = low_ns;
-    if (high_ns - low_ns < timing->spread_ns)
-        timing->spread_ns = high_ns - low_ns;
+    timing->least_ns = min_u64(timing->least_ns, low_ns);
+    timing->spread_ns = min_u64(timing->spread_ns, high_ns - low_ns);
 }
 
 /* Followers and candidates may draw from other ranges, and a tie is broken by that of candidates.
@@ -188,8 +182,7 @@ static void widen(struct timing *timing, const struct raft_options *options, boo
     }
     if (options->candidate_max)
         widen_by(timing, options->candidate_min * unit_ns, options->candidate_max * unit_ns);
-    if (greatest_ns > timing->greatest_ns)
-        timing->greatest_ns = greatest_ns;
+    timing->greatest_ns = max_u64(timing->greatest_ns, greatest_ns);
 }
 
 static uint64_t longest_latency_ns(const struct cluster_state *cluster, const struct raft_set *core)
@@ -518,7 +511,7 @@ static bool is_led(const struct cluster_state *cluster)
         if (leader->role != RAFT_LEADER || !node_runs(cluster, id))
             continue;
         for (uint32_t other = 1; other <= cluster->node_count; other++)
-            if (node_runs(cluster, other) && linked(cluster, id, other) &&
+            if (node_runs(cluster, other) && linked_both_ways(cluster, id, other) &&
                 cluster->nodes[other]->term == leader->term)
                 raft_set_add(&led, other);
         if (members_quorum(&cluster->members, &led))
@@ -560,9 +553,7 @@ void liveness_due(struct liveness *liveness, const struct cluster_state *cluster
     struct health *health = cluster->observers->health;
     uint64_t within_ns = patience_ns(cluster), next_ns;
     note_silent_changes(liveness, cluster, &next_ns);
-    uint64_t since_ns = liveness->quiet_since_ns > health->serving_since_ns
-                            ? liveness->quiet_since_ns
-                            : health->serving_since_ns;
+    uint64_t since_ns = max_u64(liveness->quiet_since_ns, health->serving_since_ns);
     health->due_ns = NS_MAX;
     if (health->serving || liveness->absent)
         return;

@@ -5,11 +5,7 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
-
-static bool linked_both_ways(const struct cluster_state *cluster, uint32_t a, uint32_t b)
-{
-    return link_up(cluster, a, b) && link_up(cluster, b, a);
-}
+#include "sim/observe/judge/health.h"
 
 /* ---- acknowledgements ---- */
 

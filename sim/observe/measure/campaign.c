@@ -6,14 +6,14 @@
 #include "sim/backends/ability.h"
 #include "sim/backends/raftsim_node.h"
 #include "sim/cluster/faults.h"
+#include "sim/cluster/sets.h"
 
 static uint64_t patience(const struct cluster_state *cluster)
 {
     uint64_t most = 0;
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         const struct raft_options *options = &cluster->scenario->nodes[id].options;
-        uint64_t wait = raft_longest_wait(options) * timer_unit_ns(options);
-        most = wait > most ? wait : most;
+        most = max_u64(most, raft_longest_wait(options) * timer_unit_ns(options));
     }
     return 2 * most;
 }
@@ -104,28 +104,12 @@ static enum trigger after_timeout(const struct campaigns *campaigns,
 static enum trigger trigger_of(const struct campaigns *campaigns,
                                const struct cluster_state *cluster, const struct record *record)
 {
-    switch ((enum raft_note_kind)record->detail) {
-    case RAFT_NOTE_CAMPAIGN_TRANSFER:
+    if (record->detail == RAFT_NOTE_CAMPAIGN_TRANSFER)
         return TRIGGER_TRANSFER;
-    case RAFT_NOTE_CAMPAIGN_FORCED:
+    if (record->detail == RAFT_NOTE_CAMPAIGN_FORCED)
         return TRIGGER_FORCED;
-    case RAFT_NOTE_CAMPAIGN_PREVOTE_WON:
+    if (record->detail == RAFT_NOTE_CAMPAIGN_PREVOTE_WON)
         return campaigns->callers[record->node].trigger;
-    case RAFT_NOTE_CAMPAIGN_TIMEOUT:
-    case RAFT_NOTE_REFUSED_VOTED:
-    case RAFT_NOTE_REFUSED_LEADER:
-    case RAFT_NOTE_REFUSED_LOG:
-    case RAFT_NOTE_REFUSED_LEASE:
-    case RAFT_NOTE_REFUSED_PRIORITY:
-    case RAFT_NOTE_REFUSED_STALE:
-    case RAFT_NOTE_QUORUM_LOST:
-    case RAFT_NOTE_TRANSFER_ABORTED:
-    case RAFT_NOTE_PROPOSAL_DROPPED:
-    case RAFT_NOTE_PROPOSAL_FORWARDED:
-    case RAFT_NOTE_INPUT_REFUSED:
-    case RAFT_NOTE_KINDS:
-        break;
-    }
     return after_timeout(campaigns, cluster, record);
 }
 
@@ -133,31 +117,15 @@ static enum trigger trigger_of(const struct campaigns *campaigns,
 
 static enum failure failure_of_note(enum raft_note_kind note)
 {
-    switch (note) {
-    case RAFT_NOTE_REFUSED_VOTED:
-        return FAILURE_SPLIT;
-    case RAFT_NOTE_REFUSED_LEADER:
-    case RAFT_NOTE_REFUSED_LEASE:
-        return FAILURE_LEASE;
-    case RAFT_NOTE_REFUSED_LOG:
-        return FAILURE_LOG;
-    case RAFT_NOTE_REFUSED_PRIORITY:
-        return FAILURE_PRIORITY;
-    case RAFT_NOTE_REFUSED_STALE:
-        return FAILURE_OVERTAKEN;
-    case RAFT_NOTE_CAMPAIGN_TIMEOUT:
-    case RAFT_NOTE_CAMPAIGN_FORCED:
-    case RAFT_NOTE_CAMPAIGN_TRANSFER:
-    case RAFT_NOTE_CAMPAIGN_PREVOTE_WON:
-    case RAFT_NOTE_QUORUM_LOST:
-    case RAFT_NOTE_TRANSFER_ABORTED:
-    case RAFT_NOTE_PROPOSAL_DROPPED:
-    case RAFT_NOTE_PROPOSAL_FORWARDED:
-    case RAFT_NOTE_INPUT_REFUSED:
-    case RAFT_NOTE_KINDS:
-        break;
-    }
-    return FAILURE_NONE;
+    static const enum failure failures[RAFT_NOTE_KINDS] = {
+        [RAFT_NOTE_REFUSED_VOTED] = FAILURE_SPLIT,
+        [RAFT_NOTE_REFUSED_LEADER] = FAILURE_LEASE,
+        [RAFT_NOTE_REFUSED_LEASE] = FAILURE_LEASE,
+        [RAFT_NOTE_REFUSED_LOG] = FAILURE_LOG,
+        [RAFT_NOTE_REFUSED_PRIORITY] = FAILURE_PRIORITY,
+        [RAFT_NOTE_REFUSED_STALE] = FAILURE_OVERTAKEN,
+    };
+    return note < RAFT_NOTE_KINDS ? failures[note] : FAILURE_NONE;
 }
 
 /* The first reason that, had its voters granted, would have given a quorum. */
@@ -175,10 +143,8 @@ static enum failure refusal_of(const struct campaign *campaign, const struct ref
         if (count == 0)
             continue;
         struct raft_set with = campaign->votes;
-        for (size_t word = 0; word < countof(all.bits); word++) {
-            with.bits[word] |= refused->bits[word];
-            all.bits[word] |= refused->bits[word];
-        }
+        set_add_all(&with, refused);
+        set_add_all(&all, refused);
         if (members_quorum(members, &with))
             return order[i];
         if (count > most_count) {

@@ -16,8 +16,7 @@ static void add_or_merge_wait(struct intervals *all, struct interval wait)
 /* Ends the consumer's current wait for its coordinator, and updates the longest wait. */
 void end_coordinator_wait(struct coordinator_wait *wait, uint64_t at_ns)
 {
-    if (wait->since_ns < at_ns &&
-        at_ns - wait->since_ns > wait->longest.to_ns - wait->longest.from_ns)
+    if (wait->since_ns < at_ns && at_ns - wait->since_ns > interval_length_ns(wait->longest))
         wait->longest = (struct interval){wait->since_ns, at_ns};
     wait->since_ns = NS_MAX;
 }

@@ -19,7 +19,6 @@ struct episodes {
     uint64_t connected_ns, campaigned_ns, voted_ns;
     uint64_t changed_ns;   /* when a node last crashed, or links or members changed */
     uint32_t serving;      /* who serves; 0: nobody */
-    uint32_t seen;         /* campaigns already looked at */
     uint64_t *served_term; /* [1 .. node_count]: the last term in which the node served */
     size_t served_room;
     uint32_t announcing; /* a new leader whom not all follow yet; 0: none */

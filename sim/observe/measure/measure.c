@@ -345,9 +345,7 @@ bool measure_is_seen(const struct measures *measures, const struct metric_ref *r
     if (measures->cluster->knows == KNOWS_ALL)
         return true;
     const struct family *family = family_at(ref->family);
-    bool of_start = ref->metric->kind == METRIC_PARTITION
-                        ? ref->one_cause && ref->cause == PARTITION_LOST_START
-                        : ref->startup;
+    bool of_start = ref->startup || metric_is_of_starts(ref);
     return cluster_knows(measures->cluster,
                          family->needs | (family->row_needs ? family->row_needs[ref->row] : 0) |
                              (of_start ? KNOWS_START : 0));

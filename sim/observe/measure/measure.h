@@ -243,6 +243,8 @@ bool measures_awaits_leader(const struct measures *measures);
 void measures_stop_awaiting_followers(struct measures *measures);
 /* Does the metric describe elections or failovers, so that it has no value without one? */
 bool metric_is_of_failovers(const struct metric_ref *ref);
+/* Is the metric about the first elections of partitions? */
+bool metric_is_of_starts(const struct metric_ref *ref);
 
 /* Elections of healthy partitions, and the times from one to the next of the same partition. */
 struct spurious {
@@ -265,14 +267,11 @@ struct metric_ref metric_named(const char *name);
 /* Returns another metric of the same outages, by a name such as "terms". */
 struct metric_ref metric_beside(const struct metric_ref *ref, const char *name);
 struct metric_ref metric_of_phase(const struct metric_ref *ref, enum phase phase);
-/* Every name that can be asked for, in the table's order: startup.X, failover.X, failover[c].X;
- * partition.X, partition[c].X. */
-void metric_names(void (*each)(void *context, const char *name, const struct metric_ref *ref),
-                  void *context);
 /* Did the run have topics, as a family of_topics needs? */
 bool measures_of_topics(const struct measures *measures);
 /* The full names that a run has something to say about, in the table's order (with
- * failover[cause].X for each cause that occurred): calls `each` with name and reference. */
+ * failover[cause].X for each cause that occurred): calls `each` with name and reference. If
+ * `measures` is NULL, it gets every name that can be asked for. */
 void metric_each(const struct measures *measures,
                  void (*each)(void *context, const char *name, const struct metric_ref *ref),
                  void *context);

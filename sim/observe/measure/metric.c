@@ -122,8 +122,32 @@ static void write_name(char *text, const struct metric_ref *ref)
         snprintf(text, NAME_MAX_SIZE, "%s.%s", ref->startup ? scopes->first : scopes->name, name);
 }
 
-void metric_names(void (*each)(void *context, const char *name, const struct metric_ref *ref),
-                  void *context)
+/* Returns true if the run has what the metric is about, such as an outage with its cause. */
+static bool is_said(const struct measures *measures, const struct metric_ref *ref)
+{
+    const struct episode *episodes;
+    const struct partition_episode *partitions;
+    if (!family_takes_part(families[ref->family], measures))
+        return false;
+    if (ref->metric->kind == METRIC_RUN)
+        return true;
+    if (ref->metric->kind == METRIC_REQUEST)
+        return any_client_gets_replies(measures_cluster(measures)->scenario);
+    if (ref->metric->kind == METRIC_EPISODE) {
+        for (uint32_t i = 0, count = measures_episodes(measures, &episodes); i < count; i++)
+            if (metric_covers_cause(ref, episodes[i].cause))
+                return true;
+        return false;
+    }
+    for (uint32_t i = 0, count = measures_partitions(measures, &partitions); i < count; i++)
+        if (metric_covers_cause(ref, partitions[i].cause))
+            return true;
+    return false;
+}
+
+void metric_each(const struct measures *measures,
+                 void (*each)(void *context, const char *name, const struct metric_ref *ref),
+                 void *context)
 {
     char name[NAME_MAX_SIZE];
     for (size_t i = 0; i < metric_count(); i++) {
@@ -131,6 +155,8 @@ void metric_names(void (*each)(void *context, const char *name, const struct met
         const struct scopes *scopes = &scopes_of[ref.metric->kind];
         for (uint32_t scope = 0; scope < scope_count(scopes); scope++) {
             scope_at(scopes, &ref, scope);
+            if (measures && !is_said(measures, &ref))
+                continue;
             write_name(name, &ref);
             each(context, name, &ref);
         }
@@ -200,56 +226,9 @@ bool metric_resolve(const char *name, struct metric_ref *ref, struct suggestion 
         return true;
     if (nearest) {
         *nearest = (struct suggestion){.word = name};
-        metric_names(try_name, nearest);
+        metric_each(NULL, try_name, nearest);
     }
     return false;
-}
-
-struct telling {
-    const struct measures *measures;
-    void (*each)(void *context, const char *name, const struct metric_ref *ref);
-    void *context;
-};
-
-static bool is_said(const struct measures *measures, const struct metric_ref *ref)
-{
-    const struct episode *episodes;
-    const struct partition_episode *partitions;
-    uint32_t count = 0;
-    if (!family_takes_part(families[ref->family], measures))
-        return false;
-    if (ref->metric->kind == METRIC_RUN)
-        return true;
-    if (ref->metric->kind == METRIC_REQUEST)
-        return any_client_gets_replies(measures_cluster(measures)->scenario);
-    if (ref->metric->kind == METRIC_EPISODE) {
-        count = measures_episodes(measures, &episodes);
-        for (uint32_t i = 0; i < count; i++)
-            if (metric_covers_cause(ref, episodes[i].cause))
-                return true;
-        return false;
-    }
-    count = measures_partitions(measures, &partitions);
-    for (uint32_t i = 0; i < count; i++)
-        if (metric_covers_cause(ref, partitions[i].cause))
-            return true;
-    return false;
-}
-
-/* Does the run have an episode that the name is about? */
-static void tell(void *context, const char *name, const struct metric_ref *ref)
-{
-    const struct telling *telling = context;
-    if (is_said(telling->measures, ref))
-        telling->each(telling->context, name, ref);
-}
-
-void metric_each(const struct measures *measures,
-                 void (*each)(void *context, const char *name, const struct metric_ref *ref),
-                 void *context)
-{
-    struct telling telling = {measures, each, context};
-    metric_names(tell, &telling);
 }
 
 bool metric_is_measured(const struct metric *metric, const struct scenario *scenario)
@@ -278,6 +257,12 @@ bool runs_may_end_early(const struct scenario *scenario)
 bool metric_is_of_failovers(const struct metric_ref *ref)
 {
     return scopes_of[ref->metric->kind].name || families[ref->family] == &family_results;
+}
+
+bool metric_is_of_starts(const struct metric_ref *ref)
+{
+    return ref->metric->kind == METRIC_PARTITION && ref->one_cause &&
+           ref->cause == PARTITION_LOST_START;
 }
 
 struct metric_ref metric_named(const char *name)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/cluster/brokers/state.h"
+#include "sim/observe/judge/health.h"
 
 /* ---- episodes ---- */
 
@@ -189,8 +190,7 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
 static enum partition_cause cause_of_decision(const struct cluster_state *cluster, uint32_t leader,
                                               const struct record *decided)
 {
-    bool reached =
-        link_up(cluster, leader, decided->node) && link_up(cluster, decided->node, leader);
+    bool reached = linked_both_ways(cluster, leader, decided->node);
     switch ((enum metadata_reason)decided->detail) {
     case METADATA_PREFERRED:
         return PARTITION_LOST_PREFERRED;

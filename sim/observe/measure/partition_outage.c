@@ -7,9 +7,7 @@
 
 static uint64_t overlap_ns(const struct partition_outage *a, const struct partition_outage *b)
 {
-    uint64_t from_ns = a->from_ns > b->from_ns ? a->from_ns : b->from_ns;
-    uint64_t to_ns = a->to_ns < b->to_ns ? a->to_ns : b->to_ns;
-    return to_ns > from_ns ? to_ns - from_ns : 0;
+    return interval_overlap_ns((struct interval){a->from_ns, a->to_ns}, b->from_ns, b->to_ns);
 }
 
 /* Returns true if the partition was without a working leader during the failover: the failover is
@@ -98,17 +96,6 @@ static struct partition_outage outage_from_failover(const struct measures *measu
                                      .episode = failover};
 }
 
-/* Returns an outage for a period in which the partition acknowledged none of its waiting
- * records. */
-static struct partition_outage outage_from_stall(struct stall stall, uint32_t partition)
-{
-    return (struct partition_outage){.from_ns = stall.from_ns,
-                                     .to_ns = stall.to_ns,
-                                     .length_ns = stall.to_ns - stall.from_ns,
-                                     .partition = partition,
-                                     .open = stall.open};
-}
-
 bool partition_episode_is_write_stall(const struct measures *measures,
                                       const struct partition_episode *episode)
 {
@@ -149,7 +136,7 @@ static void move_leader_losses_first(struct partition_outage *outages, uint32_t 
 /* Returns true if the leader loss is only part of a longer wait: the leader stopped serving long
  * before the loss was noted, and later resumed without being replaced. */
 static bool is_loss_part_of_longer_wait(const struct partition_outage *loss,
-                                        const struct partition_outage *wait)
+                                        const struct interval *wait)
 {
     return loss->episode->outcome == PARTITION_RESUMED &&
            loss->from_ns > wait->from_ns + LONG_WAIT_NS &&
@@ -202,8 +189,8 @@ static uint32_t add_waits_despite_leader(const struct losses *losses,
         if (row.subject == OUTAGE_OF_WRITES &&
             partition_longest_wait(losses->measures, row.who.number).to_ns)
             continue;
-        struct partition_outage one = outage_from_stall(
-            (struct stall){row.from_ns, row.to_ns, row.ending == ENDED_NEVER}, row.who.number);
+        struct partition_outage one = {row.from_ns, row.to_ns, outage_length_ns(&row),
+                                       row.who.number, .open = row.ending == ENDED_NEVER};
         stalls = make_room(stalls, &room, stall_count + 1, sizeof *stalls);
         if (is_long_wait_despite_leader(losses, &one))
             stalls[stall_count++] = one;
@@ -228,8 +215,7 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
     losses.earlier = allocate(failover_count + 1U, sizeof *losses.earlier);
     for (uint32_t i = 0; i < failover_count; i++) {
         struct partition_outage loss = outage_from_failover(measures, &losses.failovers[i]);
-        struct partition_outage wait =
-            outage_from_stall(partition_longest_wait(measures, loss.partition), loss.partition);
+        const struct interval wait = partition_longest_wait(measures, loss.partition);
         if (is_loss_part_of_longer_wait(&loss, &wait) ||
             partition_episode_is_write_stall(measures, loss.episode))
             continue;

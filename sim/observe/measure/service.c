@@ -375,7 +375,7 @@ static void end_partition_wait(struct service *service, uint32_t partition_id, b
     if (first)
         return;
     update_longest_waits(service, FLOW_PARTITION, wait);
-    if (wait.to_ns - wait.from_ns > partition->longest.to_ns - partition->longest.from_ns)
+    if (interval_length_ns(wait) > interval_length_ns(partition->longest))
         partition->longest = wait;
 }
 
@@ -901,11 +901,9 @@ struct stopped_groups stopped_groups(const struct service *service)
     return groups;
 }
 
-struct stall partition_longest_wait(const struct measures *measures, uint32_t partition)
+struct interval partition_longest_wait(const struct measures *measures, uint32_t partition)
 {
-    const struct partition_flow *stats = &measures_service(measures)->partitions[partition];
-    return (struct stall){stats->longest.from_ns, stats->longest.to_ns,
-                          stats->flow.pending && stats->longest.to_ns == measures_end_ns(measures)};
+    return measures_service(measures)->partitions[partition].longest;
 }
 
 struct interval clients_longest_wait(const struct measures *measures, uint64_t from_ns)
@@ -915,8 +913,7 @@ struct interval clients_longest_wait(const struct measures *measures, uint64_t f
     for (uint32_t i = 0; i < service->cluster->scenario->client_count; i++) {
         struct interval first = service->clients[i][FLOW_COMMANDS].first;
         first.from_ns = max_u64(first.from_ns, from_ns);
-        if (first.to_ns > first.from_ns &&
-            first.to_ns - first.from_ns > longest.to_ns - longest.from_ns)
+        if (first.to_ns > first.from_ns && interval_length_ns(first) > interval_length_ns(longest))
             longest = first;
     }
     return longest;

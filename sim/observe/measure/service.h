@@ -49,12 +49,6 @@ struct service_wait {
     uint64_t excused_ns;
 };
 
-/* A period in which no request succeeded. */
-struct stall {
-    uint64_t from_ns, to_ns;
-    bool open; /* it lasted to the end of the run */
-};
-
 /* A period with `count` failures or slow requests. */
 struct stretch {
     uint64_t from_ns, to_ns;
@@ -282,7 +276,7 @@ struct stopped_groups stopped_groups(const struct service *service);
 
 /* Returns the partition's longest wait for an acknowledgement, not counting the wait for its first.
  * The result is empty if it never waited. */
-struct stall partition_longest_wait(const struct measures *measures, uint32_t partition);
+struct interval partition_longest_wait(const struct measures *measures, uint32_t partition);
 /* Returns the longest time that a client sent commands or records without a success (the metric
  * client.outage_ms). A client's wait for its first success counts only from `from_ns` on. */
 struct interval clients_longest_wait(const struct measures *measures, uint64_t from_ns);

@@ -92,12 +92,6 @@ uint32_t columns_find(const struct columns *columns, const struct metric_ref *re
     return columns->positions[ref->index];
 }
 
-bool metric_is_of_starts(const struct metric_ref *ref)
-{
-    return ref->metric->kind == METRIC_PARTITION && ref->one_cause &&
-           ref->cause == PARTITION_LOST_START;
-}
-
 static bool any_is_of_starts(const struct expectations *list)
 {
     for (uint32_t i = 0; i < list->count; i++) {

@@ -40,8 +40,6 @@ static inline uint32_t columns_count(const struct columns *columns, enum metric_
            : kind == METRIC_EPISODE ? columns->episode_count
                                     : columns->partition_count;
 }
-/* Is the metric about the first elections of partitions? */
-bool metric_is_of_starts(const struct metric_ref *ref);
 /* Does an objective or a check of the sweep use such a metric? */
 bool columns_need_starts(const struct columns *columns);
 

@@ -180,12 +180,8 @@ static struct value compute_statistic(double *items, size_t count, const char *s
                                       const struct bound *limit)
 {
     const struct samples samples = sorted_samples(items, count);
-    if (!limit)
-        return sample_statistic(&samples, statistic);
-    if (samples.unended && statistic_is(statistic, "mean"))
-        return (struct value){0};
     struct value value = sample_statistic(&samples, statistic);
-    for (uint32_t i = 0; !statistic && value.known && i < samples.count; i++)
+    for (uint32_t i = 0; limit && !statistic && value.known && i < samples.count; i++)
         if (is_lower_bound(limit) ||
             (bound_holds(limit, value) && !bound_holds(limit, value_of(items[i]))))
             return value_of(items[i]);
@@ -278,8 +274,7 @@ static void compare_samples_with_limit(struct objective_answer *result,
 
 static const char *sample_unit_of(const struct metric_ref *ref)
 {
-    if (ref->startup || (ref->metric->kind == METRIC_PARTITION && ref->one_cause &&
-                         ref->cause == PARTITION_LOST_START))
+    if (ref->startup || metric_is_of_starts(ref))
         return "cold start";
     return ref->metric->kind == METRIC_RUN       ? "run"
            : ref->metric->kind == METRIC_REQUEST ? "request"

@@ -76,7 +76,7 @@ static bool needs_repair(const struct cluster_state *cluster)
     for (uint32_t id = raft_set_next(&up, 0); id; id = raft_set_next(&up, id)) {
         struct raft_set reached = {{0}};
         for (uint32_t peer = raft_set_next(&up, 0); peer; peer = raft_set_next(&up, peer))
-            if (peer == id || (link_up(cluster, id, peer) && link_up(cluster, peer, id)))
+            if (peer == id || linked_both_ways(cluster, id, peer))
                 raft_set_add(&reached, peer);
         if (members_quorum(&cluster->members, &reached))
             return false;

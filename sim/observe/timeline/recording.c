@@ -45,61 +45,36 @@ static bool has_kind_in(const struct recorded_event *recorded, const uint8_t *ki
 
 /* ---- which messages a diagram draws as arrows ---- */
 
-/* Flags the election messages to be drawn as arrows, and clears that flag on all other events. */
-static void reset_arrows_to_vote_messages(struct recording *recording)
-{
-    for (size_t i = 0; i < recording->count; i++) {
-        struct recorded_event *recorded = &recording->recorded_events[i];
-        recorded->flags &= (uint8_t)~RECORDED_ARROW;
-        if (vote_messages >> recorded->record.message & 1 && has_kind_in(recorded, message_kinds))
-            recorded->flags |= RECORDED_ARROW;
-    }
-}
-
-/* Marks a message to be drawn as an arrow if its delivery changed the receiver's state. A change is
- * due to a delivery if both have the same `event` number, because each delivery gets a new
- * number. */
-static void mark_state_changing_messages(struct recording *recording)
-{
-    struct recorded_event *arrival = NULL;
-    for (size_t i = 0; i < recording->count; i++) {
-        struct recorded_event *recorded = &recording->recorded_events[i];
-        if (recorded->record.kind == RECORD_DELIVERED)
-            arrival = recorded;
-        else if (arrival && arrival->event == recorded->event &&
-                 recorded->record.kind != RECORD_SENT && has_kind_in(recorded, change_kinds))
-            arrival->flags |= RECORDED_ARROW;
-    }
-    for (size_t i = 0; i < recording->count; i++) {
-        const struct recorded_event *recorded = &recording->recorded_events[i];
-        if (recorded->record.kind == RECORD_DELIVERED && recorded->flags & RECORDED_ARROW &&
-            recorded->cause)
-            recording->recorded_events[recorded->cause - 1].flags |= RECORDED_ARROW;
-    }
-}
-
 /* Links each trace event to the event that caused it. Then flags the messages that the timeline
  * diagram draws as arrows: election messages, and those that changed their receiver's state. */
 static void link_causes_and_mark_arrows(struct recording *recording)
 {
+    struct recorded_event *events = recording->recorded_events, *arrival = NULL;
     recording_link_event_causes(recording);
-    reset_arrows_to_vote_messages(recording);
-    mark_state_changing_messages(recording);
+    for (size_t i = 0; i < recording->count; i++) {
+        struct recorded_event *recorded = &events[i];
+        recorded->flags &= (uint8_t)~RECORDED_ARROW;
+        if (vote_messages >> recorded->record.message & 1 && has_kind_in(recorded, message_kinds))
+            recorded->flags |= RECORDED_ARROW;
+        if (recorded->record.kind == RECORD_DELIVERED)
+            arrival = recorded;
+        /* Each delivery gets a new `event` number, so a change with that number is due to it. */
+        if (!arrival || arrival->event != recorded->event || !has_kind_in(recorded, change_kinds))
+            continue;
+        arrival->flags |= RECORDED_ARROW;
+        if (arrival->cause)
+            events[arrival->cause - 1].flags |= RECORDED_ARROW;
+    }
 }
 
 /* ---- what is left out ---- */
 
-static uint64_t excerpt_length_ns(const struct recording_excerpt *excerpt)
-{
-    return excerpt->to_ns - excerpt->from_ns;
-}
-
 /* Inserts an outage's time range into the list, which keeps only the longest ranges, longest
  * first. */
-static void add_range_if_among_longest(struct excerpts *excerpts, struct recording_excerpt excerpt)
+static void add_range_if_among_longest(struct excerpts *excerpts, struct interval excerpt)
 {
     uint32_t at = excerpts->count;
-    while (at > 0 && excerpt_length_ns(&excerpt) > excerpt_length_ns(&excerpts->items[at - 1]))
+    while (at > 0 && interval_length_ns(excerpt) > interval_length_ns(excerpts->items[at - 1]))
         at--;
     if (at >= excerpts->most)
         return;
@@ -115,10 +90,10 @@ static struct excerpts ranges_around_longest_outages(const struct recording *rec
 {
     struct excerpts excerpts = {.most = max_outages};
     for (struct outage one = {0}; outage_next(recording->run->measures, OUTAGES_OF_LEADERS, &one);)
-        add_range_if_among_longest(&excerpts, (struct recording_excerpt){one.from_ns, one.to_ns});
+        add_range_if_among_longest(&excerpts, (struct interval){one.from_ns, one.to_ns});
     for (uint32_t i = 0; i < excerpts.count; i++) {
-        struct recording_excerpt *excerpt = &excerpts.items[i];
-        uint64_t margin_ns = 100 * NS_PER_MS + excerpt_length_ns(excerpt) / 4;
+        struct interval *excerpt = &excerpts.items[i];
+        uint64_t margin_ns = 100 * NS_PER_MS + interval_length_ns(*excerpt) / 4;
         excerpt->from_ns = excerpt->from_ns > margin_ns ? excerpt->from_ns - margin_ns : 0;
         excerpt->to_ns += margin_ns;
     }

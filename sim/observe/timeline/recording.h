@@ -3,6 +3,7 @@
 #ifndef SIM_OBSERVE_TIMELINE_RECORDING_H
 #define SIM_OBSERVE_TIMELINE_RECORDING_H
 
+#include "sim/base/interval.h"
 #include "sim/base/map.h"
 #include "sim/observe/run/run.h"
 
@@ -46,14 +47,10 @@ struct own_write {
     struct raft_set unanswered; /* followers that have received it, but have not replied yet */
 };
 
-struct recording_excerpt {
-    uint64_t from_ns, to_ns;
-};
-
 enum { EXCERPTS_MAX = 50 };
 
 struct excerpts {
-    struct recording_excerpt items[EXCERPTS_MAX];
+    struct interval items[EXCERPTS_MAX];
     uint32_t count, most;
 };
 

@@ -95,7 +95,7 @@ void sweep_summarise(struct sweep *sweep, const struct totals *totals)
     sweep_init_check_values(sweep, totals);
     for (enum metric_kind kind = 0; kind <= METRIC_PARTITION; kind++)
         if (columns_count(totals->columns, kind))
-            metric_names(summarise, &(struct summarising){sweep, totals, kind});
+            metric_each(NULL, summarise, &(struct summarising){sweep, totals, kind});
     count_terms(sweep->pool, &sweep->terms);
     sweep_judge_checks(sweep);
 }

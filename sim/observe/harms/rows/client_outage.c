@@ -124,8 +124,7 @@ static void check_coordinator_waits(struct search *search, const struct service 
         struct harm_sign outage = {.subject = encode_client_or_partition(id),
                                    .limit_ns = failover_wait_limit_ns(search->view, id)};
         struct outage_series repeated = {0};
-        search->longest_ns =
-            max_u64(search->longest_ns, wait->longest.to_ns - wait->longest.from_ns);
+        search->longest_ns = max_u64(search->longest_ns, interval_length_ns(wait->longest));
         record_wait_if_too_long(search, NULL, wait->longest, outage);
         for (size_t i = 0; i < wait->answered.count; i++)
             record_wait_if_too_long(search, &repeated, wait->answered.items[i], outage);

@@ -4,11 +4,10 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/metrics/items.h"
 
-/* What is known about the scenario's actions in this run. */
-struct action_evidence {
-    const struct cluster_state *cluster;
-    const struct action_outcomes *outcomes;
-};
+static const struct action_outcomes *outcomes_of(const struct harm_view *view)
+{
+    return measures_state(view->measures, &family_items);
+}
 
 static bool is_single_target_of_kind(const struct targets *targets, enum target_kind kind)
 {
@@ -16,10 +15,10 @@ static bool is_single_target_of_kind(const struct targets *targets, enum target_
 }
 
 /* Returns why a random fault never started, or NULL if that may have been chance. */
-static const char *why_never_started(const struct action_evidence *run, const struct item *entry,
+static const char *why_never_started(const struct harm_view *view, const struct item *entry,
                                      uint32_t index)
 {
-    const struct scenario *scenario = run->cluster->scenario;
+    const struct scenario *scenario = view->cluster->scenario;
     uint64_t first_ns = entry->from_ns + distribution_min(&entry->every);
     if (first_ns >= entry->until_ns ||
         (scenario->duration_given && first_ns > scenario->duration_ns))
@@ -27,9 +26,9 @@ static const char *why_never_started(const struct action_evidence *run, const st
     /* Do not report a missing candidate: even in a healthy cluster, whether one
      * exists at a given time depends on the timing of elections. */
     if (is_single_target_of_kind(entry->subject, TARGET_CANDIDATE) &&
-        run->outcomes->campaign_ns > entry->from_ns)
+        outcomes_of(view)->campaign_ns > entry->from_ns)
         return NULL;
-    if (!run->outcomes->items[index].missed_when_calm)
+    if (!outcomes_of(view)->items[index].missed_when_calm)
         return NULL;
     return entry->max_down ? "it never found a target within its max_down"
                            : "it never found a target";
@@ -47,24 +46,19 @@ static bool has_unvisited_targets(const struct cluster_state *cluster, uint32_t 
 
 /* Returns why the scenario's action at `index` had no effect, "" if it is a timeline entry that
  * never began, or NULL if there is nothing to report. */
-static const char *why_no_effect(const struct action_evidence *run, uint32_t index)
+static const char *why_no_effect(const struct harm_view *view, uint32_t index)
 {
-    const struct item *entry = &run->cluster->scenario->items[index];
+    const struct item *entry = &view->cluster->scenario->items[index];
     if (entry->optional || action_does(entry->action, EFFECT(HEALS)))
         return NULL;
-    if (!run->outcomes->items[index].first)
-        return entry->chaos ? why_never_started(run, entry, index) : "";
-    if (has_unvisited_targets(run->cluster, index))
+    if (!outcomes_of(view)->items[index].first)
+        return entry->chaos ? why_never_started(view, entry, index) : "";
+    if (has_unvisited_targets(view->cluster, index))
         return "the run ended before their turn";
-    if (judge_item_effect(run->outcomes, run->cluster, index) != ITEM_NOT_TESTED)
+    if (judge_item_effect(outcomes_of(view), view->cluster, index) != ITEM_NOT_TESTED)
         return NULL;
-    return no_effect_info(run->cluster->deeds[run->outcomes->items[index].first - 1].no_effect)
+    return no_effect_info(view->cluster->deeds[outcomes_of(view)->items[index].first - 1].no_effect)
         ->words;
-}
-
-static struct action_evidence action_evidence_of(const struct harm_view *view)
-{
-    return (struct action_evidence){view->cluster, measures_state(view->measures, &family_items)};
 }
 
 /* Counts the scenario's actions that had no effect. Reports none if a safety violation, an event
@@ -77,9 +71,8 @@ static struct harm_sign detect_unfired_faults(const struct harm_view *view)
     if (cluster->missed_item || cluster->popped >= cluster->event_limit ||
         (cluster->stream->judge.broken && cluster->stream->stopped))
         return result;
-    const struct action_evidence run = action_evidence_of(view);
     for (uint32_t i = 0; i < cluster->scenario->item_count; i++)
-        if (why_no_effect(&run, i) && result.count++ == 0)
+        if (why_no_effect(view, i) && result.count++ == 0)
             result.subject = i;
     return result;
 }
@@ -88,8 +81,7 @@ static const char *describe_unfired_faults(const struct harm_view *view,
                                            const struct harm_sign *result)
 {
     const struct item *entry = &view->cluster->scenario->items[result->subject];
-    const struct action_evidence run = action_evidence_of(view);
-    const char *why = why_no_effect(&run, result->subject);
+    const char *why = why_no_effect(view, result->subject);
     const char *fault = str("the %s in %s", entry->action->name, entry->place.path);
     const char *others =
         IF(result->count > 1, "; %s more also had no effect", str_count(result->count - 1));
