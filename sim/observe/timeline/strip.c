@@ -19,8 +19,6 @@ struct strip {
     uint32_t effective;
     struct term_change *terms;
     size_t term_count, term_room;
-    struct span *spans;
-    size_t span_count, span_room;
     struct vote_answer *answers;
     size_t answer_count, answer_room;
     struct members_change *members;
@@ -109,25 +107,6 @@ static void note_term(struct strip *strip, uint64_t at_ns, uint64_t term)
     strip->terms[strip->term_count++] = (struct term_change){at_ns, term};
 }
 
-static void begin_span(struct strip *strip, const struct record *record)
-{
-    strip->spans =
-        make_room(strip->spans, &strip->span_room, strip->span_count + 1, sizeof *strip->spans);
-    strip->spans[strip->span_count++] = (struct span){.begin_ns = record->at_ns,
-                                                      .end_ns = NS_MAX,
-                                                      .number = (uint32_t)record->value,
-                                                      .item = (uint32_t)record->index};
-}
-
-static void end_span(struct strip *strip, const struct record *record)
-{
-    for (size_t i = strip->span_count; i-- > 0;)
-        if (strip->spans[i].number == record->value) {
-            strip->spans[i].end_ns = record->at_ns;
-            return;
-        }
-}
-
 static void move_effective(struct strip *strip, const struct record *record)
 {
     uint32_t before = strip->effective;
@@ -196,15 +175,11 @@ static void observe_role(void *context, const struct cluster_state *cluster,
     note(strip, record->node, record->at_ns);
 }
 
-static void observe_plan(void *context, const struct cluster_state *cluster,
-                         const struct record *record)
+static void observe_reach(void *context, const struct cluster_state *cluster,
+                          const struct record *record)
 {
     struct strip *strip = context;
-    if (record->kind == RECORD_ACTION_BEGIN)
-        begin_span(strip, record);
-    else if (record->kind == RECORD_ACTION_END)
-        end_span(strip, record);
-    else if (record->kind == RECORD_LINKS)
+    if (record->kind == RECORD_LINKS)
         find_isolated(strip, cluster);
     else
         move_effective(strip, record);
@@ -259,7 +234,6 @@ static void free_lists(struct strip *strip)
     free(strip->lanes);
     free(strip->states);
     free(strip->terms);
-    free(strip->spans);
     free(strip->answers);
     free(strip->members);
 }
@@ -280,9 +254,8 @@ void strip_open(void *context, const struct cluster_state *cluster)
                       KINDS(RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE,
                             RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER),
                       (struct subscription){.observe = observe_role, .state = strip});
-    cluster_subscribe(cluster,
-                      KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_LINKS, RECORD_EFFECTIVE),
-                      (struct subscription){.observe = observe_plan, .state = strip});
+    cluster_subscribe(cluster, KINDS(RECORD_LINKS, RECORD_EFFECTIVE),
+                      (struct subscription){.observe = observe_reach, .state = strip});
     cluster_subscribe(cluster, KINDS(RECORD_VOTED, RECORD_REFUSED),
                       (struct subscription){.observe = observe_answer, .state = strip});
     cluster_subscribe(cluster, MEMBERS_RECORDS,
@@ -309,12 +282,6 @@ size_t strip_terms(const struct strip *strip, const struct term_change **terms)
 {
     *terms = strip->terms;
     return strip->term_count;
-}
-
-size_t strip_spans(const struct strip *strip, const struct span **spans)
-{
-    *spans = strip->spans;
-    return strip->span_count;
 }
 
 size_t strip_answers(const struct strip *strip, const struct vote_answer **answers)

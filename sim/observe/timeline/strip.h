@@ -1,5 +1,5 @@
 /* What each node was at any time of a run, kept for pictures: roles, crashes, pauses, isolation,
- * the highest term, and what the plan did. An observer; it changes nothing. */
+ * and the highest term. An observer; it changes nothing. */
 #ifndef SIM_OBSERVE_TIMELINE_STRIP_H
 #define SIM_OBSERVE_TIMELINE_STRIP_H
 
@@ -47,12 +47,11 @@ struct term_change {
     uint64_t at_ns, term;
 };
 
-/* An item of the plan in effect. The rest about it: world->deeds[number]. */
-struct span {
-    uint64_t begin_ns, end_ns; /* end_ns: NS_MAX while it lasts */
-    uint32_t number;           /* of the deed */
-    uint32_t item;
-};
+/* Returns where an action's bar ends in a picture, or NS_MAX while the action lasts. */
+static inline uint64_t deed_bar_end_ns(const struct deed *deed)
+{
+    return deed->running ? NS_MAX : deed->ended_ns;
+}
 
 /* A node's vote for another, or why it refused. */
 struct vote_answer {
@@ -80,7 +79,6 @@ void strip_free(struct strip *strip);
 const struct lane *strip_lane(const struct strip *strip, uint32_t node);
 /* Where the highest term of all nodes grew. */
 size_t strip_terms(const struct strip *strip, const struct term_change **terms);
-size_t strip_spans(const struct strip *strip, const struct span **spans);
 size_t strip_answers(const struct strip *strip, const struct vote_answer **answers);
 /* Without those with whom the run began. */
 size_t strip_members(const struct strip *strip, const struct members_change **changes);

@@ -152,16 +152,15 @@ static void add_outage(struct trace *trace, struct track *track, const struct ep
 
 static void add_fault_slices(struct trace *trace, struct track *track)
 {
-    const struct span *spans;
-    size_t count = strip_spans(trace->report->strip, &spans);
+    const struct cluster_state *cluster = trace->report->run->cluster;
     struct page page = {
         .report = trace->report, .scenario = trace->scenario, .name_width = PAGE_NAME_WIDTH_MAX};
-    for (size_t i = 0; i < count; i++) {
-        const struct deed *fault = &trace->report->run->cluster->deeds[spans[i].number];
-        uint64_t end_ns =
-            deed_is_lasting(fault) ? clamp_to_run_end(trace, spans[i].end_ns) : spans[i].begin_ns;
+    for (size_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *fault = &cluster->deeds[i];
+        uint64_t end_ns = deed_is_lasting(fault) ? clamp_to_run_end(trace, deed_bar_end_ns(fault))
+                                                 : fault->began_ns;
         add_track_slice(trace, track, deed_text(&page, fault),
-                        (struct slice){spans[i].begin_ns, end_ns, NULL});
+                        (struct slice){fault->began_ns, end_ns, NULL});
     }
 }
 

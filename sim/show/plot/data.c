@@ -54,23 +54,18 @@ static void choose_lanes(struct plot *plot)
     }
 }
 
-static const struct deed *deed_of(const struct plot *plot, const struct span *span)
-{
-    return &plot->report->run->cluster->deeds[span->number];
-}
-
-/* Adds the first span and those that join it; returns how many they are. */
-static size_t add_fault(struct plot *plot, const struct span *spans, size_t count)
+/* Adds the action at `first` and those that join it; returns how many they are. */
+static size_t add_fault(struct plot *plot, size_t first)
 {
     struct page page = {.report = plot->report,
                         .scenario = plot->report->run->scenario,
                         .name_width = PAGE_NAME_WIDTH_MAX};
     struct deed joined;
-    size_t used = deeds_join(plot->report->run->cluster, spans, count, &joined);
-    uint64_t end_ns = joined.action->ends_by ? spans[0].end_ns : spans[0].begin_ns;
+    size_t used = deeds_join(plot->report->run->cluster, first, &joined);
+    uint64_t end_ns = deed_bar_end_ns(&joined);
     plot->faults = str_scope_grow(plot->faults, plot->fault_count, sizeof *plot->faults);
     plot->faults[plot->fault_count++] =
-        (struct plot_fault){.begin_ns = spans[0].begin_ns,
+        (struct plot_fault){.begin_ns = joined.began_ns,
                             .end_ns = min_u64(end_ns, plot->report->run->simulated_ns),
                             .label = deed_text(&page, &joined)};
     return used;
@@ -132,13 +127,12 @@ struct rank {
 /* Those that were done, the most frequent first. */
 static uint32_t rank_actions(const struct plot *plot, struct rank *ranks)
 {
-    const struct span *spans;
-    size_t count = strip_spans(plot->report->strip, &spans);
+    const struct cluster_state *cluster = plot->report->run->cluster;
     uint32_t ranked = 0;
     for (size_t i = 0; i < action_count(); i++) {
         struct rank rank = {action_at(i), 0};
-        for (size_t k = 0; k < count; k++)
-            rank.count += strcmp(deed_of(plot, &spans[k])->action->name, rank.action->name) == 0;
+        for (size_t k = 0; k < cluster->deed_count; k++)
+            rank.count += strcmp(cluster->deeds[k].action->name, rank.action->name) == 0;
         if (!rank.count)
             continue;
         uint32_t at = ranked++;
@@ -177,15 +171,14 @@ static void read_gauges(struct plot *plot)
 
 void plot_open(struct plot *plot, const struct report *report)
 {
-    const struct span *spans;
-    size_t count = strip_spans(report->strip, &spans);
+    size_t count = report->run->cluster->deed_count;
     *plot = (struct plot){.report = report, .focus = run_focus(report->run)};
     plot->symptoms = symptoms_to_draw(report->run, plot->focus.kinds);
     choose_lanes(plot);
     read_gauges(plot);
     plot->led = compute_led_partitions(report->run, report->strip, LED_LANES_MAX);
     for (size_t i = 0; i < count;)
-        i += add_fault(plot, spans + i, count - i);
+        i += add_fault(plot, i);
     if (place_faults(plot, true))
         return;
     place_faults(plot, false);

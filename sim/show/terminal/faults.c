@@ -3,27 +3,21 @@
 
 enum { LINES_MAX = 8 };
 
-static const struct deed *deed_of(const struct page *page, const struct span *span)
+static bool joins(const struct deed *first, const struct deed *second)
 {
-    return &page->report->run->cluster->deeds[span->number];
+    return first->began_ns == second->began_ns &&
+           deed_bar_end_ns(first) == deed_bar_end_ns(second) && first->action == second->action &&
+           !first->side_count && !second->side_count && raft_set_count(&first->hit) &&
+           raft_set_count(&second->hit);
 }
 
-static bool joins(const struct cluster_state *cluster, const struct span *a, const struct span *b)
+size_t deeds_join(const struct cluster_state *cluster, size_t first, struct deed *joined)
 {
-    const struct deed *first = &cluster->deeds[a->number], *second = &cluster->deeds[b->number];
-    return a->begin_ns == b->begin_ns && a->end_ns == b->end_ns &&
-           first->action == second->action && !first->side_count && !second->side_count &&
-           raft_set_count(&first->hit) && raft_set_count(&second->hit);
-}
-
-size_t deeds_join(const struct cluster_state *cluster, const struct span *spans, size_t count,
-                  struct deed *joined)
-{
-    size_t used = 1;
-    *joined = cluster->deeds[spans[0].number];
-    for (; used < count && joins(cluster, &spans[0], &spans[used]); used++)
-        set_add_all(&joined->hit, &cluster->deeds[spans[used].number].hit);
-    return used;
+    size_t next = first + 1;
+    *joined = cluster->deeds[first];
+    for (; next < cluster->deed_count && joins(joined, &cluster->deeds[next]); next++)
+        set_add_all(&joined->hit, &cluster->deeds[next].hit);
+    return next - first;
 }
 
 /* Says what the action did, and until when. */
@@ -54,26 +48,26 @@ static void fault_line(const struct page *page, size_t column, char mark, const 
     text_close(&text);
 }
 
-static bool in_scope(const struct page *page, const struct scope *scope, const struct span *span)
+static bool in_scope(const struct scope *scope, const struct deed *deed)
 {
-    bool lasting = deed_is_lasting(deed_of(page, span)) && span->end_ns > scope->from_ns;
-    return span->begin_ns < scope_ns(scope, scope->columns) &&
-           (span->begin_ns >= scope->from_ns || lasting);
+    bool lasting = deed_is_lasting(deed) && deed_bar_end_ns(deed) > scope->from_ns;
+    return deed->began_ns < scope_ns(scope, scope->columns) &&
+           (deed->began_ns >= scope->from_ns || lasting);
 }
 
 void picture_faults(const struct page *page, const struct scope *scope)
 {
-    const struct span *spans;
-    size_t count = strip_spans(page->report->strip, &spans), lines = 0, more = 0;
-    for (size_t i = 0, used; i < count; i += used) {
+    const struct cluster_state *cluster = page->report->run->cluster;
+    size_t lines = 0, more = 0;
+    for (size_t i = 0, used; i < cluster->deed_count; i += used) {
         used = 1;
-        if (!in_scope(page, scope, &spans[i]))
+        if (!in_scope(scope, &cluster->deeds[i]))
             continue;
         struct deed joined;
-        used = deeds_join(page->report->run->cluster, spans + i, count - i, &joined);
+        used = deeds_join(cluster, i, &joined);
         if (lines++ < LINES_MAX)
-            fault_line(page, scope_column(scope, spans[i].begin_ns),
-                       spans[i].begin_ns < scope->from_ns ? '<' : '^', fault_label(page, &joined));
+            fault_line(page, scope_column(scope, joined.began_ns),
+                       joined.began_ns < scope->from_ns ? '<' : '^', fault_label(page, &joined));
         else
             more += used;
     }

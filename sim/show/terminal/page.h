@@ -49,9 +49,8 @@ const char *dial_obstacle(const struct deed *deed);
 /* Does it act until it ends, and not at one instant? */
 bool deed_is_lasting(const struct deed *deed);
 /* Deeds of one kind, instant and end are one fault: a campaign of two nodes, a crash of three.
- * Returns how many spans the first of them joins; `joined` is about all their nodes. */
-size_t deeds_join(const struct cluster_state *cluster, const struct span *spans, size_t count,
-                  struct deed *joined);
+ * Returns how many there are from position `first` on; `joined` is about all their nodes. */
+size_t deeds_join(const struct cluster_state *cluster, size_t first, struct deed *joined);
 
 /* Returns the first line of a page: "leader-crash: 5 nodes, preset etcd-3.5". */
 const char *scenario_title(const struct scenario *scenario);

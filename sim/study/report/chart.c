@@ -99,15 +99,16 @@ void chart_faults(const struct study *study, struct diagram *diagram)
 {
     enum { GRAINS = 250 };
     const struct run *run = study->worst;
-    const struct span *spans;
-    size_t count = strip_spans(study->strip, &spans);
+    const struct deed *faults = run->cluster->deeds;
+    size_t count = run->cluster->deed_count;
     double grain = diagram->x.to / GRAINS, top = diagram->y.to;
     struct series *bands = count ? diagram_add(diagram, SERIES_AREA, ORANGE, "fault") : NULL;
     for (size_t i = 0; i < count;) {
-        double from = value_ms(spans[i].begin_ns).number, to = from + grain;
-        for (; i < count && value_ms(spans[i].begin_ns).number <= to; i++)
-            if (run->cluster->deeds[spans[i].number].action->ends_by)
-                to = fmax(to, value_ms(min_u64(spans[i].end_ns, run->simulated_ns)).number);
+        double from = value_ms(faults[i].began_ns).number, to = from + grain;
+        for (; i < count && value_ms(faults[i].began_ns).number <= to; i++)
+            if (faults[i].action->ends_by)
+                to = fmax(to,
+                          value_ms(min_u64(deed_bar_end_ns(&faults[i]), run->simulated_ns)).number);
         const double corners[][2] = {{from, 0}, {from, top}, {to, top}, {to, 0}};
         for (size_t k = 0; k < countof(corners); k++)
             series_add_row(bands, corners[k], 2);

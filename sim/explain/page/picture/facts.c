@@ -93,27 +93,25 @@ static void add_nodes_json(const struct page_source *source, cJSON *tree)
 
 /* ---- the scenario's actions ---- */
 
-static cJSON *fault_to_json(const struct page_source *source, const struct span *span)
+static cJSON *fault_to_json(const struct page_source *source, const struct deed *fault)
 {
-    const struct deed *fault = &source->report->run->cluster->deeds[span->number];
     const struct item *entry = &source->explain->page.scenario->items[fault->item];
-    return OBJECT(
-        KEY("words", deed_text(&source->explain->page, fault)),
-        KEY("at", microseconds_json(span->begin_ns)),
-        KEY("end", microseconds_json(deed_is_lasting(fault) ? span->end_ns : span->begin_ns)),
-        KEY("nodes", node_ids_json(&fault->hit)),
-        KEY_IF(entry->id && !entry->chaos && !entry->turns, "id", entry->id),
-        KEY("action", fault->action->name),
-        KEY("harmless", action_does(fault->action, EFFECT(HEALS) | EFFECT(PROPOSES))));
+    return OBJECT(KEY("words", deed_text(&source->explain->page, fault)),
+                  KEY("at", microseconds_json(fault->began_ns)),
+                  KEY("end", microseconds_json(deed_is_lasting(fault) ? deed_bar_end_ns(fault)
+                                                                      : fault->began_ns)),
+                  KEY("nodes", node_ids_json(&fault->hit)),
+                  KEY_IF(entry->id && !entry->chaos && !entry->turns, "id", entry->id),
+                  KEY("action", fault->action->name),
+                  KEY("harmless", action_does(fault->action, EFFECT(HEALS) | EFFECT(PROPOSES))));
 }
 
 static void add_faults_json(const struct page_source *source, cJSON *tree)
 {
-    const struct span *spans;
-    size_t count = strip_spans(source->report->strip, &spans);
+    const struct cluster_state *cluster = source->report->run->cluster;
     cJSON *faults = cJSON_AddArrayToObject(tree, "faults");
-    for (size_t i = 0; i < count; i++)
-        cJSON_AddItemToArray(faults, fault_to_json(source, &spans[i]));
+    for (size_t i = 0; i < cluster->deed_count; i++)
+        cJSON_AddItemToArray(faults, fault_to_json(source, &cluster->deeds[i]));
 }
 
 static void add_own_writes_json(const struct recording *recording, cJSON *tree)
