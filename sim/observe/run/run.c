@@ -1,10 +1,12 @@
 #include "sim/observe/run/run.h"
 
 #include "sim/base/stopwatch.h"
+#include "sim/base/str.h"
 #include "sim/observe/run/objective_samples.h"
 
 void run_judge(struct run *run)
 {
+    struct str_scope scope = str_scope_begin();
     run_finish(run);
     run_check_linearizable(run);
     account_detect_harms(run);
@@ -13,6 +15,7 @@ void run_judge(struct run *run)
     account_find_expected(run);
     verdict_find(run);
     run_sample_objectives(run);
+    str_scope_end(scope);
 }
 
 void run_execute(struct run *run, const struct scenario *scenario, uint64_t seed,
