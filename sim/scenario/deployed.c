@@ -673,14 +673,6 @@ static bool store_assignment(struct deployment *deployment, const struct assignm
             "--set %.200s: this setting affects only consumers, but no client has \"consume\"",
             assignment->argument);
     if (assignment->broker) {
-        for (const struct danger *row = dangers; row < dangers + countof(dangers); row++)
-            for (size_t i = 0; i < countof(row->at_most); i++)
-                if (is_one_of(assignment->name, row->at_most[i].name) &&
-                    value.number < (double)strtoull(row->if_unset, NULL, 10))
-                    return refuse(
-                        error,
-                        "--set %.200s: %s refuses to start if this is below %s (%s by default)",
-                        assignment->argument, preset, row->name, row->if_unset);
         apply_broker_setting(deployment, assignment->broker, value.number);
         return true;
     }

@@ -28,7 +28,9 @@ for line in replica.socket.timeout.ms=499 replica.lag.time.max.ms=499 replica.fe
     write_broker b.properties "$line"
     refused "Kafka does not start with $line" "b.properties:7: kraft-4.3 refuses to start" new --preset kraft --settings b.properties
 done
-refused "nor with such a --set" "refuses to start" test --preset kraft --set replica.lag.time.max.ms=499 --runs 1 --only crash
+write_broker b.properties replica.fetch.wait.max.ms=100
+expect "a shorter wait allows a shorter lag limit in --set" 0 "$program" test --preset kraft --settings b.properties \
+    --set replica.lag.time.max.ms=499 --runs 1 --only crash
 write_broker b.properties replica.{socket.timeout,lag.time.max,fetch.wait.max}.ms=40000
 reads "the wait may equal its limits" kraft b.properties "not simulated"
 write_broker b.properties replica.{lag.time.max,fetch.wait.max}.ms=40000 "replica.socket.timeout.ms=\${env:LIMIT}"

@@ -73,7 +73,8 @@ refused "  but not without" "--nodes" new --preset kubeadm --settings a.yaml
 refused "  nor for another system" "no setting of" new --preset consul --settings a.yaml --nodes 3
 echo 'etcd: {local: {extraArgs: [{name: election-timout, value: "5000"}]}}' >>a.yaml
 refused "  nor with a misspelt setting" "election-timout" new --preset kubeadm --settings a.yaml --nodes 3
-for values in 'server: {image: {repository: hashicorp/vault}}' 'injector: {enabled: false}' 'injector: {team: aircraft}'; do
+for values in 'server: {image: {repository: hashicorp/vault}}' 'injector: {enabled: false}' 'injector: {team: aircraft}' \
+    'vault: {ui: {enabled: true}}' 'server: {image: {tag: 1.17.2}} # raftsim: defaults'; do
     echo "$values" >a.yaml
     refused "Vault's chart has file storage with $values" "Raft" new --preset vault --settings a.yaml --nodes 3
 done

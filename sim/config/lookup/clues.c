@@ -529,8 +529,9 @@ static const struct entry *chart_mode_without_raft(const struct entry *values, c
                                                    struct outline *outline, bool has_default_mode)
 {
     const struct entry *server = entry_member(values, "server");
+    const struct entry *part = entry_member(values, key);
     if (!is_one_of("server", key))
-        return !server && has_default_mode ? entry_member(values, key) : NULL;
+        return !server && has_default_mode && part && part->kind == ENTRY_MAP ? part : NULL;
     /* Bitnami's chart has these keys, and no modes. */
     has_default_mode &= !entry_member(server, "replicaCount config existingConfigMap") &&
                         !is_enabled(entry_member(server, "dev"));
@@ -551,12 +552,13 @@ static const struct entry *chart_mode_without_raft(const struct entry *values, c
     return is_ha && !is_raft && (config || !strstr(word_of(text), "raft")) ? mode : NULL;
 }
 
-bool check_servers_use_raft(const struct outline_walk *walk, struct error *error)
+bool check_servers_use_raft(const struct outline_walk *walk, bool has_defaults_mark,
+                            struct error *error)
 {
     struct occurrence other = {0};
     const char *note = NULL;
     bool has_default_mode = !walk->scopes.has_server && !find_line_with(walk->outline, "raft", 0) &&
-                            rate_file_relevance(walk) >= FILE_PLAUSIBLE;
+                            (has_defaults_mark || rate_file_relevance(walk) >= FILE_PLAUSIBLE);
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct shape_key *key = walk->clues[i].key;
         const struct occurrence *occurrence = &walk->clues[i].occurrence;

@@ -41,7 +41,8 @@ enum file_relevance rate_file_relevance(const struct outline_walk *walk);
 bool is_other_chart(const struct outline_walk *walk, const struct entry *values);
 bool system_has_key_of_kind(const struct outline_walk *walk, enum clue_kind kind);
 /* Fails if the files configure servers that do not use Raft. */
-bool check_servers_use_raft(const struct outline_walk *walk, struct error *error);
+bool check_servers_use_raft(const struct outline_walk *walk, bool has_defaults_mark,
+                            struct error *error);
 /* Fills in shape->topics. Fails if there are too many kinds of topic. */
 bool read_declared_topics(const struct outline_walk *walk, struct cluster_shape *shape,
                           struct error *error);

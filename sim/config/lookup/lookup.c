@@ -663,7 +663,7 @@ static bool resolve_settings_and_size(struct resolver *resolver)
             return false;
     }
     mark_ignored_clues(resolver); /* again, now that clients and --config-file are known */
-    if (!check_servers_use_raft(walk, resolver->error) ||
+    if (!check_servers_use_raft(walk, lookup->defaults_line > 0, resolver->error) ||
         (system_has_key_of_kind(walk, CLUE_ROLES) &&
          !read_declared_topics(walk, &lookup->shape, resolver->error)))
         return false;
