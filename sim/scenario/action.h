@@ -210,8 +210,12 @@ struct action {
     bool (*has_zero_size)(const struct scenario *scenario, const struct deed *deed);
     /* Returns true if the action changes something in the present state. May be NULL. */
     bool (*acts)(const struct world *world, const struct deed *deed);
-    /* Takes effect; false: its targets fit nobody. Parameters: deed->params. */
-    bool (*begin)(struct world *world, struct deed *deed);
+    /* Resolves the targets without changing the world. Returns false if one matches nothing.
+     * NULL means deed_aim_as_given. */
+    bool (*aim)(struct world *world, struct deed *deed);
+    /* Changes the world, after the action's start is recorded and its links are cut. May be NULL.
+     */
+    void (*begin)(struct world *world, struct deed *deed);
     void (*end)(struct world *world, struct deed *deed);
     void (*wake)(struct world *world, struct deed *deed);
     /* Changes what becomes of a message sent on a link that the deed covers. Over TCP it gets

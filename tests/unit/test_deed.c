@@ -157,7 +157,7 @@ TEST(every_action_has_its_row_help_and_end)
         const struct action *action = action_at(i);
         ck_assert_ptr_eq(action_find(action->name), action);
         ck_assert(action->help && *action->help);
-        ck_assert(action->begin != NULL);
+        ck_assert(action->begin || action_is_lasting_fault(action));
         ck_assert(!action->end || action->ends_by);
         for (const struct field *field = action->fields; field && field->name; field++) {
             ck_assert(field->help && *field->help);

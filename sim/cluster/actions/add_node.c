@@ -56,18 +56,25 @@ static void ask_first(struct world *world, const struct deed *deed, const struct
                    (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&change)});
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static bool resolve_asked(struct world *world, struct deed *deed, struct raft_set *asked)
 {
     const struct add *add = deed->params;
+    return add->ask.count == 0 || targets_resolve(world, deed, &add->ask, &deed->nodes, asked);
+}
+
+static bool aim(struct world *world, struct deed *deed)
+{
     struct raft_set asked = {{0}};
-    if (!deed_aim(world, deed, &add->node) ||
-        (add->ask.count > 0 && !targets_resolve(world, deed, &add->ask, &deed->nodes, &asked)) ||
-        !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
+    return deed_aim_as_given(world, deed) && resolve_asked(world, deed, &asked);
+}
+
+static void begin(struct world *world, struct deed *deed)
+{
+    struct raft_set asked = {{0}};
+    resolve_asked(world, deed, &asked);
     deed_each(world, deed, members_start);
     ask_first(world, deed, &asked);
     deed_wake_at(world, deed, world->state.now_ns);
-    return true;
 }
 
 static bool starts_a_node(const struct world *world, const struct deed *deed)
@@ -90,6 +97,7 @@ const struct action action_add_node = {
     .fields = fields,
     .params_size = sizeof(struct add),
     .acts = starts_a_node,
+    .aim = aim,
     .begin = begin,
     .wake = wake,
 };

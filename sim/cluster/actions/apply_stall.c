@@ -1,22 +1,9 @@
 #include "sim/backends/ability.h"
 #include "sim/cluster/actions/fields.h"
 
-struct apply_stall {
-    struct targets node;
-};
-
-static const struct field fields[] = {
-    NODE_FIELD(struct apply_stall),
-    {0},
-};
-
-static bool begin_apply_stall(struct world *world, struct deed *fault)
+static void begin_apply_stall(struct world *world, struct deed *fault)
 {
-    const struct apply_stall *stall = fault->params;
-    if (!deed_aim(world, fault, &stall->node) || !deed_begin(world, fault, HARMS_NOBODY))
-        return false;
     deed_each(world, fault, node_stall_apply);
-    return true;
 }
 
 static void end_apply_stall(struct world *world, struct deed *fault)
@@ -45,8 +32,8 @@ const struct action action_apply_stall = {
     .inputs = 1u << ABILITY_LATE_APPLY,
     .traits = ACTION_BACKGROUND,
     .no_effect = NO_EFFECT_NO_ENTRY,
-    .fields = fields,
-    .params_size = sizeof(struct apply_stall),
+    .fields = node_fields,
+    .params_size = sizeof(struct node_params),
     .acts = acts,
     .begin = begin_apply_stall,
     .end = end_apply_stall,

@@ -23,12 +23,6 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin_blocking_dials(struct world *world, struct deed *fault)
-{
-    const struct block_dial *block = fault->params;
-    return deed_aim_links(world, fault, &block->link) && deed_begin(world, fault, HARMS_NOBODY);
-}
-
 /* Drops the packet if it is a connection attempt, and sets the error that the dialer gets, if
  * any. */
 static void fail_dial(const struct deed *fault, const struct raft_message *message,
@@ -60,7 +54,6 @@ const struct action action_block_dial = {
     .no_effect = NO_EFFECT_NO_DIAL,
     .fields = fields,
     .params_size = sizeof(struct block_dial),
-    .begin = begin_blocking_dials,
     .on_send = fail_dial,
     .link_effect = dial_blocking_effect,
 };

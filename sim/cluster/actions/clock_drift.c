@@ -31,13 +31,9 @@ static void set_drift(struct world *world, uint32_t id)
     clock_drift(world, id, ppm);
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
-    const struct drift *drift = deed->params;
-    if (!deed_aim(world, deed, &drift->node) || !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     deed_each(world, deed, set_drift);
-    return true;
 }
 
 static void end(struct world *world, struct deed *deed)

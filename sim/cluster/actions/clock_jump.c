@@ -16,14 +16,11 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
     const struct clock_leap *leap = deed->params;
-    if (!deed_aim(world, deed, &leap->node) || !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         clock_jump(world, id, leap->by_ns);
-    return true;
 }
 
 static bool has_zero_size(const struct scenario *scenario, const struct deed *deed)

@@ -13,10 +13,7 @@ static const struct field fields[] = {
      .offset = offsetof(struct crash, power),
      .help = "the machine also loses power, so unflushed partition records are lost and peers get "
              "no TCP reset"},
-    {.name = "set",
-     .kind = FIELD_OPTIONS,
-     .offset = offsetof(struct crash, set),
-     .help = "Raft options to change when the node restarts"},
+    SET_FIELD(struct crash),
     {0},
 };
 
@@ -25,11 +22,9 @@ static void lose_power(struct world *world, uint32_t id)
     broker_lose_cache(world, id, CACHE_LOST);
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
     const struct crash *crash = deed->params;
-    if (!deed_aim(world, deed, &crash->node) || !deed_begin(world, deed, STOPS_NODES))
-        return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
         struct node *node = &world->nodes[id];
         /* It may cut a shutdown short, or take the power from a node that is down. */
@@ -40,7 +35,6 @@ static bool begin(struct world *world, struct deed *deed)
     deed_each(world, deed, node_take_down);
     if (crash->power && world->state.brokers)
         deed_each(world, deed, lose_power);
-    return true;
 }
 
 static void end(struct world *world, struct deed *deed)

@@ -7,16 +7,6 @@ struct cut {
 
 static const struct field fields[] = {LINK_FIELDS(struct cut), RESET_FIELD(struct cut), {0}};
 
-static bool begin(struct world *world, struct deed *deed)
-{
-    const struct cut *cut = deed->params;
-    if (!deed_aim_links(world, deed, &cut->link) || !deed_begin(world, deed, CUTS_LINKS))
-        return false;
-    deed->resets = cut->reset;
-    deed_cut(world, deed);
-    return true;
-}
-
 const struct action action_cut = {
     .name = "cut",
     .help = "drops all messages on the given links",
@@ -29,6 +19,5 @@ const struct action action_cut = {
     .fields = fields,
     .params_size = sizeof(struct cut),
     .acts = cuts_working_link,
-    .begin = begin,
     .end = deed_mend,
 };

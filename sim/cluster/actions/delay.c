@@ -17,12 +17,6 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
-{
-    const struct delay *delay = deed->params;
-    return deed_aim_links(world, deed, &delay->link) && deed_begin(world, deed, HARMS_NOBODY);
-}
-
 static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
 {
     const struct delay *delay = deed->params;
@@ -61,7 +55,6 @@ const struct action action_delay = {
     .fields = fields,
     .params_size = sizeof(struct delay),
     .has_zero_size = has_zero_size,
-    .begin = begin,
     .on_send = on_send,
     .link_effect = link_effect,
 };

@@ -1,14 +1,5 @@
 #include "sim/cluster/actions/fields.h"
 
-struct destroy {
-    struct targets node;
-};
-
-static const struct field fields[] = {
-    NODE_FIELD(struct destroy),
-    {0},
-};
-
 /* Powers the node off, takes it down and wipes its disk. The power goes first, because a destroyed
  * machine sends no TCP resets. */
 static void destroy_machine(struct world *world, uint32_t id)
@@ -25,13 +16,9 @@ static void replace_machine(struct world *world, uint32_t id)
     node_let_up(world, id);
 }
 
-static bool destroy_machines(struct world *world, struct deed *fault)
+static void destroy_machines(struct world *world, struct deed *fault)
 {
-    const struct destroy *destroy = fault->params;
-    if (!deed_aim(world, fault, &destroy->node) || !deed_begin(world, fault, STOPS_NODES))
-        return false;
     deed_each(world, fault, destroy_machine);
-    return true;
 }
 
 static void start_replacements(struct world *world, struct deed *fault)
@@ -56,8 +43,8 @@ const struct action action_destroy = {
     .cause = CAUSE_CRASH,
     .traits = ACTION_LIVE,
     .no_effect = NO_EFFECT_DESTROYED,
-    .fields = fields,
-    .params_size = sizeof(struct destroy),
+    .fields = node_fields,
+    .params_size = sizeof(struct node_params),
     .acts = acts,
     .begin = destroy_machines,
     .end = start_replacements,

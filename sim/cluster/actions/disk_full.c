@@ -1,21 +1,11 @@
 #include "sim/cluster/actions/fields.h"
 
-struct disk_full {
-    struct targets node;
-};
-
-static const struct field fields[] = {NODE_FIELD(struct disk_full), {0}};
-
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
-    const struct disk_full *full = deed->params;
-    if (!deed_aim(world, deed, &full->node) || !deed_begin(world, deed, STOPS_NODES))
-        return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
         world->nodes[id].state.disk.full++;
         disk_changed(world, id);
     }
-    return true;
 }
 
 static void end(struct world *world, struct deed *deed)
@@ -34,8 +24,8 @@ const struct action action_disk_full = {
     .effects = EFFECT(FAILS_WRITES),
     .cause = CAUSE_DISK,
     .no_effect = NO_EFFECT_NO_WRITE,
-    .fields = fields,
-    .params_size = sizeof(struct disk_full),
+    .fields = node_fields,
+    .params_size = sizeof(struct node_params),
     .begin = begin,
     .end = end,
 };

@@ -1,21 +1,11 @@
 #include "sim/cluster/actions/fields.h"
 
-struct disk_lie {
-    struct targets node;
-};
-
-static const struct field fields[] = {NODE_FIELD(struct disk_lie), {0}};
-
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
-    const struct disk_lie *lie = deed->params;
-    if (!deed_aim(world, deed, &lie->node) || !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
         world->nodes[id].state.disk.lies++;
         disk_changed(world, id);
     }
-    return true;
 }
 
 static void end(struct world *world, struct deed *deed)
@@ -36,8 +26,8 @@ const struct action action_disk_lie = {
     .effects = EFFECT(FAKES_DURABILITY),
     .cause = CAUSE_DISK,
     .no_effect = NO_EFFECT_NO_WRITE,
-    .fields = fields,
-    .params_size = sizeof(struct disk_lie),
+    .fields = node_fields,
+    .params_size = sizeof(struct node_params),
     .begin = begin,
     .end = end,
 };

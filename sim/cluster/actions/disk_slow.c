@@ -17,16 +17,13 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
     const struct disk_slow *slow = deed->params;
-    if (!deed_aim(world, deed, &slow->node) || !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
         blocking_begin(&slow->blocking, &world->nodes[id].state.disk);
         disk_changed(world, id);
     }
-    return true;
 }
 
 static void end(struct world *world, struct deed *deed)

@@ -11,17 +11,14 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
     const struct disk_stall *stall = deed->params;
-    if (!deed_aim(world, deed, &stall->node) || !deed_begin(world, deed, STOPS_NODES))
-        return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
         world->nodes[id].state.disk.stalls++;
         blocking_begin(&stall->blocking, &world->nodes[id].state.disk);
         disk_changed(world, id);
     }
-    return true;
 }
 
 static void end(struct world *world, struct deed *deed)

@@ -1,23 +1,13 @@
 #include "sim/cluster/actions/fields.h"
 
-struct disk_tear {
-    struct targets node;
-};
-
-static const struct field fields[] = {NODE_FIELD(struct disk_tear), {0}};
-
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
-    const struct disk_tear *tear = deed->params;
-    if (!deed_aim(world, deed, &tear->node) || !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
         struct node *node = &world->nodes[id];
         if (!node->state.disk.tear)
             node->tears_by = deed->number + 1;
         node->state.disk.tear = true;
     }
-    return true;
 }
 
 const struct action action_disk_tear = {
@@ -27,7 +17,7 @@ const struct action action_disk_tear = {
     .example = "{\"node\": \"follower\"}",
     .effects = EFFECT(DAMAGES_PENDING),
     .no_effect = NO_EFFECT_NO_CRASH,
-    .fields = fields,
-    .params_size = sizeof(struct disk_tear),
+    .fields = node_fields,
+    .params_size = sizeof(struct node_params),
     .begin = begin,
 };

@@ -20,11 +20,11 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static bool aim(struct world *world, struct deed *deed)
 {
     const struct drop *drop = deed->params;
     deed->withholds = choice_stops_replication(&drop->choice);
-    return deed_aim_links(world, deed, &drop->link) && deed_begin(world, deed, HARMS_NOBODY);
+    return deed_aim_as_given(world, deed);
 }
 
 static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
@@ -45,6 +45,6 @@ const struct action action_drop = {
     .no_effect = NO_EFFECT_NO_MESSAGE,
     .fields = fields,
     .params_size = sizeof(struct drop),
-    .begin = begin,
+    .aim = aim,
     .on_send = on_send,
 };

@@ -16,12 +16,6 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
-{
-    const struct duplicate *duplicate = deed->params;
-    return deed_aim_links(world, deed, &duplicate->link) && deed_begin(world, deed, HARMS_NOBODY);
-}
-
 static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
 {
     const struct duplicate *duplicate = deed->params;
@@ -44,6 +38,5 @@ const struct action action_duplicate = {
     .no_effect = NO_EFFECT_NO_MESSAGE,
     .fields = fields,
     .params_size = sizeof(struct duplicate),
-    .begin = begin,
     .on_send = on_send,
 };

@@ -29,12 +29,9 @@ static bool check(const struct reader *reader, const cJSON *item, const void *pa
            (!elect->type_given || bind_has_epochs(reader, json_member(item, "type")));
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
     const struct elect *elect = deed->params;
-    deed_aim_topic(world, deed, &elect->partitions);
-    if (!deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     for (size_t i = 0; i < deed->partition_count; i++)
         partition_ask(world, (struct elector_input){
                                  .kind = ELECTOR_ELECT,
@@ -42,7 +39,6 @@ static bool begin(struct world *world, struct deed *deed)
                                  .prefers = !elect->type_given || elect->type == PREFERRED,
                                  .unclean = !elect->type_given || elect->type == UNCLEAN,
                              });
-    return true;
 }
 
 /* Only Kafka's rules say in advance which partitions need an election. */
@@ -71,5 +67,6 @@ const struct action action_elect = {
     .params_size = sizeof(struct elect),
     .check = check,
     .acts = acts,
+    .aim = deed_aim_topic,
     .begin = begin,
 };

@@ -18,6 +18,25 @@
                 "partition-follower:TOPIC/NUMBER, or a list of these"                              \
     }
 
+struct node_params {
+    struct targets node;
+};
+static const struct field node_fields[] = {NODE_FIELD(struct node_params), {0}};
+
+/* `set` of a struct whose member `set` points to a struct option_changes. */
+#define SET_FIELD(type)                                                                            \
+    {                                                                                              \
+        .name = "set", .kind = FIELD_OPTIONS, .offset = offsetof(type, set),                       \
+        .help = "Raft options to change when the node restarts"                                    \
+    }
+
+struct restart_params {
+    struct targets node;
+    struct option_changes *set;
+};
+static const struct field restart_fields[] = {
+    NODE_FIELD(struct restart_params), SET_FIELD(struct restart_params), {0}};
+
 /* `from`, `to` and `both` of a struct whose member `link` is a struct link_params. */
 #define LINK_FIELDS(type)                                                                          \
     {.name = "from",                                                                               \
@@ -103,13 +122,15 @@ static inline void deed_add_partition(struct deed *deed, uint32_t partition)
     deed->partitions[deed->partition_count++] = partition;
 }
 
-static inline void deed_aim_topic(const struct world *world, struct deed *deed,
-                                  const struct partitions *partitions)
+static inline bool deed_aim_topic(struct world *world, struct deed *deed)
 {
+    /* "topic" is the first member of a struct partitions. */
+    const struct partitions *partitions = deed_param(world, deed, "topic", FIELD_SPECIAL);
     const struct metadata_topic *topic = &world->state.scenario->topics[partitions->topic];
     for (uint32_t number = 0; number < topic->count; number++)
         if (!partitions->number_given || partitions->number == number)
             deed_add_partition(deed, topic->first + number);
+    return deed->partition_count > 0;
 }
 
 static inline void deed_each_partition(struct world *world, const struct deed *deed,

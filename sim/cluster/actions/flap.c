@@ -39,20 +39,7 @@ static void wake_later(struct world *world, struct deed *deed)
 static bool aim(struct world *world, struct deed *deed)
 {
     const struct flap *flap = deed->params;
-    if (flap->node.count > 0)
-        return deed_aim(world, deed, &flap->node) && deed_aim_around(world, deed);
-    return deed_aim_links(world, deed, &flap->link);
-}
-
-static bool begin(struct world *world, struct deed *deed)
-{
-    const struct flap *flap = deed->params;
-    if (!aim(world, deed) || !deed_begin(world, deed, CUTS_LINKS))
-        return false;
-    deed->resets = flap->reset;
-    deed_cut(world, deed);
-    wake_later(world, deed);
-    return true;
+    return flap->node.count > 0 ? deed_aim_around(world, deed) : deed_aim_as_given(world, deed);
 }
 
 static void wake(struct world *world, struct deed *deed)
@@ -85,7 +72,8 @@ const struct action action_flap = {
     .params_size = sizeof(struct flap),
     .has_zero_size = has_zero_size,
     .acts = cuts_working_link,
-    .begin = begin,
+    .aim = aim,
+    .begin = wake_later,
     .end = deed_mend,
     .wake = wake,
 };

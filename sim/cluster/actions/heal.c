@@ -36,15 +36,12 @@ static void repair_disks(struct world *world, struct deed *deed)
     }
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
     const struct heal *heal = deed->params;
-    if (!repair_begin(world, deed, &heal->node))
-        return false;
     repair_nodes(world, deed, heal->spared);
     if (!(heal->spared & EFFECT(DAMAGES_PENDING)))
         repair_disks(world, deed);
-    return true;
 }
 
 const struct action action_heal = {

@@ -1,24 +1,14 @@
 #include "sim/cluster/actions/fields.h"
 
-struct heartbeat_stop {
-    struct targets node;
-};
-
-static const struct field fields[] = {NODE_FIELD(struct heartbeat_stop), {0}};
-
 static bool check(const struct reader *reader, const cJSON *item, const void *params)
 {
     (void)params;
     return bind_has_topics(reader, item);
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
-    const struct heartbeat_stop *stop = deed->params;
-    if (!deed_aim(world, deed, &stop->node) || !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     deed_each(world, deed, broker_silence);
-    return true;
 }
 
 static void end(struct world *world, struct deed *deed)
@@ -44,8 +34,8 @@ const struct action action_heartbeat_stop = {
     .effects = EFFECT(SILENCES_BROKER),
     .traits = ACTION_ON_BROKERS,
     .no_effect = NO_EFFECT_NO_BROKER,
-    .fields = fields,
-    .params_size = sizeof(struct heartbeat_stop),
+    .fields = node_fields,
+    .params_size = sizeof(struct node_params),
     .check = check,
     .acts = acts,
     .begin = begin,

@@ -11,11 +11,11 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static bool aim(struct world *world, struct deed *deed)
 {
     const struct hold *hold = deed->params;
     deed->withholds = choice_stops_replication(&hold->choice);
-    return deed_aim_links(world, deed, &hold->link) && deed_begin(world, deed, HARMS_NOBODY);
+    return deed_aim_as_given(world, deed);
 }
 
 static void end(struct world *world, struct deed *deed)
@@ -46,7 +46,7 @@ const struct action action_hold = {
     .no_effect = NO_EFFECT_NO_MESSAGE,
     .fields = fields,
     .params_size = sizeof(struct hold),
-    .begin = begin,
+    .aim = aim,
     .end = end,
     .on_send = on_send,
 };

@@ -7,17 +7,6 @@ struct isolate {
 
 static const struct field fields[] = {NODE_FIELD(struct isolate), RESET_FIELD(struct isolate), {0}};
 
-static bool begin(struct world *world, struct deed *deed)
-{
-    const struct isolate *isolate = deed->params;
-    if (!deed_aim(world, deed, &isolate->node) || !deed_aim_around(world, deed) ||
-        !deed_begin(world, deed, CUTS_LINKS))
-        return false;
-    deed->resets = isolate->reset;
-    deed_cut(world, deed);
-    return true;
-}
-
 const struct action action_isolate = {
     .name = "isolate",
     .help = "cuts the given nodes off from the rest of the cluster, but not from each other",
@@ -30,6 +19,6 @@ const struct action action_isolate = {
     .fields = fields,
     .params_size = sizeof(struct isolate),
     .acts = cuts_working_link,
-    .begin = begin,
+    .aim = deed_aim_around,
     .end = deed_mend,
 };

@@ -25,17 +25,11 @@ static bool loses_all(const struct loss *loss)
     return loss->choice.probability == UINT64_MAX && loss->choice.kinds == 0;
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static bool aim(struct world *world, struct deed *deed)
 {
     const struct loss *loss = deed->params;
-    bool all = loses_all(loss);
-    deed->withholds = !all && choice_stops_replication(&loss->choice);
-    if (!deed_aim_links(world, deed, &loss->link) ||
-        !deed_begin(world, deed, all ? CUTS_LINKS : HARMS_NOBODY))
-        return false;
-    if (all)
-        deed_cut(world, deed);
-    return true;
+    deed->withholds = !loses_all(loss) && choice_stops_replication(&loss->choice);
+    return deed_aim_as_given(world, deed);
 }
 
 static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
@@ -70,7 +64,7 @@ const struct action action_loss = {
     .fields = fields,
     .params_size = sizeof(struct loss),
     .acts = acts,
-    .begin = begin,
+    .aim = aim,
     .end = deed_mend,
     .on_send = on_send,
     .link_effect = link_effect,

@@ -1,26 +1,21 @@
 #include "sim/cluster/actions/fields.h"
 #include "sim/cluster/world/transport.h"
 
-struct new_address {
-    struct targets node;
-};
-
-static const struct field fields[] = {NODE_FIELD(struct new_address), {0}};
-
-static bool restart_with_new_address(struct world *world, struct deed *fault)
+static bool aim(struct world *world, struct deed *deed)
 {
-    const struct new_address *address = fault->params;
-    if (!deed_aim(world, fault, &address->node))
+    if (!deed_aim_as_given(world, deed))
         return false;
-    fault->to = fault->nodes;
+    deed->to = deed->nodes;
     for (uint32_t id = 1; id <= world->state.node_count; id++)
-        raft_set_add(&fault->from, id);
-    if (!deed_begin(world, fault, STOPS_NODES))
-        return false;
-    deed_each(world, fault, node_take_down);
-    deed_each(world, fault, transport_change_address);
-    deed_each(world, fault, node_let_up);
+        raft_set_add(&deed->from, id);
     return true;
+}
+
+static void restart_with_new_address(struct world *world, struct deed *deed)
+{
+    deed_each(world, deed, node_take_down);
+    deed_each(world, deed, transport_change_address);
+    deed_each(world, deed, node_let_up);
 }
 
 /* Drops connection attempts, because nothing listens at the old address. */
@@ -42,8 +37,9 @@ const struct action action_new_address = {
     .effects = EFFECT(KILLS) | EFFECT(CHANGES_ADDRESS) | EFFECT(BLOCKS_DIALS),
     .cause = CAUSE_CRASH,
     .traits = ACTION_NEEDS_TCP,
-    .fields = fields,
-    .params_size = sizeof(struct new_address),
+    .fields = node_fields,
+    .params_size = sizeof(struct node_params),
+    .aim = aim,
     .begin = restart_with_new_address,
     .on_send = drop_dial_to_old_address,
 };

@@ -21,15 +21,10 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static bool aim(struct world *world, struct deed *deed)
 {
     const struct partition *partition = deed->params;
-    if (!deed_aim_sides(world, deed, &partition->sides, partition->one_way) ||
-        !deed_begin(world, deed, CUTS_LINKS))
-        return false;
-    deed->resets = partition->reset;
-    deed_cut(world, deed);
-    return true;
+    return deed_aim_sides(world, deed, &partition->sides, partition->one_way);
 }
 
 const struct action action_partition = {
@@ -45,6 +40,6 @@ const struct action action_partition = {
     .fields = fields,
     .params_size = sizeof(struct partition),
     .acts = cuts_working_link,
-    .begin = begin,
+    .aim = aim,
     .end = deed_mend,
 };

@@ -1,18 +1,8 @@
 #include "sim/cluster/actions/fields.h"
 
-struct pause {
-    struct targets node;
-};
-
-static const struct field fields[] = {NODE_FIELD(struct pause), {0}};
-
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
-    const struct pause *pause = deed->params;
-    if (!deed_aim(world, deed, &pause->node) || !deed_begin(world, deed, STOPS_NODES))
-        return false;
     deed_each(world, deed, node_hold);
-    return true;
 }
 
 static void end(struct world *world, struct deed *deed)
@@ -37,8 +27,8 @@ const struct action action_pause = {
     .cause = CAUSE_PAUSE,
     .traits = ACTION_LIVE | ACTION_BACKGROUND,
     .no_effect = NO_EFFECT_ALREADY_STOPPED,
-    .fields = fields,
-    .params_size = sizeof(struct pause),
+    .fields = node_fields,
+    .params_size = sizeof(struct node_params),
     .acts = acts,
     .begin = begin,
     .end = end,

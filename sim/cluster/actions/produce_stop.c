@@ -36,19 +36,19 @@ static void add_led(const struct world *world, struct deed *deed)
     }
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static bool aim(struct world *world, struct deed *deed)
 {
     const struct produce_stop *stop = deed->params;
-    if (stop->node.count && !deed_aim(world, deed, &stop->node))
-        return false;
-    if (stop->node.count)
+    if (!stop->node.count)
+        return deed_aim_topic(world, deed);
+    if (deed_aim_as_given(world, deed))
         add_led(world, deed);
-    else
-        deed_aim_topic(world, deed, &stop->partitions);
-    if (deed->partition_count == 0 || !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
+    return deed->partition_count > 0;
+}
+
+static void begin(struct world *world, struct deed *deed)
+{
     deed_each_partition(world, deed, partition_stop);
-    return true;
 }
 
 static void end(struct world *world, struct deed *deed)
@@ -79,6 +79,7 @@ const struct action action_produce_stop = {
     .params_size = sizeof(struct produce_stop),
     .check = check,
     .acts = acts,
+    .aim = aim,
     .begin = begin,
     .end = end,
 };

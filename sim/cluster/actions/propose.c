@@ -26,19 +26,20 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static bool aim(struct world *world, struct deed *deed)
 {
     const struct propose *propose = deed->params;
-    struct target leader = {.kind = TARGET_LEADER};
-    struct targets usual = {.count = 1, .items = &leader};
+    const struct targets leader = {1, &(struct target){.kind = TARGET_LEADER}};
+    return propose->node.count ? deed_aim_running(world, deed) : deed_aim(world, deed, &leader);
+}
+
+static void begin(struct world *world, struct deed *deed)
+{
+    const struct propose *propose = deed->params;
     uint64_t count = propose->count ? propose->count : 1;
-    if (!deed_aim_running(world, deed, propose->node.count ? &propose->node : &usual) ||
-        !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     for (uint64_t i = 0; i < count && !queue_was_full(&world->queue); i++)
         for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
             node_propose(world, id, propose->bytes);
-    return true;
 }
 
 const struct action action_propose = {
@@ -48,5 +49,6 @@ const struct action action_propose = {
     .effects = EFFECT(PROPOSES),
     .fields = fields,
     .params_size = sizeof(struct propose),
+    .aim = aim,
     .begin = begin,
 };

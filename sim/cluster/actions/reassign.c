@@ -102,20 +102,15 @@ static void cancel_earlier_moves(const struct world *world, struct deed *before,
     before->turns = turns;
 }
 
-/* Starts the operation, takes its partitions away from earlier running reassignments, and schedules
- * its first poll. Returns false if it cannot begin. */
-static bool begin_reassignment(struct world *world, struct deed *operation)
+/* Takes the partitions away from earlier running reassignments, and schedules the first poll. */
+static void begin_reassignment(struct world *world, struct deed *operation)
 {
     const struct reassignment *reassignment = operation->params;
-    deed_aim_topic(world, operation, &reassignment->partitions);
-    if (!deed_begin(world, operation, HARMS_NOBODY))
-        return false;
     for (uint32_t i = 0; i < world->state.deed_count; i++)
         if (&world->state.deeds[i] != operation && world->state.deeds[i].running &&
             world->state.deeds[i].action == operation->action)
             cancel_earlier_moves(world, &world->state.deeds[i], &reassignment->partitions);
     deed_wake_at(world, operation, world->state.now_ns);
-    return true;
 }
 
 /* A new order counts as a change, because the order decides the preferred leader. */
@@ -149,6 +144,7 @@ const struct action action_reassign = {
     .params_size = sizeof(struct reassignment),
     .check = check_reassignment,
     .acts = changes_replicas,
+    .aim = deed_aim_topic,
     .begin = begin_reassignment,
     .wake = poll_reassignment,
 };

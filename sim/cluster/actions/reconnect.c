@@ -1,26 +1,13 @@
 #include "sim/cluster/actions/fields.h"
 #include "sim/cluster/world/repair.h"
 
-struct reconnect {
-    struct targets node;
-};
-
 static const struct field fields[] = {
     {.name = "node",
      .kind = FIELD_TARGETS,
-     .offset = offsetof(struct reconnect, node),
+     .offset = offsetof(struct node_params, node),
      .help = "the nodes to reconnect; default: all nodes"},
     {0},
 };
-
-static bool begin(struct world *world, struct deed *deed)
-{
-    const struct reconnect *reconnect = deed->params;
-    if (!repair_begin(world, deed, &reconnect->node))
-        return false;
-    repair_links_of_nodes(world, deed);
-    return true;
-}
 
 const struct action action_reconnect = {
     .name = "reconnect",
@@ -32,6 +19,6 @@ const struct action action_reconnect = {
     .no_effect = NO_EFFECT_NO_REPAIR,
     .traits = ACTION_LIVE | ACTION_RECONNECTS,
     .fields = fields,
-    .params_size = sizeof(struct reconnect),
-    .begin = begin,
+    .params_size = sizeof(struct node_params),
+    .begin = repair_links_of_nodes,
 };

@@ -1,12 +1,6 @@
 #include "sim/cluster/actions/fields.h"
 #include "sim/cluster/world/members.h"
 
-struct removal {
-    struct targets node;
-};
-
-static const struct field fields[] = {NODE_FIELD(struct removal), {0}};
-
 static bool next(const struct world *world, const struct deed *deed, struct raft_change *change)
 {
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
@@ -23,13 +17,9 @@ static void wake(struct world *world, struct deed *deed)
     members_ask(world, deed, next);
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
-    const struct removal *removal = deed->params;
-    if (!deed_aim(world, deed, &removal->node) || !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     deed_wake_at(world, deed, world->state.now_ns);
-    return true;
 }
 
 const struct action action_remove_node = {
@@ -43,8 +33,8 @@ const struct action action_remove_node = {
     .cause = CAUSE_REMOVAL,
     .traits = ACTION_LIVE,
     .no_effect = NO_EFFECT_NO_MEMBER,
-    .fields = fields,
-    .params_size = sizeof(struct removal),
+    .fields = node_fields,
+    .params_size = sizeof(struct node_params),
     .begin = begin,
     .wake = wake,
 };

@@ -20,12 +20,6 @@ static const struct field fields[] = {
 
 static const struct distribution usual = {.kind = DISTRIBUTION_UNIFORM, .b = 10 * NS_PER_MS};
 
-static bool begin(struct world *world, struct deed *deed)
-{
-    const struct reorder *reorder = deed->params;
-    return deed_aim_links(world, deed, &reorder->link) && deed_begin(world, deed, HARMS_NOBODY);
-}
-
 static void on_send(const struct deed *deed, const struct raft_message *message, struct fate *fate)
 {
     const struct reorder *reorder = deed->params;
@@ -58,6 +52,5 @@ const struct action action_reorder = {
     .fields = fields,
     .params_size = sizeof(struct reorder),
     .has_zero_size = has_zero_size,
-    .begin = begin,
     .on_send = on_send,
 };

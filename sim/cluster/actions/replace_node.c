@@ -70,7 +70,7 @@ static void keep_first(struct raft_set *set)
     raft_set_add(set, first);
 }
 
-static bool begin(struct world *world, struct deed *deed)
+static bool aim(struct world *world, struct deed *deed)
 {
     const struct replacement *replacement = deed->params;
     struct raft_set named = {{0}};
@@ -83,15 +83,15 @@ static bool begin(struct world *world, struct deed *deed)
     if (!comes || !deed_aim(world, deed, &replacement->node))
         return false;
     keep_first(&deed->nodes);
-    if (replacement->demote &&
-        !raft_set_has(&world->state.members.voters, raft_set_next(&deed->nodes, 0)))
-        return false;
-    if (!deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     raft_set_add(&deed->to, comes);
-    members_start(world, comes);
+    return !replacement->demote ||
+           raft_set_has(&world->state.members.voters, raft_set_next(&deed->nodes, 0));
+}
+
+static void begin(struct world *world, struct deed *deed)
+{
+    members_start(world, raft_set_next(&deed->to, 0));
     deed_wake_at(world, deed, world->state.now_ns);
-    return true;
 }
 
 const struct action action_replace_node = {
@@ -105,6 +105,7 @@ const struct action action_replace_node = {
     .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct replacement),
+    .aim = aim,
     .begin = begin,
     .wake = wake,
 };

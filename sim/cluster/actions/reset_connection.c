@@ -15,17 +15,14 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool reset_connections(struct world *world, struct deed *fault)
+static void reset_connections(struct world *world, struct deed *fault)
 {
     const struct reset_connection *reset = fault->params;
-    if (!deed_aim_links(world, fault, &reset->link) || !deed_begin(world, fault, HARMS_NOBODY))
-        return false;
     for (uint32_t from = 1; from <= world->state.node_count; from++)
         for (uint32_t to = 1; to <= world->state.node_count; to++)
             if (deed_covers(fault, from, to) &&
                 transport_reset(world, from, to, reset->kinds ? reset->kinds : UINT64_MAX))
                 took_effect(fault);
-    return true;
 }
 
 const struct action action_reset_connection = {

@@ -2,20 +2,6 @@
 #include "sim/cluster/faults.h"
 #include "sim/cluster/world/repair.h"
 
-struct restart {
-    struct targets node;
-    struct option_changes *set;
-};
-
-static const struct field fields[] = {
-    NODE_FIELD(struct restart),
-    {.name = "set",
-     .kind = FIELD_OPTIONS,
-     .offset = offsetof(struct restart, set),
-     .help = "Raft options to change when the node restarts"},
-    {0},
-};
-
 static bool has_process(const struct world *world, uint32_t id)
 {
     return world->nodes[id].state.running || world->nodes[id].starting;
@@ -40,17 +26,20 @@ static enum no_effect why_node_stays_down(const struct world *world, uint32_t id
     return fault_find(&world->state, destroyed) ? NO_EFFECT_DESTROYED : NO_EFFECT_STARTS_LATER;
 }
 
-/* Running nodes restart one after the other, so a list is never down at once. The others start when
- * the faults that keep them down end. */
-static bool begin(struct world *world, struct deed *deed)
+static bool aim(struct world *world, struct deed *deed)
 {
-    const struct restart *restart = deed->params;
-    if (!deed_aim(world, deed, &restart->node))
+    if (!deed_aim_as_given(world, deed))
         return false;
     if (deed->action->as_repair && !finds_a_process(world, deed))
         deed->action = deed->action->as_repair;
-    if (!deed_begin(world, deed, STOPS_NODES))
-        return false;
+    return true;
+}
+
+/* Running nodes restart one after the other, so a list is never down at once. The others start when
+ * the faults that keep them down end. */
+static void begin(struct world *world, struct deed *deed)
+{
+    const struct restart_params *restart = deed->params;
     for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));) {
         if (has_process(world, id) && !action_does(deed->action, EFFECT(KILLS)))
             continue;
@@ -63,13 +52,12 @@ static bool begin(struct world *world, struct deed *deed)
     repair_nodes(world, deed, 0);
     if (deed->no_effect)
         deed->no_effect = why_node_stays_down(world, raft_set_next(&deed->nodes, 0));
-    return true;
 }
 
 #define RESTART_MEMBERS                                                                            \
     .name = "restart", .repairs = EFFECT(KILLS) | EFFECT(SHUTS_DOWN) | EFFECT(KEEPS_DOWN),         \
-    .no_effect = NO_EFFECT_STARTS_LATER, .traits = ACTION_LIVE, .fields = fields,                  \
-    .params_size = sizeof(struct restart), .begin = begin
+    .no_effect = NO_EFFECT_STARTS_LATER, .traits = ACTION_LIVE, .fields = restart_fields,          \
+    .params_size = sizeof(struct restart_params), .aim = aim, .begin = begin
 
 static const struct action start = {RESTART_MEMBERS, .effects = EFFECT(HEALS)};
 

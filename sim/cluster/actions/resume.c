@@ -1,25 +1,17 @@
 #include "sim/cluster/actions/fields.h"
 #include "sim/cluster/world/repair.h"
 
-struct resume {
-    struct targets node;
-};
-
 static const struct field fields[] = {
     {.name = "node",
      .kind = FIELD_TARGETS,
-     .offset = offsetof(struct resume, node),
+     .offset = offsetof(struct node_params, node),
      .help = "the nodes to resume; default: all nodes"},
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
-    const struct resume *resume = deed->params;
-    if (!repair_begin(world, deed, &resume->node))
-        return false;
     repair_nodes(world, deed, 0);
-    return true;
 }
 
 const struct action action_resume = {
@@ -31,6 +23,6 @@ const struct action action_resume = {
     .no_effect = NO_EFFECT_NO_REPAIR,
     .traits = ACTION_LIVE,
     .fields = fields,
-    .params_size = sizeof(struct resume),
+    .params_size = sizeof(struct node_params),
     .begin = begin,
 };

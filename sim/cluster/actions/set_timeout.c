@@ -16,17 +16,14 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static void begin(struct world *world, struct deed *deed)
 {
     const struct set_timeout *timeout = deed->params;
-    if (!deed_aim_running(world, deed, &timeout->node) || !deed_begin(world, deed, HARMS_NOBODY))
-        return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
         uint64_t unit_ns = world->nodes[id].state.options.tick_ns;
         uint64_t units = unit_ns ? (timeout->to_ns + unit_ns - 1) / unit_ns : timeout->to_ns;
         node_input(world, id, (struct raft_input){.kind = RAFT_SET_TIMEOUT, .value = units});
     }
-    return true;
 }
 
 const struct action action_set_timeout = {
@@ -40,5 +37,6 @@ const struct action action_set_timeout = {
     .fields = fields,
     .params_size = sizeof(struct set_timeout),
     .acts = hits_other_than_leader,
+    .aim = deed_aim_running,
     .begin = begin,
 };

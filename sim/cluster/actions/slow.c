@@ -20,12 +20,6 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
-{
-    const struct slow *slow = deed->params;
-    return deed_aim(world, deed, &slow->node) && deed_begin(world, deed, HARMS_NOBODY);
-}
-
 static void end(struct world *world, struct deed *deed)
 {
     deed_each(world, deed, node_speed_up);
@@ -72,7 +66,6 @@ const struct action action_slow = {
     .params_size = sizeof(struct slow),
     .has_zero_size = has_zero_size,
     .acts = hits_running_node,
-    .begin = begin,
     .end = end,
     .on_step = on_step,
 };

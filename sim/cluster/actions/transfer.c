@@ -13,19 +13,18 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin(struct world *world, struct deed *deed)
+static bool aim(struct world *world, struct deed *deed)
 {
     const struct transfer *transfer = deed->params;
-    uint32_t leader = cluster_leader(&world->state);
-    if (!leader || !deed_aim(world, deed, &transfer->to))
-        return false;
+    return cluster_leader(&world->state) && deed_aim(world, deed, &transfer->to);
+}
+
+static void begin(struct world *world, struct deed *deed)
+{
     uint32_t to = raft_set_next(&deed->nodes, 0);
-    if (to == leader && raft_set_next(&deed->nodes, to))
+    if (to == deed->leader && raft_set_next(&deed->nodes, to))
         to = raft_set_next(&deed->nodes, to);
-    if (!deed_begin(world, deed, HARMS_NOBODY))
-        return false;
-    node_input(world, leader, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
-    return true;
+    node_input(world, deed->leader, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
 }
 
 const struct action action_transfer = {
@@ -40,5 +39,6 @@ const struct action action_transfer = {
     .fields = fields,
     .params_size = sizeof(struct transfer),
     .acts = hits_other_than_leader,
+    .aim = aim,
     .begin = begin,
 };

@@ -23,6 +23,12 @@ void deed_each(struct world *world, const struct deed *deed,
         run(world, id);
 }
 
+const void *deed_param(const struct world *world, const struct deed *deed, const char *name,
+                       enum field_kind kind)
+{
+    return item_param(&world->state.scenario->items[deed->item], name, kind);
+}
+
 /* ---- links ---- */
 
 /* Does `change` to each link that the deed covers. True: there was one. */
@@ -86,6 +92,16 @@ void deed_let_go(struct world *world, struct deed *deed, const struct raft_set *
     }
 }
 
+/* Losing every message counts as a cut. */
+static bool cuts_links(const struct deed *deed)
+{
+    if (!deed->action->link_effect)
+        return action_does(deed->action,
+                           EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS) | EFFECT(PARTITIONS));
+    struct link_effect effect = deed->action->link_effect(deed->params);
+    return effect.loss == UINT64_MAX && !effect.choosy;
+}
+
 /* ---- max_down ---- */
 
 static bool works(const struct world *world, uint32_t id, const struct raft_set *stopped)
@@ -109,14 +125,16 @@ static uint32_t reach(const struct world *world, const struct deed *deed, uint32
 }
 
 /* Down or cut off are all nodes but those of the best connected one's circle. */
-static bool exceeds(const struct world *world, const struct deed *deed, enum deed_harm harm)
+static bool exceeds(const struct world *world, const struct deed *deed)
 {
     const struct item *item = &world->state.scenario->items[deed->item];
     struct raft_set working = {0}, stopped = {0};
     uint32_t best = 0;
-    if (!item->chaos || item->max_down == 0 || harm == HARMS_NOBODY)
+    bool stops =
+        action_does(item->action, EFFECTS_ENDING_PROCESS | EFFECT(PAUSES) | EFFECT(HANGS_WRITES));
+    if (!item->chaos || item->max_down == 0 || !(stops || cuts_links(deed)))
         return false;
-    if (harm == STOPS_NODES)
+    if (stops)
         stopped = deed->nodes;
     for (uint32_t id = 1; id <= world->state.node_count; id++)
         if (works(world, id, &stopped))
@@ -209,10 +227,12 @@ static void emit(struct world *world, const struct deed *deed, enum record_kind 
                                       .value = deed->number});
 }
 
-bool deed_begin(struct world *world, struct deed *deed, enum deed_harm harm)
+bool deed_begin(struct world *world, struct deed *deed)
 {
     must(!deed->running);
-    if (exceeds(world, deed, harm))
+    bool aimed =
+        deed->action->aim ? deed->action->aim(world, deed) : deed_aim_as_given(world, deed);
+    if (!aimed || exceeds(world, deed))
         return false;
     deed->running = true;
     deed->hit = deed->nodes;
@@ -221,6 +241,13 @@ bool deed_begin(struct world *world, struct deed *deed, enum deed_harm harm)
         enlist(world, deed);
     effect_begin(world, deed);
     emit(world, deed, RECORD_ACTION_BEGIN);
+    if (cuts_links(deed)) {
+        const bool *reset = deed_param(world, deed, "reset", FIELD_BOOL);
+        deed->resets = reset && *reset;
+        deed_cut(world, deed);
+    }
+    if (deed->action->begin)
+        deed->action->begin(world, deed);
     return true;
 }
 

@@ -12,21 +12,20 @@ struct link_params {
     bool both; /* and back */
 };
 
-/* What a deed does to its nodes or links, as far as `max_down` is concerned. */
-enum deed_harm { HARMS_NOBODY, STOPS_NODES, CUTS_LINKS };
-
 /* Draws of one deed differ by what they are for. */
 enum deed_purpose { DRAW_CHANCE, DRAW_TIME, DRAW_TARGET, DRAW_TURN };
 
 /* ---- whom it means (sim/cluster/world/resolve.c); false: some target fits nobody ---- */
 
+/* Resolves "from" and "to" for an action on links, and otherwise "node", which defaults to all. */
+bool deed_aim_as_given(struct world *world, struct deed *deed);
 /* Sets deed->nodes. */
 bool deed_aim(struct world *world, struct deed *deed, const struct targets *node);
-/* The same, of nodes that run: only they take inputs. */
-bool deed_aim_running(struct world *world, struct deed *deed, const struct targets *node);
+/* Resolves "node", and keeps the running nodes, because only they take inputs. */
+bool deed_aim_running(struct world *world, struct deed *deed);
 /* Sets deed->from, to and both. False too if that is no link at all. */
 bool deed_aim_links(struct world *world, struct deed *deed, const struct link_params *link);
-/* Sets the links between deed->nodes and all other nodes, both ways. */
+/* Resolves "node", and sets the links between those nodes and all others, both ways. */
 bool deed_aim_around(struct world *world, struct deed *deed);
 /* Sets deed->sides; one_way: only what the first side sends to the others is lost. */
 bool deed_aim_sides(struct world *world, struct deed *deed, const struct sides *sides,
@@ -37,9 +36,12 @@ bool deed_aim_sides(struct world *world, struct deed *deed, const struct sides *
 /* The next deed of the table, not yet begun: occurrence `turn` of an item of the plan. A loan
  * until the next deed; the deed is given back by lowering world->state.deed_count. */
 struct deed *deed_new(struct world *world, uint32_t item, uint32_t turn);
-/* Its targets are known: it takes effect, and says so, before the world changes. False: that
- * would bring more nodes down, or cut off, than the item allows. */
-bool deed_begin(struct world *world, struct deed *deed, enum deed_harm harm);
+/* Resolves its targets, records its start, and changes the world. Returns false if a target matches
+ * nothing, or more nodes would be down or cut off than the item allows. */
+bool deed_begin(struct world *world, struct deed *deed);
+/* Returns the parameter of this name and kind, or NULL if the action has none. */
+const void *deed_param(const struct world *world, const struct deed *deed, const char *name,
+                       enum field_kind kind);
 
 /* Is there a link that it still affects? */
 bool deed_covers_a_link(const struct world *world, const struct deed *deed);

@@ -136,7 +136,7 @@ static void begin_item(struct world *world, uint32_t index)
     if (item->for_given)
         deed->planned_end_ns =
             world->state.now_ns + sample(world, &item->length, item, turn, ITEM_LENGTH);
-    if (!item->action->begin(world, deed)) {
+    if (!deed_begin(world, deed)) {
         must(!deed->running);
         world->state.deed_count--;
         miss(world, index);

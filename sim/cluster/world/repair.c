@@ -3,14 +3,6 @@
 #include "sim/cluster/world/deed.h"
 #include "sim/cluster/world/effect.h"
 
-bool repair_begin(struct world *world, struct deed *repair, const struct targets *node)
-{
-    struct target everyone = {.kind = TARGET_ALL};
-    const struct targets all = {.count = 1, .items = &everyone};
-    return deed_aim(world, repair, node->count ? node : &all) &&
-           deed_begin(world, repair, HARMS_NOBODY);
-}
-
 /* Returns the next active fault that the repair can end, or NULL. Pass NULL to get the first. */
 static struct deed *next_fault(const struct world *world, const struct deed *repair,
                                uint64_t spared, const struct deed *after)

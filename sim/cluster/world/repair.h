@@ -5,8 +5,6 @@
 
 #include "sim/cluster/world/world.h"
 
-/* Begins a repair of these nodes, or of all if there are none. Returns false if it cannot begin. */
-bool repair_begin(struct world *world, struct deed *repair, const struct targets *node);
 /* Frees the repair's nodes, and the links between them, from the faults that it can end. Faults
  * with an effect in `spared` go on. */
 void repair_nodes(struct world *world, struct deed *repair, uint64_t spared);

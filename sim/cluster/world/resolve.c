@@ -233,9 +233,20 @@ bool deed_aim(struct world *world, struct deed *deed, const struct targets *node
     return targets_resolve(world, deed, node, NULL, &deed->nodes) && !set_empty(&deed->nodes);
 }
 
-bool deed_aim_running(struct world *world, struct deed *deed, const struct targets *node)
+bool deed_aim_as_given(struct world *world, struct deed *deed)
 {
-    if (!deed_aim(world, deed, node))
+    /* "from" is the first member of a struct link_params. */
+    const struct link_params *link = deed_param(world, deed, "from", FIELD_TARGETS);
+    const struct targets *node = deed_param(world, deed, "node", FIELD_TARGETS);
+    const struct targets all = {1, &(struct target){.kind = TARGET_ALL}};
+    if (node && node->count > 0)
+        return deed_aim(world, deed, node);
+    return link ? deed_aim_links(world, deed, link) : deed_aim(world, deed, &all);
+}
+
+bool deed_aim_running(struct world *world, struct deed *deed)
+{
+    if (!deed_aim_as_given(world, deed))
         return false;
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         if (!node_runs(&world->state, id))
@@ -257,6 +268,8 @@ bool deed_aim_links(struct world *world, struct deed *deed, const struct link_pa
 
 bool deed_aim_around(struct world *world, struct deed *deed)
 {
+    if (!deed_aim_as_given(world, deed))
+        return false;
     deed->from = deed->nodes;
     deed->to = everyone(world);
     set_remove_all(&deed->to, &deed->nodes);
