@@ -216,6 +216,10 @@ const char *node_name(const struct cluster_state *cluster, uint32_t id);
 /* Returns true unless a fault drops all traffic on the link. Over TCP the reverse link must be up
  * too, because it carries the acknowledgements. A node always reaches itself. */
 bool link_up(const struct cluster_state *cluster, uint32_t from, uint32_t to);
+static inline bool linked_both_ways(const struct cluster_state *cluster, uint32_t a, uint32_t b)
+{
+    return link_up(cluster, a, b) && link_up(cluster, b, a);
+}
 bool bandwidth_is_limited(const struct cluster_state *cluster, uint32_t from, uint32_t to);
 /* Returns the running, unblocked leader with the highest term, or 0 if there is none. */
 uint32_t cluster_leader(const struct cluster_state *cluster);

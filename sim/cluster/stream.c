@@ -116,17 +116,21 @@ static bool is_data_loss_rule(const char *rule)
     return false;
 }
 
+static bool is_listed(const struct given_names *names, const char *name)
+{
+    for (uint32_t i = 0; i < names->count; i++)
+        if (strcmp(names->items[i].name, name) == 0)
+            return true;
+    return false;
+}
+
 /* Returns true if the scenario's `continue_after` covers the rule. "until-loss" covers every rule
  * except those about data loss or a failure of the user's code. */
 static bool continues_after_violation(const struct scenario *scenario, const char *rule)
 {
     bool ends_all = is_data_loss_rule(rule) || strcmp(rule, LIBRARY_FAILED) == 0;
-    for (uint32_t i = 0; i < scenario->continue_after.count; i++) {
-        const char *name = scenario->continue_after.items[i].name;
-        if (strcmp(name, rule) == 0 || (strcmp(name, UNTIL_LOSS) == 0 && !ends_all))
-            return true;
-    }
-    return false;
+    return is_listed(&scenario->continue_after, rule) ||
+           (!ends_all && is_listed(&scenario->continue_after, UNTIL_LOSS));
 }
 
 const struct judge *stream_find_violation(const struct stream *stream, const char *rule)
@@ -147,14 +151,6 @@ const struct judge *stream_find_loss(const struct stream *stream)
     return NULL;
 }
 
-static bool accepts_violation_of(const struct scenario *scenario, const char *rule)
-{
-    for (uint32_t i = 0; i < scenario->accept.count; i++)
-        if (strcmp(scenario->accept.items[i].name, rule) == 0)
-            return true;
-    return false;
-}
-
 /* Returns a new slot for a broken rule that the scenario accepts, or NULL if that rule already has
  * a slot. */
 static struct judge *add_accepted_violation(struct stream *stream, const char *rule)
@@ -173,7 +169,7 @@ static struct judge *add_accepted_violation(struct stream *stream, const char *r
 static struct judge *add_violation(const struct cluster_state *cluster, const char *rule)
 {
     struct stream *stream = cluster->stream;
-    if (accepts_violation_of(cluster->scenario, rule))
+    if (is_listed(&cluster->scenario->accept, rule))
         return add_accepted_violation(stream, rule);
     if (stream->judge.broken && (stream->stopped || stream_find_violation(stream, rule)))
         return NULL;

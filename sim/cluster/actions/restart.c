@@ -1,16 +1,12 @@
 #include "sim/cluster/actions/fields.h"
 #include "sim/cluster/faults.h"
+#include "sim/cluster/world/net.h"
 #include "sim/cluster/world/repair.h"
-
-static bool has_process(const struct world *world, uint32_t id)
-{
-    return world->nodes[id].state.running || world->nodes[id].starting;
-}
 
 static bool finds_a_process(const struct world *world, const struct deed *deed)
 {
     for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));)
-        if (has_process(world, id))
+        if (net_listens(world, id))
             return true;
     return false;
 }
@@ -41,12 +37,12 @@ static void begin(struct world *world, struct deed *deed)
 {
     const struct restart_params *restart = deed->params;
     for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));) {
-        if (has_process(world, id) && !action_does(deed->action, EFFECT(KILLS)))
+        if (net_listens(world, id) && !action_does(deed->action, EFFECT(KILLS)))
             continue;
         node_take_down(world, id);
         node_change(world, id, restart->set);
         node_let_up(world, id);
-        if (has_process(world, id))
+        if (net_listens(world, id))
             took_effect(deed);
     }
     repair_nodes(world, deed, 0);

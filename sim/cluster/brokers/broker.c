@@ -22,6 +22,8 @@ static void free_commands(struct brokers *brokers)
 static void free_brokers(struct world *world)
 {
     struct brokers *brokers = world->state.brokers;
+    if (!brokers)
+        return;
     for (uint32_t id = 1; id <= brokers->broker_room; id++) {
         struct broker *broker = &brokers->items[id];
         metadata_close(&broker->metadata);
@@ -49,6 +51,7 @@ static void free_brokers(struct world *world)
     free(brokers->commands);
     arena_close(&brokers->arena);
     free(brokers);
+    world->state.brokers = NULL;
 }
 
 /* So that no broker ever looks at the partitions of all others. */
@@ -75,6 +78,7 @@ static struct brokers *new_brokers(const struct world *world)
 {
     const struct scenario *scenario = world->state.scenario;
     struct brokers *brokers = allocate(1, sizeof *brokers);
+    size_t ids = world->state.node_count + 1;
     size_t replicas = (size_t)scenario->layout.partition_count * scenario->layout.stride;
     *brokers = (struct brokers){
         .scenario = scenario->digest,
@@ -83,7 +87,7 @@ static struct brokers *new_brokers(const struct world *world)
         .options = scenario->elector_options,
         .is_kafka = scenario->elector == &elector_kraft && scenario->elector_options.heartbeat_ns,
         .heartbeat_timeout_ns = broker_heartbeat_timeout_ns(scenario),
-        .items = allocate(world->state.node_count + 1, sizeof *brokers->items),
+        .items = allocate(ids, sizeof *brokers->items),
         .broker_room = world->state.node_count,
         .replica_room = replicas,
         .records = {.min_unpacked = records_to_keep_unpacked(&scenario->layout)},
@@ -96,10 +100,10 @@ static struct brokers *new_brokers(const struct world *world)
     for (uint32_t id = 1; id <= brokers->broker_room; id++) {
         struct broker *broker = &brokers->items[id];
         broker->channels = arena_alloc(&brokers->arena, CONTROLLER_APIS, sizeof *broker->channels);
-        broker->peers =
-            arena_alloc(&brokers->arena, brokers->broker_room + 1, sizeof *broker->peers);
+        broker->fetchers = arena_alloc(&brokers->arena, ids, sizeof *broker->fetchers);
+        broker->sessions = arena_alloc(&brokers->arena, ids, sizeof *broker->sessions);
+        broker->peers = arena_alloc(&brokers->arena, ids, sizeof *broker->peers);
     }
-    fetch_open(brokers);
     if (scenario_has_own_elector(scenario))
         brokers->own = own_elector_new(world->state.node_count);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
@@ -139,28 +143,16 @@ static void brokers_open(struct world *world)
     const struct scenario *scenario = world->state.scenario;
     struct brokers *brokers = world->state.brokers;
     if (brokers && (brokers->layout != &scenario->layout || brokers->scenario != scenario->digest ||
-                    brokers->broker_room != world->state.node_count)) {
-        producers_free(world);
+                    brokers->broker_room != world->state.node_count))
         free_brokers(world);
-        brokers = world->state.brokers = NULL;
-    }
     if (scenario->layout.partition_count == 0)
         return;
-    if (!brokers)
+    if (!world->state.brokers)
         world->state.brokers = new_brokers(world);
     else
         reset(world);
     producers_open(world);
     consumers_open(world);
-}
-
-static void brokers_free(struct world *world)
-{
-    if (!world->state.brokers)
-        return;
-    producers_free(world);
-    free_brokers(world);
-    world->state.brokers = NULL;
 }
 
 /* ---- its life ---- */
@@ -410,7 +402,7 @@ void partition_ask(struct world *world, struct elector_input input)
 
 const struct broker_hooks broker_hooks = {
     .open = brokers_open,
-    .close = brokers_free,
+    .close = free_brokers,
     .start = broker_start,
     .stop = broker_stop,
     .wipe = broker_wipe,

@@ -114,8 +114,8 @@ static void hang_up(struct world *world, struct node *node, enum controller_api 
 
 static bool reaches_machine(const struct world *world, uint32_t from, uint32_t to)
 {
-    return from == to || (link_up(&world->state, from, to) && link_up(&world->state, to, from) &&
-                          world->nodes[to].unpowered == 0);
+    return from == to ||
+           (linked_both_ways(&world->state, from, to) && world->nodes[to].unpowered == 0);
 }
 
 /* A new connection carries no heartbeat until ApiVersions is answered, so a link that is slower

@@ -257,7 +257,7 @@ static void truncate_diverged_log(struct world *world, struct node *node,
     const struct replica *replica =
         broker_replica(&world->state, node->state.id, fetched->partition);
     uint64_t end = replica_epoch_end(replica, fetched->epoch);
-    end = end < fetched->offset ? end : fetched->offset;
+    end = min_u64(end, fetched->offset);
     if (end < replica->end)
         replica_truncate(world, node, fetched->partition, end);
 }
@@ -669,16 +669,7 @@ void fetch_answered(struct world *world, struct node *node, const struct packet 
         fetcher->resend_ns = NS_MAX;
 }
 
-/* ---- allocation and reset ---- */
-
-void fetch_open(struct brokers *brokers)
-{
-    for (uint32_t id = 1; id <= brokers->broker_room; id++) {
-        struct broker *broker = &brokers->items[id];
-        broker->fetchers = allocate(brokers->broker_room + 1, sizeof *broker->fetchers);
-        broker->sessions = allocate(brokers->broker_room + 1, sizeof *broker->sessions);
-    }
-}
+/* ---- reset and release ---- */
 
 void fetch_clear_state(struct brokers *brokers, uint32_t id)
 {
@@ -711,6 +702,4 @@ void fetch_free(struct brokers *brokers, uint32_t id)
         free(broker->sessions[other].news);
         free(broker->sessions[other].candidates);
     }
-    free(broker->fetchers);
-    free(broker->sessions);
 }

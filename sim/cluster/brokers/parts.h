@@ -209,8 +209,6 @@ void fetch_resend_lost(struct world *world, struct node *node);
 void fetch_take_parked(struct world *world, struct event *event);
 /* Handles BROKER_PARKED: answers the follower's waiting fetch if its maximum wait is over. */
 void fetch_answer_if_expired(struct world *world, struct node *node, uint32_t follower);
-/* Allocates every broker's fetch state. */
-void fetch_open(struct brokers *brokers);
 /* Clears the broker's fetch state, both as a follower and as a leader. Call it when the broker
  * stops. */
 void fetch_clear_state(struct brokers *brokers, uint32_t id);
@@ -244,7 +242,6 @@ void producer_answer(struct world *world, uint32_t record, uint32_t broker,
 /* The broker's process has ended: its machine resets the connections that await an answer. */
 void producers_reset(struct world *world, uint32_t broker);
 void producers_open(struct world *world);
-void producers_free(struct world *world);
 
 /* ---- sim/cluster/brokers/prefetch.c ---- */
 

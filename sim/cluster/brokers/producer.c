@@ -2,8 +2,6 @@
  * them until they are acknowledged or expire (Kafka's RecordAccumulator and Sender). */
 #include "sim/cluster/brokers/producer.h"
 
-#include <stdlib.h>
-
 #define BLOCK_MAX_NS (60 * NS_PER_S) /* max.block.ms */
 
 enum { REQUEST_BYTES_MAX = 1 << 20 }; /* max.request.size */
@@ -64,17 +62,13 @@ void producers_open(struct world *world)
     struct brokers *brokers = world->state.brokers;
     if (!brokers->producers) {
         brokers->producer_count = world->state.scenario->client_count;
-        brokers->producers = allocate(brokers->producer_count, sizeof *brokers->producers);
+        brokers->producers =
+            arena_alloc(&brokers->arena, brokers->producer_count, sizeof *brokers->producers);
         brokers->record_bytes = uniform_record_bytes(world->state.scenario);
     }
     for (uint32_t number = 1; number <= brokers->producer_count; number++)
         if (world->state.scenario->clients[number - 1].kind == CLIENT_PRODUCES)
             producer_open(world, number);
-}
-
-void producers_free(struct world *world)
-{
-    free(world->state.brokers->producers);
 }
 
 uint64_t records_bytes(const struct world *world, const struct replica *replica, uint64_t offset,

@@ -55,8 +55,8 @@ void replica_truncate(struct world *world, struct node *node, uint32_t partition
     must(end < replica->end);
     packed_truncate(&replica->log, &replica_record_type, end);
     replica->end = end;
-    replica->cache.synced = replica->cache.synced < end ? replica->cache.synced : end;
-    replica->cache.aged = replica->cache.aged < end ? replica->cache.aged : end;
+    replica->cache.synced = min_u64(replica->cache.synced, end);
+    replica->cache.aged = min_u64(replica->cache.aged, end);
     if (replica->high_watermark > end)
         replica->high_watermark = end;
     world_emit(world, (struct record){.kind = RECORD_TRUNCATED,

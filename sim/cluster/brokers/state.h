@@ -274,7 +274,6 @@ struct brokers {
     /* Set only if the user supplies the elector, and that elector tracks brokers by heartbeats. */
     struct own_elector *own;
     uint32_t *stopped; /* per partition, the number of active faults that stop producing */
-    size_t stopped_room;
     uint16_t woken[RAFT_NODES_MAX]; /* followers whose parked fetches fetch_wake will answer */
     uint32_t woken_count;
 };

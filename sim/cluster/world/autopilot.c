@@ -11,8 +11,7 @@
 /* Returns true if both nodes are up and not blocked, and their link is up in both directions. */
 static bool are_connected(const struct cluster_state *cluster, uint32_t a, uint32_t b)
 {
-    return node_runs(cluster, a) && node_runs(cluster, b) && link_up(cluster, a, b) &&
-           link_up(cluster, b, a);
+    return node_runs(cluster, a) && node_runs(cluster, b) && linked_both_ways(cluster, a, b);
 }
 
 /* Returns true if the leader reaches the node directly or through one other node. Gossip probes

@@ -119,8 +119,8 @@ static uint32_t reach(const struct world *world, const struct deed *deed, uint32
     uint32_t count = 0;
     set_remove_all(&near, &lost);
     for (uint32_t to = raft_set_next(&near, 0); to; to = raft_set_next(&near, to))
-        count += link_up(&world->state, id, to) && link_up(&world->state, to, id) &&
-                 (deed->both || !deed_covers(deed, to, id));
+        count +=
+            linked_both_ways(&world->state, id, to) && (deed->both || !deed_covers(deed, to, id));
     return count;
 }
 

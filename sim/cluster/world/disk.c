@@ -222,7 +222,7 @@ static void watch_sync(struct world *world, struct node *node)
     if (disk->batch == 0 || disk->watched || (disk->stalls == 0 && disk->due_ns <= hangs_ns))
         return;
     disk->watched = true;
-    queue_push(&world->queue, hangs_ns > world->state.now_ns ? hangs_ns : world->state.now_ns,
+    queue_push(&world->queue, max_u64(hangs_ns, world->state.now_ns),
                (struct event){.kind = EVENT_HANGS, .node = node->state.id, .number = disk->sync});
 }
 

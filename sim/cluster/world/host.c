@@ -57,7 +57,7 @@ static void send_first(struct world *world, struct node *node)
     packet_free(world, packet);
 }
 
-static void send_due(struct world *world, struct node *node)
+void host_go_on(struct world *world, struct node *node)
 {
     while (node->state.queued && !node->state.blocked &&
            node->state.queued->id <= world->state.now_ns &&
@@ -66,12 +66,12 @@ static void send_due(struct world *world, struct node *node)
     if (!node->state.queued || node->state.blocked)
         return;
     uint64_t due_ns = node->state.queued->id;
-    queue_push(&world->queue, due_ns > node->sender_free_ns ? due_ns : node->sender_free_ns,
+    queue_push(&world->queue, max_u64(due_ns, node->sender_free_ns),
                (struct event){
                    .kind = EVENT_SEND, .node = node->state.id, .number = node->state.incarnation});
 }
 
-static void enqueue(struct world *world, struct node *node, struct packet *packet)
+void host_release(struct world *world, struct node *node, struct packet *packet)
 {
     bool alone = !node->state.queued;
     if (alone)
@@ -80,7 +80,7 @@ static void enqueue(struct world *world, struct node *node, struct packet *packe
     *node->queued_end = packet;
     node->queued_end = &packet->next;
     if (alone)
-        send_due(world, node);
+        host_go_on(world, node);
 }
 
 void host_event(struct world *world, struct event *event)
@@ -88,21 +88,10 @@ void host_event(struct world *world, struct event *event)
     struct node *node = &world->nodes[event->node];
     if (node->state.running && node->state.incarnation == event->number &&
         (node->state.holds == 0 || !node_put_off(world, node, event)))
-        send_due(world, node);
-}
-
-void host_release(struct world *world, struct node *node, struct packet *packet)
-{
-    enqueue(world, node, packet);
+        host_go_on(world, node);
 }
 
 /* ---- a loop that waits for the disk ---- */
-
-void host_go_on(struct world *world, struct node *node)
-{
-    if (node->state.queued)
-        send_due(world, node);
-}
 
 void host_block(struct world *world, struct node *node, bool blocked)
 {
@@ -347,7 +336,7 @@ static void send_one(struct world *world, struct node *node, const struct raft_m
         !host_has(&node->state, HOST_PERSIST_AFTER_SEND))
         disk_wait(&node->state.disk, message->wait, packet);
     else
-        enqueue(world, node, packet);
+        host_release(world, node, packet);
 }
 
 void host_send(struct world *world, struct node *node, enum raft_input_kind input)

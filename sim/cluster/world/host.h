@@ -9,7 +9,7 @@
 void host_send(struct world *world, struct node *node, enum raft_input_kind input);
 /* The step's messages are thrown away. */
 void host_discard(struct world *world);
-/* A message has waited for its write, which is durable now. Takes the packet. */
+/* Queues a message that waits for no write any more. Takes the packet. */
 void host_release(struct world *world, struct node *node, struct packet *packet);
 
 /* The loop that takes the node's ticks and sends for it waits for the disk, or goes on. */

@@ -111,35 +111,25 @@ void packet_free(struct world *world, struct packet *packet)
     world->pool[packet->size_class] = packet;
 }
 
-static inline void emit_message(struct world *world, enum record_kind kind,
-                                const struct raft_message *label, uint64_t id)
+static inline struct record record_at_sender(enum record_kind kind,
+                                             const struct raft_message *label, uint64_t id)
 {
-    world_emit(world, (struct record){
-                          .kind = (uint8_t)kind,
-                          .node = label->from,
-                          .peer = label->to,
-                          .message = label->kind,
-                          .reject = label->reject,
-                          .term = label->term,
-                          .index = label->index,
-                          .value = id,
-                      });
+    return (struct record){.kind = (uint8_t)kind,
+                           .node = label->from,
+                           .peer = label->to,
+                           .message = label->kind,
+                           .reject = label->reject,
+                           .term = label->term,
+                           .index = label->index,
+                           .value = id};
 }
 
 static void emit_lost(struct world *world, const struct raft_message *label, uint64_t id,
                       enum loss_reason reason)
 {
-    world_emit(world, (struct record){
-                          .kind = RECORD_LOST,
-                          .node = label->from,
-                          .peer = label->to,
-                          .message = label->kind,
-                          .detail = (uint8_t)reason,
-                          .reject = label->reject,
-                          .term = label->term,
-                          .index = label->index,
-                          .value = id,
-                      });
+    struct record lost = record_at_sender(RECORD_LOST, label, id);
+    lost.detail = (uint8_t)reason;
+    world_emit(world, lost);
 }
 
 void net_lose(struct world *world, struct packet *packet, enum loss_reason reason)
@@ -257,7 +247,7 @@ static void launch_copies(struct world *world, const struct raft_message *label,
         struct packet *packet = packet_new(world, label, body);
         packet->id = world->message_ids;
         if (copy > 0)
-            emit_message(world, RECORD_DUPLICATED, label, world->message_ids);
+            world_emit(world, record_at_sender(RECORD_DUPLICATED, label, world->message_ids));
         if (fate->held)
             hold_back(world, &world->state.deeds[fate->held - 1], packet);
         else
@@ -283,9 +273,7 @@ void net_keep_retries(struct world *world)
 
 static bool is_reached(const struct world *world, uint32_t from, uint32_t to)
 {
-    const struct node *peer = &world->nodes[to];
-    return (peer->state.running || peer->starting) && link_up(&world->state, from, to) &&
-           link_up(&world->state, to, from);
+    return net_listens(world, to) && linked_both_ways(&world->state, from, to);
 }
 
 /* A try that fails makes the leader wait; each further one twice as long. */
@@ -322,7 +310,7 @@ __attribute__((noinline)) static void post_over_tcp(struct world *world, struct 
 {
     const struct raft_message *label = &message->label;
     message->id = ++world->message_ids;
-    emit_message(world, RECORD_SENT, label, message->id);
+    world_emit(world, record_at_sender(RECORD_SENT, label, message->id));
     bool calm = transport_try_fast_path(world, label);
     size_t link = link_of(world, label);
     const struct link_class *class = class_of(world, link);
@@ -369,7 +357,7 @@ send_whole(struct world *world, const struct raft_message *restrict label, const
     const struct link_class *class = class_of(world, link);
     uint64_t number = count_sent(world, link, label->kind);
     uint64_t id = ++world->message_ids;
-    emit_message(world, RECORD_SENT, label, id);
+    world_emit(world, record_at_sender(RECORD_SENT, label, id));
     if (world->state.cuts[link] > 0 || world->state.sender_count > 0 || world->any_bandwidth ||
         class->duplicate || is_lost_by_chance(world, class, label, number)) {
         send_through_faults(world, label, body, number);
@@ -602,17 +590,10 @@ void net_release(struct world *world, struct packet *packet)
 
 static inline void emit_delivered(struct world *world, const struct packet *packet)
 {
-    const struct raft_message *label = &packet->label;
-    world_emit(world, (struct record){
-                          .kind = RECORD_DELIVERED,
-                          .node = label->to,
-                          .peer = label->from,
-                          .message = label->kind,
-                          .reject = label->reject,
-                          .term = label->term,
-                          .index = label->index,
-                          .value = packet->id,
-                      });
+    struct record record = record_at_sender(RECORD_DELIVERED, &packet->label, packet->id);
+    record.node = packet->label.to;
+    record.peer = packet->label.from;
+    world_emit(world, record);
 }
 
 static inline void step_raft(struct world *world, struct node *node, const struct packet *packet)

@@ -163,7 +163,27 @@ __attribute__((noinline)) static void emit_reports(struct world *world, const st
 /* What a step reports becomes a record. */
 static void emit_note(struct world *world, struct node *node, const struct raft_note *note)
 {
+    static const uint8_t records[] = {
+        [RAFT_NOTE_CAMPAIGN_TIMEOUT] = RECORD_CAMPAIGN,
+        [RAFT_NOTE_CAMPAIGN_FORCED] = RECORD_CAMPAIGN,
+        [RAFT_NOTE_CAMPAIGN_TRANSFER] = RECORD_CAMPAIGN,
+        [RAFT_NOTE_CAMPAIGN_PREVOTE_WON] = RECORD_CAMPAIGN,
+        [RAFT_NOTE_REFUSED_VOTED] = RECORD_REFUSED,
+        [RAFT_NOTE_REFUSED_LEADER] = RECORD_REFUSED,
+        [RAFT_NOTE_REFUSED_LOG] = RECORD_REFUSED,
+        [RAFT_NOTE_REFUSED_LEASE] = RECORD_REFUSED,
+        [RAFT_NOTE_REFUSED_PRIORITY] = RECORD_REFUSED,
+        [RAFT_NOTE_REFUSED_STALE] = RECORD_REFUSED,
+        [RAFT_NOTE_QUORUM_LOST] = RECORD_STEPPED_DOWN,
+        [RAFT_NOTE_TRANSFER_ABORTED] = RECORD_TRANSFER_ABORTED,
+        [RAFT_NOTE_PROPOSAL_DROPPED] = RECORD_PROPOSAL_DROPPED,
+        [RAFT_NOTE_PROPOSAL_FORWARDED] = RECORD_PROPOSAL_FORWARDED,
+        [RAFT_NOTE_INPUT_REFUSED] = RECORD_INPUT_REFUSED,
+    };
+    _Static_assert(countof(records) == RAFT_NOTE_KINDS, "every note has a record");
+    must(note->kind < RAFT_NOTE_KINDS);
     struct record record = {
+        .kind = records[note->kind],
         .node = node->state.id,
         .peer = note->peer,
         .term = note->term,
@@ -171,39 +191,6 @@ static void emit_note(struct world *world, struct node *node, const struct raft_
         .detail = note->kind,
         .prevote = note->prevote,
     };
-    switch ((enum raft_note_kind)note->kind) {
-    case RAFT_NOTE_CAMPAIGN_TIMEOUT:
-    case RAFT_NOTE_CAMPAIGN_FORCED:
-    case RAFT_NOTE_CAMPAIGN_TRANSFER:
-    case RAFT_NOTE_CAMPAIGN_PREVOTE_WON:
-        record.kind = RECORD_CAMPAIGN;
-        break;
-    case RAFT_NOTE_REFUSED_VOTED:
-    case RAFT_NOTE_REFUSED_LEADER:
-    case RAFT_NOTE_REFUSED_LOG:
-    case RAFT_NOTE_REFUSED_LEASE:
-    case RAFT_NOTE_REFUSED_PRIORITY:
-    case RAFT_NOTE_REFUSED_STALE:
-        record.kind = RECORD_REFUSED;
-        break;
-    case RAFT_NOTE_QUORUM_LOST:
-        record.kind = RECORD_STEPPED_DOWN;
-        break;
-    case RAFT_NOTE_TRANSFER_ABORTED:
-        record.kind = RECORD_TRANSFER_ABORTED;
-        break;
-    case RAFT_NOTE_PROPOSAL_DROPPED:
-        record.kind = RECORD_PROPOSAL_DROPPED;
-        break;
-    case RAFT_NOTE_PROPOSAL_FORWARDED:
-        record.kind = RECORD_PROPOSAL_FORWARDED;
-        break;
-    case RAFT_NOTE_INPUT_REFUSED:
-        record.kind = RECORD_INPUT_REFUSED;
-        break;
-    case RAFT_NOTE_KINDS:
-        must(false);
-    }
     world_emit(world, record);
     if (record.kind == RECORD_PROPOSAL_DROPPED && world->state.brokers)
         world->broker_hooks->dropped(world, node, note->value);
@@ -550,8 +537,7 @@ static void watch_step(struct world *world, struct node *node, uint64_t from_ns)
         node->state.step_from_ns = from_ns;
     node->state.step_until_ns = node->state.busy_until_ns;
     uint64_t hangs_ns = node->state.step_from_ns + world->state.shortest_timeout_ns;
-    queue_push(&world->queue, hangs_ns > world->state.now_ns ? hangs_ns : world->state.now_ns,
-               look);
+    queue_push(&world->queue, max_u64(hangs_ns, world->state.now_ns), look);
     queue_push(&world->queue, node->state.step_until_ns, look);
 }
 
@@ -566,8 +552,7 @@ static bool takes_time(struct world *world, struct node *node, struct event *eve
         cost_ns = plan_step_ns(world, node->state.id, number, cost_ns);
     if (cost_ns == 0 && node->state.busy_until_ns <= world->state.now_ns)
         return false;
-    uint64_t from_ns = node->state.busy_until_ns > world->state.now_ns ? node->state.busy_until_ns
-                                                                       : world->state.now_ns;
+    uint64_t from_ns = max_u64(node->state.busy_until_ns, world->state.now_ns);
     node->state.busy_since_ns =
         node->state.busy_until_ns < from_ns ? from_ns : node->state.busy_since_ns;
     node->state.busy_until_ns = add_ns(from_ns, cost_ns);

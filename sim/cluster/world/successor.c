@@ -18,8 +18,8 @@ static uint64_t first_dial_ns(const struct world *world, uint32_t id, uint32_t p
 
 bool peer_is_connected(const struct world *world, uint32_t id, uint32_t peer)
 {
-    return id != peer && world->nodes[peer].state.running && link_up(&world->state, id, peer) &&
-           link_up(&world->state, peer, id) &&
+    return id != peer && world->nodes[peer].state.running &&
+           linked_both_ways(&world->state, id, peer) &&
            world->state.now_ns >= first_dial_ns(world, id, peer);
 }
 

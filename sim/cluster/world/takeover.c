@@ -12,7 +12,7 @@
 
 static bool can_reach(const struct cluster_state *cluster, uint32_t own, uint32_t id)
 {
-    return node_runs(cluster, id) && link_up(cluster, own, id) && link_up(cluster, id, own);
+    return node_runs(cluster, id) && linked_both_ways(cluster, own, id);
 }
 
 /* Returns true if the commands that the node forwarded to a leader hang, because that leader is

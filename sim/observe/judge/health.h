@@ -45,11 +45,6 @@ void health_stuck(const struct cluster_state *cluster);
 /* Has this leader waited too long for a commit, or for answers? */
 bool health_is_stuck(const struct cluster_state *cluster, uint32_t leader);
 
-static inline bool linked_both_ways(const struct cluster_state *cluster, uint32_t a, uint32_t b)
-{
-    return link_up(cluster, a, b) && link_up(cluster, b, a);
-}
-
 /* The members as node `id` knows them; those last agreed on if it is down. */
 const struct raft_members *health_members(const struct cluster_state *cluster, uint32_t id);
 /* Is it a majority of the voters, of both halves of a joint configuration? */

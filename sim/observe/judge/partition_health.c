@@ -5,7 +5,6 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
-#include "sim/observe/judge/health.h"
 
 /* ---- acknowledgements ---- */
 
