@@ -61,17 +61,14 @@ bool topics_are_usable(const struct reader *reader)
 
 /* ---- errors ---- */
 
-struct example example_hint(const struct reader *reader)
+const char *example_hint(const struct reader *reader)
 {
-    struct example hint = {""};
     if (reader->action && reader->action->example)
-        snprintf(hint.text, sizeof hint.text, "; example: {\"%s\": \"5s\", \"do\": \"%s\", %s",
-                 reader->example && strcmp(reader->example->name, "chaos") == 0 ? "every" : "at",
-                 reader->action->name, reader->action->example + 1);
-    else if (reader->example)
-        snprintf(hint.text, sizeof hint.text, "; example: \"%s\": %s", reader->example->name,
-                 reader->example->example);
-    return hint;
+        return str("; example: {\"%s\": \"5s\", \"do\": \"%s\", %s",
+                   reader->example && strcmp(reader->example->name, "chaos") == 0 ? "every" : "at",
+                   reader->action->name, reader->action->example + 1);
+    return IF(reader->example, "; example: \"%s\": %s", reader->example->name,
+              reader->example->example);
 }
 
 static void record_error(const struct reader *reader, const struct place *place, const char *format,
@@ -137,7 +134,7 @@ bool refuse_got(const struct reader *reader, const cJSON *value, const char *exp
                     !strstr(expected, "such as");
     return refuse_value(reader, value, "expected %s, got %s%s", expected, json_shown(value).text,
                         glued      ? "; in YAML, " YAML_NEEDS_BLANK
-                        : of_shape ? example_hint(reader).text
+                        : of_shape ? example_hint(reader)
                                    : "");
 }
 
@@ -315,7 +312,7 @@ static bool bind_choice(struct reader *reader, const struct field *field, const 
                         uint32_t *member)
 {
     struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
-    struct text known = {0};
+    struct strs known = {0};
     for (uint32_t i = 0; field->choices[i]; i++)
         if (strcmp(field->choices[i], suggestion.word) == 0) {
             *member = i;
@@ -323,12 +320,10 @@ static bool bind_choice(struct reader *reader, const struct field *field, const 
         }
     for (uint32_t i = 0; field->choices[i]; i++) {
         suggest_try(&suggestion, field->choices[i]);
-        text_add(&known, "%s\"%s\"", i ? ", " : "", field->choices[i]);
+        strs_add(&known, str("\"%s\"", field->choices[i]));
     }
-    refuse_value(reader, value, "expected one of %s, got %s%s", text_of(&known),
-                 json_shown(value).text, suggest_hint(&suggestion).text);
-    text_close(&known);
-    return false;
+    return refuse_value(reader, value, "expected one of %s, got %s%s", strs_join(known, ", "),
+                        json_shown(value).text, suggest_hint(&suggestion).text);
 }
 
 bool bind_list(struct reader *reader, const cJSON *value, size_t most, uint32_t *count)
@@ -340,11 +335,9 @@ bool bind_list(struct reader *reader, const cJSON *value, size_t most, uint32_t 
 
 bool bind_any_list(struct reader *reader, const cJSON *value, size_t most, uint32_t *count)
 {
-    size_t size = 0;
     if (!cJSON_IsArray(value))
         return refuse_got(reader, value, "a list");
-    for (const cJSON *child = value->child; child; child = child->next)
-        size++;
+    size_t size = (size_t)cJSON_GetArraySize(value);
     if (most && size > most)
         return refuse_value(reader, value, "expected a list of at most %zu items, got %zu", most,
                             size);
@@ -455,7 +448,7 @@ static bool refuse_missing(const struct reader *reader, const cJSON *object,
         field->kind == FIELD_KINDS
             ? "; to drop all messages, use the action cut, or loss for a share of them"
             : "",
-        example_hint(&inner).text);
+        example_hint(&inner));
 }
 
 /* A round trip fills the same distribution as an earlier row, so only one of them may be given. */

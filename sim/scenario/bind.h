@@ -10,6 +10,7 @@
 #define SIM_SCENARIO_BIND_H
 
 #include "sim/base/json.h"
+#include "sim/base/str.h"
 #include "sim/base/suggest.h"
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
@@ -45,10 +46,7 @@ bool members_are_usable(const struct reader *reader);
 bool topics_are_usable(const struct reader *reader);
 
 /* Returns "; example: ..." for the action or the part that is being read, or "". */
-struct example {
-    char text[200];
-};
-struct example example_hint(const struct reader *reader);
+const char *example_hint(const struct reader *reader);
 
 /* Refuses a value, or its key: the sentence follows file, line, column and path. Returns false. */
 bool refuse_value(const struct reader *reader, const cJSON *value, const char *format, ...)
@@ -75,10 +73,9 @@ char *path_beside(const char *file, const char *name);
 /* The same of a value; what --set gave is relative to where the command was typed. */
 char *path_given(const struct json *json, const cJSON *value);
 
-/* Does another part of a scenario have the key `name`, which `value` was meant to have? Then adds
- * the end of a sentence that names that part. */
-bool key_elsewhere(const struct reader *reader, const cJSON *value, const char *name,
-                   struct text *text);
+/* If another part of a scenario has the key `name`, which `value` was meant to have, returns the
+ * end of a sentence that names that part. Otherwise returns NULL. */
+const char *key_elsewhere(const struct reader *reader, const cJSON *value, const char *name);
 /* Moves such a key there, and adds the part if the file lacks it. Returns false if that is not
  * possible, or the part has the key already. */
 bool key_move(const struct reader *reader, cJSON *value, const char *name);

@@ -1,7 +1,5 @@
-#include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/histogram.h"
 #include "sim/scenario/measurement.h"

@@ -1,4 +1,3 @@
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/paths.h"
@@ -80,6 +79,21 @@ const struct target_word *partition_role_find(const char *target)
     return NULL;
 }
 
+/* Calls `add` for each item of a non-empty list, or for a value that is not a list. */
+static bool add_one_or_list(struct reader *reader, const cJSON *value,
+                            bool (*add)(struct reader *, const cJSON *, void *), void *target)
+{
+    uint32_t count;
+    if (!cJSON_IsArray(value))
+        return add(reader, value, target);
+    if (!bind_list(reader, value, 0, &count))
+        return false;
+    bool ok = true;
+    for (const cJSON *item = value->child; item && should_continue(reader, ok); item = item->next)
+        ok &= add(reader, item, target);
+    return ok;
+}
+
 /* ---- nodes by name ---- */
 
 static bool refuse_name(const struct reader *reader, const cJSON *value, const char *name,
@@ -137,7 +151,7 @@ static bool add_nodes(struct reader *reader, const cJSON *value, const struct ra
            refuse_value(reader, value, "%s is already in this list", json_shown(value).text);
 }
 
-static bool add_named(struct reader *reader, const cJSON *value, struct raft_set *nodes)
+static bool add_named(struct reader *reader, const cJSON *value, void *nodes)
 {
     struct raft_set more;
     if (!cJSON_IsString(value))
@@ -148,17 +162,9 @@ static bool add_named(struct reader *reader, const cJSON *value, struct raft_set
 
 bool bind_nodes(struct reader *reader, const cJSON *value, struct raft_set *member)
 {
-    uint32_t count;
-    if (cJSON_IsString(value))
-        return add_named(reader, value, member);
-    if (!cJSON_IsArray(value))
+    if (!cJSON_IsString(value) && !cJSON_IsArray(value))
         return refuse_no_name(reader, value, field_kind_info(FIELD_NODES)->expected);
-    if (!bind_list(reader, value, 0, &count))
-        return false;
-    bool ok = true;
-    for (const cJSON *name = value->child; name && should_continue(reader, ok); name = name->next)
-        ok &= add_named(reader, name, member);
-    return ok;
+    return add_one_or_list(reader, value, add_named, member);
 }
 
 /* ---- targets ---- */
@@ -273,7 +279,7 @@ static bool add_same_as(struct reader *reader, const cJSON *value, const char *i
                         suggest_hint(&suggestion).text);
 }
 
-static bool add_target(struct reader *reader, const cJSON *value, struct targets *targets)
+static bool add_target(struct reader *reader, const cJSON *value, void *targets)
 {
     struct raft_set nodes = {0};
     if (json_number(value) && current_item(reader)->chaos && value->string &&
@@ -308,13 +314,7 @@ bool bind_targets(struct reader *reader, const cJSON *value, struct targets *mem
         return false;
     must(member->items == NULL);
     member->items = allocate(count, sizeof *member->items);
-    if (!cJSON_IsArray(value))
-        return add_target(reader, value, member);
-    bool ok = true;
-    for (const cJSON *target = value->child; target && should_continue(reader, ok);
-         target = target->next)
-        ok &= add_target(reader, target, member);
-    return ok;
+    return add_one_or_list(reader, value, add_target, member);
 }
 
 bool bind_sides(struct reader *reader, const cJSON *value, struct sides *member)
@@ -346,8 +346,9 @@ static uint64_t kinds_meant(uint32_t kind)
     return UINT64_C(1) << kind | UINT64_C(1) << fetched;
 }
 
-static bool add_kind(struct reader *reader, const cJSON *value, uint64_t *kinds)
+static bool add_kind(struct reader *reader, const cJSON *value, void *member)
 {
+    uint64_t *kinds = member;
     struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++) {
         const char *name = raft_message_name((enum raft_message_kind)kind);
@@ -371,15 +372,7 @@ static bool add_kind(struct reader *reader, const cJSON *value, uint64_t *kinds)
 
 bool bind_kinds(struct reader *reader, const cJSON *value, uint64_t *member)
 {
-    uint32_t count;
-    if (!cJSON_IsArray(value))
-        return add_kind(reader, value, member);
-    if (!bind_list(reader, value, 0, &count))
-        return false;
-    bool ok = true;
-    for (const cJSON *kind = value->child; kind && should_continue(reader, ok); kind = kind->next)
-        ok &= add_kind(reader, kind, member);
-    return ok;
+    return add_one_or_list(reader, value, add_kind, member);
 }
 
 /* ---- topics and partitions ---- */
@@ -430,16 +423,12 @@ bool bind_partition(struct reader *reader, const cJSON *value, const char *name,
                             (int)strcspn(value->valuestring, ":"), value->valuestring,
                             json_shown(value).text,
                             partition_target_hint(reader, value->valuestring));
-    struct text topic_name = {0};
-    text_bytes(&topic_name, name, (size_t)(slash - name));
-    uint32_t topic = scenario_topic(scenario, text_of(&topic_name));
-    bool known = topic < scenario->layout.topic_count;
-    bool ok = known ? check_number(reader, value, topic, (uint64_t)number)
-                    : refuse_topic(reader, value, text_of(&topic_name));
-    if (ok)
-        *partition = scenario->topics[topic].first + (uint32_t)number;
-    text_close(&topic_name);
-    return ok;
+    const char *topic_name = str("%.*s", (int)(slash - name), name);
+    uint32_t topic = scenario_topic(scenario, topic_name);
+    if (topic == scenario->layout.topic_count)
+        return refuse_topic(reader, value, topic_name);
+    *partition = scenario->topics[topic].first + (uint32_t)number;
+    return check_number(reader, value, topic, (uint64_t)number);
 }
 
 bool bind_has_topics(const struct reader *reader, const cJSON *item)

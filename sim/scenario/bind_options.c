@@ -1,8 +1,6 @@
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/hint.h"
-#include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 
 /* A value of any kind that an option may have, as an option_change keeps it. */

@@ -108,8 +108,7 @@ const struct field start_fields[] = {
      .high = UINT32_MAX,
      .help = "the term on the node's disk at startup; default: the term of its last entry"},
     {PART("log", read_log, "log",
-          "the log on the node's disk at startup, given as the term of each entry"),
-     .offset = offsetof(struct node_plan, first_terms)},
+          "the log on the node's disk at startup, given as the term of each entry")},
     {0},
 };
 
@@ -186,12 +185,8 @@ bool check_settings(const struct reader *reader, const cJSON *options, uint32_t 
 static bool read_all(struct reader *reader, const cJSON *value, void *member)
 {
     struct scenario *scenario = reader->scenario;
-    struct option_changes changes = {0};
-    struct node_options options = {.burst = false};
+    const struct node_options options = preset_options(preset_find("paper"));
     bool ok = read_nodes(reader, value, member);
-    preset_changes(preset_find("paper"), &changes);
-    options_apply(&options, &changes);
-    options_close(&changes);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         keep_options(&scenario->nodes[id], &options);
     scenario->preset = copy_text("paper");
@@ -313,12 +308,10 @@ static bool read_overrides(struct reader *reader, const cJSON *value, void *memb
 
 /* ---- starts ---- */
 
-/* `member` is the plan's first_terms; the count stands beside it, so the node is what is meant. */
 static bool read_log(struct reader *reader, const cJSON *value, void *member)
 {
     static const struct field field = {.kind = FIELD_COUNT, .low = 1, .high = UINT32_MAX};
-    struct node_plan *node =
-        (struct node_plan *)(void *)((char *)member - offsetof(struct node_plan, first_terms));
+    struct node_plan *node = member;
     uint32_t count;
     if (!bind_any_list(reader, value, LOG_MAX, &count))
         return false;
@@ -421,12 +414,11 @@ static void correct_missing_nodes(struct reader *reader, const cJSON *cluster)
     const cJSON *given = json_member(cluster, "brokers");
     const char *controllers_text = json_number(json_member(cluster, "controllers"));
     int64_t brokers, controllers = 0;
-    char sum[24];
     if (json_member(cluster, "nodes") || !is_usable(reader, cluster, "nodes") ||
         !json_number(given) || !whole_parse(json_number(given), &brokers) || brokers < 1 ||
         (controllers_text && (!whole_parse(controllers_text, &controllers) || controllers < 1)))
         return;
-    snprintf(sum, sizeof sum, "%lld", (long long)(brokers + controllers));
+    const char *sum = str("%lld", (long long)(brokers + controllers));
     refuse_value(reader, cluster,
                  "missing key \"nodes\", which counts brokers and controllers together; write "
                  "\"nodes\": %s%s",

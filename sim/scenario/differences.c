@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/str.h"
 #include "sim/scenario/read.h"
 #include "sim/scenario/system_rows.h"
 
@@ -14,18 +15,13 @@ struct walk {
      * without that change can be saved. */
     const cJSON *root;
     const struct field *fields; /* fields of the current section, or NULL for the Raft options */
-    struct text path;
+    const char *path;
     struct differences found;
 };
 
 static const struct field *find_field(const struct walk *walk, const char *key)
 {
-    if (walk->fields)
-        return field_find(walk->fields, key);
-    for (size_t i = 0; i < option_count(); i++)
-        if (strcmp(option_at(i)->name, key) == 0)
-            return option_at(i);
-    return NULL;
+    return walk->fields ? field_find(walk->fields, key) : option_find(key);
 }
 
 static bool has_same_json_text(const cJSON *first, const cJSON *second)
@@ -50,8 +46,8 @@ static void add_difference(struct walk *walk, const cJSON *old, cJSON *object, c
         cJSON_AddItemToObject(object, key, cJSON_Duplicate(old, true));
     found->items = make_room(found->items, &found->room, found->count + 1, sizeof *found->items);
     found->items[found->count++] = (struct key_difference){
-        copy_text(text_of(&walk->path)), find_field(walk, key),
-        .value = own ? json_text(own) : NULL, .undone = json_text(walk->root)};
+        copy_text(walk->path), find_field(walk, key), .value = own ? json_text(own) : NULL,
+        .undone = json_text(walk->root)};
     cJSON_DeleteItemFromObjectCaseSensitive(object, key);
     if (own)
         cJSON_AddItemToObject(object, key, own);
@@ -86,23 +82,20 @@ static void diff_key(struct walk *walk, const cJSON *first, cJSON *second, const
     cJSON *own = json_member(second, key);
     if (has_same_json_text(old, own))
         return;
-    struct text outer = walk->path;
-    walk->path = (struct text){0};
-    text_add(&walk->path, "%s%s%s", text_of(&outer), outer.count ? "." : "", key);
+    const char *outer = walk->path, *path = str("%s%s", IF(outer, "%s.", outer), key);
+    walk->path = path;
     if (!find_field(walk, key) && (!old || cJSON_IsObject(old)) && (!own || cJSON_IsObject(own))) {
         diff_object(walk, old, own ? own : cJSON_AddObjectToObject(second, key));
         if (!own)
             cJSON_DeleteItemFromObjectCaseSensitive(second, key);
     } else if (is_list_of_objects(old) && is_list_of_objects(own)) {
         for (int i = 0; i < cJSON_GetArraySize(old) && i < cJSON_GetArraySize(own); i++) {
-            text_clear(&walk->path);
-            text_add(&walk->path, "%s%s%s[%d]", text_of(&outer), outer.count ? "." : "", key, i);
+            walk->path = str("%s[%d]", path, i);
             diff_object(walk, cJSON_GetArrayItem(old, i), cJSON_GetArrayItem(own, i));
         }
     } else {
         add_difference(walk, old, second, key);
     }
-    text_close(&walk->path);
     walk->path = outer;
 }
 

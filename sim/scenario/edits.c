@@ -14,12 +14,12 @@
 
 #define RAFT_PATH "cluster.raft."
 #define REBALANCE_SWITCH "auto.leader.rebalance.enable"
-enum { VALUE_COLUMNS = 100, PATH_SIZE = 200 };
+enum { VALUE_COLUMNS = 100 };
 
 /* ---- effective values, including defaults ---- */
 
 struct effective_key {
-    char path[PATH_SIZE];
+    const char *path;
     struct short_text value; /* empty if unknown */
     const char *kafka_name;
 };
@@ -53,7 +53,7 @@ static void fill_kafka_value(const struct scenario *scenario, struct effective_k
 {
     static const struct short_text acks[] = {{"0"}, {"1"}, {"all"}};
     const struct elector_options *elector = &scenario->elector_options;
-    char prefix[PATH_SIZE] = "elector.";
+    const char *prefix = "elector.";
     struct short_text rules;
     snprintf(rules.text, sizeof rules.text, "%s", scenario->elector->name);
     fill_if_path_matches(key, prefix, "rules", rules, NULL);
@@ -70,7 +70,7 @@ static void fill_kafka_value(const struct scenario *scenario, struct effective_k
                          "eligible.leader.replicas.version");
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
         const struct metadata_topic *topic = &scenario->topics[i];
-        snprintf(prefix, sizeof prefix, "topics[%u].", i);
+        prefix = str("topics[%u].", i);
         fill_if_path_matches(
             key, prefix, "replication_factor", short_count(topic->replication_factor),
             topic == scenario->offsets ? "offsets.topic.replication.factor" : "replication.factor");
@@ -82,8 +82,7 @@ static void fill_kafka_value(const struct scenario *scenario, struct effective_k
     }
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
-        snprintf(prefix, sizeof prefix, "clients[%u].%s.", i,
-                 client->group ? "consume" : "produce");
+        prefix = str("clients[%u].%s.", i, client->group ? "consume" : "produce");
         if (client_uses_topic(client))
             fill_if_path_matches(key, prefix, "timeout", duration_write(client->timeout_ns),
                                  "request.timeout.ms");
@@ -101,8 +100,7 @@ static struct effective_key find_effective_value(const struct scenario *scenario
 {
     const struct node_options options = shared_node_options(scenario);
     struct option_text timers[TIMER_OPTIONS_MAX];
-    struct effective_key key = {0};
-    snprintf(key.path, sizeof key.path, "%s", path);
+    struct effective_key key = {.path = path};
     for (uint32_t i = timer_options(&options.raft, timers); i-- > 0;)
         fill_if_path_matches(&key, RAFT_PATH, timers[i].key, timers[i].value, NULL);
     fill_if_path_matches(&key, RAFT_PATH, "pre_vote", bool_text(options.raft.pre_vote), NULL);
@@ -132,43 +130,30 @@ struct key_edits {
     struct paths *names; /* collects the name of each described change; may be NULL */
     const struct scenario *versions[2];
     struct key_edit {
-        char *path;
-        struct text values[2];
+        const char *path, *values[2];
     } * items;
-    size_t count, room;
+    size_t count;
 };
 
-static void append_without_quotes(const char *json, struct text *text)
-{
-    for (; *json; json++)
-        if (*json != '"')
-            text_bytes(text, json, 1);
-}
-
 /* Returns the JSON value as text without quotes, or `otherwise` if `value` is NULL. */
-static struct text unquoted_json_or_default(const cJSON *value, const char *otherwise)
+static const char *unquoted_json_or_default(const cJSON *value, const char *otherwise)
 {
     struct text text = {0};
     char *json = value ? json_text(value) : NULL;
-    append_without_quotes(json ? json : otherwise, &text);
+    for (const char *at = json ? json : otherwise; *at; at++)
+        if (*at != '"')
+            text_bytes(&text, at, 1);
     free(json);
-    return text;
+    return str_take(&text);
 }
 
 /* Returns true if the two texts are equal, or are equal durations such as "1s" and "1000ms". */
-static bool is_same_value(const struct text values[2])
+static bool is_same_value(const char *old, const char *now)
 {
     uint64_t ns[2];
-    if (duration_parse(text_of(&values[0]), &ns[0]) && duration_parse(text_of(&values[1]), &ns[1]))
+    if (duration_parse(old, &ns[0]) && duration_parse(now, &ns[1]))
         return ns[0] == ns[1];
-    return strcmp(text_of(&values[0]), text_of(&values[1])) == 0;
-}
-
-static void close_edit(struct key_edit *edit)
-{
-    free(edit->path);
-    text_close(&edit->values[0]);
-    text_close(&edit->values[1]);
+    return strcmp(old, now) == 0;
 }
 
 /* Adds an edit for `path` if the two values differ. A NULL value stands for the value in effect in
@@ -176,17 +161,15 @@ static void close_edit(struct key_edit *edit)
 static void add_edit_if_different(struct key_edits *edits, const char *path, const cJSON *old,
                                   const cJSON *now)
 {
-    struct key_edit edit = {.path = copy_text(path)};
+    struct key_edit edit = {.path = path};
     for (int version = 0; version < 2; version++) {
         struct short_text unwritten = find_effective_value(edits->versions[version], path).value;
         edit.values[version] = unquoted_json_or_default(
             version ? now : old, *unwritten.text ? unwritten.text : "not set");
     }
-    if (is_same_value(edit.values)) {
-        close_edit(&edit);
+    if (is_same_value(edit.values[0], edit.values[1]))
         return;
-    }
-    edits->items = make_room(edits->items, &edits->room, edits->count + 1, sizeof edit);
+    edits->items = str_scope_grow(edits->items, edits->count, sizeof edit);
     edits->items[edits->count++] = edit;
 }
 
@@ -208,11 +191,7 @@ static bool should_compare_by_key(const cJSON *value, const char *path)
 /* Returns true if the values have the same text without quotes, or are equal durations. */
 static bool is_same_json(const cJSON *old, const cJSON *now)
 {
-    struct text values[2] = {unquoted_json_or_default(old, ""), unquoted_json_or_default(now, "")};
-    bool same = is_same_value(values);
-    text_close(&values[0]);
-    text_close(&values[1]);
-    return same;
+    return is_same_value(unquoted_json_or_default(old, ""), unquoted_json_or_default(now, ""));
 }
 
 static void compare_values(struct key_edits *edits, const char *path, const cJSON *old,
@@ -229,8 +208,7 @@ static void compare_lists(struct key_edits *edits, const char *path, const cJSON
     now = now->child;
     for (int old_at = 0, now_at = 0; old || now;) {
         int step = added == 0 || is_same_json(old, now) ? 0 : added > 0 ? 1 : -1;
-        char inner[PATH_SIZE];
-        snprintf(inner, sizeof inner, "%s[%d]", path, step < 0 ? old_at : now_at);
+        const char *inner = str("%s[%d]", path, step < 0 ? old_at : now_at);
         (step ? add_edit_if_different : compare_values)(edits, inner, step > 0 ? NULL : old,
                                                         step < 0 ? NULL : now);
         added -= step;
@@ -258,8 +236,7 @@ static void compare_values(struct key_edits *edits, const char *path, const cJSO
     for (int version = 0; version < 2; version++)
         for (const cJSON *key = objects[version] ? objects[version]->child : NULL; key;
              key = key->next) {
-            char inner[PATH_SIZE];
-            snprintf(inner, sizeof inner, "%s%s%s", path, *path ? "." : "", key->string);
+            const char *inner = str("%s%s%s", path, *path ? "." : "", key->string);
             if (version == 0 || !json_member(old, key->string))
                 compare_values(edits, inner, json_member(old, key->string),
                                json_member(now, key->string));
@@ -285,13 +262,6 @@ static struct key_edits find_edits(const struct scenario *before, const struct s
     json_close(&trees[0]);
     json_close(&trees[1]);
     return edits;
-}
-
-static void close_edits(struct key_edits *edits)
-{
-    for (size_t i = 0; i < edits->count; i++)
-        close_edit(&edits->items[i]);
-    free(edits->items);
 }
 
 static bool has_edit(const struct key_edits *edits, const char *path)
@@ -356,8 +326,8 @@ static void describe_changed_key(const struct key_edits *edits, const struct key
                                  (starts_with(path, "clients") && after->client_count > 1));
     text_add(lines, "%s%s: %s → %s\n", str_escaped(name ? name : path),
              IF(is_ambiguous, " of %.*s", (int)strcspn(path, "."), path),
-             value_in_kafka_format(name ? name : "", text_of(&edit->values[0])),
-             value_in_kafka_format(name ? name : "", text_of(&edit->values[1])));
+             value_in_kafka_format(name ? name : "", edit->values[0]),
+             value_in_kafka_format(name ? name : "", edit->values[1]));
 }
 
 /* If the real system's setting differs between the two scenarios, appends a line "NAME: OLD → NEW"
@@ -444,8 +414,6 @@ static void describe_changes(const struct scenario *before, const struct scenari
         if (!renames || !starts_with(path, RAFT_PATH) || has_edit(&left, path))
             describe_changed_key(&edits, &edits.items[i], typed, lines);
     }
-    close_edits(&left);
-    close_edits(&edits);
     scenario_close(&applied);
 }
 

@@ -43,25 +43,19 @@ void suggest_keys_of_parts(struct suggestion *suggestion)
         suggest_keys(NULL, &parts[i].keys, suggestion);
 }
 
-bool key_elsewhere(const struct reader *reader, const cJSON *value, const char *name,
-                   struct text *text)
+const char *key_elsewhere(const struct reader *reader, const cJSON *value, const char *name)
 {
     const struct part *part = part_with(name);
     /* In a list's entry, keys such as "name" and "latency" are about that entry. */
     if (!part || is_in_list(reader->json, value))
-        return false;
-    if (!*part->path) {
-        text_add(text, " here; move it to the top level");
-        if (strcmp(name, value->string) != 0)
-            text_add(text, " as \"%s\"", name);
-        return true;
-    }
-    text_add(text, " here; did you mean %s.%s", part->path, name);
+        return NULL;
+    if (!*part->path)
+        return str(" here; move it to the top level%s",
+                   IF(strcmp(name, value->string) != 0, " as \"%s\"", name));
     /* --set raft.pre_vote=true made an object of one key: that key is what was meant. */
     for (; cJSON_IsObject(value) && value->child && !value->child->next; value = value->child)
-        text_add(text, ".%s", value->child->string);
-    text_add(text, "?");
-    return true;
+        name = str("%s.%s", name, value->child->string);
+    return str(" here; did you mean %s.%s?", part->path, name);
 }
 
 /* Returns the part's value, or NULL. If there is a `misplaced` key that belongs in the part, absent

@@ -1,5 +1,4 @@
 /* The parts "windows", "expect", "objectives" and "sweep": what must hold. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,15 +1,14 @@
 #include "sim/scenario/find.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "sim/base/embedded.h"
 #include "sim/base/input.h"
+#include "sim/base/str.h"
 #include "sim/base/suggest.h"
 #include "sim/base/system.h"
-#include "sim/base/text.h"
 
 /* The file extensions of scenarios. Plain ".yaml" is excluded, because real systems' settings files
  * are often kept beside scenarios. */
@@ -33,37 +32,29 @@ bool list_scenarios_below(struct paths *paths, const char *folder, struct error 
     return paths_add_recursively(paths, folder, has_scenario_extension, error);
 }
 
-static void remove_last_component(struct text *path)
+static const char *without_last_component(const char *path)
 {
-    char *slash = path->data ? strrchr(path->data, '/') : NULL;
-    path->count = slash ? (size_t)(slash - path->data) : 0;
-    if (path->data)
-        path->data[path->count] = '\0';
+    const char *slash = strrchr(path, '/');
+    return IF(slash, "%.*s", (int)(slash - path), path);
 }
 
 /* Lists the search roots: the folders that may contain a "scenarios" folder. The current folder,
  * written as "", comes first. If the executable has embedded scenarios, their root is the only
  * other one, because such an executable may have been copied anywhere. Otherwise PREFIX/ and
  * PREFIX/share/raftsim/ follow, where the program is PREFIX/build/raftsim or PREFIX/bin/raftsim. */
-static void list_search_roots(struct paths *roots)
+static struct strs search_roots(void)
 {
     char program[4096];
-    struct text root = {0};
-    paths_add(roots, "");
+    struct strs roots = {str_scope_grow(NULL, 0, sizeof *roots.items), 1};
+    roots.items[0] = ""; /* strs_add would leave it out */
     if (path_is_folder(EMBEDDED_ROOT "scenarios")) {
-        paths_add(roots, EMBEDDED_ROOT);
-        return;
+        strs_add(&roots, EMBEDDED_ROOT);
+    } else if (system_program_path(program, sizeof program)) {
+        const char *prefix = without_last_component(without_last_component(program));
+        strs_add(&roots, str("%s/", prefix));
+        strs_add(&roots, str("%s/share/raftsim/", prefix));
     }
-    if (!system_program_path(program, sizeof program))
-        return;
-    text_add(&root, "%s", program);
-    remove_last_component(&root);
-    remove_last_component(&root);
-    text_add(&root, "/");
-    paths_add(roots, text_of(&root));
-    text_add(&root, "share/raftsim/");
-    paths_add(roots, text_of(&root));
-    text_close(&root);
+    return roots;
 }
 
 /* Returns true if the path exists, on disk or embedded in the program. Also returns true if that
@@ -79,86 +70,63 @@ static bool may_exist(const char *path)
  * "incidents/split-vote.json". */
 static bool path_matches_name(const char *path, const char *name)
 {
-    struct text end = {0};
-    text_add(&end, "/%s", name);
-    bool whole = ends_with(path, text_of(&end));
-    size_t stem = scenario_stem_size(path);
-    bool named = whole || (stem > end.count && starts_with(path + stem - end.count, text_of(&end)));
-    text_close(&end);
-    return named;
+    const char *end = str("/%s", name);
+    size_t stem = scenario_stem_size(path), size = strlen(end);
+    return ends_with(path, end) || (stem > size && starts_with(path + stem - size, end));
 }
 
 /* Adds all scenario files in the "scenarios" folder of `root`, which is "" or ends in "/". */
 static void add_scenarios_in_root(struct paths *paths, const char *root)
 {
-    struct text folder = {0};
     struct error ignored;
-    text_add(&folder, "%sscenarios", root);
-    list_scenarios_below(paths, text_of(&folder), &ignored);
-    text_close(&folder);
+    list_scenarios_below(paths, str("%sscenarios", root), &ignored);
 }
 
 /* Returns the path `root` + `name` if it exists, as written or with a scenario's extension.
  * Otherwise returns NULL. */
 static char *find_existing_path(const char *root, const char *name)
 {
-    struct text path = {0};
-    text_add(&path, "%s%s", root, name);
-    for (size_t i = 0; i < countof(endings) && !may_exist(text_of(&path)); i++) {
-        text_clear(&path);
-        text_add(&path, "%s%s%s", root, name, endings[i]);
-    }
-    if (*name && may_exist(text_of(&path)))
-        return path.data;
-    text_close(&path);
-    return NULL;
+    const char *path = str("%s%s", root, name);
+    for (size_t i = 0; i < countof(endings) && !may_exist(path); i++)
+        path = str("%s%s%s", root, name, endings[i]);
+    return *name && may_exist(path) ? copy_text(path) : NULL;
 }
 
 /* Returns the scenario or folder of this name in the "scenarios" folder of `root`, or NULL. Adds
  * all scenarios there to `known`. */
 static char *find_in_scenarios_folder(const char *root, const char *name, struct paths *known)
 {
-    struct text path = {0};
     size_t first = known->count;
     add_scenarios_in_root(known, root);
     for (size_t i = first; i < known->count; i++)
         if (path_matches_name(known->items[i], name))
             return copy_text(known->items[i]);
-    text_add(&path, "%sscenarios/%s", root, name);
-    if (*name && may_exist(text_of(&path)))
-        return path.data;
-    text_close(&path);
-    return NULL;
+    const char *path = str("%sscenarios/%s", root, name);
+    return *name && may_exist(path) ? copy_text(path) : NULL;
 }
 
-/* Returns a copy of the file name without its folder and extension. A suffix with a digit, as in
+/* Returns the file name without its folder and extension. A suffix with a digit, as in
  * "etcd-3.5", is not an extension. */
-static char *stem_of(const char *path)
+static const char *stem_of(const char *path)
 {
-    const char *slash = strrchr(path, '/');
-    char *stem = copy_text(slash ? slash + 1 : path), *dot = strrchr(stem, '.');
-    if (has_scenario_extension(stem))
-        stem[scenario_stem_size(stem)] = '\0';
-    else if (dot && dot != stem && !strpbrk(dot, "0123456789"))
-        *dot = '\0';
-    return stem;
+    const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+    const char *dot = strrchr(name, '.');
+    if (!has_scenario_extension(name) && dot && dot != name && !strpbrk(dot, "0123456789"))
+        return str("%.*s", (int)(dot - name), name);
+    return str("%.*s", (int)scenario_stem_size(name), name);
 }
 
 /* Returns the scenario whose name is most similar to `name`, or NULL. */
 static const char *most_similar_scenario(const char *name, const struct paths *known)
 {
     const char *nearest = NULL;
-    char *word = stem_of(name);
-    struct suggestion suggestion = {.word = word};
+    struct suggestion suggestion = {.word = stem_of(name)};
     for (size_t i = 0; i < known->count; i++) {
-        char *stem = stem_of(known->items[i]);
         size_t before = nearest ? suggestion.distance : SIZE_MAX;
-        suggest_try(&suggestion, stem);
+        suggest_try(&suggestion, stem_of(known->items[i]));
         if (suggest_nearest(&suggestion) && suggestion.distance < before)
             nearest = known->items[i];
-        free(stem);
     }
-    free(word);
     return nearest;
 }
 
@@ -166,32 +134,36 @@ static const char *most_similar_scenario(const char *name, const struct paths *k
  * scenarios/. */
 static void add_sibling_scenarios(struct paths *known, const char *name)
 {
-    struct text folder = {0};
     struct paths beside = {0};
     struct error ignored;
     const char *slash = strrchr(name, '/');
-    text_bytes(&folder, name, slash ? (size_t)(slash + 1 - name) : 0);
-    paths_add_entries(&beside, slash ? text_of(&folder) : ".", &ignored);
+    paths_add_entries(&beside, slash ? str("%s/", without_last_component(name)) : ".", &ignored);
     for (size_t i = 0; i < beside.count; i++)
         if (has_scenario_extension(beside.items[i]))
             paths_add(known, beside.items[i] + (slash ? 0 : strlen("./")));
     paths_close(&beside);
-    text_close(&folder);
 }
 
-/* Appends the searched folders to an error message, but only if none of them holds any scenario.
- * That happens if the program was copied without its scenarios. */
-static void describe_searched_folders(const struct paths *roots, struct text *text)
+static const char *first_root_with_scenarios(struct strs roots)
 {
     struct paths found = {0};
-    for (size_t i = 0; i < roots->count; i++)
-        add_scenarios_in_root(&found, roots->items[i]);
-    for (size_t i = 0; found.count == 0 && i < roots->count; i++) {
-        text_add(text, "%s", i == 0 ? ", and no scenarios in ./" : " or ");
-        text_escape(text, roots->items[i]);
-        text_add(text, "scenarios");
-    }
+    size_t tried = 0;
+    while (tried < roots.count && found.count == 0)
+        add_scenarios_in_root(&found, roots.items[tried++]);
+    const char *root = found.count > 0 ? roots.items[tried - 1] : NULL;
     paths_close(&found);
+    return root;
+}
+
+/* Lists the searched folders for an error message, but only if none of them holds any scenario.
+ * That happens if the program was copied without its scenarios. */
+static const char *describe_searched_folders(struct strs roots)
+{
+    struct strs folders = {0};
+    for (size_t i = 0; i < roots.count; i++)
+        strs_add(&folders, str("%sscenarios", str_escaped(roots.items[i])));
+    return IF(!first_root_with_scenarios(roots), ", and no scenarios in ./%s",
+              strs_join(folders, " or "));
 }
 
 static bool is_absolute_or_dot_path(const char *name)
@@ -214,11 +186,11 @@ static bool looks_like_path(const char *name)
  * "x.json" or "x/". On failure, `error` suggests a similar scenario, if there is one. */
 static bool search_scenarios(const char *name, bool names_only, char **path, struct error *error)
 {
-    struct paths roots = {0}, known = {0};
+    const struct strs roots = search_roots();
+    struct paths known = {0};
     bool only_here = names_only ? looks_like_path(name) : is_absolute_or_dot_path(name);
     *path = NULL;
     add_sibling_scenarios(&known, name);
-    list_search_roots(&roots);
     if (only_here && name[0] != '/')
         add_scenarios_in_root(&known, "");
     for (size_t i = 0; i < roots.count && !*path && !only_here; i++) {
@@ -228,15 +200,11 @@ static bool search_scenarios(const char *name, bool names_only, char **path, str
     }
     const char *nearest = *path ? NULL : most_similar_scenario(name, &known);
     const char *what = names_only && !has_scenario_extension(name) ? "file or folder" : "file";
-    struct text looked = {0};
-    if (!*path && !only_here)
-        describe_searched_folders(&roots, &looked);
     if (nearest)
         refuse(error, "cannot read %.200s: no such file; did you mean %.200s?", name, nearest);
     else if (!*path)
-        refuse(error, "cannot read %.300s: no such %s%s", name, what, text_of(&looked));
-    text_close(&looked);
-    paths_close(&roots);
+        refuse(error, "cannot read %.300s: no such %s%s", name, what,
+               only_here ? "" : describe_searched_folders(roots));
     paths_close(&known);
     return *path != NULL;
 }
@@ -261,26 +229,15 @@ bool scenario_is_shipped(const char *found)
 {
     /* A path that begins with "scenarios/" is in the current folder, so it is the user's, unless
      * the current folder is raftsim's own checkout or installation. */
-    struct paths roots = {0};
+    const struct strs roots = search_roots();
     bool shipped = !starts_with(found, "scenarios/");
-    list_search_roots(&roots);
     for (size_t i = 0; i < roots.count; i++)
         shipped = shipped || path_is_same(roots.items[i], ".");
-    paths_close(&roots);
     return shipped;
 }
 
 char *scenario_folder(void)
 {
-    struct paths roots = {0}, found = {0};
-    struct text folder = {0};
-    list_search_roots(&roots);
-    for (size_t i = 0; i < roots.count && found.count == 0; i++) {
-        add_scenarios_in_root(&found, roots.items[i]);
-        if (found.count > 0)
-            text_add(&folder, "%sscenarios", roots.items[i]);
-    }
-    paths_close(&found);
-    paths_close(&roots);
-    return folder.data;
+    const char *root = first_root_with_scenarios(search_roots());
+    return root ? copy_text(str("%sscenarios", root)) : NULL;
 }

@@ -1,5 +1,4 @@
 /* The parts "disk", "clock" and "clients": what is around the nodes. */
-#include <stdio.h>
 #include <string.h>
 
 #include "sim/scenario/groups.h"
@@ -67,8 +66,7 @@ bool read_clock(struct reader *reader, const cJSON *value, void *member)
         struct node_plan unnamed = {0};
         if (field_find(clock_fields, clock->string) &&
             !scenario_node(reader->scenario, clock->string)) {
-            ok = refuse_key(reader, clock, "expected a node as the key%s",
-                            example_hint(reader).text);
+            ok = refuse_key(reader, clock, "expected a node as the key%s", example_hint(reader));
             continue;
         }
         ok &= bind_name(reader, clock, clock->string, &nodes);
@@ -452,7 +450,7 @@ static bool read_client(struct reader *reader, const cJSON *value, struct client
     if (!proposes && !produces && !reads && !consumes)
         return refuse_value(reader, value,
                             "a client needs \"propose\", \"read\", \"produce\" or \"consume\"%s",
-                            example_hint(reader).text);
+                            example_hint(reader));
     client->listens = !client_uses_topic(client) &&
                       (client->placed || client->one_at_a_time || find_key_about_replies(value));
     reader->scenario->any_calls |= reads || client->listens;

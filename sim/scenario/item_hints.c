@@ -9,7 +9,6 @@
 #include "sim/base/str.h"
 #include "sim/scenario/guesses.h"
 #include "sim/scenario/node_hints.h"
-#include "sim/scenario/read.h"
 
 enum { MEMBERS_MAX = 16, SPELLED_MAX = 80 };
 
@@ -82,7 +81,7 @@ void correct_nesting(struct reader *reader, const cJSON *item)
     if (!can_unwrap(inner) || !inner->child)
         return;
     refuse_key(reader, inner, "the keys inside %s belong in the item itself%s",
-               text_shown(inner->string).text, example_hint(reader).text);
+               text_shown(inner->string).text, example_hint(reader));
     unwrap(reader, item, inner);
 }
 
@@ -252,8 +251,7 @@ static const char *action_hint(const struct reader *reader, const struct intent 
         return str("%s",
                    suggest_hint_with_help(&intent->suggestion, action_find(nearest)->help).text);
     if (strchr(word, ' '))
-        return str("; \"do\" is one word, and its nodes go in \"node\"%s",
-                   example_hint(reader).text);
+        return str("; \"do\" is one word, and its nodes go in \"node\"%s", example_hint(reader));
     return "; common ones are crash, restart, pause, isolate, partition, cut, loss, delay, "
            "disk-slow and heal";
 }

@@ -225,7 +225,7 @@ static bool bind_item(struct reader *reader, const cJSON *value, const struct fi
     const struct action *action = find_intended_action(reader, value);
     if (reader->errors->count == errors_before && !json_member(value, "do"))
         refuse_value(reader, value, "missing key \"do\" (the action to perform)%s",
-                     example_hint(reader).text);
+                     example_hint(reader));
     reader->action = item->action = action ? action : &unknown_action;
     correct_targets(reader, value);
     correct_times(reader, value, item->chaos);
@@ -330,7 +330,7 @@ static bool check_change(const struct reader *reader, const cJSON *value, const 
         json_member(value, "add"))
         return true;
     return refuse_value(reader, value, "expected \"factor\" or \"add\", got neither%s",
-                        example_hint(reader).text);
+                        example_hint(reader));
 }
 
 static bool check_params(const struct reader *reader, const cJSON *value, const struct item *item)
@@ -349,25 +349,22 @@ static bool check_params(const struct reader *reader, const cJSON *value, const 
 static bool check_changes(struct reader *reader, const cJSON *value, const struct item *item)
 {
     const struct scenario *scenario = reader->scenario;
-    for (const struct field *field = item->action->fields; field && field->name; field++) {
-        const cJSON *set = json_member(value, field->name);
-        if (field->kind != FIELD_OPTIONS || !set)
-            continue;
-        if (!is_usable(reader, value, field->name) ||
-            !is_usable(reader, NULL, "cluster.raft cluster.overrides"))
+    struct option_changes *const *changes = item_param(item, "set", FIELD_OPTIONS);
+    const cJSON *set = json_member(value, "set");
+    if (!changes || !set)
+        return true;
+    if (!is_usable(reader, value, "set") ||
+        !is_usable(reader, NULL, "cluster.raft cluster.overrides"))
+        return false;
+    if (json_member(set, "tick_phase"))
+        return refuse_key(reader, json_member(set, "tick_phase"),
+                          "a restart cannot change \"tick_phase\"; set it in \"cluster\"");
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
+        struct node_options options = {.raft = scenario->nodes[id].options,
+                                       .burst = scenario->nodes[id].burst,
+                                       .host = scenario->nodes[id].host};
+        if (!bind_applied(reader, set, *changes, &options) || !check_settings(reader, set, id))
             return false;
-        const void *member = (const char *)item->params + field->offset;
-        const struct option_changes *changes = *(struct option_changes *const *)member;
-        if (json_member(set, "tick_phase"))
-            return refuse_key(reader, json_member(set, "tick_phase"),
-                              "a restart cannot change \"tick_phase\"; set it in \"cluster\"");
-        for (uint32_t id = 1; id <= scenario->node_count; id++) {
-            struct node_options options = {.raft = scenario->nodes[id].options,
-                                           .burst = scenario->nodes[id].burst,
-                                           .host = scenario->nodes[id].host};
-            if (!bind_applied(reader, set, changes, &options) || !check_settings(reader, set, id))
-                return false;
-        }
     }
     return true;
 }

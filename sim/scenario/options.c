@@ -511,6 +511,14 @@ const struct field *option_at(size_t index)
     return &options_table[index].field;
 }
 
+const struct field *option_find(const char *name)
+{
+    for (size_t i = 0; i < option_count(); i++)
+        if (strcmp(option_at(i)->name, name) == 0)
+            return option_at(i);
+    return NULL;
+}
+
 bool option_is_timer(const char *key)
 {
     for (size_t i = 0; i < countof(options_table); i++)

@@ -141,6 +141,8 @@ struct option_changes {
 /* The rows of the table, but for "preset", which stands for many. */
 size_t option_count(void);
 const struct field *option_at(size_t index);
+/* Returns the Raft option of this name, or NULL. */
+const struct field *option_find(const char *name);
 
 /* Is this key one of the timers, which make sense only together? */
 bool option_is_timer(const char *key);

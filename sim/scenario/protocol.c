@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "sim/backends/ability.h"
-#include "sim/backends/backend.h"
 #include "sim/scenario/read.h"
 
 /* These messages exist only if the leader pushes its log; in KRaft, followers fetch the log. */
@@ -13,11 +12,11 @@
     (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(APPEND_REPLY) | RAFT_MSG_BIT(HEARTBEAT) |                 \
      RAFT_MSG_BIT(HEARTBEAT_REPLY) | RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(PROPOSE))
 
-/* Returns the options that this parameter of a timeline entry changes, or NULL. */
-static const struct option_changes *changes_of(const struct item *entry, const struct field *field)
+/* Returns the options that a timeline entry changes, or NULL. */
+static const struct option_changes *changes_of(const struct item *entry)
 {
-    const void *member = (const char *)entry->params + field->offset;
-    return field->kind == FIELD_OPTIONS ? *(struct option_changes *const *)member : NULL;
+    struct option_changes *const *changes = item_param(entry, "set", FIELD_OPTIONS);
+    return changes ? *changes : NULL;
 }
 
 /* Returns the node's options after `changes`, which may be NULL. */
@@ -58,14 +57,11 @@ static void check_entry_for_kraft(struct scenario *scenario, const struct item *
 {
     if (entry->action->inputs >> ABILITY_JOINT_CHANGES & 1)
         note_lack(scenario, "joint membership changes");
-    for (const struct field *field = entry->action->fields; field && field->name; field++) {
-        const void *member = (const char *)entry->params + field->offset;
-        uint64_t kinds = field->kind == FIELD_KINDS ? *(const uint64_t *)member : 0;
-        if (kinds != UINT64_MAX && kinds & PUSHED)
-            note_lack(scenario, "appends or heartbeats for a fault to affect");
-        if (changes_of(entry, field))
-            check_options_for_kraft(scenario, changes_of(entry, field));
-    }
+    const uint64_t *kinds = item_param(entry, "kinds", FIELD_KINDS);
+    if (kinds && *kinds != UINT64_MAX && *kinds & PUSHED)
+        note_lack(scenario, "appends or heartbeats for a fault to affect");
+    if (changes_of(entry))
+        check_options_for_kraft(scenario, changes_of(entry));
 }
 
 /* Fills in scenario->kraft_lacks if the scenario needs a feature that KRaft lacks. */
@@ -94,12 +90,9 @@ static void add_ignored_options(struct scenario *scenario, const struct option_c
 static void find_ignored_options(struct scenario *scenario)
 {
     add_ignored_options(scenario, NULL);
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *entry = &scenario->items[i];
-        for (const struct field *field = entry->action->fields; field && field->name; field++)
-            if (changes_of(entry, field))
-                add_ignored_options(scenario, changes_of(entry, field));
-    }
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (changes_of(&scenario->items[i]))
+            add_ignored_options(scenario, changes_of(&scenario->items[i]));
 }
 
 bool flavor_lacks_more(const struct scenario *changed, const struct scenario *original)

@@ -414,6 +414,7 @@ static void close_rest(struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         distribution_close(&scenario->clients[i].every);
         distribution_close(&scenario->clients[i].read.every);
+        distribution_close(&scenario->clients[i].retry_after);
         free(scenario->clients[i].group);
     }
     for (uint32_t i = 0; i < scenario->window_count; i++)

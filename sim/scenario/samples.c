@@ -46,11 +46,6 @@ static bool parse_sample_list(struct reader *reader, const cJSON *value, char *t
     return true;
 }
 
-static const cJSON *parent_of(const struct json *json, const cJSON *value)
-{
-    return json->marks[json->marks[value->valueint].parent].node;
-}
-
 /* Reads the optional "column" and "unit" keys next to "empirical". Also finds which scenario key,
  * such as "rtt", the distribution is for. */
 static bool read_column_and_unit(struct reader *reader, const cJSON *distribution,
@@ -73,7 +68,7 @@ static bool read_column_and_unit(struct reader *reader, const cJSON *distributio
                 *unit = json_member(distribution, "unit");
     while (distribution != reader->json->root &&
            (!distribution->string || strcmp(distribution->string, "mixture") == 0))
-        distribution = parent_of(reader->json, distribution);
+        distribution = json_parent(reader->json, distribution);
     file->wanted.key = distribution->string ? distribution->string : "delay";
     file->wanted.subject = is_one_of("rtt latency", distribution->string) ? SAMPLES_OF_NETWORK
                            : is_one_of("fsync", distribution->string)     ? SAMPLES_OF_DISK
@@ -105,7 +100,7 @@ static bool load_sample_file(struct reader *reader, const cJSON *value,
 {
     struct stat status;
     struct text text = {0};
-    if (!read_column_and_unit(reader, parent_of(reader->json, value), file))
+    if (!read_column_and_unit(reader, json_parent(reader->json, value), file))
         return false;
     char *given = path_given(reader->json, value),
          *beside = path_beside(reader->json->file, value->valuestring);
@@ -140,36 +135,28 @@ bool bind_samples(struct reader *reader, const cJSON *value, struct distribution
 
 /* ---- embedding ---- */
 
-/* Appends warnings about skipped or doubtful samples. Each sentence begins with a space. */
-static void add_sample_warnings(const struct sample_file *file, struct text *text)
+/* Returns warnings about skipped or doubtful samples. */
+static const char *sample_warnings(const struct sample_file *file)
 {
-    if (file->empty)
-        text_add(text, " Skipped %s.", short_counted(file->empty, "empty cell").text);
-    if (file->duplicates)
-        text_add(text, " Skipped %s.", short_counted(file->duplicates, "duplicate").text);
-    if (file->lost)
-        text_add(text, " ping lost %s out of %s; set network.loss to simulate this.",
-                 short_counted(file->lost, "packet").text,
-                 short_count(file->lost + file->count).text);
-    if (file->bounds)
-        text_add(text, " Used the upper bound for %s such as \"time<1ms\".",
-                 short_counted(file->bounds, "time").text);
-    if (file->is_cut)
-        text_add(text, " Skipped the last line, which is cut off.");
-    if (file->warmups)
-        text_add(text, " They include ioping's warm-up request.");
-    if (file->reads)
-        text_add(text, " ioping measured reads; use its -W option to measure writes.");
-    if (file->is_summary)
-        text_add(text, " Each row counts as one sample, but the table seems to hold percentiles, "
-                       "counts or several metrics.");
-    if (file->subject && file->wanted.subject && file->subject != file->wanted.subject)
-        text_add(text, " They seem to measure the %s, which does not fit \"%s\".",
-                 file->subject == SAMPLES_OF_DISK ? "disk" : "network", file->wanted.key);
-    if (file->round_trips && strcmp(file->wanted.key, "latency") == 0)
-        text_add(text,
-                 " %s measures round trips, but \"latency\" is one-way, so use \"rtt\" instead.",
-                 *file->column_name ? "The column" : "ping");
+    return SENTENCES(
+        IF(file->empty, "Skipped %s.", str_counted(file->empty, "empty cell")),
+        IF(file->duplicates, "Skipped %s.", str_counted(file->duplicates, "duplicate")),
+        IF(file->lost, "ping lost %s out of %s; set network.loss to simulate this.",
+           str_counted(file->lost, "packet"), str_count(file->lost + file->count)),
+        IF(file->bounds, "Used the upper bound for %s such as \"time<1ms\".",
+           str_counted(file->bounds, "time")),
+        IF(file->is_cut, "Skipped the last line, which is cut off."),
+        IF(file->warmups, "They include ioping's warm-up request."),
+        IF(file->reads, "ioping measured reads; use its -W option to measure writes."),
+        IF(file->is_summary,
+           "Each row counts as one sample, but the table seems to hold percentiles, "
+           "counts or several metrics."),
+        IF(file->subject && file->wanted.subject && file->subject != file->wanted.subject,
+           "They seem to measure the %s, which does not fit \"%s\".",
+           file->subject == SAMPLES_OF_DISK ? "disk" : "network", file->wanted.key),
+        IF(file->round_trips && strcmp(file->wanted.key, "latency") == 0,
+           "%s measures round trips, but \"latency\" is one-way, so use \"rtt\" instead.",
+           *file->column_name ? "The column" : "ping"));
 }
 
 /* Replaces a sample file's name in the scenario with its samples, and returns the bytes added. The
@@ -179,7 +166,7 @@ static size_t embed_sample_file(struct json *json, cJSON *distribution, const cJ
 {
     struct error ignored;
     struct distribution read = {.kind = DISTRIBUTION_EMPIRICAL};
-    struct text text = {0}, remark = {0};
+    struct text text = {0};
     struct sample_file file = {0};
     if (load_sample_file(&(struct reader){.json = json, .error = &ignored}, name, &read, &file) &&
         distribution_prepare(&read, &ignored)) {
@@ -188,9 +175,8 @@ static size_t embed_sample_file(struct json *json, cJSON *distribution, const cJ
         struct json_mark mark = json->marks[name->valueint];
         cJSON *value = cJSON_CreateObject();
         cJSON_AddStringToObject(value, "samples", text_of(&text));
-        add_sample_warnings(&file, &remark);
         measurement_attach_source(value, name->valuestring, file.column_name,
-                                  text_of(&remark) + (remark.count > 0));
+                                  sample_warnings(&file));
         cJSON_ReplaceItemInObjectCaseSensitive(distribution, "empirical", value);
         json_adopt(json, value, &mark);
         cJSON_DeleteItemFromObjectCaseSensitive(distribution, "column");
@@ -198,7 +184,6 @@ static size_t embed_sample_file(struct json *json, cJSON *distribution, const cJ
     }
     size_t size = text.count;
     text_close(&text);
-    text_close(&remark);
     distribution_close(&read);
     return size;
 }

@@ -1,6 +1,5 @@
 #include "sim/scenario/scenario.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 uint32_t scenario_node(const struct scenario *scenario, const char *name)

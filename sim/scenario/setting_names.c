@@ -16,9 +16,8 @@ static const char *const names[] = {
 bool is_setting_name(const char *key)
 {
     /* A Raft option takes precedence over a setting of the same name. */
-    for (size_t i = 0; i < option_count(); i++)
-        if (strcmp(option_at(i)->name, key) == 0)
-            return false;
+    if (option_find(key))
+        return false;
     for (size_t i = 0; i < countof(names); i++)
         if (strcmp(names[i] + strspn(names[i], "-"), key) == 0)
             return true;

@@ -1,7 +1,6 @@
 #include "sim/scenario/settings.h"
 #include "sim/scenario/time_scale.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -117,20 +116,13 @@ static cJSON *child_of(const cJSON *parent, const struct step *step)
 
 static bool check_parent(const struct change *change, const cJSON *parent, const struct step *step)
 {
-    char why[KEY_MAX + 60];
-    bool fits = step->is_position ? cJSON_IsArray(parent) : cJSON_IsObject(parent);
-    if (!fits) {
-        snprintf(why, sizeof why, "expected %s before %s\"%s\"",
-                 step->is_position ? "a list" : "an object", step->is_position ? "position " : "",
-                 step->key);
-        return refuse_change(change, why);
-    }
-    if (step->is_position && step->position > cJSON_GetArraySize(parent)) {
-        snprintf(why, sizeof why, "the index must be at most %d, the length of the list",
-                 cJSON_GetArraySize(parent));
-        return refuse_change(change, why);
-    }
-    return true;
+    if (step->is_position && !cJSON_IsArray(parent))
+        return refuse_change(change, str("expected a list before position \"%s\"", step->key));
+    if (!step->is_position && !cJSON_IsObject(parent))
+        return refuse_change(change, str("expected an object before \"%s\"", step->key));
+    return !step->is_position || step->position <= cJSON_GetArraySize(parent) ||
+           refuse_change(change, str("the index must be at most %d, the length of the list",
+                                     cJSON_GetArraySize(parent)));
 }
 
 /* Puts `value` where the step leads, in place of what is there. */
@@ -235,18 +227,14 @@ static const struct alias *find_alias(const char *item)
 static bool apply_alias_at(const struct change *change, const struct alias *alias, int position)
 {
     const char *value = change->text + strlen(alias->name);
-    struct text item = {0};
     if (alias->form == AS_SWITCH && (strcmp(value, "0") == 0 || strcmp(value, "1") == 0))
         value = *value == '1' ? "true" : "false";
-    if (alias->list)
-        text_add(&item, "%s[%d].", alias->list, position);
     static const char *const units[] = {
         [AS_GIVEN] = "", [IN_MS] = "ms", [IN_BYTES] = "B", [AS_SWITCH] = ""};
-    text_add(&item, "%s=%s%s", alias->key, value,
-             *value && !value[strspn(value, "0123456789")] ? units[alias->form] : "");
-    bool ok = apply(&(struct change){change->json, change->number, text_of(&item), change->error});
-    text_close(&item);
-    return ok;
+    const char *unit = *value && !value[strspn(value, "0123456789")] ? units[alias->form] : "";
+    const char *item = str("%s%s=%s%s", IF(alias->list, "%s[%d].", alias->list, position),
+                           alias->key, value, unit);
+    return apply(&(struct change){change->json, change->number, item, change->error});
 }
 
 static bool apply_alias(const struct change *change, const struct alias *alias)
@@ -381,10 +369,8 @@ static bool apply_objective(const struct change *change)
         put(change, root, &part, cJSON_CreateObject());
     if (!cJSON_IsObject(child_of(root, &part)))
         return true; /* reading reports the wrong type */
-    struct text limit = {0};
-    text_add(&limit, "%.*s %s", sign, at, at + sign + strspn(at + sign, " "));
-    put_limit(change, child_of(root, &part), &metric, text_of(&limit));
-    text_close(&limit);
+    const char *limit = str("%.*s %s", sign, at, at + sign + strspn(at + sign, " "));
+    put_limit(change, child_of(root, &part), &metric, limit);
     return true;
 }
 

@@ -2,7 +2,6 @@
  * the parsed JSON. So the errors that the user would meet after following it are reported at once,
  * and the correct key is not reported as missing. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/hint.h"
@@ -19,10 +18,7 @@ bool keys_have(const struct keys *keys, const char *name)
 {
     if (field_find(keys->tables[0], name) || field_find(keys->tables[1], name))
         return true;
-    for (size_t i = 0; keys->options && i < option_count(); i++)
-        if (strcmp(option_at(i)->name, name) == 0)
-            return true;
-    return keys->options && strcmp(name, "preset") == 0;
+    return keys->options && (option_find(name) || strcmp(name, "preset") == 0);
 }
 
 /* Returns true if `name` is similar to `word` and missing from the object. Similarity is tested
@@ -54,7 +50,7 @@ static const char *valid_keys_hint(const struct reader *reader, const struct key
         for (const struct field *field = keys->tables[i]; field && field->name; field++)
             strs_add(&names, field->name);
     return str("%s%s", IF(names.count, "; expected one of %s", strs_join(names, ", ")),
-               example_hint(reader).text);
+               example_hint(reader));
 }
 
 /* Returns a hint for each required key that the object lacks. The unknown key may have been meant
@@ -191,10 +187,9 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
         return note_usable(reader, value, false);
     if (is_unread_settings_file(reader, object, key))
         return note_usable(reader, value, false);
-    struct text elsewhere = {0};
     if (yaml_key_lacks_space(key))
         hint = "; in YAML, " YAML_NEEDS_BLANK;
-    else if (!close && !guess && key_elsewhere(reader, value, key, &elsewhere))
+    else if (!close && !guess && key_elsewhere(reader, value, key))
         moved = key;
     else if (inner)
         hint = str(" here; put it inside the client's operation, as in {\"%s\": %s}", inner->name,
@@ -210,8 +205,7 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
                "[BROKERS]} to \"timeline\"";
     else if (guess && !close)
         hint = str("; %s", guess->advice);
-    else if (!close && other && !keys_have(keys, other) &&
-             key_elsewhere(reader, value, other, &elsewhere))
+    else if (!close && other && !keys_have(keys, other) && key_elsewhere(reader, value, other))
         moved = other;
     else if ((meant = nearest))
         hint = str("%s", suggest_hint(&suggestion).text);
@@ -220,7 +214,7 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     else
         hint = valid_keys_hint(reader, keys);
     refuse_key(reader, value, "unknown %s %s%s%s", keys->options && !moved ? "Raft option" : "key",
-               text_shown(key).text, moved ? str_take(&elsewhere) : hint,
+               text_shown(key).text, moved ? key_elsewhere(reader, value, moved) : hint,
                meant || moved ? "" : required_keys_hint(object, keys));
     if (!should_continue(reader, false))
         return false;

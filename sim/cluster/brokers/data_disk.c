@@ -6,7 +6,6 @@
  *
  * raftsim can also simulate Chronik, a Kafka-compatible server. Its simulated logs are durable at
  * once, and no disk delays them. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/brokers/data_disk.h"

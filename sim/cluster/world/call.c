@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "sim/backends/ability.h"
-#include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/client.h"
 #include "sim/cluster/world/database.h"
 #include "sim/cluster/world/net.h"

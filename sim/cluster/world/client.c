@@ -1,7 +1,5 @@
 #include "sim/cluster/world/client.h"
 
-#include <stdlib.h>
-
 #include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/call.h"

@@ -1,6 +1,5 @@
 #include "sim/cluster/world/snapshot.h"
 
-#include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/disk.h"
 
 /* Each time a node has applied SHARE_EVERY more entries, it moves them to the cluster's shared,

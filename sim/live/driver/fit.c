@@ -9,14 +9,6 @@ struct fitting {
     struct strs *changes;
 };
 
-static bool is_raft_option(const char *key)
-{
-    for (size_t i = 0; i < option_count(); i++)
-        if (strcmp(option_at(i)->name, key) == 0)
-            return true;
-    return false;
-}
-
 /* Returns true if resetting the option `key` must also reset the option `other`. Timer options
  * depend on each other, so resetting one resets them all. */
 static bool is_reset_with(const char *key, const char *other)
@@ -88,7 +80,7 @@ void suggest_option_overrides(const struct server *server, const cJSON *root, co
     const cJSON *raft = json_member(json_member(root, "cluster"), "raft");
     const char *preset = raft ? cJSON_GetStringValue(json_member(raft, "preset")) : NULL;
     const size_t before = changes->count;
-    if (!is_raft_option(key))
+    if (!option_find(key))
         return;
     if (*server->preset && !preset)
         strs_add(changes, str("cluster.raft.preset=%s", server->preset));
