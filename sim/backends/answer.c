@@ -324,24 +324,59 @@ static bool read_enum_name(struct cursor *cursor, const char *key, name_of *name
 
 /* ---- objects whose keys are known ---- */
 
-/* Reads the value of one key. `key` is its position in the list of known keys. */
-typedef bool key_reader(struct cursor *cursor, uint32_t key, void *context);
+typedef bool value_reader(struct cursor *cursor, void *context);
 
-static bool unknown_key_error(struct cursor *cursor, struct piece key, const char *const *keys)
+/* A key of an object. Exactly one of `u64`, `u32`, `each` and `read` is set. */
+struct known_key {
+    const char *name;
+    uint64_t *u64;
+    uint32_t *u32;
+    name_of *names;     /* with `u32`: the value is one of these names */
+    value_reader *each; /* reads each element of a list */
+    value_reader *read;
+    bool *present; /* optional: set if the object has the key */
+};
+
+/* Reads a JSON list, and calls `read_element` for each of its values. */
+static bool read_list(struct cursor *cursor, const char *key, value_reader *read_element,
+                      void *context)
+{
+    if (!skip_char(cursor, '['))
+        return type_error(cursor, key, "a list");
+    if (skip_char(cursor, ']'))
+        return true;
+    do
+        if (!read_element(cursor, context))
+            return false;
+    while (skip_char(cursor, ','));
+    return skip_char(cursor, ']') || syntax_error(cursor, "expected a comma or ]");
+}
+
+static bool read_value(struct cursor *cursor, const struct known_key *key, void *context)
+{
+    if (key->present)
+        *key->present = true;
+    return key->u64     ? read_u64(cursor, key->name, key->u64)
+           : key->names ? read_enum_name(cursor, key->name, key->names, key->u32)
+           : key->u32   ? read_u32(cursor, key->name, key->u32)
+           : key->each  ? read_list(cursor, key->name, key->each, context)
+                        : key->read(cursor, context);
+}
+
+static bool unknown_key_error(struct cursor *cursor, struct piece key, const struct known_key *keys)
 {
     char word[40];
     snprintf(word, sizeof word, "%.*s", key.size < 39 ? (int)key.size : 39, key.at);
     struct suggestion nearest = {.word = word};
-    for (; *keys; keys++)
-        suggest_try(&nearest, *keys);
+    for (; keys->name; keys++)
+        suggest_try(&nearest, keys->name);
     return refuse(cursor->error, "answered with the unknown key \"%s\"%s", word,
                   suggest_hint(&nearest).text);
 }
 
-/* Reads an object whose keys are in the NULL-terminated list `keys`. Rejects any other key, because
+/* Reads an object whose keys are in the zero-terminated list `keys`. Rejects any other key, because
  * a misspelt key would otherwise be ignored silently. */
-static bool read_object(struct cursor *cursor, const char *const *keys, key_reader *read_key,
-                        void *context)
+static bool read_object(struct cursor *cursor, const struct known_key *keys, void *context)
 {
     uint64_t seen = 0;
     if (!skip_char(cursor, '{'))
@@ -356,41 +391,25 @@ static bool read_object(struct cursor *cursor, const char *const *keys, key_read
         if (!read_raw_value(cursor, &key))
             return false;
         key = strip_quotes(key);
-        while (keys[number] && !piece_equals(key, keys[number]))
+        while (keys[number].name && !piece_equals(key, keys[number].name))
             number++;
-        if (!keys[number])
+        if (!keys[number].name)
             return unknown_key_error(cursor, key, keys);
         if (seen >> number & 1)
-            return refuse(cursor->error, "answered with \"%s\" twice", keys[number]);
+            return refuse(cursor->error, "answered with \"%s\" twice", keys[number].name);
         seen |= UINT64_C(1) << number;
         if (!skip_char(cursor, ':'))
             return syntax_error(cursor, "expected a colon");
-        if (!read_key(cursor, number, context))
+        if (!read_value(cursor, &keys[number], context))
             return false;
     } while (skip_char(cursor, ','));
     return skip_char(cursor, '}') || syntax_error(cursor, "expected a comma or }");
 }
 
-/* Reads a JSON list, and calls `read_element` for each of its values. */
-static bool read_list(struct cursor *cursor, const char *key,
-                      bool (*read_element)(struct cursor *cursor, void *context), void *context)
-{
-    if (!skip_char(cursor, '['))
-        return type_error(cursor, key, "a list");
-    if (skip_char(cursor, ']'))
-        return true;
-    do
-        if (!read_element(cursor, context))
-            return false;
-    while (skip_char(cursor, ','));
-    return skip_char(cursor, ']') || syntax_error(cursor, "expected a comma or ]");
-}
-
 /* Reads a line that must consist of exactly one object. */
-static bool read_object_line(struct cursor *cursor, const char *const *keys, key_reader *read_key,
-                             void *context)
+static bool read_object_line(struct cursor *cursor, const struct known_key *keys, void *context)
 {
-    return read_object(cursor, keys, read_key, context) &&
+    return read_object(cursor, keys, context) &&
            (peek_char(cursor) == '\0' || syntax_error(cursor, "expected the end of the line"));
 }
 
@@ -416,26 +435,10 @@ static bool read_requirement(struct cursor *cursor, void *context)
     return true;
 }
 
-/* Reads the value of one key of the "hello" answer. `key` is an index into hello_answer_parse's
- * list of keys. */
-static bool read_hello_field(struct cursor *cursor, uint32_t key, void *context)
+static bool read_program_name(struct cursor *cursor, void *context)
 {
     struct program_hello *hello = context;
     struct piece name;
-    if (key == 0)
-        return read_u64(cursor, "version", &hello->version);
-    if (key == 2)
-        return read_list(cursor, "takes", read_supported_feature, hello);
-    if (key == 3)
-        return read_u32(cursor, "one_node", &hello->one_node);
-    if (key == 4)
-        return read_list(cursor, "needs", read_requirement, hello);
-    if (key == 5)
-        return read_u64(cursor, "election_min", &hello->election_min_ns);
-    if (key == 6)
-        return read_u64(cursor, "election_max", &hello->election_max_ns);
-    if (key == 7)
-        return read_u64(cursor, "heartbeat", &hello->heartbeat_ns);
     if (peek_char(cursor) != '"')
         return type_error(cursor, "name", "a name");
     if (!read_raw_value(cursor, &name))
@@ -450,23 +453,25 @@ static bool read_hello_field(struct cursor *cursor, uint32_t key, void *context)
 bool hello_answer_parse(struct program_hello *hello, const char *line, size_t size,
                         struct error *error)
 {
-    static const char *const keys[] = {"version",      "name",      "takes",
-                                       "one_node",     "needs",     "election_min",
-                                       "election_max", "heartbeat", NULL};
+    const struct known_key keys[] = {{"version", .u64 = &hello->version},
+                                     {"name", .read = read_program_name},
+                                     {"takes", .each = read_supported_feature},
+                                     {"one_node", .u32 = &hello->one_node},
+                                     {"needs", .each = read_requirement},
+                                     {"election_min", .u64 = &hello->election_min_ns},
+                                     {"election_max", .u64 = &hello->election_max_ns},
+                                     {"heartbeat", .u64 = &hello->heartbeat_ns},
+                                     {0}};
     struct cursor cursor = {line, line, line + size, error};
     *hello = (struct program_hello){0};
-    return read_object_line(&cursor, keys, read_hello_field, hello);
+    return read_object_line(&cursor, keys, hello);
 }
 
 /* ---- an answer ---- */
 
-struct reading {
-    struct program_answer *answer;
-    struct raftsim_state *state;
-};
-
-static bool read_term_and_vote(struct cursor *cursor, struct program_answer *answer)
+static bool read_term_and_vote(struct cursor *cursor, void *context)
 {
+    struct program_answer *answer = context;
     struct piece save;
     uint64_t vote = 0;
     peek_char(cursor);
@@ -477,7 +482,6 @@ static bool read_term_and_vote(struct cursor *cursor, struct program_answer *ans
     bool two = skip_char(&inner, '[') && read_raw_value(&inner, &numbers[0]) &&
                skip_char(&inner, ',') && read_raw_value(&inner, &numbers[1]) &&
                skip_char(&inner, ']');
-    answer->saves = true;
     if (!two || !parse_u64(numbers[0], &answer->term) || !parse_u64(numbers[1], &vote) ||
         vote > UINT32_MAX)
         return type_error(&before, "save", "[term, vote]");
@@ -603,11 +607,11 @@ static bool read_voter(struct cursor *cursor, void *context)
     return read_u32(cursor, "voters", &answer->voters[answer->voter_count++]);
 }
 
-/* Reads one string of the answer's "log" list, and appends it to the diagnostic lines in `context`.
+/* Reads one string of the answer's "log" list, and appends it to its diagnostic lines.
  * A string that cannot be decoded, such as half of a surrogate pair, is appended as it is. */
 static bool read_log_line(struct cursor *cursor, void *context)
 {
-    struct text *lines = context;
+    struct text *lines = &((struct program_answer *)context)->lines;
     struct piece string;
     if (peek_char(cursor) != '"')
         return type_error(cursor, "log", "a string");
@@ -623,173 +627,74 @@ static bool read_log_line(struct cursor *cursor, void *context)
     return true;
 }
 
-/* Reads one value of the answer's "append" object: "from" if `key` is 0, and otherwise
- * "entries". */
-static bool read_append_field(struct cursor *cursor, uint32_t key, void *context)
+static bool read_append(struct cursor *cursor, void *context)
 {
     struct program_answer *answer = context;
-    return key == 0 ? read_u64(cursor, "from", &answer->from)
-                    : read_list(cursor, "entries", read_entry, answer);
+    const struct known_key keys[] = {
+        {"from", .u64 = &answer->from}, {"entries", .each = read_entry}, {0}};
+    return read_object(cursor, keys, answer);
 }
 
-enum { TO, KIND, TERM, INDEX, REJECT, AFTER_APPEND, ENTRIES, BODY };
-
-static bool read_message_field(struct cursor *cursor, uint32_t key, void *context)
+static bool read_body(struct cursor *cursor, void *context)
 {
     struct raftsim_message *message = context;
     struct piece body;
-    switch (key) {
-    case TO:
-        return read_u32(cursor, "to", &message->peer);
-    case KIND:
-        return read_enum_name(cursor, "kind", message_name, &message->kind);
-    case TERM:
-        return read_u64(cursor, "term", &message->term);
-    case INDEX:
-        return read_u64(cursor, "index", &message->index);
-    case REJECT:
-        return read_u32(cursor, "reject", &message->reject);
-    case AFTER_APPEND:
-        return read_u32(cursor, "after_append", &message->after_append);
-    case ENTRIES:
-        return read_u32(cursor, "entries", &message->entry_count);
-    default:
-        if (!read_raw_value(cursor, &body))
-            return false;
-        message->body = body.at;
-        message->size = (uint32_t)body.size;
-        return true;
-    }
+    if (!read_raw_value(cursor, &body))
+        return false;
+    message->body = body.at;
+    message->size = (uint32_t)body.size;
+    return true;
 }
 
 static bool read_message(struct cursor *cursor, void *context)
 {
-    static const char *const keys[] = {
-        [TO] = "to",           [KIND] = "kind",     [TERM] = "term",
-        [INDEX] = "index",     [REJECT] = "reject", [AFTER_APPEND] = "after_append",
-        [ENTRIES] = "entries", [BODY] = "body",     NULL};
     struct program_answer *answer = context;
     answer->messages = make_room(answer->messages, &answer->message_room, answer->message_count + 1,
                                  sizeof *answer->messages);
     struct raftsim_message *message = &answer->messages[answer->message_count++];
     *message = (struct raftsim_message){.kind = RAFTSIM_OTHER_MESSAGE + 1};
-    return read_object(cursor, keys, read_message_field, message) &&
+    const struct known_key keys[] = {{"to", .u32 = &message->peer},
+                                     {"kind", .u32 = &message->kind, .names = message_name},
+                                     {"term", .u64 = &message->term},
+                                     {"index", .u64 = &message->index},
+                                     {"reject", .u32 = &message->reject},
+                                     {"after_append", .u32 = &message->after_append},
+                                     {"entries", .u32 = &message->entry_count},
+                                     {"body", .read = read_body},
+                                     {0}};
+    return read_object(cursor, keys, message) &&
            (message->kind <= RAFTSIM_OTHER_MESSAGE ||
             refuse(cursor->error, "answered with a message that has no \"kind\""));
-}
-
-enum {
-    SAVE,
-    APPEND,
-    SEND,
-    WAKE,
-    ROLE,
-    STATE_TERM,
-    VOTE,
-    LEADER,
-    COMMIT,
-    APPLIED,
-    REFUSED,
-    TIMEOUT,
-    MEMBERS,
-    TRANSFEREE,
-    READS,
-    COMPACT,
-    SAVE_COMMIT,
-    PROGRESS,
-    APPLY,
-    VOTERS,
-    LOG,
-    RESTORE
-};
-
-static bool read_answer_field(struct cursor *cursor, uint32_t key, void *context)
-{
-    static const char *const append_keys[] = {"from", "entries", NULL};
-    struct reading *reading = context;
-    struct program_answer *answer = reading->answer;
-    struct raftsim_state *state = reading->state;
-    switch (key) {
-    case SAVE:
-        return read_term_and_vote(cursor, answer);
-    case APPEND:
-        answer->appends = true;
-        return read_object(cursor, append_keys, read_append_field, answer);
-    case SEND:
-        return read_list(cursor, "send", read_message, answer);
-    case WAKE:
-        return read_u64(cursor, "wake", &answer->wake);
-    case ROLE:
-        return read_enum_name(cursor, "role", role_name, &state->role);
-    case STATE_TERM:
-        return read_u64(cursor, "term", &state->term);
-    case VOTE:
-        return read_u32(cursor, "vote", &state->vote);
-    case LEADER:
-        return read_u32(cursor, "leader", &state->leader);
-    case COMMIT:
-        return read_u64(cursor, "commit", &state->commit);
-    case APPLIED:
-        answer->shows_applied = true;
-        return read_u64(cursor, "applied", &state->applied);
-    case REFUSED:
-        return read_u32(cursor, "refused", &state->refused);
-    case TIMEOUT:
-        return read_u64(cursor, "timeout", &state->timeout_ns);
-    case MEMBERS:
-        return read_u64(cursor, "members", &state->members_index);
-    case TRANSFEREE:
-        return read_u32(cursor, "transferee", &state->transferee);
-    case READS:
-        return read_list(cursor, "reads", read_client_read_result, answer);
-    case COMPACT:
-        return read_u64(cursor, "compact", &answer->compact);
-    case SAVE_COMMIT:
-        answer->saves_commit = true;
-        return read_u64(cursor, "save_commit", &answer->commit);
-    case PROGRESS:
-        answer->shows_progress = true;
-        return read_list(cursor, "progress", read_progress, answer);
-    case APPLY:
-        return read_list(cursor, "apply", read_applied_entry, answer);
-    case VOTERS:
-        answer->shows_voters = true;
-        return read_list(cursor, "voters", read_voter, answer);
-    case LOG:
-        return read_list(cursor, "log", read_log_line, &answer->lines);
-    default:
-        return read_u32(cursor, "restore", &answer->restores);
-    }
 }
 
 bool answer_parse(struct program_answer *answer, const char *line, size_t size,
                   struct raftsim_state *state, struct error *error)
 {
-    static const char *const keys[] = {[SAVE] = "save",
-                                       [APPEND] = "append",
-                                       [SEND] = "send",
-                                       [WAKE] = "wake",
-                                       [ROLE] = "role",
-                                       [STATE_TERM] = "term",
-                                       [VOTE] = "vote",
-                                       [LEADER] = "leader",
-                                       [COMMIT] = "commit",
-                                       [APPLIED] = "applied",
-                                       [REFUSED] = "refused",
-                                       [TIMEOUT] = "timeout",
-                                       [MEMBERS] = "members",
-                                       [TRANSFEREE] = "transferee",
-                                       [READS] = "reads",
-                                       [COMPACT] = "compact",
-                                       [SAVE_COMMIT] = "save_commit",
-                                       [PROGRESS] = "progress",
-                                       [APPLY] = "apply",
-                                       [VOTERS] = "voters",
-                                       [LOG] = "log",
-                                       [RESTORE] = "restore",
-                                       NULL};
+    const struct known_key keys[] = {
+        {"save", .read = read_term_and_vote, .present = &answer->saves},
+        {"append", .read = read_append, .present = &answer->appends},
+        {"send", .each = read_message},
+        {"wake", .u64 = &answer->wake},
+        {"role", .u32 = &state->role, .names = role_name},
+        {"term", .u64 = &state->term},
+        {"vote", .u32 = &state->vote},
+        {"leader", .u32 = &state->leader},
+        {"commit", .u64 = &state->commit},
+        {"applied", .u64 = &state->applied, .present = &answer->shows_applied},
+        {"refused", .u32 = &state->refused},
+        {"timeout", .u64 = &state->timeout_ns},
+        {"members", .u64 = &state->members_index},
+        {"transferee", .u32 = &state->transferee},
+        {"reads", .each = read_client_read_result},
+        {"compact", .u64 = &answer->compact},
+        {"save_commit", .u64 = &answer->commit, .present = &answer->saves_commit},
+        {"progress", .each = read_progress, .present = &answer->shows_progress},
+        {"apply", .each = read_applied_entry},
+        {"voters", .each = read_voter, .present = &answer->shows_voters},
+        {"log", .each = read_log_line},
+        {"restore", .u32 = &answer->restores},
+        {0}};
     struct cursor cursor = {line, line, line + size, error};
-    struct reading reading = {answer, state};
     answer->saves = answer->saves_commit = answer->appends = answer->shows_progress = false;
     answer->entry_count = answer->message_count = answer->change_count = answer->read_count = 0;
     answer->from = answer->wake = answer->compact = 0;
@@ -797,7 +702,7 @@ bool answer_parse(struct program_answer *answer, const char *line, size_t size,
     answer->shows_applied = answer->shows_voters = false;
     text_clear(&answer->lines);
     state->refused = 0;
-    if (!read_object_line(&cursor, keys, read_answer_field, &reading))
+    if (!read_object_line(&cursor, keys, answer))
         return false;
     for (uint32_t i = 0; i < answer->entry_count; i++) {
         struct raftsim_entry *entry = &answer->entries[i];
