@@ -14,7 +14,9 @@ enum ability {
     ABILITY_SNAPSHOTS,           /* compacts its log as snapshot.every and snapshot.keep say */
     ABILITY_DISORDER,            /* tolerates reordered and duplicated messages */
     ABILITY_PLAIN_TERMS,         /* reports its terms as they are; see RAFTSIM_PACKED_TERMS */
-    ABILITY_LATE_APPLY           /* the simulator can delay applying committed entries */
+    ABILITY_LATE_APPLY,          /* the simulator can delay applying committed entries */
+    ABILITY_LEARNERS,
+    ABILITY_SINGLE_NODE /* runs a cluster that has one voter */
 };
 
 #endif

@@ -70,8 +70,10 @@ static uint32_t ability_bit(uint32_t number)
  * one. */
 static const char *requirement_name(uint32_t need)
 {
-    static const char *const needs[] = {
-        [RAFTSIM_TCP] = "tcp", [RAFTSIM_WAIT_FOR_DISK] = "wait_for_disk"};
+    static const char *const needs[] = {[RAFTSIM_TCP] = "tcp",
+                                        [RAFTSIM_WAIT_FOR_DISK] = "wait_for_disk",
+                                        [RAFTSIM_NO_LEARNERS] = "no_learners",
+                                        [RAFTSIM_NO_SINGLE_NODE] = "no_single_node"};
     return need < countof(needs) ? needs[need] : NULL;
 }
 

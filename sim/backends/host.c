@@ -1154,8 +1154,10 @@ struct raft_backend backend_from_library(const struct raftsim_library *library)
         lacks |= 1u << ABILITY_APPEND_LIMITS;
     if (!(takes >> RAFTSIM_STEP_DOWN_ON_REMOVAL & 1))
         lacks |= 1u << ABILITY_STEP_DOWN_ON_REMOVAL;
-    if (library->version >= 3 && library->needs >> RAFTSIM_TCP & 1)
-        lacks |= 1u << ABILITY_DISORDER;
+    uint32_t needs = library->version >= 3 ? library->needs : 0;
+    lacks |= (needs >> RAFTSIM_TCP & 1) << ABILITY_DISORDER |
+             (needs >> RAFTSIM_NO_LEARNERS & 1) << ABILITY_LEARNERS |
+             (needs >> RAFTSIM_NO_SINGLE_NODE & 1) << ABILITY_SINGLE_NODE;
     if (library->version >= 4 && library->needs >> RAFTSIM_WAIT_FOR_DISK & 1)
         lacks |= 1u << ABILITY_INPUT_WHILE_WRITING;
     struct raft_timeouts declared = {0};

@@ -429,21 +429,39 @@ static void correct_missing_nodes(struct reader *reader, const cJSON *cluster)
              cJSON_CreateRaw(sum), given);
 }
 
+const char *backend_lacking(const struct scenario *scenario, uint32_t abilities)
+{
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (scenario->nodes[id].backend.lacks & abilities)
+            return scenario->nodes[id].backend.name;
+    return NULL;
+}
+
+static bool check_members_supported(const struct reader *reader, const cJSON *value)
+{
+    const struct raft_members *members = &reader->scenario->members;
+    const char *library = backend_lacking(reader->scenario, 1U << ABILITY_LEARNERS);
+    if (library && raft_set_count(&members->learners))
+        return refuse_unsupported(reader, value, false,
+                                  "the Raft library %s does not support learners", library);
+    library = backend_lacking(reader->scenario, 1U << ABILITY_SINGLE_NODE);
+    return !library || raft_set_count(&members->voters) > 1 ||
+           refuse_unsupported(reader, value, false, "the Raft library %s needs at least two voters",
+                              library);
+}
+
 bool read_cluster(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
     struct scenario *scenario = reader->scenario;
     correct_missing_nodes(reader, value);
     bool ok = bind_fields(reader, value, cluster_fields, scenario);
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        if (scenario->nodes[id].backend.lacks >> ABILITY_DISORDER & 1) {
-            scenario->needs_tcp = scenario->nodes[id].backend.name;
-            scenario->tcp = scenario->any_fifo = true;
-        }
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
+    scenario->needs_tcp = backend_lacking(scenario, 1U << ABILITY_DISORDER);
+    if (scenario->needs_tcp)
+        scenario->tcp = scenario->any_fifo = true;
+    for (uint32_t id = 1; id <= scenario->node_count; id++) {
         if (scenario->nodes[id].backend.lacks >> ABILITY_INPUT_WHILE_WRITING & 1)
             scenario->nodes[id].host.sync_blocks = SYNC_BLOCKS_NODE;
-    for (uint32_t id = 1; id <= scenario->node_count; id++) {
         struct node_options options = node_options_of(&scenario->nodes[id]);
         options_fit_backend(&options, &scenario->nodes[id].backend);
         keep_options(&scenario->nodes[id], &options);
@@ -451,5 +469,5 @@ bool read_cluster(struct reader *reader, const cJSON *value, void *member)
     reader->lacks_members = !nodes_are_usable(reader) ||
                             !is_usable(reader, value, "voters controllers learners brokers") ||
                             !complete_members(reader, value);
-    return ok && !reader->lacks_members;
+    return ok && !reader->lacks_members && check_members_supported(reader, value);
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/backends/ability.h"
 #include "sim/base/hint.h"
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
@@ -369,6 +370,12 @@ static bool check_changes(struct reader *reader, const cJSON *value, const struc
     return true;
 }
 
+bool entry_adds_learner(const cJSON *entry)
+{
+    const char *as = cJSON_GetStringValue(json_member(entry, "as"));
+    return (as && strcmp(as, "learner") == 0) || cJSON_IsTrue(json_member(entry, "demote"));
+}
+
 static bool check_support(const struct reader *reader, const cJSON *value, const struct item *item)
 {
     const struct scenario *scenario = reader->scenario;
@@ -376,12 +383,15 @@ static bool check_support(const struct reader *reader, const cJSON *value, const
     if ((item->action->traits & ACTION_NEEDS_TCP || cJSON_IsTrue(reset)) &&
         !bind_require_tcp(reader, reset ? reset : json_member(value, "do")))
         return false;
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        if (scenario->nodes[id].backend.lacks & item->action->inputs)
-            return refuse_unsupported(reader, json_member(value, "do"), false,
-                                      "the Raft library %s does not support \"%s\"",
-                                      scenario->nodes[id].backend.name, item->action->name);
-    return true;
+    const char *library = backend_lacking(scenario, item->action->inputs);
+    if (library)
+        return refuse_unsupported(reader, json_member(value, "do"), false,
+                                  "the Raft library %s does not support \"%s\"", library,
+                                  item->action->name);
+    library = backend_lacking(scenario, 1U << ABILITY_LEARNERS);
+    return !library || !entry_adds_learner(value) ||
+           refuse_unsupported(reader, value, false, "the Raft library %s does not support learners",
+                              library);
 }
 
 /* ---- times ---- */

@@ -40,6 +40,11 @@ bool read_condition(struct reader *reader, const cJSON *value, void *member);
 bool read_expect(struct reader *reader, const cJSON *value, void *member);
 bool read_objectives(struct reader *reader, const cJSON *value, void *member);
 
+/* Returns the name of a node's backend that lacks one of these bits of raft_backend.lacks, or NULL.
+ */
+const char *backend_lacking(const struct scenario *scenario, uint32_t abilities);
+/* Returns true if this entry of "timeline" or "chaos" makes a node a learner. */
+bool entry_adds_learner(const cJSON *entry);
 /* Refuses pre_vote and check_quorum if the options ask for them and the node's library lacks them.
  */
 bool check_settings(const struct reader *reader, const cJSON *options, uint32_t id);

@@ -41,6 +41,11 @@ const (
 	TCP Name = "tcp"
 	// WaitForDisk, in Library.Needs, blocks a node while it writes: its next call is always Stored.
 	WaitForDisk Name = "wait_for_disk"
+	// NoLearners, in Library.Needs, keeps learners out of all clusters and membership changes.
+	NoLearners Name = "no_learners"
+	// NoSingleNode, in Library.Needs, starts every cluster with at least two voters. The library must
+	// refuse a membership change that would leave only one.
+	NoSingleNode Name = "no_single_node"
 )
 
 // Call is one input of a node. Times are those of the node's own clock.

@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"time"
 )
 
 const protocolVersion = 1
@@ -30,6 +31,11 @@ type Library struct {
 	Takes []Name `json:"takes,omitempty"`
 	// Needs lists what the library requires of the simulation.
 	Needs []Name `json:"needs,omitempty"`
+	// Set all three timeouts if they are fixed in the library's code. They replace the scenario's
+	// timers, and `raftsim test` scales its suite to them.
+	ElectionMin time.Duration `json:"election_min,omitempty"`
+	ElectionMax time.Duration `json:"election_max,omitempty"`
+	Heartbeat   time.Duration `json:"heartbeat,omitempty"`
 	// OneNode gives each node a process of its own, which a crash kills.
 	OneNode bool `json:"one_node,omitempty"`
 	// Open creates a node from a Start call, at first and after each crash. The node's first Step gets

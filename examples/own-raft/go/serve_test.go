@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 )
 
 // echo is a test node that writes its initial log again at each step.
@@ -29,6 +30,17 @@ func TestHelloIsAnsweredWithVersionNameAndAbilities(t *testing.T) {
 	got, err := serve(`{"call":"hello","version":1}`)
 	if want := `{"version":1,"name":"echo","takes":["read"]}` + "\n"; got != want || err != nil {
 		t.Errorf("got %s, %v", got, err)
+	}
+}
+
+func TestHelloDeclaresNeedsAndTimeoutsInNanoseconds(t *testing.T) {
+	var out strings.Builder
+	err := Serve(Library{Name: "fixed", Needs: []Name{NoLearners, NoSingleNode}, ElectionMin: time.Second,
+		ElectionMax: 2 * time.Second, Heartbeat: time.Millisecond}, strings.NewReader(`{"call":"hello"}`), &out)
+	want := `"needs":["no_learners","no_single_node"],` +
+		`"election_min":1000000000,"election_max":2000000000,"heartbeat":1000000`
+	if !strings.Contains(out.String(), want) || err != nil {
+		t.Errorf("got %s, %v", out.String(), err)
 	}
 }
 

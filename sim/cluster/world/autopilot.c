@@ -1,6 +1,7 @@
 #include "sim/cluster/world/autopilot.h"
 
 #include "raft/defaults.h"
+#include "sim/backends/ability.h"
 
 /* How often the leader checks the members, and how long it waits before it repeats a proposal. */
 #define POLL_NS (100 * NS_PER_MS)
@@ -100,8 +101,11 @@ static enum raft_change_kind needed_membership_change(const struct world *world,
     if (!node->seat.managed)
         return RAFT_KEEP;
     bool stays_out = node->state.host.stays_out || node->state.host.exits;
+    bool as_voter = node->state.backend.lacks >> ABILITY_LEARNERS & 1;
     if (!members_have(members, id))
-        return node->seat.gone || stays_out ? RAFT_KEEP : RAFT_ADD_LEARNER;
+        return node->seat.gone || stays_out ? RAFT_KEEP
+               : as_voter                   ? RAFT_ADD_VOTER
+                                            : RAFT_ADD_LEARNER;
     if (node->seat.gone)
         return is_last_voter(members, id) ? RAFT_KEEP : RAFT_REMOVE;
     bool promote = node->seat.voted && node->seat.stable && !members_vote(members, id);

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "sim/backends/ability.h"
 #include "sim/backends/backend.h"
 #include "sim/base/json.h"
 #include "sim/base/object.h"
@@ -57,17 +58,20 @@ static const char *any_preset(struct draft *draft, bool kraft)
 }
 
 /* Spare nodes are those that add-node and replace-node can bring in. */
-static void put_members(struct draft *draft, cJSON *cluster, bool may_change)
+static void put_members(struct draft *draft, cJSON *cluster, uint32_t lacks)
 {
     static const uint8_t sizes[] = {1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3,
                                     3, 3, 4, 4, 5, 5, 5, 5, 6, 7, 8, 9};
-    uint64_t size = sizes[between(draft, 0, countof(sizes) - 1)];
+    uint64_t min_voters = lacks >> ABILITY_SINGLE_NODE & 1 ? 2 : 1;
+    uint64_t size = max_u64(sizes[between(draft, 0, countof(sizes) - 1)], min_voters);
+    bool may_change = !(lacks >> RAFT_CONFIGURE & 1);
     uint64_t spares = may_change && once_in(draft, 3) ? between(draft, 1, 2) : 0;
     ADD_KEYS(cluster, KEY("nodes", size + spares));
     if (spares)
         ADD_KEYS(cluster, KEY("voters", size));
-    else if (may_change && size > 1 && once_in(draft, 5))
-        ADD_KEYS(cluster, KEY("learners", between(draft, 1, size - 1)));
+    else if (may_change && !(lacks >> ABILITY_LEARNERS & 1) && size > min_voters &&
+             once_in(draft, 5))
+        ADD_KEYS(cluster, KEY("learners", between(draft, 1, size - min_voters)));
 }
 
 /* The backend is named, so that the reader refuses what it lacks and does not run another. */
@@ -79,7 +83,7 @@ static void begin_cluster(struct draft *draft, const char *name)
     must(backend != NULL);
     draft->plan = cJSON_CreateObject();
     cJSON *cluster = cJSON_AddObjectToObject(draft->plan, "cluster");
-    put_members(draft, cluster, !(backend->lacks >> RAFT_CONFIGURE & 1));
+    put_members(draft, cluster, backend->lacks);
     const char *preset = any_preset(draft, backend->fetches);
     ADD_KEYS(cluster, KEY("backend", name),
              KEY("raft", OBJECT(KEY("preset", preset), KEY("step_down_on_removal", (bool)true))));

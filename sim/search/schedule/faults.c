@@ -6,6 +6,7 @@
 #include "sim/backends/ability.h"
 #include "sim/base/object.h"
 #include "sim/base/quantity.h"
+#include "sim/scenario/read.h"
 #include "sim/search/schedule/draw.h"
 
 /* ---- texts ---- */
@@ -248,7 +249,7 @@ static void fill_newcomer(struct draw *draw, cJSON *item)
         fill_node(draw, item);
     else
         cJSON_AddStringToObject(item, "node", name_of(draw, last));
-    if (dice_once_in(&draw->dice, 4))
+    if (dice_once_in(&draw->dice, 4) && !backend_lacking(draw->cluster, 1U << ABILITY_LEARNERS))
         cJSON_AddStringToObject(item, "as", "learner");
 }
 
@@ -392,9 +393,8 @@ bool swarm_fault_suits(const struct scenario *cluster, bool hosts, bool own,
     if (!hosts &&
         action_does(action, break_raft | (!own && trusts_lease(cluster) ? break_lease : 0)))
         return false;
-    for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (cluster->nodes[id].backend.lacks & action->inputs)
-            return false;
+    if (backend_lacking(cluster, action->inputs))
+        return false;
     /* The ordinary core would run in KRaft's place. */
     if (scenario_is_kraft(cluster) && action->inputs >> ABILITY_JOINT_CHANGES & 1)
         return false;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "raft/membership.h"
+#include "sim/backends/ability.h"
 #include "sim/backends/backend.h"
 #include "sim/base/json.h"
 #include "sim/base/object.h"
@@ -26,9 +27,9 @@ uint32_t find_joining_node(const struct scenario *cluster)
                                                                                               : 0;
 }
 
-/* Sets random numbers of nodes and voters in the JSON `cluster`. If the membership `may_change`,
+/* Sets random numbers of nodes and voters in the JSON `cluster`. If the membership can change,
  * there can also be learners, non-members, and a node that stays down until it is added. */
-static void set_random_membership(struct draft *draft, cJSON *cluster, bool may_change)
+static void set_random_membership(struct draft *draft, cJSON *cluster, uint32_t lacks)
 {
     static const struct size {
         uint8_t voters, learners, spares;
@@ -36,6 +37,9 @@ static void set_random_membership(struct draft *draft, cJSON *cluster, bool may_
                  {3, 0, 0}, {3, 0, 0}, {4, 0, 0}, {5, 0, 0}, {5, 0, 0}, {1, 1, 0}, {1, 0, 2},
                  {2, 1, 0}, {2, 0, 1}, {3, 1, 0}, {3, 0, 1}, {3, 2, 0}, {3, 0, 2}};
     struct size size = sizes[dice_between(&draft->dice, 0, countof(sizes) - 1)];
+    size.voters = size.voters == 1 && lacks >> ABILITY_SINGLE_NODE & 1 ? 2 : size.voters;
+    size.learners = lacks >> ABILITY_LEARNERS & 1 ? 0 : size.learners;
+    bool may_change = !(lacks >> RAFT_CONFIGURE & 1);
     bool newcomer = dice_once_in(&draft->dice, 6) && may_change && !size.learners;
     uint64_t learners = may_change ? size.learners : 0, spares = may_change ? size.spares : 0;
     uint64_t count = size.voters + learners + spares + newcomer;
@@ -54,7 +58,7 @@ void choose_small_cluster(struct draft *draft, const char *backend)
      * timeout is only 5 to 9 ticks, with one heartbeat per tick. */
     draft->plan = cJSON_CreateObject();
     cJSON *cluster = cJSON_AddObjectToObject(draft->plan, "cluster");
-    set_random_membership(draft, cluster, !(backend_find(backend)->lacks >> RAFT_CONFIGURE & 1));
+    set_random_membership(draft, cluster, backend_find(backend)->lacks);
     cJSON_AddStringToObject(cluster, "backend", backend);
     cJSON *raft = cJSON_AddObjectToObject(cluster, "raft");
     if (strcmp(backend, raft_kraft.name) == 0) {

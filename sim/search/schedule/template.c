@@ -7,6 +7,7 @@
 #include "sim/backends/ability.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
+#include "sim/scenario/read.h"
 #include "sim/search/schedule/schedule.h"
 
 /* Returns one of the JSON templates in `group`, chosen at random. */
@@ -78,6 +79,7 @@ static bool backend_supports_action(const struct scenario *cluster, const cJSON 
     uint32_t lacks = cluster->nodes[1].backend.lacks |
                      (scenario_is_kraft(cluster) ? 1U << ABILITY_JOINT_CHANGES : 0);
     return !(what && lacks & action_find(what->valuestring)->inputs) &&
+           !(lacks >> ABILITY_LEARNERS & 1 && entry_adds_learner(entry)) &&
            !(json_member(entry, "demote") && cluster_compacts_logs(cluster));
 }
 

@@ -39,7 +39,9 @@ impl sys::Library {
             state: get_state::<N>,
             crash: crash::<N>,
             needs: ((N::NEEDS_TCP as u32) << sys::TCP)
-                | ((N::WAITS_FOR_DISK as u32) << sys::WAIT_FOR_DISK),
+                | ((N::WAITS_FOR_DISK as u32) << sys::WAIT_FOR_DISK)
+                | ((N::NO_LEARNERS as u32) << sys::NO_LEARNERS)
+                | ((N::NO_SINGLE_NODE as u32) << sys::NO_SINGLE_NODE),
             election_min_ns: election_min.as_nanos() as u64,
             election_max_ns: election_max.as_nanos() as u64,
             heartbeat_ns: heartbeat.as_nanos() as u64,

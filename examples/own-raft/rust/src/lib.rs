@@ -46,6 +46,13 @@ pub trait Node: Sized {
     /// If true, a node that starts a write gets no input until that write is durable.
     const WAITS_FOR_DISK: bool = false;
 
+    /// If true, no cluster or membership change has a learner.
+    const NO_LEARNERS: bool = false;
+
+    /// If true, every cluster starts with at least two voters. The library must refuse a membership
+    /// change that would leave only one.
+    const NO_SINGLE_NODE: bool = false;
+
     /// Set this if the library's timeouts are fixed in its code. They replace the scenario's timers,
     /// also in [`Start`], and `raftsim test` scales its suite to them.
     const TIMEOUTS: Option<Timeouts> = None;

@@ -25,6 +25,8 @@ pub const JOINT_CHANGE: u32 = 8;
 
 pub const TCP: u32 = 0;
 pub const WAIT_FOR_DISK: u32 = 1;
+pub const NO_LEARNERS: u32 = 2;
+pub const NO_SINGLE_NODE: u32 = 3;
 
 pub type Sim = *mut c_void;
 
@@ -189,6 +191,8 @@ mod tests {
             ("RAFTSIM_REMOVE", REMOVE as usize),
             ("RAFTSIM_TCP", TCP as usize),
             ("RAFTSIM_WAIT_FOR_DISK", WAIT_FOR_DISK as usize),
+            ("RAFTSIM_NO_LEARNERS", NO_LEARNERS as usize),
+            ("RAFTSIM_NO_SINGLE_NODE", NO_SINGLE_NODE as usize),
             ("RAFTSIM_JOINT_CHANGE", JOINT_CHANGE as usize),
             ("RAFTSIM_JOINT_CHANGE", Ability::JointChange as usize),
             ("RAFTSIM_APPEND_LIMITS", Ability::AppendLimits as usize),

@@ -42,6 +42,10 @@ pub trait Application: 'static {
     /// `election_timeout_min..election_timeout_max`. It replaces the scenario's timeouts.
     const ELECTION_TIMEOUT_MS: Range<u64> = 150..300;
     const HEARTBEAT_INTERVAL_MS: u64 = 50;
+    /// See [`crate::Node::NO_LEARNERS`].
+    const NO_LEARNERS: bool = false;
+    /// See [`crate::Node::NO_SINGLE_NODE`].
+    const NO_SINGLE_NODE: bool = false;
 
     /// Returns the other settings. Its timeouts and snapshot policy are ignored.
     fn config() -> Config {

@@ -94,6 +94,8 @@ impl<A: Application> Server<A> {
 
 impl<A: Application> Node for Server<A> {
     const NAME: &'static CStr = A::NAME;
+    const NO_LEARNERS: bool = A::NO_LEARNERS;
+    const NO_SINGLE_NODE: bool = A::NO_SINGLE_NODE;
     const TAKES: &'static [Ability] = &[
         Ability::Campaign,
         Ability::Read,

@@ -26,6 +26,10 @@ pub trait Service {
     const TIMING: Option<Timing> = None;
     /// List fewer abilities if the server lacks an operation, or ignores a setting in `config`.
     const TAKES: &'static [Ability] = SERVER_ABILITIES;
+    /// See [`Node::NO_LEARNERS`].
+    const NO_LEARNERS: bool = false;
+    /// See [`Node::NO_SINGLE_NODE`].
+    const NO_SINGLE_NODE: bool = false;
     /// How late a timer may fire; see [`Tasks::new`]. `None` means one tick of raft-rs.
     const TIMER_RESOLUTION: Option<Duration> = None;
 
@@ -163,6 +167,8 @@ impl<S> Asynchronous<S> {
 impl<S: Service> Node for Asynchronous<S> {
     const NAME: &'static CStr = S::NAME;
     const TAKES: &'static [Ability] = S::TAKES;
+    const NO_LEARNERS: bool = S::NO_LEARNERS;
+    const NO_SINGLE_NODE: bool = S::NO_SINGLE_NODE;
     const TIMEOUTS: Option<Timeouts> = Timing::timeouts(S::TIMING);
 
     fn open(host: &Host, mut start: Start) -> Self {

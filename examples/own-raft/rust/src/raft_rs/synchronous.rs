@@ -29,6 +29,10 @@ pub trait Loop {
     const TIMING: Option<Timing> = None;
     /// List fewer abilities if the server lacks an operation, or ignores a setting in `config`.
     const TAKES: &'static [Ability] = SERVER_ABILITIES;
+    /// See [`Node::NO_LEARNERS`].
+    const NO_LEARNERS: bool = false;
+    /// See [`Node::NO_SINGLE_NODE`].
+    const NO_SINGLE_NODE: bool = false;
     type Storage: Storage;
 
     /// Starts the server with the scenario's settings, at first and after each crash.
@@ -169,6 +173,8 @@ impl<L: Loop> Synchronous<L> {
 impl<L: Loop> Node for Synchronous<L> {
     const NAME: &'static CStr = L::NAME;
     const TAKES: &'static [Ability] = L::TAKES;
+    const NO_LEARNERS: bool = L::NO_LEARNERS;
+    const NO_SINGLE_NODE: bool = L::NO_SINGLE_NODE;
     const TIMEOUTS: Option<Timeouts> = Timing::timeouts(L::TIMING);
     const WAITS_FOR_DISK: bool = true;
 
