@@ -24,6 +24,7 @@ struct loaded {
     /* The wrapper of a Raft backend that runs as a separate program, which must be closed at exit.
      * NULL for an elector or a shared library. */
     const struct raftsim_library *program;
+    void *handle; /* of a shared library, or NULL */
     struct raft_backend backend;
     const struct elector_rules *elector; /* NULL for a Raft backend */
 };
@@ -73,16 +74,17 @@ static void try_dlopen(void *file)
 
 /* Loads a shared library, after a trial in a forked child, and returns the raftsim_library that it
  * exports. Returns NULL and sets `error` if loading fails or that struct is invalid. */
-static const struct raftsim_library *open_shared_object(const char *file, struct error *error)
+static const struct raftsim_library *open_shared_object(const char *file, void **handle,
+                                                        struct error *error)
 {
     const char *ended = guard_call_in_fork(guard_of_process(), try_dlopen, (void *)(uintptr_t)file);
     if (ended) {
         refuse(error, "%.300s %s while it was being loaded", file, ended);
         return NULL;
     }
-    void *handle = dlopen(file, RTLD_NOW | RTLD_LOCAL);
-    const struct raftsim_library *library = handle ? dlsym(handle, "raftsim_library") : NULL;
-    if (!handle)
+    *handle = dlopen(file, RTLD_NOW | RTLD_LOCAL);
+    const struct raftsim_library *library = *handle ? dlsym(*handle, "raftsim_library") : NULL;
+    if (!*handle)
         refuse(error, "cannot load %.300s", dlerror());
     else if (!library)
         refuse(error, "%.300s does not export raftsim_library (see raftsim_node.h)", file);
@@ -131,15 +133,17 @@ bool library_load(const char *name, const char *file, struct error *error)
         return refuse(error,
                       "%.300s is not executable (chmod +x); a library's name ends in .so or .dylib",
                       file);
+    void *handle = NULL;
     bool program = !is_shared_object(file);
     const struct raftsim_library *library =
-        program ? program_open(file, error) : open_shared_object(file, error);
+        program ? program_open(file, error) : open_shared_object(file, &handle, error);
     if (!library)
         return false;
     struct loaded *loaded = allocate(1, sizeof *loaded);
     *loaded = (struct loaded){{.close = unload_backend_or_elector},
                               copy_text(name),
                               program ? library : NULL,
+                              handle,
                               .backend = backend_from_library(library)};
     loaded->backend.build = build;
     if (!check_timeouts(file, &loaded->backend.declared, error)) {
@@ -150,37 +154,44 @@ bool library_load(const char *name, const char *file, struct error *error)
     return true;
 }
 
+/* Returns the next file that was loaded, or the first if `loaded` is NULL. */
+static const struct loaded *next_loaded(const struct loaded *loaded)
+{
+    return (const void *)(loaded ? loaded->kept.next : guard_resources());
+}
+
 bool library_shares_process(const struct raft_backend *backend)
 {
-    for (struct process_resource *kept = backend->context ? guard_resources() : NULL; kept;
-         kept = kept->next) {
-        const struct loaded *loaded = (const struct loaded *)(const void *)kept;
-        if (!loaded->program && !loaded->elector)
+    for (const struct loaded *loaded = NULL; backend->context && (loaded = next_loaded(loaded));)
+        if (loaded->handle)
             return true;
-    }
     return false;
 }
 
-/* Returns the user's Raft backend that was loaded under this name, or NULL. Ignores electors. */
-static const struct loaded *find_loaded_backend(const char *name)
+void library_unload_all(void)
 {
-    for (struct process_resource *kept = guard_resources(); kept; kept = kept->next) {
-        const struct loaded *loaded = (const struct loaded *)(const void *)kept;
-        if (!loaded->elector && strcmp(loaded->name, name) == 0)
+    for (const struct loaded *loaded = NULL; (loaded = next_loaded(loaded));)
+        if (loaded->handle)
+            dlclose(loaded->handle);
+}
+
+static const struct loaded *find_loaded(const char *name, bool is_elector)
+{
+    for (const struct loaded *loaded = NULL; (loaded = next_loaded(loaded));)
+        if ((loaded->elector != NULL) == is_elector && strcmp(loaded->name, name) == 0)
             return loaded;
-    }
     return NULL;
 }
 
 const struct raft_backend *library_find(const char *name)
 {
-    const struct loaded *loaded = find_loaded_backend(name);
+    const struct loaded *loaded = find_loaded(name, false);
     return loaded ? &loaded->backend : NULL;
 }
 
 const char *library_name(const char *name)
 {
-    const struct loaded *loaded = find_loaded_backend(name);
+    const struct loaded *loaded = find_loaded(name, false);
     return loaded ? loaded->name : NULL;
 }
 
@@ -205,18 +216,13 @@ bool library_load_elector(const char *file, struct error *error)
 
 const struct elector_rules *library_find_elector(const char *file)
 {
-    for (struct process_resource *kept = guard_resources(); kept; kept = kept->next) {
-        const struct loaded *loaded = (const struct loaded *)(const void *)kept;
-        if (loaded->elector && strcmp(loaded->name, file) == 0)
-            return loaded->elector;
-    }
-    return NULL;
+    const struct loaded *loaded = find_loaded(file, true);
+    return loaded ? loaded->elector : NULL;
 }
 
 void library_take_last_output(struct last_output *output)
 {
-    for (struct process_resource *kept = guard_resources(); kept; kept = kept->next) {
-        const struct loaded *loaded = (const struct loaded *)(const void *)kept;
+    for (const struct loaded *loaded = NULL; (loaded = next_loaded(loaded));) {
         struct last_output *own = loaded->elector   ? elector_program_last_output(loaded->elector)
                                   : loaded->program ? program_last_output(loaded->program)
                                                     : NULL;

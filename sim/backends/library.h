@@ -20,6 +20,9 @@ const char *library_name(const char *name);
  * and at least one loaded backend, not necessarily this one, is a shared library. Such code could
  * kill raftsim, so each run must then be tried in a forked child first (guard.h). */
 bool library_shares_process(const struct raft_backend *backend);
+/* Unloads the shared libraries, so that their destructors run and write coverage data. Call it only
+ * in a worker that is about to exit. */
+void library_unload_all(void);
 
 /* Loads the program of a partition elector (--elector), as library_load does for a backend. */
 bool library_load_elector(const char *file, struct error *error);

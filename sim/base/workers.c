@@ -113,6 +113,8 @@ static void do_jobs(const struct workers *plan, int from, int to)
         if (out.size >= FLUSH_SIZE || !more_waits(&orders))
             send_all(to, &out);
     }
+    if (plan->close)
+        plan->close();
     _exit(0);
 }
 

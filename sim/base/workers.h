@@ -17,6 +17,8 @@ struct workers {
     void *context;
     /* In a worker, once: what it keeps from job to job. May be NULL, as close may. */
     void *(*open)(void *context);
+    /* In a worker, after its last job. A worker runs no exit handlers. */
+    void (*close)(void);
     /* In a worker: does the job and appends its result. */
     void (*work)(void *context, void *state, uint64_t job, struct bytes *result);
     /* In a worker: this job may take much longer than those before it, so that what is ready is

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/backends/library.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/search/explore/steps.h"
@@ -414,6 +415,7 @@ static bool run_round(struct explore *explore, uint64_t first, uint64_t seeds)
                            .jobs = size,
                            .context = &round,
                            .open = open_bed,
+                           .close = library_unload_all,
                            .work = work,
                            .take = take,
                            .lost = lost,

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/backends/library.h"
 #include "sim/base/terminal.h"
 #include "sim/scenario/settings.h"
 
@@ -121,6 +122,7 @@ static void run_jobs_in_forked_workers(struct batch_state *batch_state)
     workers_run(&(struct workers){.count = batch_state->batch->workers,
                                   .jobs = batch_state->batch->count,
                                   .context = batch_state,
+                                  .close = library_unload_all,
                                   .work = run_job_in_worker,
                                   .take = batch_state->waiting ? deliver_results_in_job_order
                                                                : deliver_result,

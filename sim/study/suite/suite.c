@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/backends/library.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
@@ -430,6 +431,7 @@ void suite_run(struct suite *suite, const struct suite_plan *plan)
                                       .jobs = suite->jobs,
                                       .context = &running,
                                       .open = suite_worker_open,
+                                      .close = library_unload_all,
                                       .work = work,
                                       .apart = is_apart,
                                       .skips = is_needless,
