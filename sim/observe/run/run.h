@@ -14,9 +14,18 @@ void run_execute(struct run *run, const struct scenario *scenario, uint64_t seed
  * differs. */
 void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
                 const struct run_options *options);
+/* Call this on a seed that was run again, with the trace hash and verdict of its first run. If the
+ * user's code did not repeat that run, sets VERDICT_NONDETERMINISTIC and `why`, and returns false.
+ * A `first_hash` of 0 means unknown. */
+bool run_check_repeats(struct run *run, uint64_t first_hash, enum verdict first);
+/* Runs the latest seed again, and returns run_check_repeats. */
+bool run_repeat(struct run *run, const struct run_options *options);
 
 /* Judges a run that was stepped to its end (steps.h). */
 void run_judge(struct run *run);
+
+/* Only a user's library or elector can give two different runs for one seed. */
+bool scenario_runs_user_code(const struct scenario *scenario);
 
 /* A metric of the whole run, by a name that must exist; 0 if it has no value. */
 double run_metric(const struct run *run, const char *name);

@@ -143,3 +143,37 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
     free(first.items);
     free(second.items);
 }
+
+bool scenario_runs_user_code(const struct scenario *scenario)
+{
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (scenario->nodes[id].backend.build)
+            return true;
+    return scenario->elector && scenario->elector->build;
+}
+
+bool run_check_repeats(struct run *run, uint64_t first_hash, enum verdict first)
+{
+    /* Code that has crashed or hung may fail at another point, or may not be called again. */
+    bool fails_again = first == VERDICT_SAFETY && user_failure(run);
+    /* Not everything that the safety rules check is hashed. */
+    bool same_run = first_hash == run->trace_hash &&
+                    (first == VERDICT_SAFETY) == (run->verdict == VERDICT_SAFETY);
+    if (!first_hash || same_run || fails_again || !scenario_runs_user_code(run->scenario))
+        return true;
+    snprintf(run->why, sizeof run->why,
+             "the first had the result \"%s\", and the second had \"%s\"; "
+             "your code may keep state between runs",
+             verdict_name(first), verdict_name(run->verdict));
+    run->verdict = VERDICT_NONDETERMINISTIC;
+    run->only_unjudged = false;
+    return false;
+}
+
+bool run_repeat(struct run *run, const struct run_options *options)
+{
+    uint64_t hash = run->trace_hash;
+    enum verdict first = run->verdict;
+    run_execute(run, run->scenario, run->seed, options);
+    return run_check_repeats(run, hash, first);
+}

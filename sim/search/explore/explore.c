@@ -477,6 +477,7 @@ static void discover_storms(struct explore *explore, const struct failed_storms 
     cJSON *storm = named_schedule(explore, name);
     bed->style = storm_style(explore);
     char *text = testbed_reduce_storm(bed, storm, &trial);
+    explore->counts.by_end[trial.end] += trial.end != failed->trial.end;
     struct discovery *one = take_discovery(explore, &trial, text, name);
     one->schedules += failed->count - 1;
     one->first_at = min_u64(one->first_at, failed->first_at);
@@ -493,13 +494,7 @@ static void discover_harm(struct explore *explore, enum harm_id id)
     cJSON *schedule = named_schedule(explore, harmed->name);
     bed->style = *harmed->name == 's' ? storm_style(explore) : STYLE_SCATTERED;
     char *text = testbed_reduce_harm(bed, schedule, id, &trial);
-    if (!text) { /* a backend that does not repeat itself */
-        trial = (struct trial){.end = EXPLORE_HARMED,
-                               .cause = "this schedule",
-                               .detail = "a second run of this schedule ended differently"};
-        snprintf(trial.rule, sizeof trial.rule, "%s", harm_at(id)->name);
-        text = json_text(schedule);
-    }
+    explore->counts.by_end[trial.end] += trial.end == EXPLORE_NONDETERMINISTIC;
     struct discovery *one = add_discovery(explore, &trial, text, harmed->name);
     one->schedules = harmed->schedules;
     one->first_at = harmed->first_at;
@@ -538,6 +533,8 @@ int explore_status(const struct explore *explore)
     const uint64_t *ends = explore->counts.by_end;
     if (ends[EXPLORE_DIED])
         return 70;
+    if (ends[EXPLORE_NONDETERMINISTIC])
+        return verdict_status(VERDICT_NONDETERMINISTIC);
     if (ends[EXPLORE_SAFETY])
         return verdict_status(VERDICT_SAFETY);
     if (ends[EXPLORE_LIVENESS])

@@ -41,7 +41,7 @@ static uint32_t rank_of(const struct discovery *one)
         return 2 * (one->trial.end == EXPLORE_SAFETY ? HARM_safety : HARM_no_leader) + 1;
     if (one->trial.end == EXPLORE_EXPECTATION)
         return 2 * HARM_no_leader + 1;
-    return one->trial.end == EXPLORE_DIED ? 0 : RANK_LAST;
+    return one->trial.end > EXPLORE_SAFETY ? 0 : RANK_LAST;
 }
 
 /* The one command that shows it again. */
@@ -81,11 +81,10 @@ static const char *searched_words(const struct explore_counts *counts)
 /* Describes the runs that ended in this way, with the first of them as an example. */
 static const char *ending_words(const struct explore_report *report, enum explore_end end)
 {
-    static const char *const endings[] = {[EXPLORE_UNDECIDED] = "could not be judged",
-                                          [EXPLORE_EXPECTATION] = "did not recover",
-                                          [EXPLORE_LIVENESS] = "violated liveness",
-                                          [EXPLORE_SAFETY] = "failed",
-                                          [EXPLORE_DIED] = "crashed raftsim"};
+    static const char *const endings[] = {
+        [EXPLORE_UNDECIDED] = "could not be judged",   [EXPLORE_EXPECTATION] = "did not recover",
+        [EXPLORE_LIVENESS] = "violated liveness",      [EXPLORE_SAFETY] = "failed",
+        [EXPLORE_NONDETERMINISTIC] = "did not repeat", [EXPLORE_DIED] = "crashed raftsim"};
     const struct explore *explore = report->explore;
     const struct explore_counts *counts = &explore->counts;
     const char *runs = str(
@@ -281,6 +280,7 @@ static cJSON *tree_of_failure(const struct explore_report *report, size_t i)
                                            [EXPLORE_EXPECTATION] = "expectation",
                                            [EXPLORE_LIVENESS] = "liveness",
                                            [EXPLORE_SAFETY] = "safety",
+                                           [EXPLORE_NONDETERMINISTIC] = "nondeterministic",
                                            [EXPLORE_DIED] = "died"};
     const struct discovery *one = &report->explore->found[i];
     must(one->trial.end > EXPLORE_HARMED);

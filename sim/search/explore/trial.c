@@ -374,8 +374,26 @@ static void expect_it(cJSON *schedule, const struct trial *trial)
     cJSON_AddStringToObject(expect, safety ? "safety" : "liveness", word);
 }
 
+static void mark_nondeterministic(struct trial *trial)
+{
+    *trial = (struct trial){trial->events,
+                            trial->simulated_ns,
+                            .end = EXPLORE_NONDETERMINISTIC,
+                            .rule = "nondeterministic",
+                            .cause = "this schedule",
+                            .detail = "a second run of this schedule ended differently"};
+}
+
 static char *reduce(struct testbed *bed, const cJSON *schedule, struct trial *trial)
 {
+    struct trial again;
+    run_once(bed, schedule, &again);
+    if (fails_alike(bed, trial, &again)) {
+        *trial = again;
+    } else if (!trial->failure.library || !again.failure.library) {
+        mark_nondeterministic(trial);
+        return json_text(schedule);
+    }
     struct reduction reduction = {bed, trial};
     cJSON *left = shrink_schedule(bed->file, schedule,
                                   (struct shrink_goal){may_remove, still_fails, &reduction});
@@ -395,16 +413,15 @@ char *testbed_reduce_harm(struct testbed *bed, const cJSON *schedule, enum harm_
                           struct trial *trial)
 {
     bed->aim = harm;
-    run_once(bed, schedule, trial);
-    bool again = fails_alike(bed, &(struct trial){.end = EXPLORE_HARMED}, trial);
-    char *text = again ? reduce(bed, schedule, trial) : NULL;
+    *trial = (struct trial){.end = EXPLORE_HARMED};
+    char *text = reduce(bed, schedule, trial);
     bed->aim = HARM_COUNT;
     snprintf(trial->rule, sizeof trial->rule, "%s", harm_at(harm)->name);
     return text;
 }
 
-static bool passes_briefly(struct testbed *bed, const struct swarm *swarm, uint64_t seed,
-                           struct trial *trial)
+static bool is_decided_briefly(struct testbed *bed, const struct swarm *swarm, uint64_t seed,
+                               struct trial *trial)
 {
     struct scenario scenario;
     struct error error;
@@ -414,15 +431,18 @@ static bool passes_briefly(struct testbed *bed, const struct swarm *swarm, uint6
     if (!storm)
         return false;
     swarm_read(bed->file, storm, &scenario);
-    run_execute(bed->run, &scenario, seed,
-                &(struct run_options){.event_limit = bed->event_limit, .stops_at_duration = true});
+    const struct run_options brief = {.event_limit = bed->event_limit, .stops_at_duration = true};
+    run_execute(bed->run, &scenario, seed, &brief);
     *trial = (struct trial){.events = bed->run->events,
                             .simulated_ns = bed->run->simulated_ns,
                             .liveness_judged = true,
                             .accepted = bed->run->cluster->stream->accepted_count > 0};
+    bool passes = bed->run->verdict == VERDICT_PASS;
+    if (!passes && scenario_runs_user_code(&scenario) && !run_repeat(bed->run, &brief))
+        mark_nondeterministic(trial);
     scenario_close(&scenario);
     cJSON_Delete(storm);
-    return bed->run->verdict == VERDICT_PASS;
+    return passes || trial->end == EXPLORE_NONDETERMINISTIC;
 }
 
 void testbed_try_storm(struct testbed *bed, const struct swarm *swarm, uint64_t seed,
@@ -430,7 +450,7 @@ void testbed_try_storm(struct testbed *bed, const struct swarm *swarm, uint64_t 
 {
     struct error error;
     bed->style = swarm->base ? STYLE_STORM : STYLE_RECOVERY;
-    if (passes_briefly(bed, swarm, seed, trial))
+    if (is_decided_briefly(bed, swarm, seed, trial))
         return;
     cJSON *storm = random_scenario_generate(swarm, seed, false, &error);
     must(storm != NULL);
@@ -441,7 +461,7 @@ void testbed_try_storm(struct testbed *bed, const struct swarm *swarm, uint64_t 
 
 char *testbed_reduce_storm(struct testbed *bed, const cJSON *storm, struct trial *trial)
 {
-    if (trial->end > EXPLORE_UNDECIDED)
+    if (trial->end > EXPLORE_UNDECIDED && trial->end != EXPLORE_NONDETERMINISTIC)
         return reduce(bed, storm, trial);
     trial->faults = (uint32_t)(cJSON_GetArraySize(json_member(storm, "timeline")) +
                                cJSON_GetArraySize(json_member(storm, "chaos")));

@@ -18,7 +18,8 @@ enum explore_end {
     EXPLORE_EXPECTATION, /* the cluster did not recover from a storm */
     EXPLORE_LIVENESS,
     EXPLORE_SAFETY,
-    EXPLORE_DIED /* raftsim itself */
+    EXPLORE_NONDETERMINISTIC, /* a failure or harm did not occur again in a second run */
+    EXPLORE_DIED              /* raftsim itself */
 };
 
 enum { CAUSE_SIZE = 160 };

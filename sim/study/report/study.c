@@ -1,5 +1,6 @@
 #include "sim/study/report/study.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/show/ending.h"
@@ -177,11 +178,40 @@ static void keep(struct study *study, uint64_t seed)
         study->kept[study->kept_count++] = seed;
 }
 
+/* The report shows each kind of failure by running its first seed again. The first of those seeds
+ * that does not repeat becomes a failure of its own. */
+static void check_failures_repeat(struct sweep *sweep, struct run *run)
+{
+    for (size_t i = 0; i < sweep->group_count; i++) {
+        struct failure_group *group = &sweep->groups[i];
+        if (group->verdict == VERDICT_DIED)
+            continue;
+        run_execute(run, sweep->scenario, group->seed, NULL);
+        if (run_check_repeats(run, group->hash, (enum verdict)group->verdict))
+            continue;
+        sweep->verdicts[group->verdict]--;
+        sweep->verdicts[run->verdict]++;
+        sweep->first_seeds[run->verdict] = run->seed;
+        if (--group->runs) {
+            i = sweep->group_room = sweep->group_count++;
+            sweep->groups = make_room(sweep->groups, &sweep->group_room, i + 1, sizeof *group);
+        } else {
+            free(group->rule);
+            free(group->detail);
+        }
+        sweep->groups[i] = (struct failure_group){
+            run->verdict, run->seed, 1, .detail = copy_text(run->why), .harm = HARM_COUNT};
+        return;
+    }
+}
+
 void study_choose_runs(struct study *study)
 {
     const struct sweep *sweep = &study->sweep;
     study->worst = run_new();
     study->strip = strip_new();
+    if (scenario_runs_user_code(sweep->scenario))
+        check_failures_repeat(&study->sweep, study->worst);
     run_execute(study->worst, &study->own.scenario, worst_seed(study, &study->worst_name),
                 &(struct run_options){.subscribe = strip_open, .context = study->strip});
     keep(study, study->worst->seed);

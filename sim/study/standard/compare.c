@@ -281,8 +281,10 @@ static void combine_verdicts(struct fault_comparison *all)
     for (struct compared_fault *fault = all->faults; fault < all->end; fault++) {
         fault->result.gate =
             objectives_verdict(&fault->b->outcome.sweep.objectives, fault->result.gate);
-        if (standard_row_gate(fault->b) == VERDICT_SAFETY)
-            fault->result.gate = VERDICT_SAFETY;
+        if (standard_row_gate(fault->b) <= VERDICT_SAFETY)
+            fault->result.gate = standard_row_gate(fault->b);
+        if (fault->a && standard_row_gate(fault->a) == VERDICT_NONDETERMINISTIC)
+            fault->result.gate = VERDICT_NONDETERMINISTIC;
         all->rating = rating_worst(all->rating, counted_rating(&fault->result));
         if (!all->leading || has_more_serious_result(fault, all->leading))
             all->leading = fault;

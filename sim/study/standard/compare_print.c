@@ -12,8 +12,8 @@
 
 const char *fault_result_label(const struct compared_fault *fault)
 {
-    if (fault->result.gate == VERDICT_SAFETY)
-        return "unsafe";
+    if (fault->result.gate <= VERDICT_SAFETY)
+        return fault->result.gate == VERDICT_SAFETY ? "unsafe" : "varies";
     if (fault->result.gate == VERDICT_EXPECTATION)
         return fault->result.rating == RATING_WORSE ? "worse" : "missed";
     if (fault->result.gate == VERDICT_UNDECIDED)
@@ -83,7 +83,9 @@ static enum light fault_comparison_light(const struct fault_comparison *all)
 const char *describe_fault_result(const struct compared_fault *fault)
 {
     const char *reason;
-    if (fault->result.gate == VERDICT_SAFETY || !fault->report.runs)
+    if (fault->a && standard_row_gate(fault->a) == VERDICT_NONDETERMINISTIC)
+        reason = str("A: %s", fault->a->reason);
+    else if (fault->result.gate <= VERDICT_SAFETY || !fault->report.runs)
         reason = fault->b->reason;
     else if (!fault->result.by_verdict)
         reason = compare_reason(&fault->report);

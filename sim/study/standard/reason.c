@@ -16,7 +16,8 @@ static void add_to_reason(struct standard_row *row, const char *sentence)
 }
 
 /* Runs row->seed again and adds a sentence on what happened in that run. The rerun is needed
- * because a sweep keeps only the names of harms. Returns true if an outage lasted until the repair.
+ * because a sweep keeps only the names of harms. The row fails if the run does not repeat. Returns
+ * true if an outage lasted until the repair.
  */
 static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
 {
@@ -24,6 +25,19 @@ static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
         return false;
     struct run *run = run_new();
     run_execute(run, &row->scenario, row->seed, NULL);
+    struct sweep *sweep = &row->outcome.sweep;
+    enum verdict first = id < HARM_COUNT                      ? sweep->harms[id].verdict
+                         : row->verdict == STANDARD_UNDECIDED ? VERDICT_UNDECIDED
+                                                              : VERDICT_LIVENESS;
+    if (!run_check_repeats(
+            run, id < HARM_COUNT ? sweep->harms[id].hash : sweep->first_hashes[first], first)) {
+        sweep->verdicts[VERDICT_NONDETERMINISTIC]++;
+        row->verdict = STANDARD_FAILED;
+        row->cause = verdict_name(VERDICT_NONDETERMINISTIC);
+        row->reason = str("Seed %" PRIu64 " gave two different runs: %s.", row->seed, run->why);
+        run_free(run);
+        return false;
+    }
     const char *words = harms_have(run->account.harms, id)
                             ? account_harm_text(run, id)
                             : str("%s", run->liveness_absent ? run_liveness(run) : run->why);

@@ -55,23 +55,19 @@ static uint32_t line_of(const struct run *run)
     return run->doubt ? run->doubt->expectation->place.line : 0;
 }
 
-/* Is it the least seed so far of those that fail so? */
-static bool is_news(struct worker_state *state, const struct worded *now)
+/* Returns the lowest seed that this worker has described with the same failure, or UINT64_MAX. */
+static uint64_t *lowest_described_seed(struct worker_state *state, const struct suite_case *one,
+                                       enum suite_kind kind, const char *key)
 {
     for (size_t i = 0; i < state->worded_count; i++) {
         struct worded *before = &state->worded[i];
-        if (before->one != now->one || before->kind != now->kind ||
-            strcmp(before->key, now->key) != 0)
-            continue;
-        bool less = now->seed < before->seed;
-        before->seed = less ? now->seed : before->seed;
-        return less;
+        if (before->one == one && before->kind == kind && strcmp(before->key, key) == 0)
+            return &before->seed;
     }
     state->worded = make_room(state->worded, &state->worded_room, state->worded_count + 1,
                               sizeof *state->worded);
-    state->worded[state->worded_count] = *now;
-    state->worded[state->worded_count++].key = copy_text(now->key);
-    return true;
+    state->worded[state->worded_count] = (struct worded){one, kind, copy_text(key), UINT64_MAX};
+    return &state->worded[state->worded_count++].seed;
 }
 
 /* Lines for a person about the run that the report is of. */
@@ -167,13 +163,12 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
 {
     struct run *run = state->run;
     const struct suite_case *one = suite_case_of(suite, job);
-    struct worded now = {.one = one};
     struct run_options options = {.subscribe = evidence_open, .context = state->evidence};
     struct report report = suite_report(suite, run, state->evidence);
     struct suite_result head = {.own = job == one->first_job};
     uint64_t began_ns = wall_ns();
     const char *reason = "", *detail = NULL;
-    now.seed = suite_seed_of(one, job);
+    uint64_t seed = suite_seed_of(one, job);
     if (suite_job_counts_for_baseline(one, job))
         options.yardstick = one->baseline->runs->yardstick;
     if (head.own) {
@@ -184,25 +179,29 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
         head.outweighed = run->account.outweighed;
         head.unexpected = head.harms & account_unexpected(&run->account);
     } else {
-        run_execute(run, scenario, now.seed, &(struct run_options){.yardstick = options.yardstick});
-        baseline_excuse_run(one->baseline, run, now.seed);
+        run_execute(run, scenario, seed, &(struct run_options){.yardstick = options.yardstick});
+        baseline_excuse_run(one->baseline, run, seed);
         head.kind = run->only_unjudged ? SUITE_PASSED : kind_of(run);
     }
-    now.kind = head.kind;
-    const struct run_failure failure = run_failure(run);
-    now.key = failure.key;
+    struct run_failure failure = run_failure(run);
+    uint64_t *lowest = lowest_described_seed(state, one, head.kind, failure.key);
+    if (head.kind != SUITE_PASSED && (head.own || seed < *lowest)) {
+        reason = reason_for(run, head.kind);
+        if (head.own || run_repeat(run, &options)) {
+            *lowest = head.own ? *lowest : seed;
+            baseline_excuse_run(one->baseline, run, seed);
+        } else {
+            head.kind = SUITE_NONDETERMINISTIC;
+            failure = run_failure(run);
+            reason = reason_for(run, head.kind);
+        }
+        detail = words_for(suite, one, &report, head.kind);
+    }
     head.line = one->swarm ? 0 : line_of(run);
     head.loses = failure.loses;
     note_accepted(run, &head);
-    if (head.kind != SUITE_PASSED && (head.own || is_news(state, &now))) {
-        if (!head.own)
-            run_execute(run, scenario, now.seed, &options);
-        baseline_excuse_run(one->baseline, run, now.seed);
-        detail = words_for(suite, one, &report, head.kind);
-        reason = reason_for(run, head.kind);
-    }
     size_t head_at = result->size;
-    pack(result, &head, now.key, reason, detail);
+    pack(result, &head, failure.key, reason, detail);
     if (head.own)
         pack_results(run, result);
     pack_harms(run, head.harms, result);
@@ -216,22 +215,39 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
            sizeof work_ns);
 }
 
-/* Most clusters recover soon, and the long calm of their schedule would only cost time. */
-static bool passes_briefly(const struct suite *suite, struct worker_state *state, uint64_t seed,
-                           struct suite_result *head)
+static void pack_failure(struct bytes *result, enum suite_kind kind, const char *reason)
 {
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    DOC_SAY(&doc, reason, .indent = 4);
+    pack(result, &(struct suite_result){.kind = kind}, "", reason, str_take(doc_text(&doc)));
+}
+
+/* Most clusters recover soon, and the long calm of their schedule would only cost time. Returns
+ * false, without a result, if the full run is needed. A failure that does not repeat is reported
+ * here, because the full run might pass. */
+static bool work_briefly(const struct suite *suite, struct run *run, uint64_t seed,
+                         struct bytes *result)
+{
+    const struct run_options brief = {.stops_at_duration = true};
+    uint64_t began_ns = wall_ns();
     struct scenario scenario;
     struct error error;
     if (!suite_seed_allows_brief_run(suite->settings, seed))
         return false;
-    bool passes = suite_generate_random_scenario(suite->settings, seed, true, &scenario, &error);
-    if (passes) {
-        run_execute(state->run, &scenario, seed, &(struct run_options){.stops_at_duration = true});
-        passes = state->run->verdict == VERDICT_PASS;
-        note_accepted(state->run, head);
+    bool done = suite_generate_random_scenario(suite->settings, seed, true, &scenario, &error);
+    if (done) {
+        run_execute(run, &scenario, seed, &brief);
+        struct suite_result head = {.kind = SUITE_PASSED, .work_ns = wall_ns() - began_ns};
+        note_accepted(run, &head);
+        if (run->verdict == VERDICT_PASS)
+            pack(result, &head, "", "", NULL);
+        else if (scenario_runs_user_code(&scenario) && !run_repeat(run, &brief))
+            pack_failure(result, SUITE_NONDETERMINISTIC, reason_for(run, SUITE_NONDETERMINISTIC));
+        else
+            done = false;
     }
     scenario_close(&scenario);
-    return passes;
+    return done;
 }
 
 /* A change by --set may fit some drawn clusters and not others. */
@@ -241,21 +257,13 @@ static void work_schedule(const struct suite *suite, struct worker_state *state,
     const struct suite_case *one = suite_case_of(suite, job);
     struct scenario scenario;
     struct error error;
-    uint64_t seed = suite_seed_of(one, job), began_ns = wall_ns();
-    struct suite_result head = {.kind = SUITE_PASSED};
-    if (job != one->first_job && passes_briefly(suite, state, seed, &head)) {
-        head.work_ns = wall_ns() - began_ns;
-        pack(result, &head, "", "", NULL);
+    uint64_t seed = suite_seed_of(one, job);
+    if (job != one->first_job && work_briefly(suite, state->run, seed, result))
         return;
-    }
-    if (suite_generate_random_scenario(suite->settings, seed, false, &scenario, &error)) {
+    if (suite_generate_random_scenario(suite->settings, seed, false, &scenario, &error))
         work_seed(suite, state, &scenario, job, result);
-    } else {
-        struct doc doc = {.columns = COLUMNS_USUAL};
-        DOC_SAY(&doc, error.text, .indent = 4);
-        const char *detail = str_take(doc_text(&doc));
-        pack(result, &(struct suite_result){.kind = SUITE_REFUSED}, "", error.text, detail);
-    }
+    else
+        pack_failure(result, SUITE_REFUSED, error.text);
     scenario_close(&scenario);
 }
 

@@ -52,7 +52,8 @@ struct summary {
 struct failure_group {
     uint32_t verdict; /* enum verdict, or VERDICT_DIED */
     uint64_t seed, runs;
-    char *rule; /* safety; else NULL */
+    uint64_t hash; /* the trace hash of that seed; 0 if another version stored it */
+    char *rule;    /* safety; else NULL */
     char *detail;
     struct last_output last_output;
     enum harm_id harm; /* the gravest unexpected one, if only "strict" failed; else HARM_COUNT */
@@ -63,6 +64,8 @@ struct harm_runs {
     uint64_t runs;
     uint64_t unexpected; /* those of them in which the scenario does not expect it */
     uint64_t seed;       /* the least of the unexpected ones, or else of all */
+    uint64_t hash;       /* of that seed, as is `verdict` */
+    enum verdict verdict;
 };
 
 /* A rule that broke after the first one of a run (continue_after). */
@@ -107,6 +110,7 @@ struct sweep {
     struct seed_range range; /* that were asked for */
     uint64_t runs, verdicts[VERDICT_DIED + 1];
     uint64_t first_seeds[VERDICT_DIED + 1]; /* the lowest with each verdict other than a pass */
+    uint64_t first_hashes[VERDICT_DIED + 1];
     uint64_t unsafe;
     uint64_t live;   /* decided, with a leader at the end, and without a lasting harm */
     uint64_t judged; /* runs in which liveness held or was absent */

@@ -78,6 +78,7 @@ static void add_to_failure_group(struct sweep *sweep, const struct result *run)
     group->detail = copy_text(run->detail);
     group->detail[result_split_detail(run, &group->last_output)] = '\0';
     group->seed = run->seed;
+    group->hash = run->older ? 0 : run->trace_hash;
 }
 
 /* Counts a run that violated this safety rule after it had already violated another rule. */
@@ -172,7 +173,8 @@ static void count_harms_and_pick_seeds(struct harm_runs *counts, uint32_t harms,
         bool unexpected = !harms_have(run->expected, harms_first_in_table(harms));
         bool first = unexpected ? harm->unexpected == 0 : harm->runs == 0;
         if (first || (run->seed < harm->seed && (unexpected || harm->unexpected == 0)))
-            harm->seed = run->seed;
+            *harm = (struct harm_runs){harm->runs, harm->unexpected, run->seed, run->trace_hash,
+                                       (enum verdict)run->verdict};
         harm->runs++;
         harm->unexpected += unexpected;
     }
@@ -328,6 +330,7 @@ static void copy_failure_groups(struct sweep *sweep, const struct sweep *counted
         group->detail = copy_text(str_escaped(group->detail));
         group->rule = group->rule[0] ? copy_text(str_escaped(group->rule)) : NULL;
         sweep->first_seeds[group->verdict] = group->seed;
+        sweep->first_hashes[group->verdict] = group->hash;
     }
 }
 
