@@ -170,6 +170,9 @@ struct cluster_state {
     /* Observers may modify only `stream` and `observers`. */
     struct stream *stream;
     struct observers *observers; /* sim/observe/judge/observers.h */
+    /* The kinds of membership change that a leader has refused, and that any node has accepted. Bit
+     * 0 is a joint change; the others follow enum raft_change_kind. */
+    uint32_t changes_refused, changes_accepted;
 };
 
 /* Raft entries that carry metadata have ids from here up; clients' commands have lower ids. */

@@ -70,6 +70,10 @@ bool library_shares_process(const struct raft_backend *backend)
     return false;
 }
 
+void library_unload_all(void)
+{
+}
+
 void library_take_last_output(struct last_output *output)
 {
     (void)output;

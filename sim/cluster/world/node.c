@@ -350,6 +350,20 @@ static void carry_out_badly(struct world *world, struct node *node, enum raft_in
     }
 }
 
+/* Notes whether the node refused the membership change of its latest step. */
+static void note_change_request(struct world *world, const struct node *node, uint64_t id)
+{
+    const struct raft_change change = raft_change_of(id);
+    uint32_t kind = change.count == 1 ? 2U << change.steps[0].kind : 1;
+    bool refused = false;
+    for (uint32_t i = 0; i < world->output.note_count; i++)
+        refused |= world->output.notes[i].kind == RAFT_NOTE_PROPOSAL_DROPPED;
+    if (!refused)
+        world->state.changes_accepted |= kind;
+    else if (cluster_leader(&world->state) == node->state.id)
+        world->state.changes_refused |= kind;
+}
+
 static inline void step_once(struct world *world, struct node *node, struct raft_input *input,
                              struct follow *follow)
 {
@@ -359,6 +373,8 @@ static inline void step_once(struct world *world, struct node *node, struct raft
     input->behind_ns = clock_machine(world, node) - input->now_ns;
     input->chance_key = node->chance_key;
     node->state.backend.step(node->state.raft, input, output);
+    if (input->kind == RAFT_PROPOSE && raft_is_change(input->value))
+        note_change_request(world, node, input->value);
     emit_changes(world, node);
     if (output->end != RAFT_GOES_ON) {
         if (output->end == RAFT_PANICKED)

@@ -70,7 +70,7 @@ char *testbed_reduce_storm(struct testbed *bed, const cJSON *storm, struct trial
 /* Did two schedules end in the same way? */
 bool trials_are_alike(const struct trial *a, const struct trial *b);
 /* Of a schedule that passes with this harm: leaves out what the harm does not need. The caller
- * frees the scenario that is returned. NULL: this run of it did not have the harm. */
+ * frees the scenario that is returned. If the harm does not recur, `trial` says so. */
 char *testbed_reduce_harm(struct testbed *bed, const cJSON *schedule, enum harm_id harm,
                           struct trial *trial);
 void testbed_close(struct testbed *bed);

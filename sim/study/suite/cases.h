@@ -96,9 +96,15 @@ struct suite_case {
     struct scenario scenario; /* if it was refused, only `file` is valid */
     bool swarm;               /* each seed is a random scenario; `scenario` is the first */
     bool for_user_code;       /* in the folder of scenarios for the library or elector under test */
-    bool deselected;          /* skipped because of --only or --skip */
-    bool left_out;            /* a file that is reported but not run, such as an unused baseline */
-    char *qualified;          /* "NAME (FILE)" if another case has the same name; else NULL */
+    bool may_skip; /* shipped for the code under test, and found in a folder rather than named */
+    bool unsuited; /* skipped, but not for a missing feature that was declared; always listed */
+    struct suite_refusals {
+        uint32_t refused, accepted; /* as in cluster_state, over all runs */
+        bool has_other_problem;     /* a failure or harm that a refused change cannot explain */
+    } changes;
+    bool deselected; /* skipped because of --only or --skip */
+    bool left_out;   /* a file that is reported but not run, such as an unused baseline */
+    char *qualified; /* "NAME (FILE)" if another case has the same name; else NULL */
     bool has_baseline, over;
     /* A long sweep and the baseline check were skipped, because the run with the scenario's own
      * seed failed without ever electing a leader. */

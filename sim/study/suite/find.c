@@ -98,7 +98,24 @@ static void limit_seeds(const struct settings *settings, struct scenario *scenar
     scenario->sweep_last = min_u64(scenario->sweep_last, scenario->sweep_first + most - 1);
 }
 
-static void add_file(struct suite *suite, const char *path, bool may_skip, bool few_seeds)
+/* Returns true if the file has no mistake once "--set cluster.nodes" is left out. */
+static bool is_valid_at_own_size(const char *path, const struct settings *settings)
+{
+    struct strs kept = {0};
+    struct scenario scenario;
+    struct error error;
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (!setting_has_key(settings->items[i], "cluster.nodes"))
+            strs_add(&kept, settings->items[i]);
+    bool valid = variant_read(&scenario, path, NULL,
+                              &(struct settings){(uint32_t)kept.count, kept.items}, &error) ||
+                 scenario.unsupported[0];
+    scenario_close(&scenario);
+    return valid && kept.count < settings->count;
+}
+
+static void add_file(struct suite *suite, const char *path, bool in_folder, bool shipped,
+                     bool few_seeds)
 {
     struct error error;
     struct suite_case *one = case_of(suite, path);
@@ -112,15 +129,20 @@ static void add_file(struct suite *suite, const char *path, bool may_skip, bool 
         one = add_case(suite);
     }
     struct scenario *scenario = &one->scenario;
+    one->may_skip = in_folder && shipped;
     if (!variant_read(scenario, path, NULL, suite->settings, &error) ||
         !check_settings_file_not_empty(scenario, &error)) {
-        bool skips = may_skip && scenario->unsupported[0];
+        one->unsuited = one->may_skip && !scenario->unsupported[0] &&
+                        is_valid_at_own_size(path, suite->settings);
+        bool skips = one->unsuited || (in_folder && scenario->unsupported[0]);
         struct text errors = {0};
         if (!skips)
             scenario_errors(scenario, &error, &errors);
         one->errors = errors.data;
         set_aside(one, path, skips ? SUITE_SKIPPED : SUITE_REFUSED,
-                  skips ? scenario->unsupported : error.text);
+                  one->unsuited ? str("it is invalid with this cluster.nodes: %s", error.text)
+                  : skips       ? scenario->unsupported
+                                : error.text);
         return;
     }
     if (suite->runs > 0) {
@@ -167,7 +189,7 @@ static void add_files(struct suite *suite, const struct suite_files *files)
         swarms = swarms && inside;
         uint32_t added = suite->count;
         add_file(suite, files->scenarios.items[i], files->is_folder,
-                 files->is_folder && few_seeds && inside);
+                 inside || (few_seeds && files->by_name), files->is_folder && few_seeds && inside);
         if (added < suite->count)
             suite->cases[added].for_user_code = inside;
     }

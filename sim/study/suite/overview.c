@@ -105,7 +105,7 @@ const char *overview_caveats(const struct suite *suite)
     for (uint32_t i = 0; i < suite->count; i++) {
         baselines += suite->cases[i].has_baseline;
         unsupported += suite->cases[i].kind == SUITE_SKIPPED && !suite->cases[i].left_out &&
-                       !suite->cases[i].deselected;
+                       !suite->cases[i].deselected && !suite->cases[i].unsuited;
     }
     return SENTENCES(
         IF(not_run, "The test stopped early, so %s %s not completed.",

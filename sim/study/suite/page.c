@@ -37,7 +37,7 @@ static void print_case(const struct suite *suite, const struct suite_case *one, 
 static bool needs_look(const struct suite *suite, const struct suite_case *one)
 {
     if (one->kind == SUITE_SKIPPED)
-        return !one->deselected && !settings_have_backend(suite->settings);
+        return one->unsuited || (!one->deselected && !settings_have_backend(suite->settings));
     return one->kind < SUITE_AS_EXPECTED || suite_scenario_with_notes(one) || one->objectives.count;
 }
 

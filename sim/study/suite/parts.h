@@ -20,6 +20,7 @@ struct suite_result {
     uint32_t harms, unexpected, outweighed; /* of the own seed, as in struct suite_case */
     bool excused;                           /* the same */
     struct silent_node silence;             /* the same */
+    struct suite_refusals changes;
     uint64_t work_ns;
     /* The accepted rules that broke. Their names are constants, which a forked worker shares with
      * its parent. */

@@ -257,6 +257,9 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
     for (size_t i = 0; i < SUITE_ACCEPTED_MAX && head.accepted[i]; i++)
         add_accepted(running->suite, head.accepted[i], job);
     one->unexpected |= head.unexpected;
+    one->changes.refused |= head.changes.refused;
+    one->changes.accepted |= head.changes.accepted;
+    one->changes.has_other_problem |= head.changes.has_other_problem;
     one->excused |= head.excused;
     one->outweighed |= head.outweighed;
     one->silence = head.own ? head.silence : one->silence;
@@ -416,6 +419,24 @@ static void prepare(struct suite *suite)
     }
 }
 
+/* Skips a case whose runs could not test their membership change, and showed no other problem. The
+ * last case stays, because a suite that tested nothing must not pass. */
+static void skip_if_change_refused(const struct suite *suite, struct suite_case *one)
+{
+    if (!one->may_skip || !(one->changes.refused & ~one->changes.accepted) ||
+        one->changes.has_other_problem || one->ended < one->jobs ||
+        suite_count(suite, SUITE_SKIPPED) + 1 == suite->count)
+        return;
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (one->failures[i].source != SUITE_OF_RUNS || one->failures[i].kind == SUITE_FAULT)
+            return;
+    clear_failures(one);
+    one->harms = one->unexpected = 0;
+    one->kind = SUITE_SKIPPED;
+    one->unsuited = true;
+    one->refusal = copy_text("the library always refused one of its membership changes");
+}
+
 /* After an interrupt, cases that have finished or failed are judged, also after unfinished ones. */
 void suite_run(struct suite *suite, const struct suite_plan *plan)
 {
@@ -446,6 +467,7 @@ void suite_run(struct suite *suite, const struct suite_plan *plan)
         conclude_interrupted(&suite->cases[suite->first_open]);
     }
     for (uint32_t i = 0; i < suite->count; i++) {
+        skip_if_change_refused(suite, &suite->cases[i]);
         suite->jobs += suite->cases[i].added_seeds;
         suite->ended += suite->cases[i].added_seeds;
         if (suite->cases[i].seeds > 0 && !suite->cases[i].swarm)

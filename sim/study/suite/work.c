@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/base/stopwatch.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/run_judgement.h"
@@ -156,6 +157,25 @@ static void note_accepted(const struct run *run, struct suite_result *head)
         head->accepted[i] = stream->accepted[i].rule;
 }
 
+/* A refused membership change stays unfinished, and brings no new members or leader. It explains
+ * nothing else. */
+static struct suite_refusals refusals_of(const struct run *run, enum suite_kind kind)
+{
+    bool other = (kind != SUITE_PASSED && run->verdict != VERDICT_EXPECTATION) || run->doubt ||
+                 (kind != SUITE_PASSED && !run->cluster->changes_refused) ||
+                 account_unexpected(&run->account) & ~HARM_BIT(step_unfinished);
+    for (uint32_t i = 0; i < run->finding_count; i++) {
+        const struct expectation_result *check = &run->findings[i];
+        const char *name = check->expectation->text;
+        bool counts_effect =
+            starts_with(name, "leaders.count") || starts_with(name, "members.changed");
+        if (!check->held && !expectation_is_strict(check->expectation))
+            other |= !counts_effect || check->bound->op != BOUND_GE;
+    }
+    return (struct suite_refusals){run->cluster->changes_refused, run->cluster->changes_accepted,
+                                   other};
+}
+
 /* A seed of the sweep runs again when it failed, for the records that show why. If only its
  * liveness could not be judged, the sweep as a whole decides. */
 static void work_seed(const struct suite *suite, struct worker_state *state,
@@ -198,6 +218,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
         detail = words_for(suite, one, &report, head.kind);
     }
     head.line = one->swarm ? 0 : line_of(run);
+    head.changes = refusals_of(run, head.kind);
     head.loses = failure.loses;
     note_accepted(run, &head);
     size_t head_at = result->size;
@@ -242,7 +263,8 @@ static bool work_briefly(const struct suite *suite, struct run *run, uint64_t se
         if (run->verdict == VERDICT_PASS)
             pack(result, &head, "", "", NULL);
         else if (scenario_runs_user_code(&scenario) && !run_repeat(run, &brief))
-            pack_failure(result, SUITE_NONDETERMINISTIC, reason_for(run, SUITE_NONDETERMINISTIC));
+            pack_failure(result, SUITE_NONDETERMINISTIC,
+                         str("schedule %s gave two different runs: %s", str_count(seed), run->why));
         else
             done = false;
     }
