@@ -8,7 +8,7 @@ with() { "$program" "${@:2}" --backend "$folder/lib$1.so"; }
 # Tests one scenario of the suite beside another that passes. Arguments: library name, scenario, flags.
 in_suite() { with "$1" test library --runs 1 --only "$2" --only storm-of-cuts "${@:3}"; }
 # Each prints a sed script. Argument: a C condition on `input`.
-refuses() { echo "s/^    if \(input->kind == RAFTSIM_READ\)\$/    if ($1) return 0;\n&/"; }
+refuses() { printf %s "s/^    if \(input->kind == RAFTSIM_READ\)\$/    if ($1) return 0;\n&/"; }
 drops() { refuses "$1" | sed 's/return 0/return 1/'; }
 learner='input->change_count \&\& input->changes[input->change_count - 1].kind == RAFTSIM_ADD_LEARNER'
 build_library plain ''

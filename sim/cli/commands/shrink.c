@@ -258,6 +258,8 @@ static int command(int argc, char **argv)
         status = work(&shrink, argv[0], &given);
     else
         print_errors(&shrink.given, &error);
+    if (shrink.varies)
+        status = verdict_status(VERDICT_NONDETERMINISTIC);
     shrink_close(&shrink);
     return status;
 }

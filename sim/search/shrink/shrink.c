@@ -135,9 +135,17 @@ static bool set_goal(struct shrink *shrink, struct error *error)
     if (failure_kind_of_trial(first) == VERDICT_PASS ||
         (failure_kind_of_trial(first) == VERDICT_EXPECTATION && first->strict_missed))
         shrink->harm = shrink_main_harm(first);
+    cJSON *original = cJSON_Duplicate(shrink->plan, true);
     schedule_write_ids(shrink->plan);
     expect_failure(shrink);
     bool reached = reach_goal(shrink);
+    const struct shrink_trial again = reached ? *first : shrink_probe(shrink, original);
+    cJSON_Delete(original);
+    shrink->varies =
+        !again.refused && (again.verdict != first->verdict || again.events != first->events);
+    if (shrink->varies)
+        return refuse(error, "%.300s: seed %" PRIu64 " gave two different runs", shrink->file,
+                      shrink->seed);
     /* A run that expects a state at its end does not go on to see whether that lasts. */
     if (!reached && shrink->harm < HARM_COUNT && !harms_have(shrink->outcome.harms, shrink->harm))
         return refuse(error,

@@ -89,6 +89,7 @@ struct shrink {
     bool (*go_on)(const struct shrink *shrink);
     void *context;
     struct shrink_state *state;
+    bool varies; /* shrink_open failed because the seed did not repeat */
 };
 
 #endif
