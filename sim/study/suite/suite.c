@@ -428,7 +428,8 @@ static void skip_if_change_refused(const struct suite *suite, struct suite_case 
         suite_count(suite, SUITE_SKIPPED) + 1 == suite->count)
         return;
     for (uint32_t i = 0; i < one->failure_count; i++)
-        if (one->failures[i].source != SUITE_OF_RUNS || one->failures[i].kind == SUITE_FAULT)
+        if (one->failures[i].source != SUITE_OF_RUNS ||
+            (one->failures[i].kind != SUITE_EXPECTATION && one->failures[i].kind != SUITE_HARM))
             return;
     clear_failures(one);
     one->harms = one->unexpected = 0;
