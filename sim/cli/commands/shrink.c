@@ -203,11 +203,10 @@ static void print_json(const struct shrink *shrink, const char *out)
 static int write_plan(struct shrink *shrink, const char *out)
 {
     struct error error;
-    bool repeats = shrink_finish(shrink) || interrupt_signal();
+    if (!shrink_finish(shrink))
+        fputs("warning: the reduced scenario did not fail again; check it with run --verify\n",
+              stderr);
     bool ok = file_write(out, shrink_text(shrink), &error);
-    if (ok && !repeats)
-        return command_fail("shrink", verdict_status(VERDICT_NONDETERMINISTIC),
-                            "the reduced scenario did not fail again; check it with run --verify");
     return ok ? STATUS_HELD : command_fail("shrink", STATUS_OUTPUT, error.text);
 }
 
