@@ -240,6 +240,8 @@ struct raft_durable {
     uint64_t term;
     uint64_t commit;
     uint32_t vote;
+    bool used;              /* a node has started from this disk since it was new or wiped */
+    uint64_t ticket;        /* of the last durable write since that node's latest start, or 0 */
     uint64_t first;         /* of the log, at least 1; a snapshot stands for all before */
     uint64_t previous_term; /* term at first - 1 (0 at the log's beginning) */
     uint64_t count;
@@ -515,6 +517,7 @@ struct raft_view {
     uint32_t
         transferee; /* of a leader; of one that has resigned on TRANSFER, its first successor */
     uint32_t progress_count, report_count;
+    bool atomic_writes; /* a crash cannot tear the writes of this node */
     const struct raft_members *members;
     const struct raft_progress *progress; /* of the last step; a backend need not show any */
     const struct raft_report *reports;    /* the same */

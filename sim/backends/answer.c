@@ -17,12 +17,6 @@ struct cursor {
     struct error *error;
 };
 
-/* A substring of the JSON line that the user's program answered with. */
-struct piece {
-    const char *at;
-    size_t size;
-};
-
 /* ---- names ---- */
 
 typedef const char *name_of(uint32_t number);
@@ -669,6 +663,12 @@ static bool read_message(struct cursor *cursor, void *context)
             refuse(cursor->error, "answered with a message that has no \"kind\""));
 }
 
+static bool read_store(struct cursor *cursor, void *context)
+{
+    struct program_answer *answer = context;
+    return read_raw_value(cursor, &answer->store);
+}
+
 bool answer_parse(struct program_answer *answer, const char *line, size_t size,
                   struct raftsim_state *state, struct error *error)
 {
@@ -694,6 +694,7 @@ bool answer_parse(struct program_answer *answer, const char *line, size_t size,
         {"apply", .each = read_applied_entry},
         {"voters", .each = read_voter, .present = &answer->shows_voters},
         {"log", .each = read_log_line},
+        {"store", .read = read_store},
         {"restore", .u32 = &answer->restores},
         {0}};
     struct cursor cursor = {line, line, line + size, error};
@@ -702,6 +703,7 @@ bool answer_parse(struct program_answer *answer, const char *line, size_t size,
     answer->from = answer->wake = answer->compact = 0;
     answer->restores = answer->progress_count = answer->apply_count = answer->voter_count = 0;
     answer->shows_applied = answer->shows_voters = false;
+    answer->store.size = 0;
     text_clear(&answer->lines);
     state->refused = 0;
     if (!read_object_line(&cursor, keys, answer))

@@ -6,6 +6,12 @@
 #include "sim/backends/raftsim_node.h"
 #include "sim/base/text.h"
 
+/* A substring of the JSON line that the user's program answered with. */
+struct piece {
+    const char *at;
+    size_t size;
+};
+
 /* One parsed answer of the user's program. The arrays are reused for the next answer, and their
  * elements point into the parsed line. */
 struct program_answer {
@@ -37,6 +43,7 @@ struct program_answer {
     uint32_t apply_count, voter_count;
     size_t apply_room, voter_room;
     struct text lines;      /* diagnostic log lines, each terminated by NUL */
+    struct piece store;     /* the JSON value to store; empty if there is none */
     uint64_t wake, compact; /* 0 if the answer does not set them */
 };
 

@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/backends/link.h"
 #include "sim/backends/surroundings.h"
 #include "sim/base/base.h"
 #include "sim/base/system.h"
@@ -69,6 +70,7 @@ struct guard {
     struct surroundings around; /* process-wide state before the run */
     uint64_t fatal_call;        /* id of the call that ended the forked child, or 0 */
     struct process_resource *kept;
+    struct node_numbers machines;
     struct sigaction before[countof(fatal_signals)];
     char words[80];
     char last_output[400]; /* the last line that the forked child wrote to stderr, or "" */
@@ -165,6 +167,7 @@ static void on_process_exit(void)
     setitimer(ITIMER_REAL, &(struct itimerval){.it_value = {0}}, NULL);
     char *stack = (char *)guard - STACK_SIZE;
     sigaltstack(&(stack_t){.ss_flags = SS_DISABLE}, NULL);
+    free(guard->machines.taken);
     free(stack);
 }
 
@@ -217,6 +220,11 @@ struct guard *guard_of_process(void)
         setitimer(ITIMER_REAL, &(struct itimerval){{1, 0}, {1, 0}}, NULL);
     }
     return guard;
+}
+
+struct node_numbers *guard_machines(struct guard *guard)
+{
+    return &guard->machines;
 }
 
 /* Returns why the call into user code was aborted, such as "called exit()". The text is stored in

@@ -9,6 +9,7 @@
 #include "raft/chance.h"
 #include "sim/backends/ability.h"
 #include "sim/backends/guard.h"
+#include "sim/backends/link.h"
 #include "sim/backends/log.h"
 #include "sim/backends/progress.h"
 #include "sim/base/base.h"
@@ -17,6 +18,7 @@
 
 enum {
     STEP_BYTES_MAX = 64 << 20,  /* bytes that one step may send */
+    STORED_BYTES_MAX = 1 << 30, /* bytes that one node may store */
     STEP_ENTRIES_MAX = 1 << 20, /* entries that one call may append */
     STEP_LINES_MAX = 1 << 20,   /* bytes that one step may log; further lines are dropped */
     LINE_BYTES_MAX = 256,       /* bytes per log line; raftsim prints fewer */
@@ -34,6 +36,16 @@ _Static_assert(RAFTSIM_TIMEOUT_NOW == (int)RAFT_MSG_TIMEOUT_NOW &&
 /* A write of log entries that is not durable yet. */
 struct pending_log_write {
     uint64_t ticket, from; /* the write's sequence number, and the first index that it changes */
+};
+
+/* The bytes that a library has passed to `store`, durable or not. */
+struct own_storage {
+    struct text bytes;
+    /* For each write, oldest first: what a restart finds if that write is the last durable one. */
+    struct recovery_point {
+        uint64_t ticket, size, snapshot_index;
+    } * points;
+    size_t count, room;
 };
 
 /* Counts a node's steps at one instant of its clock, to detect endless loops. */
@@ -65,6 +77,8 @@ struct library_node {
     struct raft_view view;
     struct raftsim_state state; /* after the last step */
     struct library_log log;
+    struct own_storage storage;
+    size_t machine; /* see raftsim_start.machine */
     struct library_progress progress;
     uint64_t changed_from;       /* first log index that this step changed, or 0 */
     uint64_t snapshot_index;     /* the log is compacted up to this index; 0 if not at all */
@@ -165,6 +179,15 @@ static void host_save_commit(void *sim, uint64_t index)
 {
     struct library_node *node = sim;
     node->saved_commit = index;
+}
+
+static void host_store(void *sim, const void *bytes, uint64_t size)
+{
+    struct library_node *node = sim;
+    if (size > STORED_BYTES_MAX - node->storage.bytes.count)
+        fail_node(node, "stored more than 1 GB");
+    else if (size > 0)
+        text_bytes(&node->storage.bytes, bytes, (size_t)size);
 }
 
 /* Records that this step changed the log from index `from` on, and so needs a disk write. */
@@ -400,6 +423,7 @@ static const struct raftsim_host host = {
     .save_commit = host_save_commit,
     .apply = host_report_applied_entry,
     .log = host_log,
+    .store = host_store,
 };
 
 static void call_library_crash(void *context)
@@ -440,6 +464,8 @@ static void call_library_open(struct library_node *node)
         entries[i] = library_log_entry(log, after + 1 + i);
     for (uint32_t id = 0; (id = raft_set_next(&members.learners_next, id));)
         raft_set_add(&members.learners, id);
+    struct text stored = {0}; /* a copy, because a `store` during `open` may move the bytes */
+    text_bytes(&stored, text_of(&node->storage.bytes), node->storage.bytes.count);
     struct raftsim_start start = {
         .id = node->config.id,
         .vote = node->saved_vote,
@@ -468,10 +494,14 @@ static void call_library_open(struct library_node *node)
         .snapshot_every = node->config.snapshot_every,
         .snapshot_keep = node->config.snapshot_keep,
         .step_down_on_removal = options->step_down_on_removal,
+        .stored = stored.data,
+        .stored_size = stored.count,
+        .machine = node->machine,
     };
     report_snapshot(node, RECORD_MACHINE_STARTED, after);
     node->instance = node->library->open(&host, node, &start);
     free(entries);
+    text_close(&stored);
     if (!node->instance)
         fail_node(node, "did not open: it returned NULL");
 }
@@ -941,6 +971,14 @@ static void issue_disk_write(struct library_node *node)
         .last_index = log->last,
         .last_term = log->entries[log->last].term,
     };
+    struct own_storage *own = &node->storage;
+    if (own->bytes.count > 0) {
+        /* raftsim cannot tell which of the bytes would match a part of the entries. */
+        node->view.atomic_writes = true;
+        own->points = make_room(own->points, &own->room, own->count + 1, sizeof *own->points);
+        own->points[own->count++] =
+            (struct recovery_point){node->ticket, own->bytes.count, node->snapshot_index};
+    }
     if (!from)
         return;
     node->pending_writes = make_room(node->pending_writes, &node->pending_room,
@@ -1058,6 +1096,22 @@ static uint64_t surviving_snapshot_index(uint64_t index, const struct raft_durab
     return index <= durable->unchanged && index <= durable->count ? index : 0;
 }
 
+/* Resets the library's own bytes, and the snapshot that they hold, to the last durable write. */
+static void roll_back_storage(struct library_node *node, const struct raft_durable *durable)
+{
+    struct own_storage *own = &node->storage;
+    while (own->count > 0 &&
+           (!durable->used || own->points[own->count - 1].ticket > durable->ticket))
+        own->count--;
+    own->bytes.count = 0;
+    if (own->count == 0)
+        return;
+    struct recovery_point *last = &own->points[own->count - 1];
+    last->ticket = 0; /* tickets begin again, and no later crash loses this write */
+    own->bytes.count = (size_t)last->size;
+    node->snapshot_index = last->snapshot_index;
+}
+
 /* Prepares a node that runs a user's library for a start or restart from its disk, `durable`.
  * Reuses `memory` if it is not NULL. The library's own `open` is called later, on RAFT_START. */
 static void *open_node(void *memory, const struct raft_config *config,
@@ -1072,6 +1126,7 @@ static void *open_node(void *memory, const struct raft_config *config,
                                   .first_members = *config->members,
                                   .members = *config->members,
                                   .log = kept.log,
+                                  .storage = kept.storage,
                                   .progress = kept.progress,
                                   .reports = kept.reports,
                                   .report_room = kept.report_room,
@@ -1084,6 +1139,8 @@ static void *open_node(void *memory, const struct raft_config *config,
                                   .saved_commit = min_u64(durable->commit, durable->count),
                                   .saved_vote = durable->vote,
                                   .deadline_ns = UINT64_MAX};
+    node->machine = memory ? kept.machine : node_number_allocate(guard_machines(node->guard));
+    roll_back_storage(node, durable);
     library_log_load(&node->log, durable);
     library_progress_open(&node->progress, config->nodes);
     node->view = (struct raft_view){.vote = durable->vote,
@@ -1121,6 +1178,9 @@ static void close_node(void *self)
     library_log_close(&node->log);
     library_progress_close(&node->progress);
     text_close(&node->lines);
+    guard_machines(node->guard)->taken[node->machine] = false;
+    text_close(&node->storage.bytes);
+    free(node->storage.points);
     free(node->reports);
     free(node->pending_writes);
     free(node);

@@ -23,7 +23,6 @@ struct program {
     /* The process that hosts all nodes, and is reused for later runs. It hosts no nodes if the
      * program asks for one process per node. */
     struct program_link shared;
-    struct node_numbers numbers;
     struct text request;
     struct answer_line line;
     struct program_answer answer;
@@ -36,9 +35,7 @@ struct node {
     struct program *program;
     const struct raftsim_host *host;
     void *sim;
-    /* Identifies the node in requests. Unlike a node id, the number is unique even when `run
-     * --verify` runs two clusters side by side. */
-    size_t number;
+    uint64_t number;         /* identifies the node in requests; see raftsim_start.machine */
     struct program_link own; /* the node's own process, if the program asks for one per node */
     struct raftsim_state state;
     struct raftsim_progress *progress; /* the array that state.progress points to */
@@ -146,6 +143,10 @@ static void carry_out_answer(struct node *node)
     node->state.voter_count = answer->voter_count;
     for (size_t at = 0; at < answer->lines.count; at += strlen(answer->lines.data + at) + 1)
         node->host->log(node->sim, answer->lines.data + at);
+    if (answer->store.size > 0) {
+        node->host->store(node->sim, answer->store.at, answer->store.size);
+        node->host->store(node->sim, ",", 1);
+    }
     if (answer->saves_commit)
         node->host->save_commit(node->sim, answer->commit);
     if (answer->saves)
@@ -247,6 +248,11 @@ static void add_start_fields(struct text *text, const struct raftsim_start *star
         request_add_number(text, ",", start->snapshot_term);
         request_add(text, "]");
     }
+    if (start->stored_size > 0) {
+        request_add(text, ",\"stored\":[");
+        text_bytes(text, start->stored, (size_t)start->stored_size - 1); /* omit the last comma */
+        request_add(text, "]");
+    }
     request_add_number(text, ",\"election_min\":", start->election_min_ns);
     request_add_number(text, ",\"election_max\":", start->election_max_ns);
     request_add_number(text, ",\"heartbeat\":", start->heartbeat_ns);
@@ -284,7 +290,7 @@ static void *open_node(const struct raftsim_host *host, void *sim,
     *node = (struct node){.program = program,
                           .host = host,
                           .sim = sim,
-                          .number = node_number_allocate(&program->numbers),
+                          .number = start->machine,
                           .state = {.term = start->term, .vote = start->vote}};
     host_set_failure_callback(sim, save_stderr_of_failed_node, node);
     if (!ensure_started(program, link_of(node))) {
@@ -338,11 +344,10 @@ static void get_node_state(const void *self, struct raftsim_state *state)
     *state = ((const struct node *)self)->state;
 }
 
-/* Frees the node and its number, and kills the node's own process if it has one. */
+/* Frees the node, and kills the node's own process if it has one. */
 static void crash_node(void *self)
 {
     struct node *node = self;
-    node->program->numbers.taken[node->number] = false;
     child_kill(&node->own.child);
     link_end(&node->own);
     free(node->progress);
@@ -391,7 +396,6 @@ void program_close(const struct raftsim_library *library)
     link_end(&program->shared);
     answer_close(&program->answer);
     text_close(&program->request);
-    free(program->numbers.taken);
     free(program->line.bytes);
     free(program->file);
     free(program);

@@ -14,7 +14,7 @@ check_variant_passes()
 
 check_bug_breaks_rule "a snapshot of the leader clears the vote" vote-never-back 's/^        node->host->restore.*/& node->state.vote = 0;/'
 expect "  and the failure is explained" 0 "$program" explain tests/mutants/storm.json --backend "$folder/libbug.so"
-check_bug_breaks_rule "a node starts without its vote" vote-never-back 's/^    node->state.vote = start->vote;//'
+check_bug_breaks_rule "a node starts without its vote" vote-never-back 's/node->state.vote = record.vote;//'
 check_bug_breaks_rule "a follower stores its term again, without the vote" vote-never-back \
     's/^    node->state.leader = leader;/& if (leader) node->host->save(node->sim, term, 0);/'
 check_variant_passes "leave the vote out of its state" 's/^    \*state = .*/& state->vote = 0;/'

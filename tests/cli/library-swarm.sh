@@ -48,8 +48,7 @@ saved_schedule "a library may refuse a new member while a voter is down" join-wi
     '.["members.changed"] == 0' --backend "$folder/libcautious.so"
 saved_schedule "  or accept it" join-with-voter-down '.["members.changed"] == 1' --backend "$folder/liblimited.so"
 
-build_library alone 's/^    node->last = node->stored = node->base \+ start->entry_count;/    node->last = node->stored = node->base + (start->voter_count == 1 ? 0 : start->entry_count);/
-s/i < start->entry_count/i < node->last - node->base/'
+build_library alone 's/^    node->stored = node->last;/    if (start->voter_count == 1)\n        node->last = node->base;\n&/'
 expect "a bug of clusters with one voter is found" 3 test_random_scenarios alone 60 --jobs 1
 cp "$folder/out" "$folder/page"
 holds "  within 80 columns" fits <(stable_output "$folder/page" | grep -v "$folder\|$program")

@@ -1,5 +1,5 @@
 //! A raft-rs server that differs from the examples: it uses prost, has its own commands and `Config`,
-//! proposes commands itself, and runs in one task.
+//! proposes commands itself, writes its entries one at a time, and runs in one task.
 
 use std::time::Duration;
 
@@ -35,6 +35,29 @@ fn put(key: String, size: u64) -> Vec<u8> {
 
 fn key_of(data: &[u8]) -> String {
     Put::decode(data).expect("every command is a Put").key
+}
+
+/// One write to the server's disk.
+#[derive(prost::Message)]
+struct Record {
+    #[prost(message, optional, tag = 1)]
+    members: Option<ConfState>,
+    #[prost(message, optional, tag = 2)]
+    state: Option<HardState>,
+    #[prost(message, repeated, tag = 3)]
+    entries: Vec<Entry>,
+}
+
+impl Record {
+    fn load_into(self, storage: &MemStorage) {
+        if let Some(members) = self.members {
+            storage.wl().set_conf_state(members);
+        }
+        if let Some(state) = self.state {
+            storage.wl().set_hardstate(state);
+        }
+        storage.wl().append(&self.entries).unwrap();
+    }
 }
 
 enum Request {
@@ -97,17 +120,27 @@ impl Server {
     async fn handle_ready(&mut self) {
         let mut ready = self.node.ready();
         self.io.report(&self.node.raft);
-        self.io.write(ready.entries(), ready.hs()).await;
-        self.node.store().wl().append(ready.entries()).unwrap();
-        let mut messages = ready.take_messages();
-        messages.extend(ready.take_persisted_messages());
+        // The saved commit index must not pass the log, so it is raised only after the entries.
+        let commit = self.node.store().rl().hard_state().commit;
+        let state = HardState {
+            commit,
+            ..self.node.raft.hard_state()
+        };
+        self.write(&[], Some(state)).await;
+        for message in ready.take_messages() {
+            self.io.send(message);
+        }
+        for entry in ready.entries().chunks(1) {
+            self.write(entry, None).await;
+        }
+        let mut messages = ready.take_persisted_messages();
         let mut committed = ready.take_committed_entries();
 
         let mut light = self.node.advance_append(ready);
         messages.extend(light.take_messages());
         committed.extend(light.take_committed_entries());
 
-        self.io.write(&[], Some(&self.node.raft.hard_state())).await;
+        self.write(&[], Some(self.node.raft.hard_state())).await;
         for message in messages {
             self.io.send(message);
         }
@@ -116,6 +149,17 @@ impl Server {
         }
         self.node.advance_apply();
         self.io.report(&self.node.raft);
+    }
+
+    async fn write(&mut self, entries: &[Entry], state: Option<HardState>) {
+        let record = Record {
+            members: None,
+            state,
+            entries: entries.into(),
+        };
+        self.io.store(record.encode_length_delimited_to_vec());
+        self.io.write(entries, record.state.as_ref()).await;
+        record.load_into(self.node.store());
     }
 
     fn apply(&mut self, entry: &Entry) {
@@ -150,7 +194,17 @@ impl Service for Handle {
         decode: |data| key_of(data).strip_prefix("topics/")?.parse().ok(),
     };
 
-    fn start(scenario: Config, _tick: Duration, disk: Disk, io: AsyncIo) -> Self {
+    fn start(scenario: Config, tick: Duration, disk: Disk, io: AsyncIo) -> Self {
+        let first = Record {
+            members: Some(disk.members),
+            state: Some(disk.hard_state),
+            entries: disk.entries,
+        };
+        let bytes = first.encode_length_delimited_to_vec();
+        io.store(bytes.clone());
+        Self::recover(scenario, tick, &bytes, io)
+    }
+    fn recover(scenario: Config, _tick: Duration, mut stored: &[u8], io: AsyncIo) -> Self {
         let config = Config {
             election_tick: ELECTION_TICKS,
             heartbeat_tick: HEARTBEAT_TICKS,
@@ -158,9 +212,10 @@ impl Service for Handle {
             ..Config::new(scenario.id)
         };
         let storage = MemStorage::new();
-        storage.wl().set_conf_state(disk.members);
-        storage.wl().append(&disk.entries).unwrap();
-        storage.wl().set_hardstate(disk.hard_state);
+        while !stored.is_empty() {
+            let record = Record::decode_length_delimited(&mut stored).unwrap();
+            record.load_into(&storage);
+        }
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         let server = Server {
             node: RawNode::new(&config, storage, &logger).unwrap(),

@@ -38,7 +38,8 @@ class Start(c.Structure):
                 ("tick_ns", U64), ("tick_phase_ns", U64), ("snapshot_index", U64), ("snapshot_term", U64),
                 ("learners", c.POINTER(U32)), ("outgoing", c.POINTER(U32)), ("learner_count", U32),
                 ("outgoing_count", U32), ("commit", U64), ("max_entries", U64), ("max_inflight", U64),
-                ("snapshot_every", U64), ("snapshot_keep", U64), ("step_down_on_removal", U32)]
+                ("snapshot_every", U64), ("snapshot_keep", U64), ("step_down_on_removal", U32),
+                ("stored", c.c_char_p), ("stored_size", U64), ("machine", U64)]
 
 
 class Input(c.Structure):
@@ -65,12 +66,13 @@ RANDOM = c.CFUNCTYPE(U64, PTR, U64, U64)
 FAIL = c.CFUNCTYPE(None, PTR, c.c_char_p)
 ANSWER_READ = c.CFUNCTYPE(None, PTR, U64, U64)
 RESTORE = c.CFUNCTYPE(None, PTR)
+STORE = c.CFUNCTYPE(None, PTR, PTR, U64)
 
 
 class Host(c.Structure):
     _fields_ = [("save", SAVE), ("append", APPEND), ("send", SEND), ("wake", WAKE), ("random_between", RANDOM),
                 ("fail", FAIL), ("answer_read", ANSWER_READ), ("compact", WAKE), ("restore", RESTORE),
-                ("save_commit", WAKE)]
+                ("save_commit", WAKE), ("apply", PTR), ("log", PTR), ("store", STORE)]
 
 
 class Library(c.Structure):
@@ -115,7 +117,8 @@ host = Host(
     FAIL(lambda _, why: sys.exit(why)),
     ANSWER_READ(lambda _, read, index: answer.setdefault("reads", []).append([read, index])),
     WAKE(lambda _, index: answer.update(compact=index)), RESTORE(lambda _: answer.update(restore=True)),
-    WAKE(lambda _, index: answer.update(save_commit=index)))
+    WAKE(lambda _, index: answer.update(save_commit=index)), None, None,
+    STORE(lambda _, data, size: answer.update(store=answer.get("store", "") + c.string_at(data, size).hex())))
 library = Library.in_dll(c.CDLL(str(pathlib.Path(__file__).parent / "libminimal.so")), "raftsim_library")
 
 
@@ -143,11 +146,13 @@ def start_node(call: dict[str, Any]) -> int:
     log = (Entry * len(call["log"]))(*[entry_from_json(entry) for entry in call["log"]])
     voters, learners, outgoing = node_id_array(call, "voters"), node_id_array(call, "learners"), node_id_array(call, "outgoing")
     index, term = call.get("snapshot", [0, 0])
+    stored = bytes.fromhex("".join(call.get("stored", [])))
     return int(library.open(c.byref(host), None, c.byref(Start(
         call["id"], call["vote"], call["term"], log, len(log), voters, len(voters), call["pre_vote"],
         call["check_quorum"], call["now"], call["election_min"], call["election_max"], call["heartbeat"], call["tick"],
         call["tick_phase"], index, term, learners, outgoing, len(learners), len(outgoing), call.get("commit", index),
-        call["max_entries"], call["max_inflight"], call["snapshot_every"], call["snapshot_keep"]))))
+        call["max_entries"], call["max_inflight"], call["snapshot_every"], call["snapshot_keep"], 0, stored, len(stored),
+        call["node"]))))
 
 
 def step_node(node: int, call: dict[str, Any]) -> None:

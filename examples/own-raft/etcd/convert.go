@@ -77,18 +77,6 @@ func toSimEntry(entry *raftpb.Entry) raftsim.Entry {
 	return simEntry
 }
 
-func toEtcdEntry(simEntry raftsim.Entry, index uint64) raftpb.Entry {
-	entry := raftpb.Entry{Term: simEntry.Term, Index: index}
-	switch simEntry.Kind {
-	case raftsim.EntryCommand:
-		entry.Data = encodeUint64(simEntry.Command)
-	case raftsim.EntryMembers:
-		change := toConfChange(simEntry.Changes)
-		entry.Type, entry.Data = raftpb.EntryConfChangeV2, must(change.Marshal())
-	}
-	return entry
-}
-
 func toSimMessage(message *raftpb.Message, afterAppend bool) raftsim.Message {
 	kind, known := messageKinds[message.Type]
 	if !known {

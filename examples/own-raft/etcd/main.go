@@ -50,7 +50,7 @@ type node struct {
 
 // open creates a node's RawNode from the disk contents and settings in the Start call.
 func open(start *raftsim.Call, random *rand.ChaCha8) *node {
-	n := &node{storage: openStorage(start), random: random, commit: start.Commit, tick: start.Tick}
+	n := &node{storage: openStorage(start), random: random, tick: start.Tick}
 	if n.tick == 0 { // the library counts time only in ticks, so choose a tick length
 		n.tick = start.Heartbeat / 10
 	}
@@ -60,7 +60,7 @@ func open(start *raftsim.Call, random *rand.ChaCha8) *node {
 		ElectionTick:      int(start.ElectionMin / n.tick),
 		HeartbeatTick:     int(start.Heartbeat / n.tick),
 		Storage:           n.storage,
-		Applied:           start.Snapshot.Index,
+		Applied:           n.storage.snapshotIndex,
 		MaxSizePerMsg:     math.MaxUint64,
 		MaxInflightMsgs:   math.MaxInt32,
 		CheckQuorum:       start.CheckQuorum,
@@ -77,6 +77,7 @@ func open(start *raftsim.Call, random *rand.ChaCha8) *node {
 	}
 	n.seedRandom(start)
 	n.RawNode = must(raft.NewRawNode(&config))
+	n.commit = n.BasicStatus().Commit
 	n.timeoutTicks = reflect.ValueOf(n.RawNode).Elem().FieldByName("raft").Elem().
 		FieldByName("randomizedElectionTimeout")
 	return n
@@ -98,6 +99,7 @@ func (n *node) Step(call *raftsim.Call, answer *raftsim.Answer) {
 	for n.writing == nil && n.HasReady() {
 		n.beginReady(n.Ready(), answer)
 	}
+	answer.Store, n.storage.written = n.storage.written, nil
 	n.reportState(answer)
 }
 
@@ -208,6 +210,7 @@ func (n *node) reportState(answer *raftsim.Answer) {
 	// Members is the log index as of which the node takes its membership. In etcd, a membership change
 	// takes effect when it is applied.
 	answer.Members = answer.Applied
+	answer.Voters = n.storage.applied.ConfState.Voters
 }
 
 // check panics if err is not nil.

@@ -15,7 +15,8 @@ import (
 // is in raftsim.
 type storage struct {
 	*raft.MemoryStorage
-	ballot raftsim.Ballot // the term and vote that were last saved
+	written wal            // the records of the current step
+	ballot  raftsim.Ballot // the term and vote that were last saved
 	// applied is the state machine: its last entry, and the members as of that entry.
 	applied raftpb.SnapshotMetadata
 	// The next snapshot is due snapshotEvery entries after snapshotIndex. If snapshotEvery is 0, no
@@ -23,40 +24,37 @@ type storage struct {
 	snapshotIndex, snapshotEvery, snapshotKeep uint64
 }
 
+// bootstrap returns the records for a new or wiped disk: the scenario's members, term and log.
+func bootstrap(start *raftsim.Call) (records wal) {
+	members := raftpb.ConfState{Voters: start.Voters, Learners: start.Learners}
+	records.add(restoreRecord, &raftpb.SnapshotMetadata{ConfState: members})
+	records.add(hardStateRecord, &raftpb.HardState{Term: start.Term})
+	for i, entry := range start.Log {
+		records.add(entryRecord, &raftpb.Entry{Term: entry.Term, Index: uint64(i + 1)})
+	}
+	return records
+}
+
+// openStorage recovers the storage from the records that survived.
 func openStorage(start *raftsim.Call) *storage {
 	s := &storage{
 		MemoryStorage: raft.NewMemoryStorage(),
-		ballot:        raftsim.Ballot{Term: start.Term, Vote: start.Vote},
-		applied: raftpb.SnapshotMetadata{
-			Index: start.Snapshot.Index,
-			Term:  start.Snapshot.Term,
-			ConfState: raftpb.ConfState{
-				Voters:         start.Voters,
-				VotersOutgoing: start.Outgoing,
-				AutoLeave:      len(start.Outgoing) > 0,
-			},
-		},
-		snapshotIndex: start.Snapshot.Index,
 		snapshotEvery: start.SnapshotEvery,
 		snapshotKeep:  start.SnapshotKeep,
 	}
-	members := &s.applied.ConfState
-	for _, id := range start.Learners {
-		if slices.Contains(start.Outgoing, id) { // demoted, but votes until the joint configuration ends
-			members.LearnersNext = append(members.LearnersNext, id)
-		} else {
-			members.Learners = append(members.Learners, id)
-		}
+	records := wal(slices.Concat(start.Stored...))
+	if len(records) == 0 {
+		records = bootstrap(start)
+		s.written = records
 	}
+	state, snapshot, entries := records.replay()
+	s.ballot = raftsim.Ballot{Term: state.Term, Vote: state.Vote}
+	s.applied, s.snapshotIndex = snapshot, snapshot.Index
 	if s.snapshotIndex > 0 {
-		check(s.ApplySnapshot(raftpb.Snapshot{Metadata: s.applied}))
-	}
-	entries := make([]raftpb.Entry, len(start.Log))
-	for i, entry := range start.Log {
-		entries[i] = toEtcdEntry(entry, s.snapshotIndex+1+uint64(i))
+		check(s.ApplySnapshot(raftpb.Snapshot{Metadata: snapshot}))
 	}
 	check(s.Append(entries))
-	check(s.SetHardState(raftpb.HardState{Term: start.Term, Vote: start.Vote, Commit: start.Commit}))
+	check(s.SetHardState(state))
 	return s
 }
 
@@ -76,6 +74,7 @@ func (s *storage) Snapshot() (raftpb.Snapshot, error) {
 // calls the node with raftsim.Stored once the write is durable.
 func (s *storage) write(ready *raft.Ready, answer *raftsim.Answer) (writes bool) {
 	if !raft.IsEmptyHardState(ready.HardState) {
+		s.written.add(hardStateRecord, &ready.HardState)
 		answer.SaveCommit = ready.Commit
 		if ballot := (raftsim.Ballot{Term: ready.Term, Vote: ready.Vote}); ballot != s.ballot {
 			s.ballot, answer.Save, writes = ballot, &ballot, true
@@ -84,10 +83,12 @@ func (s *storage) write(ready *raft.Ready, answer *raftsim.Answer) (writes bool)
 	if !raft.IsEmptySnap(ready.Snapshot) {
 		check(s.ApplySnapshot(ready.Snapshot))
 		s.applied, s.snapshotIndex = ready.Snapshot.Metadata, ready.Snapshot.Metadata.Index
+		s.written.add(restoreRecord, &s.applied)
 		answer.Restore, writes = true, true
 	}
 	check(s.Append(ready.Entries))
 	for i := range ready.Entries {
+		s.written.add(entryRecord, &ready.Entries[i])
 		answer.AppendAt(ready.Entries[i].Index, toSimEntry(&ready.Entries[i]))
 		writes = true
 	}
@@ -98,6 +99,7 @@ func (s *storage) compactIfDue(answer *raftsim.Answer) {
 	if s.snapshotEvery == 0 || s.applied.Index < s.snapshotIndex+s.snapshotEvery {
 		return
 	}
+	s.written.add(compactRecord, &s.applied)
 	s.snapshotIndex, answer.Compact = s.applied.Index, s.applied.Index
 	if s.snapshotIndex >= must(s.FirstIndex())+s.snapshotKeep {
 		check(s.Compact(s.snapshotIndex - s.snapshotKeep))

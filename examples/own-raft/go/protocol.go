@@ -51,7 +51,7 @@ const (
 // Call is one input of a node. Times are those of the node's own clock.
 type Call struct {
 	Name    Name          `json:"call"`
-	Node    uint64        `json:"node"` // distinguishes the nodes of one process; not the Raft ID
+	Node    uint64        `json:"node"` // names one machine for a whole run; not the Raft ID
 	Now     time.Duration `json:"now"`
 	Random  uint64        `json:"random"` // a new random number for each call
 	Value   uint64        `json:"value"`
@@ -65,7 +65,11 @@ type Call struct {
 	Reject bool            `json:"reject"`
 	Body   json.RawMessage `json:"body"`
 
-	// A Start call has the contents of the node's disk.
+	// Stored, in a Start call, lists the durable Answer.Store of each earlier step, oldest first. Pass
+	// it to the library's own recovery. It is empty on a new or wiped disk.
+	Stored [][]byte `json:"stored"`
+
+	// A Start call also has raftsim's copy of the node's disk. Use it to set up a disk with no Stored.
 	ID       uint64   `json:"id"`
 	Vote     uint64   `json:"vote"`     // 0: none
 	Snapshot Position `json:"snapshot"` // the snapshot's last entry; zero if there is no snapshot
@@ -104,6 +108,10 @@ type Answer struct {
 
 	Applies []AppliedEntry `json:"apply,omitempty"` // entries applied in this step; allowed only if Library.Takes lists Apply
 	Lines   []string       `json:"log,omitempty"`   // log lines, shown when a run fails
+
+	// Store holds the bytes that the library wrote in this step, in its own format. They become durable
+	// with the next Save, Append or Restore, which may be in this same answer. See Call.Stored.
+	Store []byte `json:"store,omitempty"`
 
 	// SaveCommit stores the commit index. It starts no write of its own: the index becomes durable
 	// with the next Save or Append, which may be in this same answer.

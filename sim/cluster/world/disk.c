@@ -48,6 +48,7 @@ static void put_members(struct disk *disk, const struct raft_members *members)
 
 static void make_durable(struct disk *disk, const struct raft_write *write)
 {
+    disk->durable.ticket = write->ticket;
     disk->durable.term = write->term;
     disk->durable.vote = write->vote;
     disk->durable.commit = write->commit;
@@ -540,7 +541,7 @@ void disk_crash(struct world *world, struct node *node)
         }
         lose(disk, &pending->write);
         emit_write(world, node, RECORD_WRITE_LOST, &pending->write);
-        if (i == first + survive && disk->tear)
+        if (i == first + survive && disk->tear && !node->state.view->atomic_writes)
             tear(disk, &pending->write, chance_draw(key, number + 1));
     }
     for (size_t i = 0; i < disk->lied_count; i++) {

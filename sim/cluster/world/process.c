@@ -118,6 +118,8 @@ static void start(struct world *world, struct node *node)
                                  &node->state.disk.durable);
     node->state.view = node->state.backend.view(node->state.raft);
     node->state.disk.durable.unchanged = UINT64_MAX;
+    node->state.disk.durable.used = true;
+    node->state.disk.durable.ticket = 0;
     node->state.running = true;
     node->state.incarnation++;
     node->started_ns = world->state.now_ns;

@@ -14,6 +14,9 @@ impl Loop for Server {
     fn start(config: Config, disk: Disk) -> Self {
         Server::new(config, disk.members, disk.hard_state, &disk.entries).unwrap()
     }
+    fn recover(config: Config, stored: &[u8]) -> Self {
+        Server::open(config, stored).unwrap()
+    }
     fn raw(&mut self) -> &mut RawNode<MemStorage> {
         &mut self.node
     }
@@ -38,10 +41,12 @@ impl World for Io<'_> {
     fn send(&mut self, message: &Message) {
         Io::send(self, message);
     }
-    fn write_entries(&mut self, entries: &[Entry]) {
+    fn write_entries(&mut self, entries: &[Entry], records: Vec<u8>) {
+        self.store(&records);
         self.append(entries);
     }
-    fn write_hard_state(&mut self, state: &HardState) {
+    fn write_hard_state(&mut self, state: &HardState, records: Vec<u8>) {
+        self.store(&records);
         self.save(state);
     }
     fn apply(&mut self, entry: &Entry) {

@@ -2,3 +2,4 @@
 
 mod glue;
 pub mod server;
+mod wal;

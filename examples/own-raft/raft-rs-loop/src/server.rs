@@ -1,20 +1,24 @@
 //! An example server with a raft-rs Ready loop that waits for each write. It does not depend on
 //! raftsim.
 
+use std::mem::take;
+
 use protobuf::Message as _;
 use raft::prelude::{
     ConfChangeV2, ConfState, Config, Entry, EntryType, HardState, Message, RawNode,
 };
 use raft::{storage::MemStorage, StateRole, Storage, INVALID_ID};
 
+use crate::wal;
+
 /// The loop's interface to the network, the disk and the application. In production these are
 /// sockets and files.
 pub trait World {
     fn send(&mut self, message: &Message);
-    /// Blocks until the entries are durable.
-    fn write_entries(&mut self, entries: &[Entry]);
-    /// Blocks until term and vote are durable.
-    fn write_hard_state(&mut self, state: &HardState);
+    /// Appends `records` to the write-ahead log, and blocks until the entries are durable.
+    fn write_entries(&mut self, entries: &[Entry], records: Vec<u8>);
+    /// Does the same for the hard state, and blocks until term and vote are durable.
+    fn write_hard_state(&mut self, state: &HardState, records: Vec<u8>);
     /// Hands a committed entry to the application.
     fn apply(&mut self, entry: &Entry);
     fn log(&mut self, line: &str);
@@ -22,28 +26,46 @@ pub trait World {
 
 pub struct Server {
     pub node: RawNode<MemStorage>,
+    /// The records for the next write.
+    records: Vec<u8>,
 }
 
 impl Server {
-    /// Starts from what the disk holds. The application starts empty, so the whole log is applied
-    /// again.
+    /// Starts on a new disk, with this initial state.
     pub fn new(
         config: Config,
         members: ConfState,
         state: HardState,
         entries: &[Entry],
     ) -> raft::Result<Self> {
+        let mut records = Vec::new();
+        wal::add(&mut records, wal::MEMBERS, &members);
+        wal::add(&mut records, wal::HARD_STATE, &state);
+        for entry in entries {
+            wal::add(&mut records, wal::ENTRY, entry);
+        }
+        let server = Self::open(config, &records)?;
+        Ok(Self { records, ..server })
+    }
+
+    /// Recovers from the write-ahead log. The application starts empty, so the whole log is applied
+    /// again.
+    pub fn open(config: Config, stored: &[u8]) -> raft::Result<Self> {
+        let (members, state, entries) = wal::replay(stored)?;
         let config = Config {
             applied: 0,
             ..config
         };
         let storage = MemStorage::new();
         storage.wl().set_conf_state(members);
-        storage.wl().append(entries)?;
+        storage.wl().append(&entries)?;
         storage.wl().set_hardstate(state);
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         let node = RawNode::new(&config, storage, &logger)?;
-        Ok(Self { node })
+        Ok(Self {
+            node,
+            records: Vec::new(),
+        })
     }
 
     pub fn on_tick(&mut self) {
@@ -64,7 +86,10 @@ impl Server {
             }
 
             // Write before anything is sent: a reply promises that the write is durable.
-            world.write_entries(ready.entries());
+            for entry in ready.entries() {
+                wal::add(&mut self.records, wal::ENTRY, entry);
+            }
+            world.write_entries(ready.entries(), take(&mut self.records));
             self.node.store().wl().append(ready.entries())?;
             if let Some(state) = ready.hs() {
                 self.save(world, state.clone());
@@ -87,7 +112,8 @@ impl Server {
     }
 
     fn save(&mut self, world: &mut impl World, state: HardState) {
-        world.write_hard_state(&state);
+        wal::add(&mut self.records, wal::HARD_STATE, &state);
+        world.write_hard_state(&state, take(&mut self.records));
         self.node.store().wl().set_hardstate(state);
     }
 

@@ -132,6 +132,8 @@ unsafe fn read_start(raw: &sys::Start) -> Start {
     let entries = slice(raw.entries, raw.entry_count);
     Start {
         id: raw.id,
+        machine: raw.machine,
+        stored: slice(raw.stored, raw.stored_size).into(),
         term: raw.term,
         vote: raw.vote,
         commit: raw.commit,

@@ -29,6 +29,12 @@ impl Host {
         unsafe { (self.calls.save)(self.sim, term, vote) }
     }
 
+    /// Appends bytes in the library's own format to [`Start::stored`](crate::Start::stored). They become
+    /// durable with a `save`, `append` or `restore` of this step or a later one.
+    pub fn store(&self, bytes: &[u8]) {
+        unsafe { (self.calls.store)(self.sim, bytes.as_ptr(), bytes.len() as u64) }
+    }
+
     /// Stores the commit index. It becomes durable with the next `save` or `append`.
     pub fn save_commit(&self, index: u64) {
         unsafe { (self.calls.save_commit)(self.sim, index) }

@@ -71,6 +71,7 @@ pub struct Host {
     pub save_commit: unsafe extern "C" fn(Sim, u64),
     pub apply: unsafe extern "C" fn(Sim, u64, u64),
     pub log: unsafe extern "C" fn(Sim, *const c_char),
+    pub store: unsafe extern "C" fn(Sim, *const u8, u64),
 }
 
 #[repr(C)]
@@ -102,6 +103,9 @@ pub struct Start {
     pub snapshot_every: u64,
     pub snapshot_keep: u64,
     pub step_down_on_removal: u32,
+    pub stored: *const u8,
+    pub stored_size: u64,
+    pub machine: u64,
 }
 
 #[repr(C)]
@@ -178,8 +182,8 @@ mod tests {
             layout!(Message, "raftsim_message", body),
             layout!(Change, "raftsim_change", node),
             layout!(Entry, "raftsim_entry", data),
-            layout!(Host, "raftsim_host", log),
-            layout!(Start, "raftsim_start", step_down_on_removal),
+            layout!(Host, "raftsim_host", store),
+            layout!(Start, "raftsim_start", machine),
             layout!(Input, "raftsim_input", change_count),
             layout!(Progress, "raftsim_progress", next),
             layout!(State, "raftsim_state", voter_count),

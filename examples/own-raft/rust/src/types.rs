@@ -114,6 +114,11 @@ pub struct Entry {
 #[non_exhaustive]
 pub struct Start {
     pub id: u32,
+    /// Names this node for the whole run, even if two clusters share the process.
+    pub machine: u64,
+    /// The durable bytes from all calls of [`Host::store`](crate::Host::store), for the library's own
+    /// recovery. A new or wiped disk has none: set it up from the fields below.
+    pub stored: Vec<u8>,
     pub term: u64,
     pub vote: u32,
     /// The commit index that [`Host::save_commit`](crate::Host::save_commit) last made durable, but

@@ -5,7 +5,7 @@ use std::future::Future;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
-use raft::prelude::{ConfChangeV2, Config, Entry, HardState, Message};
+use raft::prelude::{ConfChangeV2, Config, Entry, HardState, Message, MessageType};
 use raft::{Raft, StateRole, Storage};
 
 use super::synchronous::SERVER_ABILITIES;
@@ -33,8 +33,16 @@ pub trait Service {
     /// How late a timer may fire; see [`Tasks::new`]. `None` means one tick of raft-rs.
     const TIMER_RESOLUTION: Option<Duration> = None;
 
-    /// Spawns the tasks, at first and after each crash. `config` counts time in units of `tick`.
+    /// Spawns the tasks, whenever the disk has no bytes from [`AsyncIo::store`].
+    /// `config` counts time in units of `tick`.
     fn start(config: Config, tick: Duration, disk: Disk, io: AsyncIo) -> Self;
+    /// Like `start`, but from the durable bytes that the server passed to [`AsyncIo::store`].
+    fn recover(_config: Config, _tick: Duration, _stored: &[u8], _io: AsyncIo) -> Self
+    where
+        Self: Sized,
+    {
+        panic!("a server that calls `store` must implement `recover`")
+    }
     fn receive(&self, message: Message) -> bool;
     /// Proposes a command, which must become the data of an entry unchanged.
     fn propose(&self, command: Vec<u8>) -> bool;
@@ -56,6 +64,26 @@ struct Shared {
     election_ticks: usize,
     role: StateRole,
     state: State,
+    /// The term of each entry that was passed to `write`. raftsim knows only this part of the log.
+    written_terms: Vec<u64>,
+    /// The index and term of each entry that raft-rs still had to write at the last `report`.
+    unstable: Vec<(u64, u64)>,
+    /// Appends that refer to entries whose write has not started.
+    held: Vec<Message>,
+}
+
+impl Shared {
+    fn is_ahead_of_writes(&self, message: &Message) -> bool {
+        message.get_msg_type() == MessageType::MsgAppend
+            && message.index as usize + message.entries.len() > self.written_terms.len()
+    }
+
+    /// Returns the commit index, but stops before the first entry whose write has not started.
+    fn written_commit(&self) -> u64 {
+        let unwritten = (self.unstable.iter())
+            .find(|(index, term)| self.written_terms.get(*index as usize - 1) != Some(term));
+        (self.state.commit).min(unwritten.map_or(u64::MAX, |(index, _)| index - 1))
+    }
 }
 
 impl AsyncIo {
@@ -63,10 +91,25 @@ impl AsyncIo {
         self.shared.lock().expect("a panic ends the run")
     }
 
-    /// Sends at once, even if entries are still being written.
+    /// Sends even if entries are still being written. An append waits only until the write of its last
+    /// entry has started, as if the network had delayed it.
     pub fn send(&self, message: Message) {
-        self.effects
-            .push(move |host| convert::send(host, &message, false));
+        self.send_or_hold(&mut self.shared(), message);
+    }
+
+    fn send_or_hold(&self, shared: &mut Shared, message: Message) {
+        if !shared.is_ahead_of_writes(&message) {
+            self.effects
+                .push(move |host| convert::send(host, &message, false));
+        } else {
+            shared.held.push(message);
+        }
+    }
+
+    /// Appends bytes for [`Service::recover`]. Call it just before the `write` that makes them durable,
+    /// with no `await` in between.
+    pub fn store(&self, bytes: Vec<u8>) {
+        self.effects.push(move |host| host.store(&bytes));
     }
 
     /// Starts a write, which continues even if the future is dropped. The future completes when the
@@ -80,11 +123,18 @@ impl AsyncIo {
         let mut shared = self.shared();
         let (mut appended, mut saved) = (None, None);
         if let Some(&Entry { index, .. }) = entries.first() {
+            shared.written_terms.truncate(index as usize - 1);
+            shared
+                .written_terms
+                .extend(entries.iter().map(|entry| entry.term));
             let entries: Vec<_> = entries
                 .iter()
                 .map(|entry| self.commands.store(entry))
                 .collect();
             appended = Some(self.effects.write(move |host| host.append(index, &entries)));
+            for message in std::mem::take(&mut shared.held) {
+                self.send_or_hold(&mut shared, message);
+            }
         }
         if let Some(state) = state {
             let (term, vote, commit) = (state.term, state.vote, state.commit);
@@ -117,6 +167,10 @@ impl AsyncIo {
         let voters = raft.prs().conf().to_conf_state().voters;
         let mut shared = self.shared();
         shared.role = raft.state;
+        let unstable = raft.raft_log.unstable_entries().iter();
+        shared.unstable = unstable.map(|entry| (entry.index, entry.term)).collect();
+        // A later leader may replace the entries of a held append before they are written.
+        shared.held.retain(|message| message.term == raft.term);
         shared.state = State {
             applied: raft.raft_log.applied,
             members_index: raft.raft_log.applied,
@@ -187,6 +241,7 @@ impl<S: Service> Node for Asynchronous<S> {
         *io.shared() = Shared {
             term_and_vote: (start.term, start.vote.into()),
             election_ticks: timeout.ticks(),
+            written_terms: start.entries.iter().map(|entry| entry.term).collect(),
             state: State {
                 term: start.term,
                 vote: start.vote,
@@ -196,8 +251,13 @@ impl<S: Service> Node for Asynchronous<S> {
         };
         let tasks = Tasks::new(host, start.now_ns, S::TIMER_RESOLUTION.unwrap_or(tick));
         let mut node = Self {
-            server: tasks
-                .enter(|| S::start(config, tick, Disk::of(&start, S::COMMANDS), io.clone())),
+            server: tasks.enter(|| {
+                if start.stored.is_empty() {
+                    S::start(config, tick, Disk::of(&start, S::COMMANDS), io.clone())
+                } else {
+                    S::recover(config, tick, &start.stored, io.clone())
+                }
+            }),
             tasks,
             io,
             tick_ns,
@@ -236,9 +296,11 @@ impl<S: Service> Node for Asynchronous<S> {
     }
 
     fn state(&self) -> State {
+        let shared = self.io.shared();
         State {
+            commit: shared.written_commit(),
             timeout_ns: self.timeout.ticks() as u64 * self.tick_ns,
-            ..self.io.shared().state.clone()
+            ..shared.state.clone()
         }
     }
 }

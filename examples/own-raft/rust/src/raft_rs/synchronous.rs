@@ -35,8 +35,15 @@ pub trait Loop {
     const NO_SINGLE_NODE: bool = false;
     type Storage: Storage;
 
-    /// Starts the server with the scenario's settings, at first and after each crash.
+    /// Starts the server with the scenario's settings, whenever its disk has no bytes from [`Io::store`].
     fn start(config: Config, disk: Disk) -> Self;
+    /// Restarts the server from the durable bytes that it passed to [`Io::store`].
+    fn recover(_config: Config, _stored: &[u8]) -> Self
+    where
+        Self: Sized,
+    {
+        panic!("a server that calls `store` must implement `recover`")
+    }
     /// Returns the `RawNode`, so that raftsim can read its state and replace its random election
     /// timeout.
     fn raw(&mut self) -> &mut RawNode<Self::Storage>;
@@ -93,6 +100,12 @@ impl Io<'_> {
     /// Sends a message, which leaves once the earlier writes are durable.
     pub fn send(&mut self, message: &Message) {
         convert::send(self.host, message, true);
+    }
+
+    /// Appends bytes for [`Loop::recover`]. They become durable with the write that `append` or `save`
+    /// starts in this `drive`, or else with the next.
+    pub fn store(&mut self, bytes: &[u8]) {
+        self.host.store(bytes);
     }
 
     /// Replaces the log from the first of these entries on.
@@ -186,7 +199,11 @@ impl<L: Loop> Node for Synchronous<L> {
         let config = convert::config(&start, &ticker);
         let mut node = Self {
             timeout: ElectionTimeout::new(&config),
-            server: L::start(config, Disk::of(&start, L::COMMANDS)),
+            server: if start.stored.is_empty() {
+                L::start(config, Disk::of(&start, L::COMMANDS))
+            } else {
+                L::recover(config, &start.stored)
+            },
             ticker,
             done: Done {
                 term_and_vote: (start.term, start.vote.into()),
