@@ -222,6 +222,7 @@ impl Service for Handle {
             io,
             announced_term: 0,
         };
+        server.io.report(&server.node.raft);
         let (sender, inbox) = unbounded_channel();
         tokio::spawn(server.run(inbox));
         Self(sender)

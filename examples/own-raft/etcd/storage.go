@@ -55,6 +55,7 @@ func openStorage(start *raftsim.Call) *storage {
 	}
 	check(s.Append(entries))
 	check(s.SetHardState(state))
+	start.CheckRecovered(must(s.LastIndex()))
 	return s
 }
 

@@ -4,6 +4,7 @@ package raftsim
 
 import (
 	"encoding/json"
+	"fmt"
 	"time"
 )
 
@@ -93,6 +94,14 @@ type Call struct {
 	SnapshotEvery uint64        `json:"snapshot_every"`       // applied entries between snapshots; 0: not set
 	SnapshotKeep  uint64        `json:"snapshot_keep"`        // entries kept after a snapshot, for slow followers
 	StepDown      bool          `json:"step_down_on_removal"` // a leader that is no longer a voter becomes a follower
+}
+
+// CheckRecovered panics unless the log that the library recovered in this Start call ends where the
+// durable log does. A stale tail breaks a safety rule only in rare runs.
+func (c *Call) CheckRecovered(lastIndex uint64) {
+	if durable := c.Snapshot.Index + uint64(len(c.Log)); lastIndex != durable {
+		panic(fmt.Sprintf("recovered a log that ends at %d, but its durable log ends at %d", lastIndex, durable))
+	}
 }
 
 // Answer is what a node does in one step, and its state afterwards.

@@ -8,7 +8,7 @@ use std::time::Duration;
 use raft::prelude::{ConfChangeV2, Config, Entry, HardState, Message, MessageType};
 use raft::{Raft, StateRole, Storage};
 
-use super::synchronous::SERVER_ABILITIES;
+use super::synchronous::{check_recovered, SERVER_ABILITIES};
 use super::{convert, Commands, Disk, ElectionTimeout, Timing};
 use crate::tokio::{Effects, Tasks};
 use crate::{Ability, Host, Input, Node, Refused, Start, State, Ticker, Timeouts};
@@ -37,6 +37,7 @@ pub trait Service {
     /// `config` counts time in units of `tick`.
     fn start(config: Config, tick: Duration, disk: Disk, io: AsyncIo) -> Self;
     /// Like `start`, but from the durable bytes that the server passed to [`AsyncIo::store`].
+    /// Call [`AsyncIo::report`] before the first input, to have the end of the recovered log checked.
     fn recover(_config: Config, _tick: Duration, _stored: &[u8], _io: AsyncIo) -> Self
     where
         Self: Sized,
@@ -70,6 +71,8 @@ struct Shared {
     unstable: Vec<(u64, u64)>,
     /// Appends that refer to entries whose write has not started.
     held: Vec<Message>,
+    /// After `recover` and until the first `report`, the number of durable entries.
+    to_recover: Option<usize>,
 }
 
 impl Shared {
@@ -165,6 +168,11 @@ impl AsyncIo {
     /// `advance_append` and `advance_apply_to`.
     pub fn report<S: Storage>(&self, raft: &Raft<S>) {
         let voters = raft.prs().conf().to_conf_state().voters;
+        let to_recover = self.shared().to_recover.take();
+        // The first message may already have cut the log, which also lowers `persisted`.
+        if let (Some(durable), []) = (to_recover, raft.raft_log.unstable_entries()) {
+            check_recovered(raft.raft_log.persisted, durable);
+        }
         let mut shared = self.shared();
         shared.role = raft.state;
         let unstable = raft.raft_log.unstable_entries().iter();
@@ -241,6 +249,7 @@ impl<S: Service> Node for Asynchronous<S> {
         *io.shared() = Shared {
             term_and_vote: (start.term, start.vote.into()),
             election_ticks: timeout.ticks(),
+            to_recover: (!start.stored.is_empty()).then_some(start.entries.len()),
             written_terms: start.entries.iter().map(|entry| entry.term).collect(),
             state: State {
                 term: start.term,

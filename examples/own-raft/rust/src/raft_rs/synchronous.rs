@@ -80,6 +80,15 @@ impl Disk {
     }
 }
 
+/// Panics unless a server has recovered as many entries as were durable. A stale tail breaks a safety
+/// rule only in rare runs.
+pub(super) fn check_recovered(last_index: u64, durable: usize) {
+    assert!(
+        last_index == durable as u64,
+        "recovered a log that ends at {last_index}, but its durable log ends at {durable}"
+    );
+}
+
 /// The server's disk, network and log. A write returns at once, but raftsim holds back all later
 /// messages until the write is durable. To other nodes, the server appears to block on the write.
 pub struct Io<'a> {
@@ -202,7 +211,9 @@ impl<L: Loop> Node for Synchronous<L> {
             server: if start.stored.is_empty() {
                 L::start(config, Disk::of(&start, L::COMMANDS))
             } else {
-                L::recover(config, &start.stored)
+                let mut server = L::recover(config, &start.stored);
+                check_recovered(server.raw().raft.raft_log.persisted, start.entries.len());
+                server
             },
             ticker,
             done: Done {
