@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/backends/link.h"
+#include "sim/backends/numbers.h"
 #include "sim/backends/surroundings.h"
 #include "sim/base/base.h"
 #include "sim/base/system.h"

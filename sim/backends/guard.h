@@ -48,7 +48,7 @@ struct process_resource {
 void guard_add_resource(struct process_resource *kept);
 /* Returns the most recently registered resource, or NULL. */
 struct process_resource *guard_resources(void);
-/* Returns the numbers that name the nodes of all clusters in this process (link.h). */
+/* Returns the numbers that name the nodes of all clusters in this process (numbers.h). */
 struct node_numbers *guard_machines(struct guard *guard);
 /* Use this instead of fork() in raftsim's own code. During a guarded call, a plain fork() would be
  * reported as a bug in the user's library. */

@@ -42,16 +42,6 @@ void link_copy_stderr_tail(const struct program_link *link, struct last_output *
 void link_mark_failed(const struct program_link *link);
 void link_end(struct program_link *link);
 
-/* Tracks the numbers that identify nodes in calls to a program. {0} means that none is in use. */
-struct node_numbers {
-    bool *taken;
-    size_t count, room;
-};
-
-/* Allocates the lowest free number. A user's program keeps its state per node number, so a new node
- * that reuses a number replaces the state of an old node. That bounds the program's memory. */
-size_t node_number_allocate(struct node_numbers *numbers);
-
 /* ---- building JSON requests without printf, which would dominate the run time ---- */
 
 /* Appends `words` to the JSON request in `text`. */
