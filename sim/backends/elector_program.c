@@ -6,6 +6,7 @@
 
 #include "sim/backends/elector_answer.h"
 #include "sim/backends/guard.h"
+#include "sim/backends/numbers.h"
 #include "sim/base/quantity.h"
 
 /* Limits for detecting an endless loop, which would stop the simulated clock. An elector's timers
