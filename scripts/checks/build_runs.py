@@ -71,7 +71,7 @@ class Workspace:
             for archive in LOGS:
                 subprocess.run(["tar", "-xf", archive, "-C", logs], check=True)
         if library.name in case.line and not library.exists():
-            subprocess.run(["cc", "-shared", "-fPIC", "-o", library, LIBRARY.name], cwd=LIBRARY.parent, check=True)
+            subprocess.run(["cc", "-shared", "-fPIC", "-I.", "-o", library, LIBRARY.relative_to(ROOT)], cwd=ROOT, check=True)
         for name in ("scenarios", logs.name, library.name):
             (target / name).symlink_to(self.folder / name)
 
