@@ -433,8 +433,9 @@ static void call_library_crash(void *context)
 }
 
 /* Has the library discard its running instance, by calling its `crash`. Keeps `node` itself. */
-static void crash_library_instance(struct library_node *node)
+static void crash_library_instance(void *self)
 {
+    struct library_node *node = self;
     if (node->instance)
         guard_call(node->guard, ~node->call, call_library_crash, node);
     node->instance = NULL;
@@ -1164,11 +1165,6 @@ static struct raft_entry get_entry(const void *self, uint64_t index)
     return index <= node->log.last ? node->log.entries[index] : (struct raft_entry){0};
 }
 
-static void crash_node(void *self)
-{
-    crash_library_instance(self);
-}
-
 static void close_node(void *self)
 {
     struct library_node *node = self;
@@ -1236,7 +1232,7 @@ struct raft_backend backend_from_library(const struct raftsim_library *library)
         .step = step_node,
         .view = get_view,
         .entry = get_entry,
-        .crash = crash_node,
+        .crash = crash_library_instance,
         .close = close_node,
     };
 }

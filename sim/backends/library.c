@@ -1,8 +1,7 @@
+#define _GNU_SOURCE /* memmem; NOLINT */
 #include "sim/backends/library.h"
 
 #include <dlfcn.h>
-#include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -14,6 +13,7 @@
 #include "sim/backends/guard.h"
 #include "sim/backends/host.h"
 #include "sim/backends/program.h"
+#include "sim/base/input.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 
@@ -25,6 +25,7 @@ struct loaded {
      * NULL for an elector or a shared library. */
     const struct raftsim_library *program;
     void *handle; /* of a shared library, or NULL */
+    bool has_coverage;
     struct raft_backend backend;
     const struct elector_rules *elector; /* NULL for a Raft backend */
 };
@@ -40,20 +41,20 @@ static void unload_backend_or_elector(struct process_resource *kept)
     free(loaded);
 }
 
-/* Hashes the file to identify its build. The hash is never 0, which means "no file". */
-static bool hash_file(const char *file, uint64_t *hash, struct error *error)
+/* Hashes the file to identify its build. The hash is never 0, which means "no file". A build with
+ * coverage is recognised by the names of the files that GCC's and LLVM's runtimes write. */
+static bool identify_build(const char *file, uint64_t *hash, bool *has_coverage,
+                           struct error *error)
 {
-    char block[16384];
-    size_t size;
-    FILE *in = fopen(file, "rb");
+    const size_t block = 16384; /* stored hashes depend on this */
+    struct text bytes = {0};
+    bool ok = input_read_bytes(file, INT32_MAX, &bytes, error);
     *hash = 1;
-    while (in && (size = fread(block, 1, sizeof block, in)) > 0)
-        *hash = XXH3_64bits_withSeed(block, size, *hash) | 1;
-    bool ok = in && !ferror(in);
-    if (!ok)
-        refuse(error, "cannot read %.300s: %s", file, strerror(errno));
-    if (in)
-        fclose(in);
+    for (size_t at = 0; at < bytes.count; at += block)
+        *hash = XXH3_64bits_withSeed(bytes.data + at, min_u64(block, bytes.count - at), *hash) | 1;
+    *has_coverage = memmem(text_of(&bytes), bytes.count, ".gcda", strlen(".gcda")) ||
+                    memmem(text_of(&bytes), bytes.count, ".profraw", strlen(".profraw"));
+    text_close(&bytes);
     return ok;
 }
 
@@ -125,16 +126,16 @@ static bool check_timeouts(const char *file, const struct raft_timeouts *declare
 bool library_load(const char *name, const char *file, struct error *error)
 {
     uint64_t build;
+    bool has_coverage, program = !is_shared_object(file);
     if (library_find(name))
         return refuse(error, "%.300s is given twice", name);
-    if (!hash_file(file, &build, error))
+    if (!identify_build(file, &build, &has_coverage, error))
         return false;
-    if (!is_shared_object(file) && access(file, X_OK) != 0)
+    if (program && access(file, X_OK) != 0)
         return refuse(error,
                       "%.300s is not executable (chmod +x); a library's name ends in .so or .dylib",
                       file);
     void *handle = NULL;
-    bool program = !is_shared_object(file);
     const struct raftsim_library *library =
         program ? program_open(file, error) : open_shared_object(file, &handle, error);
     if (!library)
@@ -144,6 +145,7 @@ bool library_load(const char *name, const char *file, struct error *error)
                               copy_text(name),
                               program ? library : NULL,
                               handle,
+                              has_coverage,
                               .backend = backend_from_library(library)};
     loaded->backend.build = build;
     if (!check_timeouts(file, &loaded->backend.declared, error)) {
@@ -168,10 +170,12 @@ bool library_shares_process(const struct raft_backend *backend)
     return false;
 }
 
+/* Only a build with coverage is unloaded. A destructor may wait for a thread that the forked worker
+ * does not have, or delete files that other workers still use. */
 void library_unload_all(void)
 {
     for (const struct loaded *loaded = NULL; (loaded = next_loaded(loaded));)
-        if (loaded->handle)
+        if (loaded->handle && loaded->has_coverage)
             dlclose(loaded->handle);
 }
 
@@ -200,7 +204,7 @@ bool library_load_elector(const char *file, struct error *error)
     uint64_t build;
     if (library_find_elector(file))
         return true;
-    if (!hash_file(file, &build, error))
+    if (!identify_build(file, &build, &(bool){false}, error))
         return false;
     if (access(file, X_OK) != 0 || is_shared_object(file))
         return refuse(error, "%.300s is not an executable program (chmod +x)", file);
