@@ -24,6 +24,7 @@ build_library logs 's/^    node->stored = node->last;/& host->log(sim, start->st
 crash='{"at": "3s", "do": "crash", "node": "n1", "for": "1s"}'
 holds "a node keeps its bytes over a crash" test "$(starts_with "$crash")" = "has no bytes has its bytes"
 holds "  but not over a wipe" test "$(starts_with "$crash"', {"at": "3500ms", "do": "wipe", "node": "n1"}')" = "has no bytes has no bytes"
+holds "  or the loss of its machine" test "$(starts_with "${crash/crash/destroy}")" = "has no bytes has no bytes"
 holds "  nor those of a disk that lies" test "$(starts_with '{"at": "0s", "do": "disk-lie", "node": "n1"}, '"$crash")" = "has no bytes has no bytes"
 
 printf '#!/bin/sh\ntee -a "%s" | "%s"\n' "$folder/calls" "$PWD/$example/minimal.py" >"$folder/recorder"

@@ -69,6 +69,7 @@ export DEAF=3
 expect "a failed seed that does not repeat has status 5" 5 with leaks test "$calm" --jobs 1
 holds "  and that is the reason" judged FAIL 'the same seed gave two different runs'
 expect "  also in the swarm's brief runs" 5 with leaks test swarm --runs 4 --jobs 1
+expect "  in a sweep" 5 with leaks sweep "$calm" --jobs 1
 expect "  in a report" 5 with leaks report "$calm" --jobs 1 --out "$folder/report"
 expect "  under a standard fault" 5 with leaks test --preset raft-rs-0.7 --only crash --runs 4 --jobs 1
 expect "  in a comparison under it" 5 with plain compare --preset raft-rs-0.7 --only crash --runs 4 --jobs 1 \
@@ -81,6 +82,9 @@ s/^    node->state.refused = 0;/& if (starts <= 6) return;/'
 STARTS=$folder/starts expect "  and in shrink" 5 with tires shrink "$calm" --jobs 1 --out "$folder/min.json"
 
 # ---- tools for C ----
+
+build_library tidies 's/^struct node \{/__attribute__((destructor)) static void tidy(void) { write(2, "tidied\\n", 7); }\n&/'
+holds "without coverage, a library's destructor runs only once" test "$(with tidies test "$calm" 2>&1 | grep -c tidied)" = 1
 
 at_full_speed || exit 0 # a sanitized raftsim has its own runtime
 cp $example/minimal.c $example/raftsim_node.h "$folder"

@@ -184,7 +184,7 @@ static void check_failures_repeat(struct sweep *sweep, struct run *run)
 {
     for (size_t i = 0; i < sweep->group_count; i++) {
         struct failure_group *group = &sweep->groups[i];
-        if (group->verdict == VERDICT_DIED)
+        if (group->verdict == VERDICT_DIED || group->verdict == VERDICT_NONDETERMINISTIC)
             continue;
         run_execute(run, sweep->scenario, group->seed, NULL);
         if (run_check_repeats(run, group->hash, (enum verdict)group->verdict))

@@ -96,9 +96,9 @@ static void print_harms(const struct suite *suite, struct doc *doc)
 static const struct suite_case *slowest(const struct suite *suite)
 {
     const struct suite_case *found = NULL;
-    for (uint32_t i = 0; i < suite->count; i++)
-        if (suite->cases[i].over && (!found || suite->cases[i].work_ns > found->work_ns))
-            found = &suite->cases[i];
+    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
+        if (one->over && !one->unsuited && (!found || one->work_ns > found->work_ns))
+            found = one;
     return found;
 }
 
