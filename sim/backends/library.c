@@ -170,10 +170,10 @@ bool library_shares_process(const struct raft_backend *backend)
     return false;
 }
 
-/* Only a build with coverage is unloaded. A destructor may wait for a thread that the forked worker
- * does not have, or delete files that other workers still use. */
 void library_unload_all(void)
 {
+    /* Only a build with coverage is unloaded. A destructor may wait for a thread that the forked
+     * worker does not have, or delete files that other workers still use. */
     for (const struct loaded *loaded = NULL; (loaded = next_loaded(loaded));)
         if (loaded->handle && loaded->has_coverage)
             dlclose(loaded->handle);
