@@ -574,14 +574,6 @@ struct assignment {
 
 /* Returns true if `name` is one of raftsim's own keys in cluster.raft, such as "pre_vote". If a
  * real system has a setting of the same name, --set uses raftsim's key. */
-static bool is_raft_option(const char *name)
-{
-    for (size_t i = 0; i < option_count(); i++)
-        if (strcmp(option_at(i)->name, name) == 0)
-            return true;
-    return false;
-}
-
 /* Returns true if `name` is the setting's exact name or its environment variable. Other spellings
  * are not accepted, because they may be a mistyped option or another system's setting. For example,
  * etcd's election-timeout is not hashicorp's ElectionTimeout. */
@@ -608,7 +600,7 @@ static struct assignment parse_assignment(const char *preset, const char *argume
         return assignment;
     memcpy(assignment.name, argument, size);
     assignment.value = argument + size + 1;
-    if (!preset || is_raft_option(assignment.name))
+    if (!preset || option_find(assignment.name))
         return assignment;
     for (size_t i = system_setting_count(); i-- > 0;)
         if (names_setting_exactly(preset, i, assignment.name))
@@ -628,7 +620,7 @@ bool assigns_system_setting(const struct json *json, const char *argument)
     /* Accept another system's setting too, so that apply_system_setting_overrides can refuse it and
      * list the valid names. */
     for (size_t i = 0;
-         assignment.bare && !is_raft_option(assignment.name) && i < system_setting_count(); i++)
+         assignment.bare && !option_find(assignment.name) && i < system_setting_count(); i++)
         if (strcmp(setting_at(i)->name, assignment.name) == 0)
             return true;
     return false;
