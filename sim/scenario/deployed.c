@@ -572,8 +572,6 @@ struct assignment {
     const struct broker_setting *broker; /* the broker setting with this name, or NULL */
 };
 
-/* Returns true if `name` is one of raftsim's own keys in cluster.raft, such as "pre_vote". If a
- * real system has a setting of the same name, --set uses raftsim's key. */
 /* Returns true if `name` is the setting's exact name or its environment variable. Other spellings
  * are not accepted, because they may be a mistyped option or another system's setting. For example,
  * etcd's election-timeout is not hashicorp's ElectionTimeout. */
@@ -600,6 +598,7 @@ static struct assignment parse_assignment(const char *preset, const char *argume
         return assignment;
     memcpy(assignment.name, argument, size);
     assignment.value = argument + size + 1;
+    /* raftsim's own key, such as pre_vote, wins over a real setting of the same name. */
     if (!preset || option_find(assignment.name))
         return assignment;
     for (size_t i = system_setting_count(); i-- > 0;)
