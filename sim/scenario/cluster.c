@@ -86,7 +86,7 @@ const struct field raft_fields[] = {
           "reads the options from this configuration file of the real system")},
     {.name = "uncapped_heartbeat",
      .kind = FIELD_DURATION,
-     .help = "the interval that CommitTimeout would give if --set lengthened HeartbeatTimeout"},
+     .help = "the interval that CommitTimeout would give with a longer HeartbeatTimeout"},
     {0},
 };
 
