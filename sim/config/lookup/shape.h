@@ -96,7 +96,7 @@ struct danger {
     bool is_common_name;   /* clients have it too, so it does not identify a server's file */
     const char *source;
     const char *also_default; /* other values that mean `if_unset`, separated by spaces */
-    /* The server refuses to start if the value exceeds that of one of these settings. */
+    /* These settings are upper limits: with a larger value, the server refuses to start. */
     struct {
         const char *name;
         uint32_t by_default;
