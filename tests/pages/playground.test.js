@@ -125,6 +125,19 @@ playgroundTest('settings that are pasted into the editor by mistake stay out of 
   assert.equal(String(gunzipSync(Buffer.from(page.url().split('scenario=')[1], 'base64url'))), SPLIT_VOTE);
 });
 
+playgroundTest('a link that is copied right after an edit waits until the edit is checked', {}, async page => {
+  for (const [pasted, answer] of [['initial-cluster-token: secret', 'Fix the errors'], [splitVoteWith({seed: 2}), 'Copied']]) {
+    await page.locator('.cm-content').press('Control+a');
+    await page.locator('.cm-content').evaluate((content, words) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData('text/plain', words);
+      content.dispatchEvent(new ClipboardEvent('paste', {clipboardData}));
+      document.getElementById('copy').click();
+    }, pasted);
+    await page.locator('#message').getByText(answer).waitFor();
+  }
+});
+
 const ENDLESS = splitVoteWith({duration: '1000h'});
 
 playgroundTest('an endless scenario shows progress, can be stopped, and leaves the page usable', {fragment: linkTo(ENDLESS), ready: false}, async page => {

@@ -47,7 +47,7 @@ class Playground {
     this.examples = new Set(catalogue.scenarios.map(({text}) => text));
     this.engines = {plot: new Engine(module, WORKER_SOURCE), tab: new Engine(module, WORKER_SOURCE)};
     this.editor = new Editor($('editor'), catalogue.schema, () => this.#onScenarioEdited());
-    this.sharing = new Sharing(this.version, this.editor, showMessage);
+    this.sharing = new Sharing(this.version, this.editor, showMessage, () => this.#isRefused());
     this.frame = new PlotFrame($('election'), {
       settle: () => this.#settle(), try: change => this.#tryChange(change), keep: () => this.#keepChange(), undo: () => this.editor.undo(),
     });
@@ -192,6 +192,12 @@ class Playground {
 
   async #settle() {
     while (this.#refreshing) await this.#refreshing;
+  }
+
+  async #isRefused() {
+    if (Object.values(this.#sourceOf).includes(this.editor.text)) return false;
+    await this.#settle(); // Until then, the errors that are shown belong to an earlier edit.
+    return $('errors').hasChildNodes();
   }
 
   async #runTab(name, text) {

@@ -7,8 +7,9 @@ export class Sharing {
   /* True while the scenario comes from a user's settings file. Such a scenario never enters a URL. */
   isPrivate = false;
 
-  constructor(version, editor, showMessage) {
-    Object.assign(this, {version, editor});
+  /* `isRefused` promises whether raftsim refuses the editor's current text. */
+  constructor(version, editor, showMessage, isRefused) {
+    Object.assign(this, {version, editor, isRefused});
     $('copy').onclick = async () => showMessage(await this.#copyLink());
     $('download').onclick = () => showMessage(this.#download());
   }
@@ -26,7 +27,7 @@ export class Sharing {
 
   async #copyLink() {
     if (this.isPrivate) return 'This scenario was made from your settings, so it is kept out of links. Download it instead.';
-    if ($('errors').hasChildNodes()) return 'Fix the errors first: only a valid scenario goes into a link.';
+    if (await this.isRefused()) return 'Fix the errors first: only a valid scenario goes into a link.';
     await this.updateLink();
     const local = location.protocol === 'file:' ? ' It opens this file, so others need their own copy of the page.' : '';
     try {
