@@ -3,6 +3,10 @@
 
 expect "the suite finds five bugs in a library's recovery" 0 scripts/own-code/recovery-bugs "$program" c
 
+build_library shortens 's/^ *recover\(node, .*\);/{ & node->last = node->base; }/'
+expect "the example checks where its recovered log ends" 3 "$program" run storm-of-crashes --backend "$folder/libshortens.so"
+tells "  and says so" "end at different indexes"
+
 # This library aborts unless its own bytes give the term, vote, snapshot and log of raftsim's disk.
 build_library compares 's/^    node->stored = node->last;/&\
     if (node->state.term != start->term || node->state.vote != start->vote || node->base != start->snapshot_index ||\
