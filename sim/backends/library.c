@@ -172,10 +172,10 @@ bool library_shares_process(const struct raft_backend *backend)
 
 void library_unload_all(void)
 {
-    /* Only a build with coverage is unloaded. A destructor may wait for a thread that the forked
-     * worker does not have, or delete files that other workers still use. */
+    /* Unload only a build with coverage, which dlsym also finds in dependencies. A destructor may
+     * wait for a thread that the forked worker lacks, or delete files that others still use. */
     for (const struct loaded *loaded = NULL; (loaded = next_loaded(loaded));)
-        if (loaded->handle && loaded->has_coverage)
+        if (loaded->handle && (loaded->has_coverage || dlsym(loaded->handle, "__gcov_master")))
             dlclose(loaded->handle);
 }
 

@@ -96,6 +96,11 @@ for command in test sweep; do
     gcov -t minimal.c >out
     holds "$command writes a library's coverage" says_like '[1-9][0-9]*: [0-9]+:static void step\('
 done
+rm minimal.gcda
+gcc -shared -o libadapter.so -Wl,--no-as-needed "$PWD/libcovered.so"
+with adapter test "$calm" >/dev/null
+gcov -t minimal.c >out
+holds "  also if only a dependency of the adapter has coverage" says_like '[1-9][0-9]*: [0-9]+:static void step\('
 recipe=$(grep -A1 '^gcc .*-fsanitize' "$guide")
 run_recipe() { PATH=$(dirname "$program"):$PATH sh -ec "$recipe"; }
 expect "the guide's commands test a sanitized library" 0 run_recipe
