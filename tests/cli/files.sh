@@ -43,6 +43,13 @@ if at_full_speed; then
     holds "with those words" test "$(cat err)" = "raftsim: out of memory"
     expect "so does a sweep whose workers need more" 70 sh -c "ulimit -v 100000; '$program' sweep large.json --jobs 2"
     holds "and says so once" test "$(cat out err)" = "raftsim: out of memory"
+    {
+        printf 'election-timeout: 2000\nx: '
+        printf '{a-section-with-a-long-name: %.0s' $(seq 80)
+        printf '{' && printf 'k%d: {a: 1}, ' $(seq 4000) && printf '}%.0s' $(seq 81)
+    } >nested.yaml
+    expect "settings with many nested sections fit in that memory" 0 \
+        sh -c "ulimit -v 100000; '$program' new --preset etcd --settings nested.yaml"
 fi
 
 # ---- files of samples belong to the scenario ----

@@ -85,9 +85,11 @@ static const char *section_path(const struct outline_walk *walk, const struct co
 bool is_key_in_effect(const struct outline_walk *walk, const struct clue *clue)
 {
     const struct config_scope *scope = &walk->scopes.items[clue->occurrence.scope];
+    struct str_scope strings = str_scope_begin();
     const char *path = clue->occurrence.form == FORM_KEY ? section_path(walk, scope, false) : NULL;
-    return path && is_one_of(clue->key->paths, *path ? path : "/") &&
-           (clue->key->needs || !is_one_of("false", entry_text(scope->entry, "enabled")));
+    bool fits = path && is_one_of(clue->key->paths, *path ? path : "/");
+    str_scope_end(strings);
+    return fits && (clue->key->needs || !is_one_of("false", entry_text(scope->entry, "enabled")));
 }
 
 /* ---- adding up server counts ---- */
@@ -196,19 +198,21 @@ static void add_groups_of_charts(const struct outline_walk *walk, struct server_
         const struct config_scope *scope = &walk->scopes.items[i];
         const struct config_scope *object =
             scopes_find_enclosing(&walk->scopes, (uint32_t)i, SCOPE_OBJECT);
-        const char *path = scope->entry ? section_path(walk, scope, false) : NULL;
-        if (!path || (object && object->server)) /* a workload's containers form the groups */
-            continue;
+        if (!scope->entry || (object && object->server))
+            continue; /* a workload's containers form the groups */
+        struct str_scope strings = str_scope_begin();
+        const char *path = section_path(walk, scope, false);
         /* NATS's chart describes its pods apart from their number. */
         const struct entry *pod =
             entry_member(entry_member(entry_member(scope->entry, "podTemplate"), "merge"), "spec");
-        if (pod && !*path)
+        if (path && pod && !*path)
             add_group(servers, (struct server_group){.section = pod,
                                                      .roles = SERVER_VOTES,
                                                      .size = servers->voters.value});
-        if (!scope->is_disabled)
+        if (path && !scope->is_disabled)
             add_group_of_section(walk, scope->entry, object ? object->entry : NULL,
                                  *path ? path : "/", servers);
+        str_scope_end(strings);
     }
 }
 
