@@ -171,10 +171,11 @@ void print_recovery_steps(struct doc *doc, const struct incident *incident)
         DOC_SECTION(doc, "WHAT TO DO",
                     .note =
                         IF(recovery_steps.count > 1, ", in this order, until the cluster works"));
-    for (const struct step *step = recovery_steps.steps;
-         step < recovery_steps.steps + recovery_steps.count; step++)
+    for (uint32_t i = 0; i < recovery_steps.count; i++) {
+        const struct step *step = &recovery_steps.steps[i];
         DOC_SAY(doc, step->text, .label = str("  %s", step->what), .indent = LABEL_WIDTH,
                 .paint = step->loses ? PAINT_WARN : PAINT_NONE);
+    }
 }
 
 const char *describe_recovery(const struct incident *incident)
@@ -190,8 +191,8 @@ cJSON *recovery_to_json(const struct incident *incident)
 {
     struct strs warnings = {0}, to_do = {0}, last_resort = {0};
     struct recovery_steps recovery_steps = build_recovery_steps(incident);
-    for (const struct step *step = recovery_steps.steps;
-         step < recovery_steps.steps + recovery_steps.count; step++) {
+    for (uint32_t i = 0; i < recovery_steps.count; i++) {
+        const struct step *step = &recovery_steps.steps[i];
         strs_add(&warnings, step->loses);
         strs_add(step->kind == RECOVERY_FORCE ? &last_resort : &to_do, step->text);
     }

@@ -432,10 +432,11 @@ cJSON *recovery_steps_json(const struct recovery_steps *recovery)
                                              [RECOVERY_MEMBERS] = "members",
                                              [RECOVERY_FORCE] = "force"};
     cJSON *list = cJSON_CreateArray();
-    for (const struct step *step = recovery->steps; step < recovery->steps + recovery->count;
-         step++)
+    for (uint32_t i = 0; i < recovery->count; i++) {
+        const struct step *step = &recovery->steps[i];
         ADD_ITEM(list, OBJECT(KEY("what", step->what), KEY("rung", kind_names[step->kind]),
                               KEY("destructive", (bool)step->loses), KEY("text", step->text),
                               KEY("commands", backquoted_commands(step->text))));
+    }
     return list;
 }
