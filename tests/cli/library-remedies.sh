@@ -74,6 +74,14 @@ expect "  in a report" 5 with leaks report "$calm" --jobs 1 --out "$folder/repor
 expect "  under a standard fault" 5 with leaks test --preset raft-rs-0.7 --only crash --runs 4 --jobs 1
 expect "  in a comparison under it" 5 with plain compare --preset raft-rs-0.7 --only crash --runs 4 --jobs 1 \
     --with-backend "$folder/libleaks.so"
+expect "  in a comparison of files" 5 with leaks compare "$calm" --set network.loss=0.001 --runs 4 --jobs 1
+holds "  where that is the reason too" judged FAIL 'one seed gave two results'
+expect "  in a study" 5 with leaks compare "$calm" --matrix network.loss=0,0.001 --runs 4 --jobs 1
+holds "  where that is the reason too" judged FAIL 'one seed gave two results'
+cp "$calm" "$folder/saved.json"
+expect "  when a baseline is saved" 5 with leaks baseline save "$folder/saved.json" --seeds 1..4 --jobs 1
+DEAF=0 with leaks baseline save "$folder/saved.json" --seeds 1..4 >/dev/null
+expect "  or checked" 5 with leaks baseline check "$folder/saved.json" --jobs 1
 expect "  in explore" 5 with leaks explore "$calm" --runs 4 --jobs 1 --out "$folder/leaked"
 # Each run of shrink has a new process, so this library counts its starts in a file.
 build_library tires 's/^struct node \{/#include <stdio.h>\nstatic long starts;\n&/

@@ -119,7 +119,7 @@ static int status_of(const struct runs *runs)
 /* Runs that fail by themselves, whatever the baseline says. */
 static bool is_broken(enum verdict verdict)
 {
-    return verdict == VERDICT_SAFETY || verdict == VERDICT_LIVENESS;
+    return verdict <= VERDICT_LIVENESS;
 }
 
 static int refused(const struct job *job, int status)
@@ -231,6 +231,7 @@ static int save(struct job *job, struct baseline_output *output)
     if (job->given->metric)
         runs_ask(runs, job->given->metric);
     objectives_warn_of_too_few_runs(&job->scenario, seeds.last - seeds.first + 1);
+    runs->confirms_failures = true;
     runs_execute(runs, (uint32_t)job->given->jobs, "seeds");
     baseline_gates(runs->sides, &baseline);
     if (job->given->metric)
@@ -316,6 +317,7 @@ static int run_check(struct job *job, struct paths *exercised)
                                      .exercised = exercised};
     if (!baseline_check_open(check, &job->error))
         return refused(job, STATUS_USAGE);
+    check->runs->confirms_failures = true;
     runs_execute(check->runs, (uint32_t)job->given->jobs, "seeds");
     if (status_of(check->runs) == STATUS_HELD) {
         baseline_check_judge(check, job->given->tolerance);

@@ -177,3 +177,10 @@ bool run_repeat(struct run *run, const struct run_options *options)
     run_execute(run, run->scenario, run->seed, options);
     return run_check_repeats(run, hash, first);
 }
+
+void run_confirm_failure(struct run *run, const struct run_options *options)
+{
+    if (run->verdict < VERDICT_UNDECIDED && scenario_runs_user_code(run->scenario) &&
+        !stream_find_violation(run->cluster->stream, LIBRARY_FAILED))
+        run_repeat(run, options);
+}

@@ -2,11 +2,14 @@
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/study/baseline/baseline.h"
+#include "sim/study/sweep/page.h"
 
 #define BEFORE "in the baseline"
 
 const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side)
 {
+    if (runs_verdict(runs, side) == VERDICT_NONDETERMINISTIC)
+        return sweep_failure_words(VERDICT_NONDETERMINISTIC);
     if (runs_verdict(runs, side) != VERDICT_SAFETY)
         return "no leader was elected although a healthy quorum was connected";
     return runs_failed_library(runs)

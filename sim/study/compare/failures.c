@@ -4,6 +4,7 @@
 #include "sim/base/interrupt.h"
 #include "sim/cluster/stream.h"
 #include "sim/study/compare/report.h"
+#include "sim/study/sweep/page.h"
 
 struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict)
 {
@@ -45,9 +46,10 @@ static uint32_t example_side(const struct runs *runs, enum verdict verdict)
 const char *failed_runs_text(const struct compare_report *report, enum verdict verdict)
 {
     const struct runs *runs = report->runs;
-    const char *words = verdict == VERDICT_SAFETY     ? compare_unsafe_words(runs)
-                        : verdict == VERDICT_LIVENESS ? "a healthy, connected quorum had no leader"
-                                                      : "the result is undecided";
+    const char *words = verdict == VERDICT_SAFETY      ? compare_unsafe_words(runs)
+                        : verdict == VERDICT_LIVENESS  ? "a healthy, connected quorum had no leader"
+                        : verdict == VERDICT_UNDECIDED ? "the result is undecided"
+                                                       : sweep_failure_words(verdict);
     struct strs sides = {0};
     for (uint32_t side = 0; side < runs->side_count; side++) {
         uint64_t count = side_failure(runs, side, verdict).runs;
@@ -75,7 +77,8 @@ const char *describe_unfinished_runs(const struct runs *runs)
 void compare_print_failures(const struct compare_report *report, enum verdict stated,
                             struct doc *doc)
 {
-    static const enum verdict kinds[] = {VERDICT_SAFETY, VERDICT_LIVENESS, VERDICT_UNDECIDED};
+    static const enum verdict kinds[] = {VERDICT_NONDETERMINISTIC, VERDICT_SAFETY, VERDICT_LIVENESS,
+                                         VERDICT_UNDECIDED};
     const struct runs *runs = report->runs;
     for (size_t i = 0; i < countof(kinds); i++) {
         uint32_t side = example_side(runs, kinds[i]);

@@ -124,7 +124,8 @@ static cJSON *tree_of_comparison(const struct compare_report *report, const stru
 
 static cJSON *tree_of_failures(const struct compare_report *report)
 {
-    static const enum verdict verdicts[] = {VERDICT_SAFETY, VERDICT_LIVENESS, VERDICT_UNDECIDED};
+    static const enum verdict verdicts[] = {VERDICT_NONDETERMINISTIC, VERDICT_SAFETY,
+                                            VERDICT_LIVENESS, VERDICT_UNDECIDED};
     const struct runs *runs = report->runs;
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < countof(verdicts); i++)

@@ -216,6 +216,7 @@ void run_compared_scenarios(struct compare_report *report, const struct comparis
     report->criteria.ignores_start_times = report->is_part;
     for (uint32_t i = 0; i < request->metrics.count; i++)
         criteria_add_named(&report->criteria, runs, request->metrics.items[i]);
+    runs->confirms_failures = !report->is_part; /* a standard fault repeats the seed it shows */
     runs_execute(runs, request->jobs, "seeds");
     for (uint32_t side = 0; side < report->side_count; side++)
         report->variants[side].missed = describe_first_failed_check(&runs->sides[side].sweep);

@@ -277,9 +277,11 @@ void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struc
         bytes_add(result, &size, sizeof size);
         if (!worlds[i]) /* each side has its own, and finds its memory as it left it */
             worlds[i] = run_new();
+        const struct run_options options = {.yardstick = runs->yardstick};
         if (!done)
-            run_execute(worlds[i], side->plan, runs->first + side->shift + job,
-                        &(struct run_options){.yardstick = runs->yardstick});
+            run_execute(worlds[i], side->plan, runs->first + side->shift + job, &options);
+        if (!done && runs->confirms_failures)
+            run_confirm_failure(worlds[i], &options);
         pack_side(runs, side, done ? done : worlds[i], worlds[i], result);
         done = NULL;
         size = result->size - head - sizeof size;
@@ -581,9 +583,10 @@ enum verdict runs_verdict(const struct runs *runs, uint32_t side)
 {
     const uint64_t *verdicts = runs->sides[side].sweep.verdicts;
     must(runs->finished || !runs->done || !runs->sides[side].plan);
-    return verdicts[VERDICT_SAFETY]     ? VERDICT_SAFETY
-           : verdicts[VERDICT_LIVENESS] ? VERDICT_LIVENESS
-                                        : VERDICT_PASS;
+    for (enum verdict verdict = 0; verdict <= VERDICT_LIVENESS; verdict++)
+        if (verdicts[verdict])
+            return verdict;
+    return VERDICT_PASS;
 }
 
 const struct scenario *runs_failed_library(const struct runs *runs)

@@ -115,6 +115,7 @@ struct runs {
     const struct scenario *saved_limits;
     struct paths *exercised; /* optional; the runs of a suite share it (change/exercise.h) */
     bool metrics_only;       /* nobody reads verdicts or harms */
+    bool confirms_failures;  /* see run_confirm_failure */
     /* runs_execute adds up the three results of each side. They are those of `raftsim sweep`, so
      * they leave out hidden outages. */
     bool with_results;
@@ -180,7 +181,7 @@ void runs_decide_objectives(struct runs *runs, uint32_t jobs);
 struct objective_answers runs_objectives(struct runs *runs, uint32_t side);
 /* The same from runs of its own, as `raftsim test` judges them. */
 struct objective_answers objectives_test(const struct scenario *plan, uint32_t jobs);
-/* SAFETY or LIVENESS if a run of that side has it, else PASS. */
+/* NONDETERMINISTIC, SAFETY or LIVENESS if a run of that side has it, else PASS. */
 enum verdict runs_verdict(const struct runs *runs, uint32_t side);
 /* A hash of a run's trace, and of those columns that can be worse or better. The trace alone is not
  * enough: records can be lost under the same one. */

@@ -58,7 +58,7 @@ void suite_baseline_close(struct suite_case *one)
 static uint64_t worst_seed(const struct baseline_check *check)
 {
     const struct harm_comparison *harms = &check->change.harms;
-    if (check->verdict == VERDICT_SAFETY || check->verdict == VERDICT_LIVENESS)
+    if (check->verdict <= VERDICT_LIVENESS)
         return check->runs->sides[NOW].sweep.first_seeds[check->verdict];
     if (harms->verdict == RATING_WORSE || harms->verdict == RATING_UNSURE)
         return harms->rows[harms_headline_row(harms)].seed;
@@ -87,10 +87,10 @@ static void describe_change_from_baseline(struct suite_case *one)
         copy_text(JOIN("; ", words, IF(gone, "a symptom that the scenario checks for is gone")));
 }
 
-/* Prints a safety or liveness failure that the baseline check found, with its seed and a replay
- * command. The scenario's own sweep may not include that seed. */
-static void print_safety_or_liveness_failure(const struct suite *suite,
-                                             const struct suite_case *one, struct doc *doc)
+/* Prints a failed run that the baseline check found, with its seed and a replay command.
+ * The scenario's own sweep may not include that seed. */
+static void print_failed_run(const struct suite *suite, const struct suite_case *one,
+                             struct doc *doc)
 {
     uint64_t seed = worst_seed(one->baseline);
     doc_print(doc, "    %s at seed %" PRIu64 " of the baseline\n",
@@ -104,8 +104,8 @@ static char *describe_failure(const struct suite *suite, const struct suite_case
 {
     enum verdict verdict = one->baseline->verdict;
     struct doc doc = {.columns = COLUMNS_USUAL};
-    if (verdict == VERDICT_SAFETY || verdict == VERDICT_LIVENESS) {
-        print_safety_or_liveness_failure(suite, one, &doc);
+    if (verdict <= VERDICT_LIVENESS) {
+        print_failed_run(suite, one, &doc);
     } else {
         if (one->baseline->why)
             doc_print(&doc, "    %s\n", one->baseline->why);

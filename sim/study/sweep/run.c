@@ -59,10 +59,7 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
     const struct sweeping *sweeping = context;
     const struct columns *columns = sweeping->plan->columns;
     run_execute(worlds[0], columns->scenario, sweeping->seeds[job], NULL);
-    /* A failure must repeat. Code that has crashed or hung is not called again. */
-    if (worlds[0]->verdict < VERDICT_UNDECIDED && scenario_runs_user_code(columns->scenario) &&
-        !stream_find_violation(worlds[0]->cluster->stream, LIBRARY_FAILED))
-        run_repeat(worlds[0], NULL);
+    run_confirm_failure(worlds[0], NULL);
     columns_pack(columns, worlds[0], result);
 }
 
