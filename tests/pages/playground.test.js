@@ -144,6 +144,8 @@ playgroundTest('an endless scenario shows progress, can be stopped, and leaves t
   await page.locator('#progress').getByText(/\d/).waitFor();
   await page.locator('#stop').click();
   await page.locator('#message').getByText('Stopped').waitFor();
+  await page.locator('#copy').click();
+  await page.locator('#message').getByText('Let a run finish').waitFor();
   await typeOver(page, '1000h', '4s');
   await waitForResult(page);
 });

@@ -47,7 +47,7 @@ class Playground {
     this.examples = new Set(catalogue.scenarios.map(({text}) => text));
     this.engines = {plot: new Engine(module, WORKER_SOURCE), tab: new Engine(module, WORKER_SOURCE)};
     this.editor = new Editor($('editor'), catalogue.schema, () => this.#onScenarioEdited());
-    this.sharing = new Sharing(this.version, this.editor, showMessage, () => this.#isRefused());
+    this.sharing = new Sharing(this.version, this.editor, showMessage, () => this.#whyInvalid());
     this.frame = new PlotFrame($('election'), {
       settle: () => this.#settle(), try: change => this.#tryChange(change), keep: () => this.#keepChange(), undo: () => this.editor.undo(),
     });
@@ -194,17 +194,18 @@ class Playground {
     while (this.#refreshing) await this.#refreshing;
   }
 
-  async #isRefused() {
-    if (Object.values(this.#sourceOf).includes(this.editor.text)) return false;
-    await this.#settle(); // Until then, the errors that are shown belong to an earlier edit.
-    return $('errors').hasChildNodes();
+  async #whyInvalid() {
+    const hasRun = () => Object.values(this.#sourceOf).includes(this.editor.text);
+    if (!hasRun()) await this.#settle(); // Until then, the errors that are shown belong to an earlier edit.
+    if (hasRun()) return '';
+    return $('errors').hasChildNodes() ? 'Fix the errors first' : 'Let a run finish first';
   }
 
   async #runTab(name, text) {
     if (this.#sourceOf[name] !== text) {
       const {result, errors, failure} = await this.#execute(this.tabs[name].command, text);
       if (failure) showMessage(failure);
-      if (errors) this.#showErrors(errors);
+      if (errors || failure) this.#showErrors(errors ?? '');
       if (!result) return;
       delete this.#sourceOf[name];
       await this.tabs[name].show(result);

@@ -7,9 +7,9 @@ export class Sharing {
   /* True while the scenario comes from a user's settings file. Such a scenario never enters a URL. */
   isPrivate = false;
 
-  /* `isRefused` promises whether raftsim refuses the editor's current text. */
-  constructor(version, editor, showMessage, isRefused) {
-    Object.assign(this, {version, editor, isRefused});
+  /* `whyInvalid` promises what the user must do before the editor's text counts as valid, or ''. */
+  constructor(version, editor, showMessage, whyInvalid) {
+    Object.assign(this, {version, editor, whyInvalid});
     $('copy').onclick = async () => showMessage(await this.#copyLink());
     $('download').onclick = () => showMessage(this.#download());
   }
@@ -26,8 +26,9 @@ export class Sharing {
   }
 
   async #copyLink() {
+    const why = await this.whyInvalid();
     if (this.isPrivate) return 'This scenario was made from your settings, so it is kept out of links. Download it instead.';
-    if (await this.isRefused()) return 'Fix the errors first: only a valid scenario goes into a link.';
+    if (why) return `${why}: only a valid scenario goes into a link.`;
     await this.updateLink();
     const local = location.protocol === 'file:' ? ' It opens this file, so others need their own copy of the page.' : '';
     try {
