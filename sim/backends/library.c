@@ -175,7 +175,8 @@ void library_unload_all(void)
     /* Unload only a build with coverage, which dlsym also finds in dependencies. A destructor may
      * wait for a thread that the forked worker lacks, or delete files that others still use. */
     for (const struct loaded *loaded = NULL; (loaded = next_loaded(loaded));)
-        if (loaded->handle && (loaded->has_coverage || dlsym(loaded->handle, "__gcov_master")))
+        if (loaded->handle && (loaded->has_coverage || dlsym(loaded->handle, "__gcov_master") ||
+                               dlsym(loaded->handle, "__gcov_dump")))
             dlclose(loaded->handle);
 }
 

@@ -82,12 +82,25 @@ cp "$calm" "$folder/saved.json"
 expect "  when a baseline is saved" 5 with leaks baseline save "$folder/saved.json" --seeds 1..4 --jobs 1
 DEAF=0 with leaks baseline save "$folder/saved.json" --seeds 1..4 >/dev/null
 expect "  or checked" 5 with leaks baseline check "$folder/saved.json" --jobs 1
+for cluster in 3 4; do
+    DEAF=$cluster expect "  on either side of an edit (run $cluster)" 5 with leaks baseline check "$folder/saved.json" \
+        --set network.loss=0.001 --jobs 1
+    holds "    and the seed is named" judged FAIL 'seed 2 gave two results'
+done
+expect "  after a cosmetic edit" 5 with leaks baseline check "$folder/saved.json" --set description=edited --jobs 1
+DEAF=0 with leaks baseline save "$folder/saved.json" --seeds 1..20 >/dev/null
+DEAF=12 expect "  on a seed that only the baseline has" 5 with leaks test "$folder/saved.json" --jobs 1
+tells "    whose replay runs twice" '--verify'
+DEAF=30 expect "  on a seed that is added for an objective" 5 with leaks test "$calm" --set sweep.seeds=1..20 \
+    --objective 'startup.total_ms.p50<=170ms' --jobs 1
 expect "  in explore" 5 with leaks explore "$calm" --runs 4 --jobs 1 --out "$folder/leaked"
 # Each run of shrink has a new process, so this library counts its starts in a file.
 build_library tires 's/^struct node \{/#include <stdio.h>\nstatic long starts;\n&/
 s/^    node->start = \*start;/& FILE *f = fopen(getenv("STARTS"), "a"); fputc(0, f); starts = ftell(f); fclose(f);/
 s/^    node->state.refused = 0;/& if (starts <= 6) return;/'
 STARTS=$folder/starts expect "  and in shrink" 5 with tires shrink "$calm" --jobs 1 --out "$folder/min.json"
+DEAF=1 expect "explain survives a failure that does not repeat" 0 with leaks explain "$calm" --runs 2 --jobs 1
+tells "  and blames the code" 'Fix the nondeterminism of your code first'
 
 # ---- tools for C ----
 
@@ -109,6 +122,11 @@ gcc -shared -o libadapter.so -Wl,--no-as-needed "$PWD/libcovered.so"
 with adapter test "$calm" >/dev/null
 gcov -t minimal.c >out
 holds "  also if only a dependency of the adapter has coverage" says_like '[1-9][0-9]*: [0-9]+:static void step\('
+clang -c -fPIC --coverage minimal.c && clang -shared --coverage -o libcovered.so minimal.o
+rm minimal.gcda
+with adapter sweep "$calm" --runs 2 --jobs 1 >/dev/null && mv minimal.gcda few.gcda
+with adapter sweep "$calm" --runs 4 --jobs 1 >/dev/null
+expect "  and with Clang, where more runs give other counts" 1 cmp few.gcda minimal.gcda
 recipe=$(grep -A1 '^gcc .*-fsanitize' "$guide")
 run_recipe() { PATH=$(dirname "$program"):$PATH sh -ec "$recipe"; }
 expect "the guide's commands test a sanitized library" 0 run_recipe

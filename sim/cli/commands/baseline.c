@@ -59,6 +59,7 @@ static const struct exit_row exits[] = {
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_LIVENESS,
+    EXIT_DETERMINISM,
     EXIT_UNDECIDED("the simulator has changed since the baseline was saved, the results are mixed, "
                    "there are too few runs, or a changed setting affected no run"),
     {0},
@@ -317,7 +318,6 @@ static int run_check(struct job *job, struct paths *exercised)
                                      .exercised = exercised};
     if (!baseline_check_open(check, &job->error))
         return refused(job, STATUS_USAGE);
-    check->runs->confirms_failures = true;
     runs_execute(check->runs, (uint32_t)job->given->jobs, "seeds");
     if (status_of(check->runs) == STATUS_HELD) {
         baseline_check_judge(check, job->given->tolerance);

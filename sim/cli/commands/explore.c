@@ -77,6 +77,7 @@ static const struct exit_row exits[] = {
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_LIVENESS,
+    EXIT_DETERMINISM,
     EXIT_UNDECIDED(
         "a run reached the event limit, or no run could show whether the cluster recovers"),
     EXIT_BUG,

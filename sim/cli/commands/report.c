@@ -71,6 +71,7 @@ static const struct exit_row exits[] = {
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_LIVENESS,
+    EXIT_DETERMINISM,
     EXIT_UNDECIDED("for example, a check needs more runs"),
     EXIT_BUG,
     EXIT_OUTPUT,

@@ -51,6 +51,7 @@ static const struct flag flags[] = {
 static const struct exit_row exits[] = {
     {0, "the reduced scenario was written"},
     {2, "the input is invalid, or the run has no failure or harm to reduce"},
+    EXIT_DETERMINISM,
     EXIT_OUTPUT,
     {0},
 };

@@ -632,6 +632,14 @@ static uint64_t event_budget(const struct explain *explain)
     return budget * events / (events + records * run->scenario->node_count);
 }
 
+static bool fails_only_once(const struct run *first, struct run *second)
+{
+    if (!run_needs_confirming(first))
+        return false;
+    run_execute(second, first->scenario, first->seed, NULL);
+    return !run_check_repeats(second, first->trace_hash, first->verdict);
+}
+
 void advice_find(const struct explain *explain, struct advice *advice)
 {
     struct search search = {explain, advice, run_new(), event_budget(explain),
@@ -650,10 +658,13 @@ void advice_find(const struct explain *explain, struct advice *advice)
     if (judge_library_failed(&run->cluster->stream->judge) &&
         only_elector_is_user_code(run->scenario))
         advice->buggy = "the elector";
+    else if (fails_only_once(run, search.run))
+        advice->buggy = "the nondeterminism of your code";
     else if (choose_run_to_advise_on(&search))
-        goal = goal_of(search.run, advice->subject == SUBJECT_CLIENT_ADDED ? GAUGE_WAIT
-                                   : advice->subject == SUBJECT_FAULT_FREE ? GAUGE_LEADERLESS
-                                                                           : search.goal.gauge);
+        goal =
+            goal_of(search.run, advice->subject == SUBJECT_CLIENT_ADDED ? GAUGE_WAIT
+                                : advice->subject == SUBJECT_FAULT_FREE ? GAUGE_LEADERLESS
+                                                                        : harmless_gauge(explain));
     if (goal.gauge != GAUGE_NOTHING) {
         plan_reruns_and_run_baseline(&search, goal);
         const struct score *before = advice->before.scores;

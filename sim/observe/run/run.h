@@ -20,8 +20,8 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
 bool run_check_repeats(struct run *run, uint64_t first_hash, enum verdict first);
 /* Runs the latest seed again, and returns run_check_repeats. */
 bool run_repeat(struct run *run, const struct run_options *options);
-/* Repeats a failed run of the user's code, unless that code has crashed or hung. */
-void run_confirm_failure(struct run *run, const struct run_options *options);
+/* Returns true for a failed run of the user's code, unless that code has crashed or hung. */
+bool run_needs_confirming(const struct run *run);
 
 /* Judges a run that was stepped to its end (steps.h). */
 void run_judge(struct run *run);

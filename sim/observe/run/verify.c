@@ -178,9 +178,8 @@ bool run_repeat(struct run *run, const struct run_options *options)
     return run_check_repeats(run, hash, first);
 }
 
-void run_confirm_failure(struct run *run, const struct run_options *options)
+bool run_needs_confirming(const struct run *run)
 {
-    if (run->verdict < VERDICT_UNDECIDED && scenario_runs_user_code(run->scenario) &&
-        !stream_find_violation(run->cluster->stream, LIBRARY_FAILED))
-        run_repeat(run, options);
+    return run->verdict < VERDICT_UNDECIDED && scenario_runs_user_code(run->scenario) &&
+           !stream_find_violation(run->cluster->stream, LIBRARY_FAILED);
 }

@@ -99,10 +99,11 @@ struct baseline_check {
     struct criteria criteria;
     struct change_verdict change;
     double tolerance;
-    uint64_t pairs;       /* of the first gated metric, or else the seeds */
-    bool same_runs;       /* every run has the hash and the metrics that it had */
-    enum verdict verdict; /* EXPECTATION: worse than the baseline */
-    const char *why;      /* undecided: the reason */
+    uint64_t pairs;        /* of the first gated metric, or else the seeds */
+    bool same_runs;        /* every run has the hash and the metrics that it had */
+    enum verdict verdict;  /* EXPECTATION: worse than the baseline */
+    const char *why;       /* undecided: the reason */
+    uint32_t verdict_side; /* the side whose failed runs fail the check */
     bool model_changed;
     uint32_t before;     /* the side that the current runs are compared with */
     struct text upgrade; /* how another version of raftsim changed the saved results, if it did */
@@ -162,7 +163,7 @@ const char *baseline_save_flags(const struct baseline_check *check);
 
 /* ---- judgement.c ---- */
 
-/* Returns why a side's runs violate safety or liveness. */
+/* Returns why a side's runs violate safety or liveness, or do not repeat. */
 const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side);
 /* Returns the reason for check->verdict, without a verdict's word or the scenario's name. */
 const char *baseline_reason(const struct baseline_check *check);

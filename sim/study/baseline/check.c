@@ -175,6 +175,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
     runs_add_side(check->runs, NULL);
     runs_add_side(check->runs, runs_saved ? check->now : check->given);
     check->runs->exercised = check->exercised;
+    check->runs->confirms_failures = true;
     if (!runs_saved && check->now != check->given)
         check->runs->saved_limits = check->now;
     if (runs_saved) {
@@ -376,7 +377,9 @@ static void decide(struct baseline_check *check)
     const struct runs *runs = check->runs;
     const struct change_request request = request_of(check);
     check->change = judge_change(&request);
-    check->verdict = runs_verdict(runs, NOW);
+    uint32_t last = runs->side_count - 1; /* the saved scenario runs the user's current code too */
+    check->verdict_side = runs_verdict(runs, last) == VERDICT_NONDETERMINISTIC ? last : NOW;
+    check->verdict = runs_verdict(runs, check->verdict_side);
     if (check->verdict == VERDICT_PASS) {
         if (check->before == SAVED_AGAIN && !check->model_changed &&
             check->given->objectives.count && change_gate(&check->change) != VERDICT_PASS)

@@ -1,15 +1,17 @@
 /* Decides the first line of a baseline check. */
+#include <inttypes.h>
+
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/study/baseline/baseline.h"
-#include "sim/study/sweep/page.h"
 
 #define BEFORE "in the baseline"
 
 const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side)
 {
     if (runs_verdict(runs, side) == VERDICT_NONDETERMINISTIC)
-        return sweep_failure_words(VERDICT_NONDETERMINISTIC);
+        return str("seed %" PRIu64 " gave two results; your code may keep state between runs",
+                   runs->sides[side].sweep.first_seeds[VERDICT_NONDETERMINISTIC]);
     if (runs_verdict(runs, side) != VERDICT_SAFETY)
         return "no leader was elected although a healthy quorum was connected";
     return runs_failed_library(runs)
@@ -73,7 +75,7 @@ const char *baseline_reason(const struct baseline_check *check)
             str("worse than the baseline: %s.", change_loss_text(&check->change, BEFORE)),
             change_tolerance_text(&check->change));
     if (check->verdict != VERDICT_PASS)
-        return baseline_failed_runs_text(check->runs, NOW);
+        return baseline_failed_runs_text(check->runs, check->verdict_side);
     return str("%s%s", why_passed(check),
                IF(baseline_light(check) == LIGHT_AMBER, ", but %s",
                   JOIN("; ", default_elector_warning(check->given), warning_text(check))));

@@ -61,6 +61,7 @@ const char *failed_runs_text(const struct compare_report *report, enum verdict v
     }
     return SENTENCES(
         str("%s %s.", words, strs_join(sides, ", and ")),
+        IF(verdict == VERDICT_NONDETERMINISTIC, "Your code may keep state between runs."),
         IF(verdict == VERDICT_UNDECIDED,
            "These runs had no leader, reached a limit, or had a fault that hit nothing."));
 }

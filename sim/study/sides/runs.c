@@ -240,9 +240,11 @@ static void judge_side(const struct runs *runs, const struct side *side, const s
     if (runs->saved_limits &&
         !matches_given_run(&runs->sides[0], run->seed - runs->first, &judged->account))
         again = runs->saved_limits;
-    if (!again)
+    if (!again || judged->verdict <= VERDICT_LIVENESS)
         return;
     run_execute(spare, again, run->seed, NULL);
+    if (run_needs_confirming(spare))
+        run_repeat(spare, NULL);
     *judged = measured;
     if (again == runs->saved_limits)
         measure_harms(runs, spare, &judged->account);
@@ -280,8 +282,8 @@ void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struc
         const struct run_options options = {.yardstick = runs->yardstick};
         if (!done)
             run_execute(worlds[i], side->plan, runs->first + side->shift + job, &options);
-        if (!done && runs->confirms_failures)
-            run_confirm_failure(worlds[i], &options);
+        if (!done && runs->confirms_failures && run_needs_confirming(worlds[i]))
+            run_repeat(worlds[i], &options);
         pack_side(runs, side, done ? done : worlds[i], worlds[i], result);
         done = NULL;
         size = result->size - head - sizeof size;

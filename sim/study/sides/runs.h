@@ -115,7 +115,7 @@ struct runs {
     const struct scenario *saved_limits;
     struct paths *exercised; /* optional; the runs of a suite share it (change/exercise.h) */
     bool metrics_only;       /* nobody reads verdicts or harms */
-    bool confirms_failures;  /* see run_confirm_failure */
+    bool confirms_failures;  /* by run_repeat; set it only if you read runs_verdict */
     /* runs_execute adds up the three results of each side. They are those of `raftsim sweep`, so
      * they leave out hidden outages. */
     bool with_results;

@@ -59,7 +59,7 @@ static uint64_t worst_seed(const struct baseline_check *check)
 {
     const struct harm_comparison *harms = &check->change.harms;
     if (check->verdict <= VERDICT_LIVENESS)
-        return check->runs->sides[NOW].sweep.first_seeds[check->verdict];
+        return check->runs->sides[check->verdict_side].sweep.first_seeds[check->verdict];
     if (harms->verdict == RATING_WORSE || harms->verdict == RATING_UNSURE)
         return harms->rows[harms_headline_row(harms)].seed;
     const struct comparison *deciding = check->change.deciding;
@@ -95,7 +95,8 @@ static void print_failed_run(const struct suite *suite, const struct suite_case 
     uint64_t seed = worst_seed(one->baseline);
     doc_print(doc, "    %s at seed %" PRIu64 " of the baseline\n",
               sweep_failure_words(one->baseline->verdict), seed);
-    suite_command_line("again", suite_seed_command(suite, one, seed), doc);
+    const char *verify = IF(one->baseline->verdict == VERDICT_NONDETERMINISTIC, "--verify");
+    suite_command_line("again", JOIN(" ", suite_seed_command(suite, one, seed), verify), doc);
 }
 
 /* Returns the details of a failed baseline check, with commands to run next. The caller frees

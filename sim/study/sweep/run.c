@@ -59,7 +59,8 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
     const struct sweeping *sweeping = context;
     const struct columns *columns = sweeping->plan->columns;
     run_execute(worlds[0], columns->scenario, sweeping->seeds[job], NULL);
-    run_confirm_failure(worlds[0], NULL);
+    if (run_needs_confirming(worlds[0]))
+        run_repeat(worlds[0], NULL);
     columns_pack(columns, worlds[0], result);
 }
 
