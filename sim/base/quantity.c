@@ -130,7 +130,9 @@ static uint64_t double_places(struct decimal *decimal)
     return carry;
 }
 
-bool decimal_scale(const struct decimal *decimal, unsigned bits, uint64_t *scaled)
+/* The number times 2^bits, rounded down (bits: 32 or 64). False: negative, 2^64 or more, or
+ * above 0 and yet too small to differ from it. */
+static bool decimal_scale(const struct decimal *decimal, unsigned bits, uint64_t *scaled)
 {
     must(bits == 32 || bits == 64);
     struct decimal rest = *decimal;

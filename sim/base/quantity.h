@@ -22,9 +22,6 @@ struct decimal {
 bool decimal_parse(const char *text, const char **end, struct decimal *decimal);
 /* The whole text is a number without point or exponent, at most WHOLE_MAX (and its negative). */
 bool whole_parse(const char *text, int64_t *whole);
-/* The number times 2^bits, rounded down (bits: 32 or 64). False: negative, 2^64 or more, or
- * above 0 and yet too small to differ from it. */
-bool decimal_scale(const struct decimal *decimal, unsigned bits, uint64_t *scaled);
 /* The number times `unit`, a power of ten, rounded. False: negative or 2^63 or more. */
 bool decimal_units(const struct decimal *decimal, uint64_t unit, uint64_t *units);
 /* The whole text is a probability from 0 to 1, or "5 %": its share of 2^64, where 1 is UINT64_MAX.

@@ -21,8 +21,6 @@ struct time_range {
 struct time_range log_line_time_range(const struct fact *fact);
 /* Formats a time with the precision that is known: "20:24:07.076", "20:24:07.1" or "20:24:07". */
 const char *clock_text(struct time_range at);
-/* Formats the time between two events, such as "951 ms" or "about 1 s". */
-const char *elapsed_text(struct time_range from, struct time_range to);
 /* Returns the time between the midpoints of two ranges, or 0 if `to` is not later. */
 uint64_t elapsed_ns(struct time_range from, struct time_range to);
 

@@ -52,7 +52,8 @@ uint64_t elapsed_ns(struct time_range from, struct time_range to)
     return midpoint_ns(to) > midpoint_ns(from) ? midpoint_ns(to) - midpoint_ns(from) : 0;
 }
 
-const char *elapsed_text(struct time_range from, struct time_range to)
+/* Formats the time between two events, such as "951 ms" or "about 1 s". */
+static const char *elapsed_text(struct time_range from, struct time_range to)
 {
     uint64_t ns = elapsed_ns(from, to), unit;
     uint64_t uncertain_ns = (from.high_ns - from.low_ns + to.high_ns - to.low_ns) / 2;

@@ -237,7 +237,7 @@ static int run_repeatedly_and_compare(const struct prepared *prepared)
         folder.path ? reserve_output_name(study.scenario, study.scenario->file, folder.path) : "";
     const char *name = str("%s-live-%s", prefix, study.plan.server->system->name);
     const struct drawing_wanted chart = {"live", &folder, name, &study, live_study_draw};
-    draw_file_names(&folder.declared, "%s", chart.name);
+    draw_file_names(&folder.declared, chart.name);
     int status = check_seed_folders_are_usable(prepared, &study);
     if (status == STATUS_HELD)
         status = check_output_folder(&folder, &given->out);

@@ -105,8 +105,8 @@ static int plot_scenario(const char *program, const struct scenario *scenario, c
                                       .settings = &given->settings.settings,
                                       .name = prefix};
     const char *name = str("%s-seed%" PRIu64, page.name, page.seed);
-    out_folder_declare(&folder, "%s.html", name);
-    draw_file_names(&folder.declared, "%s", name);
+    out_folder_declare(&folder, str("%s.html", name));
+    draw_file_names(&folder.declared, name);
     int status = check_output_folder(&folder, &given->folder);
     if (status == STATUS_HELD)
         status = run_and_plot(&page, &folder, name);

@@ -155,9 +155,6 @@ static inline uint32_t replica_epoch_before(const struct replica *replica, uint6
 }
 /* Brings the replica to what its broker knows of the partition: leads, follows, or neither. */
 void replica_follow_metadata(struct world *world, struct node *node, struct replica *replica);
-/* Leads from now on, in this epoch. A leader that stays goes on with what clients wait for
- * (Partition.makeLeader). */
-void replica_lead(struct world *world, struct node *node, uint32_t partition, uint32_t epoch);
 /* The ISR as of this partition epoch, be it from the metadata or from the controller's answer. What
  * was asked for before is void. */
 void replica_set_isr(struct world *world, struct node *node, uint32_t partition, uint16_t isr,

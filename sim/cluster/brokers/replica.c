@@ -113,7 +113,9 @@ static void open_leadership(struct brokers *brokers, struct replica *replica, ui
     }
 }
 
-void replica_lead(struct world *world, struct node *node, uint32_t partition, uint32_t epoch)
+/* Leads from now on, in this epoch. A leader that stays goes on with what clients wait for
+ * (Partition.makeLeader). */
+static void replica_lead(struct world *world, struct node *node, uint32_t partition, uint32_t epoch)
 {
     struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     must(replica != NULL);

@@ -21,7 +21,7 @@ void kept_files_declare_names(struct out_folder *folder, const struct scenario *
         text_file_name(&name, scenario->nodes[id].name);
         if (strcmp(text_of(&name), scenario->nodes[id].name) != 0)
             text_add(&name, "~%u", id);
-        out_folder_declare(folder, "%s.log", text_of(&name));
+        out_folder_declare(folder, str("%s.log", text_of(&name)));
         text_close(&name);
     }
     if (scenario->layout.partition_count)

@@ -106,7 +106,9 @@ uint32_t objectives_violated_by_latest_run(const struct objective_tally *tally)
     return limits;
 }
 
-void objectives_add_run(struct objective_tally *tally, const struct run *run)
+/* Adds a run's samples to the tally. Call it after run_judge, which collects them. For a run from a
+ * worker process or a results file, see objectives_add_result. */
+static void objectives_add_run(struct objective_tally *tally, const struct run *run)
 {
     const struct episode *outages;
     tally->runs++;

@@ -78,9 +78,6 @@ struct statistic_range {
 struct statistic_range statistic_range(double *least, double *most, size_t count,
                                        const char *statistic, const struct bound *limit);
 
-/* Adds a run's samples to the tally. Call it after run_judge, which collects them. For a run from a
- * worker process or a results file, see objectives_add_result. */
-void objectives_add_run(struct objective_tally *tally, const struct run *run);
 /* Adds one sample. The caller must increment tally->runs once per run. */
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
                            struct expectation_sample sample);

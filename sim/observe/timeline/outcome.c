@@ -173,7 +173,7 @@ uint32_t outcome_unchecked_harms(const struct outcome_comparison *comparison,
     return harms_not_checked(cluster) & ~(losses_checked ? HARM_BIT(data_lost) : 0);
 }
 
-void outcome_close(struct run_outcome *outcome)
+static void outcome_close(struct run_outcome *outcome)
 {
     must(!outcome->trackers);
     free(outcome->items);
@@ -215,7 +215,9 @@ static uint64_t mark_unmatched(struct run_outcome *outcome, const struct run_out
     return count;
 }
 
-uint64_t outcome_distance(struct run_outcome *one, struct run_outcome *other)
+/* Marks the periods that have no match in the other outcome, and returns their number without the
+ * faults. The outcomes are the same if that is 0. */
+static uint64_t outcome_distance(struct run_outcome *one, struct run_outcome *other)
 {
     return mark_unmatched(one, other) + mark_unmatched(other, one);
 }

@@ -48,7 +48,6 @@ void outcome_subscribe(void *outcome, const struct cluster_state *cluster);
 /* Ends the recording. The cluster must hold the log of each partition's leader. */
 void outcome_finish(struct run_outcome *outcome, const struct cluster_state *cluster);
 void outcome_add(struct run_outcome *outcome, struct outcome_period period);
-void outcome_close(struct run_outcome *outcome);
 
 /* The caller sets `real`, and zeroes the rest. */
 struct outcome_comparison {
@@ -61,9 +60,6 @@ struct outcome_comparison {
     uint64_t better;
 };
 
-/* Marks the periods that have no match in the other outcome, and returns their number without the
- * faults. The outcomes are the same if that is 0. */
-uint64_t outcome_distance(struct run_outcome *one, struct run_outcome *other);
 /* Compares each real outcome with the remaining seeds up to `seeds`, or fewer if they are costly.
  */
 void outcomes_compare(struct outcome_comparison *comparisons, size_t count,

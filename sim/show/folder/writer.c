@@ -32,14 +32,9 @@ static bool is_pattern(const char *name)
     return strpbrk(name, "*[") != NULL;
 }
 
-void out_folder_declare(struct out_folder *folder, const char *format, ...)
+void out_folder_declare(struct out_folder *folder, const char *name)
 {
-    struct text name = {0};
-    va_list arguments;
-    va_start(arguments, format);
-    text_add_list(&name, format, arguments);
-    va_end(arguments);
-    paths_add(&folder->declared, str_take(&name));
+    paths_add(&folder->declared, name);
 }
 
 /* ---- who owns a file ---- */

@@ -24,8 +24,7 @@ struct out_folder {
 /* Declares that the command may write a file such as "index.html", or files that match a pattern
  * such as "runs/a-seed[0-9]*.html". Old output under such a name is deleted if the command does not
  * write it again. */
-void out_folder_declare(struct out_folder *folder, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+void out_folder_declare(struct out_folder *folder, const char *name);
 
 enum folder_check {
     FOLDER_READY,

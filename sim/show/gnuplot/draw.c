@@ -120,16 +120,10 @@ static const struct chart_file {
                    {"png", "IEND\xae\x42\x60\x82"},
                    {"pdf", "%%EOF"}};
 
-void draw_file_names(struct paths *names, const char *format, ...)
+void draw_file_names(struct paths *names, const char *name)
 {
-    struct text name = {0};
-    va_list arguments;
-    va_start(arguments, format);
-    text_add_list(&name, format, arguments);
-    va_end(arguments);
     for (size_t i = 0; i < countof(chart_files); i++)
-        paths_add(names, str("%s.%s", text_of(&name), chart_files[i].ending));
-    text_close(&name);
+        paths_add(names, str("%s.%s", name, chart_files[i].ending));
 }
 
 static bool has_trailer(FILE *file, const char *trailer)

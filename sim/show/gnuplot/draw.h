@@ -38,9 +38,8 @@ enum drawn {
 
 /* Writes the files and runs gnuplot. DRAWN_FAILED: `error` names the file and the reason. */
 enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error);
-/* Adds the names of a chart's files. The chart's name is made as printf does. */
-void draw_file_names(struct paths *names, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+/* Adds the names of a chart's files. */
+void draw_file_names(struct paths *names, const char *name);
 
 /* A command's charts and pages. `of_folder` writes them; the charts' names begin with `name`. */
 struct drawing_wanted {

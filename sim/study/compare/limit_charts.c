@@ -106,5 +106,5 @@ bool draw_objective_charts(const struct charted_configurations *configurations, 
 void declare_objective_chart_files(struct out_folder *folder, const char *name)
 {
     for (uint32_t i = 1; i <= OBJECTIVES_MAX; i++)
-        draw_file_names(&folder->declared, FILE_NAME, name, i);
+        draw_file_names(&folder->declared, str(FILE_NAME, name, i));
 }

@@ -112,9 +112,9 @@ void compare_declare_files(struct out_folder *folder, const char *name)
 {
     out_folder_declare(folder, "index.html");
     declare_objective_chart_files(folder, name);
-    draw_file_names(&folder->declared, "%s", name);
-    draw_file_names(&folder->declared, "%s" CURVES_SUFFIX, name);
-    draw_file_names(&folder->declared, "%s" BARS_SUFFIX, name);
+    draw_file_names(&folder->declared, name);
+    draw_file_names(&folder->declared, str("%s" CURVES_SUFFIX, name));
+    draw_file_names(&folder->declared, str("%s" BARS_SUFFIX, name));
 }
 
 enum drawn write_comparison_html(const void *report, const char *folder, const char *name,

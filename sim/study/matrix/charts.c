@@ -577,10 +577,10 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
 static void declare_chart_file_names(struct paths *names, const char *name, const char *key,
                                      const char *tail)
 {
-    draw_file_names(names, "%s", chart_file_name(name, key));
+    draw_file_names(names, chart_file_name(name, key));
     if (tail) {
-        draw_file_names(names, "%s-%s", name, tail);
-        draw_file_names(names, "%s-%s", chart_file_name(name, key), tail);
+        draw_file_names(names, str("%s-%s", name, tail));
+        draw_file_names(names, str("%s-%s", chart_file_name(name, key), tail));
     }
 }
 
@@ -589,7 +589,7 @@ void matrix_declare_files(struct out_folder *folder, const char *name, const cha
 {
     compare_declare_files(folder, name);
     web_declare_table(folder);
-    draw_file_names(&folder->declared, "%s-map", name);
+    draw_file_names(&folder->declared, str("%s-map", name));
     declare_chart_file_names(&folder->declared, name, "headline", "p99");
     for (enum quantity quantity = 0; quantity < QUANTITIES; quantity++)
         declare_chart_file_names(&folder->declared, name, quantity_key(quantity),

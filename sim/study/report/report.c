@@ -54,9 +54,9 @@ void report_declare_files(struct out_folder *folder, const struct scenario *scen
     struct text name = {0};
     text_file_name(&name, scenario->given_name);
     out_folder_declare(folder, "index.html");
-    out_folder_declare(folder, "runs/%s-seed[0-9]*.html", str_take(&name));
+    out_folder_declare(folder, str("runs/%s-seed[0-9]*.html", str_take(&name)));
     for (size_t i = 0; i < chart_count(); i++)
-        draw_file_names(&folder->declared, "%s", chart_at(i)->name);
+        draw_file_names(&folder->declared, chart_at(i)->name);
     draw_file_names(&folder->retired, "tail");
     draw_file_names(&folder->retired, "recovery");
 }

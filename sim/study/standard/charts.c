@@ -21,7 +21,7 @@ void declare_fault_chart_files(struct out_folder *folder)
 {
     draw_file_names(&folder->declared, WAITS_NAME);
     for (uint32_t i = 1; i <= OBJECTIVES_MAX; i++)
-        draw_file_names(&folder->declared, OBJECTIVE_NAME, i);
+        draw_file_names(&folder->declared, str(OBJECTIVE_NAME, i));
 }
 
 /* Waits are not judged under a fault that exceeds the redundancy. */

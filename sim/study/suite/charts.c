@@ -77,5 +77,5 @@ bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc
 void suite_charts_declare(struct out_folder *folder)
 {
     for (uint32_t i = 1; i <= CHARTS_MAX; i++)
-        draw_file_names(&folder->declared, FILE_NAME, i);
+        draw_file_names(&folder->declared, str(FILE_NAME, i));
 }

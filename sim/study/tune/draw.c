@@ -206,6 +206,6 @@ void tune_declare_files(struct out_folder *folder, const char *prefix)
 {
     out_folder_declare(folder, "index.html");
     declare_objective_chart_files(folder, prefix);
-    draw_file_names(&folder->declared, "%s-failover", prefix);
-    draw_file_names(&folder->declared, "%s-unplanned", prefix);
+    draw_file_names(&folder->declared, str("%s-failover", prefix));
+    draw_file_names(&folder->declared, str("%s-unplanned", prefix));
 }
