@@ -40,7 +40,8 @@ static cJSON *unexpected_event_to_json(const struct cluster_state *cluster,
                   KEY("count", event->count));
 }
 
-void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *details)
+void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *details,
+                   uint32_t unchecked_harms)
 {
     cJSON *live = cJSON_AddObjectToObject(object, "live");
     ADD_KEYS(live, KEY("server", server_to_json(details->server)));
@@ -55,6 +56,7 @@ void tree_add_live(cJSON *object, const struct run *run, const struct live_facts
         if (invariant_judges(invariant_at(i), run->scenario) &&
             !invariant_checks(invariant_at(i), run->cluster))
             ADD_ITEM(list, invariant_at(i)->name);
+    tree_add_unchecked_harms(live, unchecked_harms);
     list = cJSON_AddArrayToObject(live, "incidents");
     for (size_t i = 0; i < details->unexpected_count; i++)
         ADD_ITEM(list, unexpected_event_to_json(run->cluster, &details->unexpected_events[i]));

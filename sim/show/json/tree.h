@@ -65,7 +65,8 @@ void tree_add_live_changes(cJSON *object, const struct settings *changes);
 void tree_add_overridden_defaults(cJSON *object, const struct server *server,
                                   const struct scenario *scenario);
 /* Adds "live": what ran, what was not checked, how late the machine was. */
-void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts);
+void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts,
+                   uint32_t unchecked_harms);
 /* Prints the tree, indented and with a final newline, and frees it. */
 void tree_write(cJSON *tree, FILE *out);
 

@@ -153,11 +153,9 @@ static void write_json(const struct report *report, FILE *out)
 {
     const struct run *run = report->run;
     cJSON *object = tree_of_head(run);
-    if (report->live) {
-        tree_add_live(object, run, report->live);
-        tree_add_unchecked_harms(cJSON_GetObjectItem(object, "live"),
-                                 outcome_unchecked_harms(report->outcome, run->cluster));
-    }
+    if (report->live)
+        tree_add_live(object, run, report->live,
+                      outcome_unchecked_harms(report->outcome, run->cluster));
     if (report->outcome)
         ADD_KEYS(cJSON_GetObjectItem(object, "live"),
                  KEY("outcome", outcome_to_json(report->outcome, run->scenario)));
