@@ -93,6 +93,15 @@ DEAF=12 expect "  on a seed that only the baseline has" 5 with leaks test "$fold
 tells "    whose replay runs twice" '--verify'
 DEAF=30 expect "  on a seed that is added for an objective" 5 with leaks test "$calm" --set sweep.seeds=1..20 \
     --objective 'startup.total_ms.p50<=170ms' --jobs 1
+plan unswept '{"duration": "8s", "cluster": {"nodes": 3}, "expect": {"liveness": "holds"}}'
+unswept() { with "$1" baseline "$2" "$folder/unswept.json" --jobs 1 --objective "startup.total_ms.$3" "${@:4}"; }
+DEAF=0 unswept leaks save 'p90<=2s' --seeds 1..4 >/dev/null 2>&1
+DEAF=10 expect "  also by baseline check" 5 unswept leaks check 'p90<=2s'
+sed 's/clusters == atoi/clusters >= atoi/' "$folder/leaks.c" | cc -shared -fPIC -I$example -x c - -o "$folder/libstays.so"
+DEAF=0 unswept stays save 'p90<=2s' --seeds 1..4 >/dev/null 2>&1
+DEAF=10 expect "    where a failure that repeats keeps its own status" 4 unswept stays check 'p90<=2s'
+holds "    and its reason" judged FAIL 'no leader was elected' 'in the runs for the objectives'
+DEAF=30 expect "  or by baseline save" 5 unswept leaks save 'p50<=190ms' --set sweep.seeds=1..20
 expect "  in explore" 5 with leaks explore "$calm" --runs 4 --jobs 1 --out "$folder/leaked"
 # Each run of shrink has a new process, so this library counts its starts in a file.
 build_library tires 's/^struct node \{/#include <stdio.h>\nstatic long starts;\n&/

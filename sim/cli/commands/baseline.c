@@ -242,14 +242,17 @@ static int save(struct job *job, struct baseline_output *output)
     if (baseline_runs_user_code(&job->scenario))
         baseline_criteria(&baseline, runs, &(struct criteria){0});
     bool too_close = !job->given->seeds.given && runs_objectives_need_seeds(runs, 0);
-    job->objectives =
-        too_close ? objectives_test(&job->scenario, runs->jobs) : runs_objectives(runs, 0);
-    enum verdict verdict = runs_verdict(runs, 0);
-    int status = status_of(runs);
+    struct runs *judged = runs, *more = NULL;
+    if (too_close && !runs->lost && runs_verdict(runs, 0) == VERDICT_PASS) {
+        judged = more = runs_new_as_test(&job->scenario);
+        runs_decide_objectives(more, runs->jobs);
+    }
+    job->objectives = runs_objectives(judged, 0);
+    int status = status_of(judged);
     if (status == STATUS_HELD)
-        status = verdict_status(verdict);
+        status = verdict_status(runs_verdict(judged, 0));
     if (status != STATUS_HELD) {
-        print_not_saved(job, runs, path);
+        print_not_saved(job, judged, path);
     } else if (!baseline_write(&baseline, path, runs, &job->error)) {
         status = refused(job, STATUS_OUTPUT);
     } else {
@@ -258,6 +261,7 @@ static int save(struct job *job, struct baseline_output *output)
         if (replaces)
             warn_if_weaker(job, &old, runs->done);
     }
+    runs_free(more);
     runs_free(runs);
     baseline_close(&old);
     baseline_close(&baseline);

@@ -99,11 +99,12 @@ struct baseline_check {
     struct criteria criteria;
     struct change_verdict change;
     double tolerance;
-    uint64_t pairs;        /* of the first gated metric, or else the seeds */
-    bool same_runs;        /* every run has the hash and the metrics that it had */
-    enum verdict verdict;  /* EXPECTATION: worse than the baseline */
-    const char *why;       /* undecided: the reason */
-    uint32_t verdict_side; /* the side whose failed runs fail the check */
+    uint64_t pairs;       /* of the first gated metric, or else the seeds */
+    bool same_runs;       /* every run has the hash and the metrics that it had */
+    enum verdict verdict; /* EXPECTATION: worse than the baseline */
+    const char *why;      /* undecided: the reason */
+    struct text failure;  /* why a run failed by itself, if one did */
+    uint64_t failed_seed;
     bool model_changed;
     uint32_t before;     /* the side that the current runs are compared with */
     struct text upgrade; /* how another version of raftsim changed the saved results, if it did */

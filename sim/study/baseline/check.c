@@ -196,6 +196,7 @@ void baseline_check_close(struct baseline_check *check)
     scenario_close(&check->saved);
     scenario_close(&check->unedited);
     text_close(&check->upgrade);
+    text_close(&check->failure);
     *check = (struct baseline_check){0};
 }
 
@@ -296,20 +297,43 @@ static enum verdict gate_verdict(const struct baseline_check *check)
     return unchanged && verdict == VERDICT_UNDECIDED ? VERDICT_PASS : verdict;
 }
 
+/* Fails the check if a run of that side failed, unless the verdict is already as serious. The saved
+ * scenario may fail, but it runs the user's current code, so its failure must repeat. */
+static void fail_on_failed_run(struct baseline_check *check, const struct runs *runs, uint32_t side,
+                               bool is_saved)
+{
+    enum verdict verdict = runs_verdict(runs, side);
+    if (verdict >= check->verdict || (is_saved && verdict != VERDICT_NONDETERMINISTIC))
+        return;
+    check->verdict = verdict;
+    check->why = NULL;
+    check->failed_seed = runs->sides[side].sweep.first_seeds[verdict];
+    text_clear(&check->failure);
+    text_add(&check->failure, "%s%s", baseline_failed_runs_text(runs, side),
+             IF(runs != check->runs, " (in the runs for the objectives)"));
+}
+
 /* Evaluates the scenario's objectives on the seeds of the baseline check. If the objectives need
  * more seeds, it runs as many as `raftsim test` would. */
-static struct objective_answers evaluate_objectives(struct runs *runs, uint32_t side,
+static struct objective_answers evaluate_objectives(struct baseline_check *check, uint32_t side,
                                                     const struct scenario *scenario)
 {
-    if (objectives_default_runs(scenario, runs->done) > runs->done)
-        return objectives_test(scenario, runs->jobs);
-    if (runs->sides[side].plan->digest == scenario->digest)
+    struct runs *runs = check->runs, *again;
+    if (objectives_default_runs(scenario, runs->done) > runs->done) {
+        again = runs_new_as_test(scenario);
+        runs_decide_objectives(again, runs->jobs);
+    } else if (runs->sides[side].plan->digest == scenario->digest) {
         return runs_objectives(runs, side);
-    struct runs *again = runs_new_of(scenario, runs->first + runs->sides[side].shift,
-                                     runs->last + runs->sides[side].shift);
-    again->look = runs->look;
-    runs_execute(again, runs->jobs, "seeds for the objectives");
+    } else {
+        again = runs_new_of(scenario, runs->first + runs->sides[side].shift,
+                            runs->last + runs->sides[side].shift);
+        again->look = runs->look;
+        again->confirms_failures = true;
+        runs_execute(again, runs->jobs, "seeds for the objectives");
+    }
     struct objective_answers answers = runs_objectives(again, 0);
+    fail_on_failed_run(check, again, 0, side != NOW);
+    runs->lost += again->lost;
     runs_free(again);
     return answers;
 }
@@ -324,8 +348,7 @@ static void judge_with_objectives(struct baseline_check *check, struct change_re
     const char *argument = objectives_as_setting(check->given);
     if (variant_read(&saved, check->now->file, check->saved.text, &(struct settings){1, &argument},
                      &ignored)) {
-        const struct objective_answers before =
-            evaluate_objectives(check->runs, SAVED_AGAIN, &saved);
+        const struct objective_answers before = evaluate_objectives(check, SAVED_AGAIN, &saved);
         request.objectives[0] = &before;
         request.objectives[1] = &check->objectives;
         if (objectives_find(&before, OBJECTIVE_MISSED) ||
@@ -377,15 +400,11 @@ static void decide(struct baseline_check *check)
     const struct runs *runs = check->runs;
     const struct change_request request = request_of(check);
     check->change = judge_change(&request);
-    uint32_t last = runs->side_count - 1; /* the saved scenario runs the user's current code too */
-    check->verdict_side = runs_verdict(runs, last) == VERDICT_NONDETERMINISTIC ? last : NOW;
-    check->verdict = runs_verdict(runs, check->verdict_side);
-    if (check->verdict == VERDICT_PASS) {
-        if (check->before == SAVED_AGAIN && !check->model_changed &&
-            check->given->objectives.count && change_gate(&check->change) != VERDICT_PASS)
-            judge_with_objectives(check, request);
+    if (!check->failure.count && check->before == SAVED_AGAIN && !check->model_changed &&
+        check->given->objectives.count && change_gate(&check->change) != VERDICT_PASS)
+        judge_with_objectives(check, request);
+    if (!check->failure.count)
         check->verdict = runs_are_complete(runs) ? gate_verdict(check) : VERDICT_UNDECIDED;
-    }
     check->why = check->verdict == VERDICT_UNDECIDED ? why_undecided(check) : NULL;
     check->pairs = runs->done;
     for (uint32_t i = 0; i < check->change.count; i++) {
@@ -409,6 +428,9 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
     while (check->may_add_seeds && check->before != SAVED_VALUES && !check->model_changed &&
            change_needs_seeds(&request) && runs_add_seeds(runs))
         continue;
+    check->verdict = VERDICT_PASS;
+    for (uint32_t side = NOW; side < runs->side_count; side++)
+        fail_on_failed_run(check, runs, side, side != NOW);
     if (runs->added)
         baseline_check_objectives(check);
     decide(check);
@@ -425,7 +447,7 @@ void baseline_check_retry_undecided(struct baseline_check *check)
 void baseline_check_objectives(struct baseline_check *check)
 {
     if (check->given->objectives.count && !check->objectives.count)
-        check->objectives = evaluate_objectives(check->runs, NOW, check->given);
+        check->objectives = evaluate_objectives(check, NOW, check->given);
 }
 
 const char *baseline_veto_text(const struct baseline_check *check)

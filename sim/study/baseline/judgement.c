@@ -75,7 +75,7 @@ const char *baseline_reason(const struct baseline_check *check)
             str("worse than the baseline: %s.", change_loss_text(&check->change, BEFORE)),
             change_tolerance_text(&check->change));
     if (check->verdict != VERDICT_PASS)
-        return baseline_failed_runs_text(check->runs, check->verdict_side);
+        return str("%s", text_of(&check->failure));
     return str("%s%s", why_passed(check),
                IF(baseline_light(check) == LIGHT_AMBER, ", but %s",
                   JOIN("; ", default_elector_warning(check->given), warning_text(check))));

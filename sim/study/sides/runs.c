@@ -567,18 +567,10 @@ struct objective_answers runs_objectives(struct runs *runs, uint32_t side)
 
 void runs_decide_objectives(struct runs *runs, uint32_t jobs)
 {
+    runs->confirms_failures = true;
     runs_execute(runs, jobs, "seeds for the objectives");
     while (runs_objectives_need_seeds(runs, 0) && runs_add_seeds(runs))
         continue;
-}
-
-struct objective_answers objectives_test(const struct scenario *plan, uint32_t jobs)
-{
-    struct runs *runs = runs_new_as_test(plan);
-    runs_decide_objectives(runs, jobs);
-    struct objective_answers answers = runs_objectives(runs, 0);
-    runs_free(runs);
-    return answers;
 }
 
 enum verdict runs_verdict(const struct runs *runs, uint32_t side)

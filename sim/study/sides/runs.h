@@ -174,13 +174,11 @@ void runs_take(struct runs *runs, uint64_t job, const struct bytes *result);
 void runs_finish(struct runs *runs);
 /* Returns true if more seeds may decide an objective of that side. */
 bool runs_objectives_need_seeds(const struct runs *runs, uint32_t side);
-/* Runs the seeds of a single side, and adds seeds for as long as that is so. */
+/* Runs a single side with confirms_failures, and adds seeds for as long as that is so. */
 void runs_decide_objectives(struct runs *runs, uint32_t jobs);
 /* Judges a side's objectives after the runs, and updates its sweep. This may estimate needless
  * elections. */
 struct objective_answers runs_objectives(struct runs *runs, uint32_t side);
-/* The same from runs of its own, as `raftsim test` judges them. */
-struct objective_answers objectives_test(const struct scenario *plan, uint32_t jobs);
 /* NONDETERMINISTIC, SAFETY or LIVENESS if a run of that side has it, else PASS. */
 enum verdict runs_verdict(const struct runs *runs, uint32_t side);
 /* A hash of a run's trace, and of those columns that can be worse or better. The trace alone is not

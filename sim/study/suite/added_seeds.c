@@ -113,7 +113,6 @@ void suite_add_seeds_for_objectives(const struct suite *suite, struct suite_case
     uint64_t first = suite_seed_of(one, one->first_job + 1);
     struct runs *runs = runs_new_of(&one->scenario, first, first + one->seeds - 1);
     const struct added_runs added = {suite, one, runs, runs->sides};
-    runs->confirms_failures = true;
     runs_decide_objectives(runs, workers);
     if (runs_are_complete(runs))
         one->objectives = objectives_judge(&runs->sides->pool->objectives);

@@ -59,7 +59,7 @@ static uint64_t worst_seed(const struct baseline_check *check)
 {
     const struct harm_comparison *harms = &check->change.harms;
     if (check->verdict <= VERDICT_LIVENESS)
-        return check->runs->sides[check->verdict_side].sweep.first_seeds[check->verdict];
+        return check->failed_seed;
     if (harms->verdict == RATING_WORSE || harms->verdict == RATING_UNSURE)
         return harms->rows[harms_headline_row(harms)].seed;
     const struct comparison *deciding = check->change.deciding;
