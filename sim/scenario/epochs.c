@@ -55,12 +55,3 @@ struct wording translate_raft_terms(const struct scenario *scenario, const char 
     text_close(&translated);
     return wording;
 }
-
-void text_add_translated(struct text *text, const struct scenario *scenario, const char *format,
-                         ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    text_add_list(text, translate_raft_terms(scenario, format).text, arguments);
-    va_end(arguments);
-}

@@ -14,9 +14,5 @@ struct wording {
 /* Returns `words` with "term" replaced by "epoch" if the scenario uses KRaft. Only whole words are
  * replaced. `words` must be a constant phrase or format, never the user's text. */
 struct wording translate_raft_terms(const struct scenario *scenario, const char *words);
-/* Appends formatted text. For a KRaft scenario, "term" becomes "epoch" in the format, but not in
- * the arguments. */
-void text_add_translated(struct text *text, const struct scenario *scenario, const char *format,
-                         ...) __attribute__((format(printf, 3, 4)));
 
 #endif

@@ -1,5 +1,3 @@
-#include <string.h>
-
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 

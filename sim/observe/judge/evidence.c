@@ -311,11 +311,10 @@ void record_sentence(const struct scenario *scenario, const struct record *recor
 {
     const char *at = sentences[record->kind], *other = at ? strchr(at, '|') : NULL;
     if (record->kind == RECORD_SENT) {
-        text_add_translated(text, scenario, "%s sends %s to %s: %s in term %" PRIu64,
-                            scenario->nodes[record->node].name, raft_message_name(record->message),
-                            scenario->nodes[record->peer].name,
-                            record->message == RAFT_MSG_VOTE_REPLY ? "granted" : "acknowledged",
-                            record->term);
+        text_add(text, "%s sends %s to %s: %s in %s %" PRIu64, scenario->nodes[record->node].name,
+                 raft_message_name(record->message), scenario->nodes[record->peer].name,
+                 record->message == RAFT_MSG_VOTE_REPLY ? "granted" : "acknowledged",
+                 translate_raft_terms(scenario, "term").text, record->term);
         return;
     }
     if (!at) {

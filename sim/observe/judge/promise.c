@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 void promise_book_open(void *state, const struct cluster_state *cluster)
 {

@@ -1,7 +1,6 @@
 #include "sim/observe/measure/campaign.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/backends/ability.h"
 #include "sim/backends/raftsim_node.h"

@@ -1,7 +1,6 @@
 #include "sim/observe/measure/catch_up.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 void catch_ups_reset(struct catch_ups *all)
 {

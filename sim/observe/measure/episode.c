@@ -1,7 +1,6 @@
 #include "sim/observe/measure/episode.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/observe/measure/cause.h"
 

@@ -1,7 +1,6 @@
 #include "sim/observe/timeline/strip.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 /* Isolation is found by asking about every link: not for more nodes than a picture could show. */
 enum { ISOLATION_NODES_MAX = 100 };

@@ -1,6 +1,5 @@
 /* Fills the template from sim/show/pages/picture/ with a run's data, and writes the page. */
 #include <stdlib.h>
-#include <string.h>
 #include <zlib.h>
 
 #include "sim/base/html.h"
