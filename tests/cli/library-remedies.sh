@@ -98,7 +98,7 @@ unswept() { with "$1" baseline "$2" "$folder/unswept.json" --jobs 1 --objective 
 DEAF=0 unswept leaks save 'p90<=2s' --seeds 1..4 >/dev/null 2>&1
 DEAF=10 expect "  also by baseline check" 5 unswept leaks check 'p90<=2s'
 sed 's/clusters == atoi/clusters >= atoi/' "$folder/leaks.c" | cc -shared -fPIC -I$example -x c - -o "$folder/libstays.so"
-DEAF=0 unswept stays save 'p90<=2s' --seeds 1..4 >/dev/null 2>&1
+DEAF=10 unswept stays save 'p90<=2s' --seeds 1..4 >/dev/null 2>&1
 DEAF=10 expect "    where a failure that repeats keeps its own status" 4 unswept stays check 'p90<=2s'
 holds "    and its reason" judged FAIL 'no leader was elected' 'in the runs for the objectives'
 DEAF=30 expect "  or by baseline save" 5 unswept leaks save 'p50<=190ms' --set sweep.seeds=1..20
