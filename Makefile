@@ -12,7 +12,7 @@ OLD      ?= build/released/$(released)/build/raftsim
 
 goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
-plain    := all sim plot report regress install uninstall profiled deb dist release portable playground wasm-test clean help %/raftsim
+plain    := all sim plot report regress install uninstall profiled deb dist release portable playground wasm-test wasm-sample clean help %/raftsim
 # One goal is built on all processors, unless -j says otherwise; several keep their order.
 ifeq ($(MAKELEVEL)$(word 2,$(goals)),0)
 MAKEFLAGS += -j$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
@@ -41,24 +41,25 @@ to_open   = said=$$($(1)); status=$$?; page=$$(printf '%s\n' "$$said" | head -n 
             [ -z "$$page" ] || echo "Open $$page in a browser."; exit $$status
 # The stages: those that only read the sources run beside the builds; of the others the longest start first.
 static   := lint tidy
-dynamic  := cli docs gate test golden transcripts conformance
-stages   := $(static) $(dynamic) cli-long same mutants
-# CI runs these too. They are not in check, which must stay below 8 minutes on two cores.
-beyond   := cli-long asan-units asan-commands mutants same
+dynamic  := cli units golden transcripts conformance
+# CI runs these too. They are not in check, which must stay below 4 minutes on two cores.
+beyond   := cli-long asan-units docs gate units-long asan-commands
+# CI runs NAME-sample of these, and release-check all of them.
+sampled  := mutants same
 # These repeat what CI checks: under the sanitizers, or on many more seeds.
 repeats  := asan-cli regress
+stages   := $(static) $(dynamic) $(beyond) $(sampled) $(sampled:%=%-sample) test asan-cli
 programs  = $(addprefix $(BUILD)/,raftsim unit replay conformance)
 # PROGRAMS=build/quick makes a stage test the programs of that folder, as they are.
 tested    = $(or $(PROGRAMS),$(BUILD))/$(1)
 variants := build/same/gcc-O0 build/same/clang-O3
 # Tests of scripts and the Makefile, where the sanitizers have nothing to see.
 scripted := $(patsubst %,tests/cli/%.sh,build compare-builds install lint make servers tidy)
-# Tests that repeat or search many runs, score recorded logs, or build and install: the stage cli-long.
-long     := $(patsubst %,tests/cli/%.sh,advice advice-holds explain-brief folders gates objectives-judged study tune \
-                adapters-match-presets build calm-routes connections-drawn drawn field_reports flag-pairs install \
-                library-swarm lint live-members needless own-elector real-logs storms \
-                compare-preset-verdicts elector-contract standard-faults-all outage-laws advice-checked \
-                action width help-examples compare-builds)
+# tests/tiers.txt says which test files are in check. A build without libuv lacks some files of unit tests.
+tier      = $(shell scripts/checks/tiers.py $(1) tests/$(2))
+tests_about = $(or $(shell scripts/checks/tiers.py about $(TESTS)),$(error TESTS=$(TESTS) selects no test))
+unit_files = $(filter tests/unit/test_% %/no_io.c,$(unit:$(BUILD)/%.o=%.c))
+long_units = $(filter $(call tier,ci,unit),$(unit_files))
 # Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
 # not sanitized; units, goldens and all other tests get one that is sanitized throughout.
 repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose examples explain field_reports \
@@ -67,8 +68,8 @@ repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnos
                 compare-preset compare-preset-verdicts standard-faults standard-faults-all \
                 real-clients report sentences shrink suite sweep tables terminal tune)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
-export WERROR ?= $(if $(filter check ci ci-extra release-check quick build/quick pages wasm-test asan \
-                     $(stages) $(beyond) asan-cli,$(goals)),1)
+export WERROR ?= $(if $(filter check ci ci-extra release-check quick build/quick pages wasm-test wasm-sample \
+                     asan $(stages),$(goals)),1)
 include scripts/compile/build.mk
 .PHONY: $(variants) build/asan build/asan/fast build/quick build/full
 
@@ -107,7 +108,7 @@ drills: $(BUILD)/raftsim ## repair real clusters with the advised commands: [ONL
 	@scripts/real/drill-remedies $< $(SERVERS) $(BUILD)/drills $(ONLY)
 statistics: $(BUILD)/raftsim ## how often intervals and gates are right; takes some minutes
 	@scripts/measure/measure-statistics $<
-images: $(BUILD)/raftsim playground ## draw the images of the README and docs again; needs Chromium, webp
+images: $(BUILD)/raftsim playground ## redraw the images of the README and docs; needs Chromium, webp
 	@scripts/docs/images $<
 libraries: $(BUILD)/raftsim ## each adapter against its preset, on the standard faults
 	@scripts/own-code/libraries $< --write
@@ -118,18 +119,19 @@ bench: build/full ## events and failovers per second; instructions; against libr
 	@scripts/checks/gate $</raftsim print
 	@scripts/measure/bench-libraft $</raftsim
 
-check: ## the tests, a line for each stage
-	@scripts/checks/check tidy $(programs) $(dynamic)
+check: ## the core of the tests, a line for each stage; 4 minutes
+	@scripts/checks/check --next 'make ci-extra' tidy $(programs) $(dynamic)
 ci: ## check and ci-extra together, a line for each stage
-	@scripts/checks/check $(static) $(programs) $(variants) build/asan $(beyond) $(dynamic)
-ci-extra: ## lint, cli-long, asan-units, asan-commands, mutants and same
-	@scripts/checks/check lint $(BUILD)/raftsim $(variants) build/asan $(beyond)
-release-check: ## what CI leaves out: asan-cli, regress and compatible
-	@scripts/checks/check $(BUILD)/raftsim build/asan/fast $(repeats) compatible
+	@scripts/checks/check $(static) $(programs) build/same/clang-O3 build/asan $(beyond) $(sampled:%=%-sample) $(dynamic)
+ci-extra: ## the other test files, lint, docs, sanitizers and instructions
+	@scripts/checks/check lint $(programs) build/same/clang-O3 build/asan $(beyond) $(sampled:%=%-sample)
+release-check: ## every stage, with all scenarios that the laws draw
+	@THOROUGH=1 scripts/checks/check $(static) $(programs) $(variants) build/asan/fast \
+	    $(repeats) $(beyond) $(sampled) wasm-test pages compatible $(dynamic)
 compatible: $(call tested,raftsim) $(OLD) ## statuses, JSON and CSV match the last release's: [OLD=PROGRAM]
 	@scripts/checks/compare-builds $(OLD) $< --intended tests/builds/intended.ini
 quick: build/quick ## units, tidy, goldens and transcripts: run it after each change
-	@PROGRAMS=$< scripts/checks/check test tidy golden transcripts
+	@PROGRAMS=$< scripts/checks/check units tidy golden transcripts
 tidy: ## layers, include cycles, banned words, tables and files
 	@scripts/checks/tidy.py
 lint: ## clang-tidy, shellcheck, mypy and actionlint
@@ -137,8 +139,12 @@ lint: ## clang-tidy, shellcheck, mypy and actionlint
 	    $(archive:%=-DRAFTSIM_ARCHIVE_%)
 docs: $(BUILD)/raftsim ## the docs show what the program prints, and have no dead link
 	@scripts/docs/readme $< compare
-test: $(call tested,unit) ## unit tests
+test: $(call tested,unit) ## all unit tests
 	@$<
+units: $(call tested,unit) ## the unit tests of check
+	@$< $(filter-out $(long_units),$(unit_files))
+units-long: $(call tested,unit) ## the other unit tests; in CI, not in check
+	@$< $(long_units)
 transcripts: $(call tested,replay) ## the Raft core alone: commands and exact replies
 	@$< tests/transcripts/*.txt
 conformance: $(BUILD)/conformance ## replay vectors of etcd/raft's own tests: [VECTORS="DIR ..."]
@@ -150,10 +156,10 @@ kafka-cases: $(call tested,unit) ## replay new Kafka cases: [KAFKA=4.3.1] [COUNT
 	@KAFKA_CASES=$(BUILD)/kafka-cases CK_RUN_SUITE=kafka_controller CK_DEFAULT_TIMEOUT=0 $<
 golden: $(call tested,raftsim) ## every scenario gives the run that was accepted
 	@scripts/checks/golden $< compare
-cli: $(call tested,raftsim) $(if $(PROGRAMS),,$(BUILD)/conformance) ## tests of the command line: [TESTS="run sweep"]
-	@scripts/checks/cli $< $(or $(TESTS:%=tests/cli/%.sh),$(filter-out $(long),$(wildcard tests/cli/*.sh)))
-cli-long: $(call tested,raftsim) ## the slower tests of the command line; in CI, not in check
-	@scripts/checks/cli $< $(long)
+cli: $(call tested,raftsim) $(if $(PROGRAMS),,$(BUILD)/conformance) ## check's tests of the command line, or TESTS="explain run.sh"
+	@scripts/checks/cli $< $(if $(TESTS),$(tests_about),$(call tier,check,cli))
+cli-long: $(call tested,raftsim) $(if $(PROGRAMS),,$(BUILD)/conformance) ## the other tests of the command line; in CI, not in check
+	@scripts/checks/cli $< $(call tier,ci,cli)
 asan: asan-units asan-commands asan-cli ## all of the next three
 asan-units: build/asan ## units, transcripts and goldens under the sanitizers
 	@CK_FORK=no $</unit
@@ -167,8 +173,12 @@ asan-cli: build/asan build/asan/fast ## the tests of the command line under the 
 same: $(BUILD)/raftsim $(variants) ## one trace hash from two compilers, -O0 and -O3
 	@$(MAKE) --no-print-directory CC=clang CFLAGS= .syntax
 	@scripts/checks/same $<
+same-sample: $(BUILD)/raftsim build/same/clang-O3 ## the part of same that needs only clang's build; in CI
+	@scripts/checks/same $< sample
 mutants: build/same/clang-O3 ## every planted bug breaks the rule that it names
 	@scripts/checks/mutants
+mutants-sample: build/same/clang-O3 ## every planted bug applies, and a few break their rule; in CI
+	@scripts/checks/mutants --sample
 gate: $(BUILD)/raftsim ## instructions by callgrind, against tests/gate/accepted.txt
 	@scripts/checks/gate $< compare $(call quoted,$(built_by))
 regress: $(BUILD)/raftsim ## test scenarios/, into build/junit.xml and reports/out/regress/
@@ -185,6 +195,8 @@ pages: $(BUILD)/raftsim ## test the pages in Chromium, where there is one; not i
 	@tests/pages/run $<
 wasm-test: $(BUILD)/raftsim ## test the playground and its WebAssembly module; not in check
 	@tests/pages/run $< playground
+wasm-sample: $(BUILD)/raftsim ## the part of wasm-test that needs no browser; in CI
+	@tests/pages/run $< module
 launchers: $(BUILD)/raftsim ## try parallel, ssh, MPI and Slurm for real; not in check
 	@tests/launchers/run $<
 packages: $(BUILD)/raftsim ## install package, archive and clone in a bare Debian; not in check
@@ -219,7 +231,7 @@ dist: $(BUILD)/raftsim ## the sources of the last commit as an archive, in build
 clean: ## remove what was built
 	rm -rf build reports/out
 main_targets = setup|sim|plot|report|playground|check|install
-target_rows = sed -nE 's/^([a-z-]+):.*\#\# (.*)/\1\t\2/p' Makefile | expand -t 14
+target_rows = sed -nE 's/^([a-z-]+):.*\#\# (.*)/\1\t\2/p' Makefile | expand -t 15
 help: ## this list
 	@echo 'Main targets:' && $(target_rows) | grep -E '^($(main_targets)) '
 	@echo && echo 'Other targets:' && $(target_rows) | grep -vE '^($(main_targets)) '

@@ -9,18 +9,7 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
   release-check:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    container:
-      image: debian:12
-      options: --init --privileged
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates etcd-server
-      - uses: actions/checkout@v7
-        with:
-          fetch-depth: 0 # release-check builds the last release
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: make setup release-check
+    uses: ./.github/workflows/release-check.yml
   package:
     runs-on: ubuntu-latest
     timeout-minutes: 30

@@ -7,6 +7,9 @@ import pathlib
 import re
 import sys
 
+sys.dont_write_bytecode = True
+import tiers
+
 # Paths are shell patterns, in which * also matches a slash. Each must match a file.
 
 # A file may include its own layer and earlier ones. A layer is a folder without its subfolders, or
@@ -333,6 +336,7 @@ def main():
     rings(graph, found)
     tables(found)
     proofs(found)
+    found += tiers.list_errors()
     if found:
         print("\n".join(found))
     print(f"{len(files) - min(len(files), len(found))} passed, {len(found)} failed")

@@ -120,6 +120,8 @@ holds "  it says skipped" said '^skipped empty '
 holds "  and why" said ' skipped: no input'
 holds "  the other says ok" said '^ok  *good '
 holds "  the last line counts both" said '^2 passed, 0 failed, 1 skipped$'
+expect "a check can name the command for the other tests" 0 scripts/checks/check --next 'make more' good
+holds "  and does so before the total" diff <(tail -n 2 "$folder/out") - <<<$'To run the rest of the tests: make more\n2 passed, 0 failed'
 expect "a failed claim fails the check" 1 scripts/checks/check wrong good
 expect "so does a stage that ends with an error" 1 scripts/checks/check good broken
 holds "  which counts as one failure" said '^3 passed, 1 failed$'

@@ -4,7 +4,7 @@
 
 if at_full_speed; then
     holds "drawn scenarios give the same distributions on calm routes and on routes that stay awake" \
-        python3 -B tests/drawn/calm_routes.py "$program" "$folder" 1 16
+        python3 -B tests/drawn/calm_routes.py "$program" "$folder" 1 "$(few_or_all 5 16)"
     holds "a stall counts also if no event falls between its limit and the commit that ends it" \
         python3 -B tests/drawn/calm_routes.py "$program" "$folder" 18 18
     holds "an append that left on a calm route takes its place in the pipeline" \

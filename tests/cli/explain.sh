@@ -1,7 +1,8 @@
 # Runs explained: what is said of known stories, advice that works, refusals.
 . tests/cli/lib/claims.sh
 
-explain() { "$program" explain -v "$@" >"$folder/out" 2>"$folder/err"; }
+# Most claims read the story, so the advice is tried on few seeds. A later --runs overrides that.
+explain() { "$program" explain -v --runs 2 "$@" >"$folder/out" 2>"$folder/err"; }
 story() # name, raft options, timeline: three nodes, n1 is made leader at 1 s, n2 asks at 3 s
 {
     cat >"$folder/$1.json" <<END

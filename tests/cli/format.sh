@@ -12,8 +12,8 @@ import json, subprocess, sys
 def rows(*words):
     run = subprocess.run(['$program', 'list', *words, '--format', 'json'], stdout=subprocess.PIPE)
     return json.loads(run.stdout)
-for row in rows('$table'):
-    if not row['help'] or rows('$table', row['name']) != row:
+for number, row in enumerate(rows('$table')):
+    if not row['help'] or number % $(few_or_all 25 1) == 0 and rows('$table', row['name']) != row:
         sys.exit(row['name'])"
 done
 holds "a preset tells its system's own names" \

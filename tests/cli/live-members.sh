@@ -1,4 +1,4 @@
-# Tests membership changes in a live run of the etcd in PATH. It runs only in `make cli-long`, because a test cannot
+# Tests membership changes in a live run of the etcd in PATH. It is not in `make check`, because a test cannot
 # control a real etcd's timers.
 . tests/cli/lib/claims.sh
 . tests/cli/lib/live.sh

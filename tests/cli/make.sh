@@ -29,25 +29,28 @@ sets_up() # how setup is run, then words of make
 holds "setup alone installs what builds, runs and plots" sets_up "scripts/setup" setup
 holds "so does setup with sim" sets_up "scripts/setup" setup sim
 holds "setup with check adds what the tests need" sets_up "scripts/setup check" setup check
-ci_runs() # stage ...: and every build and stage of check
+stages_of() { make --no-print-directory --dry-run "$1" | tr -s ' ' '\n' | grep -E '^[a-z-]+$' | grep -vxE -e '--next' | sort; }
+stages_are() # target, stage ...
 {
-    local word ci
-    ci=$(make --no-print-directory --dry-run ci)
-    for word in $(make --no-print-directory --dry-run check) "$@"; do
-        [[ " $ci " == *" $word "* ]] || return 1
-    done
+    diff <(stages_of "$1") <(printf '%s\n' "${@:2}" | sort)
 }
-holds "ci runs check, lint, the planted bugs and the sanitizers" ci_runs lint cli-long same mutants asan-units asan-commands
-holds "ci-extra runs the stages that check lacks, and no other" \
-    grep -qE 'check lint( build/\S+)+ cli-long asan-units asan-commands mutants same$' \
-    <(make --no-print-directory --dry-run ci-extra)
-holds "release-check runs the repeats, and compares with the last release" \
-    grep -qE 'check( build/\S+)+ asan-cli regress compatible$' <(make --no-print-directory --dry-run release-check)
+core=(tidy cli units golden transcripts conformance)
+rest=(lint cli-long units-long docs gate asan-units asan-commands)
+holds "check runs the core of the tests" stages_are check "${core[@]}"
+holds "ci-extra runs the stages that check lacks, and no other" stages_are ci-extra "${rest[@]}" {mutants,same}-sample
+holds "ci runs both" stages_are ci "${core[@]}" "${rest[@]}" {mutants,same}-sample
+holds "release-check runs every stage whole, the repeats, and compares with the last release" \
+    stages_are release-check "${core[@]}" "${rest[@]}" mutants same pages wasm-test asan-cli regress compatible
+holds "  and only there do the laws draw all their scenarios" \
+    test "$(make --no-print-directory --dry-run release-check ci | grep -c '^THOROUGH=1 ')" -eq 1
 holds "the compilation database gives a source file its flags" jq -e \
     'any(.file == "raft/core.c" and .arguments == ["cc", "-DNAME=a b", "-c", .file])' \
     <(scripts/compile/database cc '-DNAME=a b')
 holds "cli and cli-long together run each test of the command line once" diff <(printf '%s\n' tests/cli/*.sh | sort) \
     <(with_program --dry-run PROGRAMS="$build" TESTS= cli cli-long | grep -o 'tests/cli/[^ ]*' | sort)
+touch "$build/unit"
+holds "so do units and units-long for the unit tests" diff <(printf '%s\n' tests/unit/test_*.c | sort) \
+    <(with_program --dry-run --assume-old="$build/unit" io=yes units units-long | grep -o 'tests/unit/[^ ]*' | sort)
 holds "setup has nothing to do if everything is installed" \
     grep -q 'everything is installed' <(make --no-print-directory setup)
 holds "sim runs a scenario by its file's name" \

@@ -75,7 +75,7 @@ if at_full_speed; then
         --set 'cluster.raft.election_timeout=["10s", "10s"]' \
         --set 'chaos=[{"every": {"exponential": "30s"}, "do": "loss", "probability": 0.05, "for": "500ms"}]'
     holds "a clearly worse disk, link or host never gets a shorter timeout" \
-        python3 -B tests/drawn/worse_delays.py "$program" "$folder/drawn" 1 8
+        python3 -B tests/drawn/worse_delays.py "$program" "$folder/drawn" 1 "$(few_or_all 2 8)"
 fi
 expect "rare losses" 1 "$program" tune "$etcd" --needless --set network.loss=0.02 --set cluster.raft.preset=etcd-3.4
 tells "have a bound, which is called one" "at most" "an upper bound calculated from packet loss"

@@ -12,6 +12,7 @@ echo 'void hurry(void) { __builtin_prefetch(0); }' >>"$tree/sim/observe/invarian
 sed -i 's/^struct job_batch {/struct scenario {/' "$tree/sim/study/batch/batch.h"
 sed -i 's|^bool run_step(|/* Runs one event. */\n&|' "$tree/sim/observe/run/steps.c"
 mv "$tree/sim/cluster/actions" "$tree/sim/cluster/faults"
+echo 'check 999.0 tests/cli/gone.sh' >>"$tree/tests/tiers.txt"
 (cd "$tree" && scripts/checks/tidy.py) >"$folder/out" 2>"$folder/err"
 holds "tidy fails on them" [ $? -eq 1 ]
 holds "an include of a later folder is named" said "net.c: sim/cli/flags.h is in a later layer"
@@ -24,6 +25,7 @@ holds "two headers may not define one type name" said " and .*batch.h: each defi
 holds "a function may not be documented twice" said "steps.c:.* run_step is already documented in .*steps.h"
 holds "a pattern that matches no file is named" said "sim/cluster/actions matches no file"
 holds "a folder that the list lacks is named" said "faults/crash.c: belongs to no layer"
+holds "the list of tiers is checked" said "tiers.txt:.* tests/cli/gone.sh does not exist"
 
 # Check two mistakes in these tests themselves. Redefining a function of claims.sh would silently change what a test
 # checks. A bare call of `says` checks nothing, because its exit status is ignored.

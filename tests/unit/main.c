@@ -36,11 +36,29 @@ TCase *unit_case_of(const char *file)
     return suites[i].tests;
 }
 
-int main(void)
+static Suite *suite_of(const char *file)
+{
+    for (size_t i = 0; i < suite_count; i++)
+        if (strcmp(suites[i].file, file) == 0)
+            return suites[i].suite;
+    return NULL;
+}
+
+/* Runs the tests of the given source files, or all tests. */
+int main(int argc, char **argv)
 {
     SRunner *runner = srunner_create(NULL);
-    for (size_t i = 0; i < suite_count; i++)
+    for (size_t i = 0; argc == 1 && i < suite_count; i++)
         srunner_add_suite(runner, suites[i].suite);
+    for (int i = 1; i < argc; i++) {
+        Suite *suite = suite_of(argv[i]);
+        if (!suite) {
+            fprintf(stderr, "unit: no tests of %s are built in\n", argv[i]);
+            srunner_free(runner);
+            return EXIT_FAILURE;
+        }
+        srunner_add_suite(runner, suite);
+    }
     srunner_run_all(runner, CK_ENV);
     int run = srunner_ntests_run(runner);
     int failed = srunner_ntests_failed(runner);

@@ -120,6 +120,9 @@ interrupted_by() { python3 "$interrupter" "$@"; } # ctrl-c, timeout or kill-work
 # `make cli-long` checks it, and `make asan-cli` does not check it a second time.
 at_full_speed() { [ -z "${SANITIZED-}" ]; }
 
+# Prints how many scenarios or seeds a search takes: the first number, or the second in `make release-check`.
+few_or_all() { if [ -z "${THOROUGH-}" ]; then echo "$1"; else echo "$2"; fi; }
+
 plan() { printf '%s' "$2" >"$folder/$1.json"; } # name, JSON
 
 saved_schedule() # name, file in tests/cli/schedules, jq condition on its metrics, flags: it passes
