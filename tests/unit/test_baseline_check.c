@@ -1,0 +1,514 @@
+/* The rules of "Baselines" in docs/ci.md, on real runs. */
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/base/json.h"
+#include "sim/study/baseline/baseline.h"
+#include "tests/unit/made_runs.h"
+#include "tests/unit/quoted.h"
+#include "tests/unit/unit.h"
+
+/* What happened between the save and the check, apart from edits of the scenario. */
+enum history {
+    UPGRADED = 1,     /* another version of raftsim saved the baseline */
+    OTHER_HASH = 2,   /* the saved trace hash differs */
+    OTHER_TIMES = 4,  /* the saved times are half as long */
+    OTHER_HARMS = 8,  /* the saved runs lost data */
+    NEW_HARMS = 16,   /* both scenarios now lose data */
+    OTHER_BUILD = 32, /* the scenario has the same text, but another digest */
+    MODEL = OTHER_HASH | OTHER_TIMES
+};
+
+struct setup {
+    struct made_sides sides;
+    uint32_t history;
+    uint32_t fresh_seeds; /* how many are given with --seeds */
+    bool may_add_seeds;
+};
+
+static struct {
+    char folder[40], file[64];
+    struct scenario saved, now;
+    struct settings settings;
+    struct baseline_check check;
+    struct error error;
+} at;
+
+static void set_up(void)
+{
+    memset(&at, 0, sizeof at);
+    snprintf(at.folder, sizeof at.folder, "/tmp/raftsim-check-XXXXXX");
+    ck_assert(mkdtemp(at.folder) != NULL);
+    snprintf(at.file, sizeof at.file, "%s/made.json", at.folder);
+}
+
+static void tear_down(void)
+{
+    baseline_check_close(&at.check);
+    scenario_close(&at.saved);
+    scenario_close(&at.now);
+    unlink(baseline_path(at.file));
+    rmdir(at.folder);
+}
+
+FIXTURE(set_up, tear_down)
+
+static void read_in_folder(struct scenario *scenario, bool kafka, const char *changes)
+{
+    struct scenario made;
+    made_scenario(&made, kafka, changes);
+    ck_assert(variant_read(scenario, at.file, made.text, NULL, &at.error));
+    scenario_close(&made);
+}
+
+static void lose_data(struct runs *runs, uint32_t side)
+{
+    for (uint64_t job = 0; job < runs->done; job++)
+        runs->sides[side].facts[job].account.harms |= LOST;
+}
+
+static void save(const struct setup *setup, uint64_t seeds)
+{
+    uint32_t metrics[GATED_MAX];
+    struct baseline baseline = {.plan = at.saved.digest + !!(setup->history & OTHER_BUILD)};
+    struct runs *runs = runs_new_of(&at.saved, 1, seeds);
+    runs_execute(runs, 1, "seeds");
+    baseline_gates(runs->sides, &baseline);
+    baseline_ask(&baseline, runs, metrics);
+    runs->sides[0].sweep.hash += !!(setup->history & OTHER_HASH);
+    struct values_by_seed *times = &runs->sides[0].values[metrics[0]];
+    for (size_t i = 0; setup->history & OTHER_TIMES && i < times->starts[seeds]; i++)
+        times->items[i] /= 2;
+    if (setup->history & OTHER_HARMS)
+        lose_data(runs, 0);
+    ck_assert(baseline_write(&baseline, baseline_path(at.file), runs, &at.error));
+    baseline_close(&baseline);
+    runs_free(runs);
+}
+
+static bool save_and_open(const struct setup *setup, uint64_t seeds)
+{
+    read_in_folder(&at.saved, setup->sides.kafka, setup->sides.a);
+    read_in_folder(&at.now, setup->sides.kafka, setup->sides.b);
+    save(setup, seeds);
+    at.check = (struct baseline_check){&at.now,
+                                       &at.settings,
+                                       .is_fresh = setup->fresh_seeds > 0,
+                                       .fresh_first = 101,
+                                       .fresh_last = 100 + setup->fresh_seeds,
+                                       .may_add_seeds = setup->may_add_seeds,
+                                       .jobs = 1};
+    return baseline_check_open(&at.check, &at.error);
+}
+
+/* ---- which edits need a new baseline ---- */
+
+#define TOPIC(name)                                                                                \
+    "topics[0].name=" name ";clients[0].produce.topic=" name                                       \
+    ";timeline=[{'at': '4s', 'do': 'elect', 'topic': '" name "', 'partition': 1}]"
+#define OBJECTIVE(limit) "objectives={'failover.total_ms.max': '<= " limit "'};"
+/* clang-format off */
+static const struct {
+    struct setup setup;
+    const char *refusal;
+    bool reruns; /* the saved scenario runs again */
+} edits[] = {
+    {{.sides.b = NULL}, .reruns = false},
+    {{.sides.b = "name=other;description=Other."}, .reruns = false},
+    {{.sides.b = OBJECTIVE("9s")}, .reruns = false},
+    {{.sides.b = "sweep.seeds=1..5"}, .reruns = false},
+    {{.history = OTHER_BUILD}, .reruns = false},
+    {{.sides.b = "cluster.nodes=5"}, .reruns = true},
+    {{.sides.b = "clients[0].propose.every=499ms"}, .reruns = true},
+    {{.sides = {.kafka = true, .a = TOPIC("a"), .b = TOPIC("orders")}}, .reruns = true},
+    {{.fresh_seeds = 2}, .reruns = true},
+    {{.fresh_seeds = 3}, .refusal = "as many seeds as the baseline (2)"},
+    {{.sides.b = "clients[0].propose.every=501ms"}, .refusal = "different \"clients\""},
+    {{.sides.b = "duration=11s"}, .refusal = "made.json has now; save the baseline again"},
+    {{.sides.b = OBJECTIVE("9s") "duration=11s"}, .refusal = "only if the objectives are met"},
+    {{.sides.b = "timeline[0].at=5s"}, .refusal = "different \"timeline\""},
+    {{.sides.b = "timeline=[];clients=[]"}, .refusal = "different \"timeline\""},
+    {{.sides.b = "chaos=[]"}, .refusal = "different \"chaos\""},
+    {{.sides.a = "chaos=[]"}, .refusal = "different \"chaos\""},
+    {{.sides = {.kafka = true, .a = TOPIC("a"), .b = TOPIC("orders") ";timeline[0].partition=0"}},
+     .refusal = "different \"timeline\""},
+    {{.sides.b = "cluster.nodes=5", .history = OTHER_BUILD}, .refusal = "for another version of"},
+};
+/* clang-format on */
+
+TEST_EACH(other_faults_or_less_load_need_a_new_baseline, 0, countof(edits))
+{
+    bool opened = save_and_open(&edits[_i].setup, 2);
+    assert_says("edit", opened ? "" : at.error.text, edits[_i].refusal ? edits[_i].refusal : "");
+    if (opened)
+        ck_assert_int_eq(at.check.runs->side_count > SAVED_AGAIN, edits[_i].reruns);
+}
+
+/* ---- the verdict ---- */
+
+#define SLOW "cluster.raft.election_timeout=['1500ms', '3s']"
+/* clang-format off */
+static const struct {
+    const char *name;
+    enum judgement_word word;
+    struct setup setup;
+    const char *reason, *findings, *json;
+} checks[] = {
+    {"unchanged", JUDGED_PASS, .reason = "made: identical to the baseline, 20 seeds",
+     .json = "\"pairs\":20,\"added_seeds\":0,\"same_runs\":true,\"held\":true,\"undecided\":null"},
+    {"unchanged, on other seeds", JUDGED_PASS, {.fresh_seeds = 20},
+     .reason = "no significant regression above 5 %", .json = "\"same_runs\":false"},
+    {"slower", JUDGED_FAIL, {.sides.b = SLOW}, .reason = "worse than the baseline: ",
+     .findings = "The largest change is in the detect phase",
+     .json = "\"metric\":\"failover[crash].detect_ms\",\"statistic\":\"mean\",\"worse\":true"},
+    {"faster, by a timeout that is not advised", JUDGED_WARN, {.sides.a = SLOW},
+     .reason = "but the shorter timeout may depose healthy leaders", .findings = "shorter on"},
+    {"too few seeds", JUDGED_UNDECIDED, {.sides = {.b = SLOW, .seeds = 10}},
+     .reason = "too few runs", .findings = "unsure", .json = "\"held\":false"},
+    {"the check adds seeds", JUDGED_FAIL, {{.b = SLOW, .seeds = 10}, .may_add_seeds = true},
+     .reason = "worse than the baseline"},
+    {"an untested setting", JUDGED_UNDECIDED, {.sides.b = "cluster.raft.quorum_timeout=60s"},
+     .reason = "no run exercised a changed setting", .findings = "cluster.raft.quorum_timeout",
+     .json = "\"not_judged\":[{\"setting\":\"cluster.raft.quorum_timeout\""},
+    {"a new objective is met", JUDGED_PASS, {.sides.b = OBJECTIVE("9s")}, .reason = "identical"},
+    {"an objective is still missed", JUDGED_FAIL,
+     {.sides = {.a = OBJECTIVE("100ms"), .b = OBJECTIVE("100ms")}}, .reason = "objective",
+     .json = "\"held\":false"},
+    {"slower, within its objective", JUDGED_FAIL, {.sides.b = OBJECTIVE("9s") SLOW},
+     .reason = "worse than the baseline"},
+
+    {"only the hash differs", JUDGED_PASS, {.history = OTHER_HASH},
+     .reason = "no significant regression", .json = "\"same_runs\":false"},
+    {"only the times differ", JUDGED_PASS, {.history = OTHER_TIMES}, .reason = "identical"},
+    {"the model changed", JUDGED_UNDECIDED, {.history = MODEL}, .reason = "the model changed",
+     .findings = "Changes since the version of raftsim that saved"},
+    {"the model lost a harm", JUDGED_UNDECIDED, {.history = OTHER_HARMS},
+     .reason = "the model changed", .findings = "better"},
+    {"the model has a new harm", JUDGED_FAIL, {.history = NEW_HARMS},
+     .reason = "all 20 runs lost acknowledged data", .findings = "The model changed too.",
+     .json = "\"metric\":\"data-lost\",\"worse\":true,\"saved\":0,\"now\":1"},
+    {"it has, and the scenario was edited", JUDGED_FAIL,
+     {.sides.b = "seed=2", .history = NEW_HARMS}, .reason = "lost acknowledged data"},
+    {"the model changed, and the edit is slower", JUDGED_FAIL, {.sides.b = SLOW, .history = MODEL},
+     .findings = "Changes from the saved scenario, with both run by this version"},
+    {"a new build of your code is slower", JUDGED_FAIL, {.history = MODEL | OTHER_BUILD},
+     .reason = "worse than the baseline"},
+    {"an upgrade changes nothing", JUDGED_PASS, {.history = UPGRADED}, .reason = "identical",
+     .json = "\"upgrade\":null"},
+    {"an upgrade changes the times", JUDGED_WARN, {.history = UPGRADED | MODEL},
+     .reason = "the scenario is unchanged, but this version of raftsim gives other results",
+     .json = "results: median failover rises"},
+    {"an upgrade removes a harm", JUDGED_WARN, {.history = UPGRADED | OTHER_HARMS},
+     .json = "results: all 20 runs before lost acknowledged data"},
+    {"an upgrade hides no slower edit", JUDGED_FAIL, {.sides.b = SLOW, .history = UPGRADED | MODEL},
+     .reason = "worse than the baseline"},
+};
+/* clang-format on */
+
+static const char *findings_text(const struct baseline_check *check)
+{
+    struct doc doc = doc_terminal();
+    doc.columns = 1000;
+    baseline_write_changes(check, &doc);
+    char *text = doc_take(&doc);
+    const char *copy = str("%s", text ? text : "");
+    free(text);
+    doc_close(&doc);
+    return copy;
+}
+
+static const char *json_of(const struct baseline_check *check)
+{
+    cJSON *tree = baseline_check_to_json(check);
+    char *text = cJSON_PrintUnformatted(tree);
+    const char *copy = str("%s", text);
+    cJSON_free(text);
+    cJSON_Delete(tree);
+    return copy;
+}
+
+TEST_EACH(a_check_fails_only_for_what_the_user_changed, 0, countof(checks))
+{
+    const char *name = checks[_i].name;
+    const struct setup *setup = &checks[_i].setup;
+    struct baseline_check *check = &at.check;
+    ck_assert(save_and_open(setup, setup->sides.seeds ? setup->sides.seeds : 20));
+    if (setup->history & UPGRADED) {
+        free(check->baseline.program);
+        check->baseline.program = copy_text("0.0.1");
+    }
+    runs_execute(check->runs, 1, "seeds");
+    for (uint32_t side = NOW; setup->history & NEW_HARMS && side < check->runs->side_count; side++)
+        lose_data(check->runs, side);
+    baseline_check_judge(check, BASELINE_TOLERANCE);
+    baseline_check_objectives(check);
+
+    const struct judgement got = baseline_judgement(check);
+    ck_assert_msg(got.word == checks[_i].word, "%s: %s", name, judgement_line(&got));
+    assert_says(name, got.reason, checks[_i].reason);
+    assert_says(name, findings_text(check), checks[_i].findings);
+    if (checks[_i].json)
+        assert_says(name, json_of(check), checks[_i].json);
+}
+
+/* ---- the reason and the findings, on made-up runs ---- */
+
+#define ALL MADE_SEEDS
+#define WORSE VERDICT_EXPECTATION, JUDGED_FAIL
+/* clang-format off */
+static const struct {
+    enum verdict verdict;
+    enum judgement_word word;
+    struct made_group groups[MADE_GROUPS];
+    const char *reason, *findings, *omitted, *worst, *json;
+} reports[] = {
+    {VERDICT_PASS, JUDGED_PASS, {{0}}, .reason = "above 5 %, 40 seeds", .omitted = "harm",
+     .json = "\"lacks\":[],\"changes\":[]"},
+    {VERDICT_PASS, JUDGED_PASS, {{ALL, .b.failover_ms = 500}}, .reason = "better than the baseline",
+     .findings = "detect phase, which is 500 ms shorter",
+     .json = "\"worse\":false,\"saved\":1000,\"now\":500,\"share\":-0.5,"
+             "\"low\":-0.5,\"high\":-0.5"},
+    {VERDICT_PASS, JUDGED_WARN, {{2, .a.harms = LOST, .b.harms = LOST}},
+     .reason = ", but 2 of 40 runs lost acknowledged data, as did 2 in the baseline",
+     .findings = "; see seed 1", .json = "\"light\":\"amber\""},
+    {VERDICT_PASS, JUDGED_WARN, {{1, .a.harms = UNSAFE, .b.harms = UNSAFE}},
+     .reason = "safety violations did not increase"},
+    {VERDICT_PASS, JUDGED_WARN, {{ALL, {.wait_ms = 1000}, {.wait_ms = 200, .failover_ms = 1100}}},
+     .reason = "40 seeds, but failover p90 rises", .findings = "100 ms longer"},
+    {VERDICT_PASS, JUDGED_WARN, {{ALL, .a.harms = LOST, .b.failover_ms = 2000}},
+     .reason = "40 seeds, but failover p90 rises", .findings = "none did after the change",
+     .omitted = "see seed"},
+    {WORSE, {{ALL, .b.failover_ms = 2000}}, .reason = "The tolerance is 5 %.",
+     .worst = "failover[crash].total_ms p50", .omitted = "note"},
+    {WORSE, {{ALL, {.wait_ms = 200}, {.wait_ms = 900, .failover_ms = 1700}}},
+     .worst = "client.wait_ms p50", .findings = "detect phase, which is 700 ms longer"},
+    {WORSE, {{ALL, {.downtime_ms = 1000}, {.downtime_ms = 2000, .failover_ms = 500}}},
+     .worst = "outage.total_ms", .omitted = "phase",
+     .json = "\"metric\":\"outage.total_ms\",\"statistic\":\"mean\",\"worse\":true"},
+    {WORSE, {{10, .b.disrupted = 1}},
+     .json = "\"deposed a working leader\",\"worse\":true,\"saved\":0,\"now\":0.25"},
+    {WORSE, {{ALL, .b = {.harms = NO_LEADER | OUTAGE, .amount = 1}}}, .worst = "no-leader",
+     .findings = "ended without a working leader", .omitted = "a long time"},
+    {WORSE, {{ALL, .b = {.harms = DROPPED, .amount = 1, .failover_ms = 500}}},
+     .worst = "records-dropped", .omitted = "better"},
+    {WORSE, {{ALL, .b.ack_risk = 1}}, .worst = "acknowledgements",
+     .findings = "acknowledgements are weaker"},
+};
+/* clang-format on */
+
+TEST_EACH(a_check_names_what_decided_it, 0, countof(reports))
+{
+    struct made_runs *made = made_runs_new(reports[_i].groups, (struct made_sides){0}, NULL);
+    struct baseline_check check = {
+        .given = &made->scenarios[1],
+        .runs = made->runs,
+        .tolerance = BASELINE_TOLERANCE,
+        .verdict = reports[_i].verdict,
+        .change = judge_change(&(struct change_request){made->runs, &made->criteria, 0, 1,
+                                                        BASELINE_TOLERANCE, .depth = JUDGE_RUNS})};
+    const struct judgement got = baseline_judgement(&check);
+    const char *findings = findings_text(&check);
+    ck_assert_int_eq(change_gate(&check.change), check.verdict);
+    ck_assert_msg(got.word == reports[_i].word, "%s", judgement_line(&got));
+    assert_says("reason", got.reason, reports[_i].reason);
+    assert_says("findings", findings, reports[_i].findings);
+    ck_assert_msg(!reports[_i].omitted || !strstr(findings, reports[_i].omitted), "%s", findings);
+    if (reports[_i].json)
+        assert_says("JSON", json_of(&check), reports[_i].json);
+    if (reports[_i].worst)
+        ck_assert_str_eq(baseline_worst_regression_text(&check), reports[_i].worst);
+    change_close(&check.change);
+    made_runs_free(made);
+}
+
+/* ---- checks that describe a symptom ---- */
+
+/* The failover takes 1 to 2 s, or 3 to 4 s with SLOWER. */
+#define SLOWER "cluster.raft.election_timeout=['3s', '4s'];"
+#define EXPECT(limit)                                                                              \
+    "expect={'failover[crash].total_ms.max': '" limit "'};"                                        \
+    "sweep={'seeds': '1..2', 'expect': {'failover[crash].total_ms.max': '" limit "'}};"
+/* clang-format off */
+static const struct {
+    const char *name, *saved, *now;
+    bool passes;
+} symptoms[] = {
+    {"the symptom is gone", SLOWER EXPECT(">= 2400ms"), EXPECT(">= 2400ms"), true},
+    {"the baseline failed the check too", SLOWER EXPECT(">= 9s"), EXPECT(">= 9s"), false},
+    {"the baseline had another check", SLOWER EXPECT(">= 1ms"), EXPECT(">= 9s"), false},
+    {"the result is worse", EXPECT("<= 2400ms"), SLOWER EXPECT("<= 2400ms"), false},
+};
+/* clang-format on */
+
+TEST_EACH(a_removed_symptom_passes_if_the_baseline_passed_its_check, 0, countof(symptoms))
+{
+    const struct setup setup = {.sides = {.a = symptoms[_i].saved, .b = symptoms[_i].now}};
+    ck_assert(save_and_open(&setup, 2));
+    struct run *run = run_new();
+    run_execute(run, &at.now, 1, NULL);
+    ck_assert_int_eq(run->verdict, VERDICT_EXPECTATION);
+    baseline_excuse_run(&at.check, run, 1);
+    ck_assert_msg((run->verdict == VERDICT_PASS) == symptoms[_i].passes, "%s", symptoms[_i].name);
+    run_free(run);
+
+    struct runs *runs = runs_new_of(&at.now, 1, 2);
+    struct sweep *sweep = &runs->sides[0].sweep;
+    runs->with_results = true;
+    runs_execute(runs, 1, "seeds");
+    ck_assert(sweep->finding_count == 1 && !sweep->findings[0].held);
+    baseline_excuse_sweep(&at.check, sweep);
+    ck_assert_msg(sweep->findings[0].held == symptoms[_i].passes, "%s", symptoms[_i].name);
+    runs_free(runs);
+}
+
+/* ---- the file ---- */
+
+static const char head[] =
+    "raftsim-baseline/1\n{'plan': '00000000000000aa', 'raftsim': '0.8.0', 'seeds': '1..9', "
+    "'trace_hash': '00000000000000bb', 'gated': ['term.last'], 'kept': ['leaders.count'], "
+    "'harms': ['safety'], 'size': 9, 'packed': 5}\n";
+
+static const struct {
+    const char *replaced, *by;
+    bool is_read;
+} heads[] = {
+    {"0.8.0", "0.3.0", true},
+    {"baseline/1", "baseline/2", false},
+    {"'raftsim'", "'other'", false},
+    {"'seeds'", "'other'", false},
+    {"1..9", "9..1", false},
+    {"1..9", "1..10", false}, /* each seed takes at least a byte */
+    {"0aa", "aa", false},
+    {"0bb", "0bx", false},
+    {"'size': 9", "'size': 1073741824", false},
+    {"'packed': 5", "'packed': 1073741824", false},
+    {"'packed'", "'other'", false},
+    {"'safety'", "'a-later-harm'", true},
+    {"'safety'", "1", false},
+    {"'term.last'", "", false},
+    {"'term.last'", "'no.such'", false},
+    {"'term.last'", "'term.last', 'term.last'", true}, /* the last is the user's --metric */
+    {"'term.last'", "'term.last', 'term.last', 'leaders.count'", false},
+    {"'leaders.count'", "'leaders.count', 'leaders.count'", false},
+};
+
+TEST_EACH(a_head_is_read_only_if_every_field_is_valid, 0, countof(heads))
+{
+    const char *cut = strstr(head, heads[_i].replaced);
+    char *text = quoted(
+        str("%.*s%s%s", (int)(cut - head), head, heads[_i].by, cut + strlen(heads[_i].replaced)));
+    FILE *out = fopen(baseline_path(at.file), "w");
+    ck_assert(out && fputs(text, out) >= 0 && fclose(out) == 0);
+    free(text);
+    ck_assert_int_eq(baseline_open(&at.check.baseline, baseline_path(at.file), &at.error),
+                     heads[_i].is_read);
+}
+
+TEST(a_baseline_keeps_each_runs_harms_with_their_amounts)
+{
+    const struct made_group groups[MADE_GROUPS] = {
+        {1, .a = {.harms = UNSAFE | CHURN, .amount = 3, .size = 7, .partition_churn = 5}},
+        {1, .a = {.missed = 4, .unplanned = 128}}};
+    struct made_runs *made = made_runs_new(groups, (struct made_sides){.seeds = 3}, NULL);
+    struct baseline *baseline = &at.check.baseline;
+    const char *path = baseline_path(at.file);
+    baseline->gated[baseline->gated_count++] = copy_text("failover[crash].total_ms");
+    ck_assert(baseline_write(baseline, path, made->runs, &at.error));
+    baseline_close(baseline);
+
+    struct runs *read = at.check.runs = runs_new_of(NULL, 1, 3);
+    ck_assert(baseline_open(baseline, path, &at.error));
+    baseline_ask(baseline, read, at.check.metrics);
+    ck_assert(baseline_read(baseline, path, read, &at.error));
+    ck_assert(read->sides[0].has_amounts && !read->sides[0].lacks);
+    for (uint64_t job = 0; job < 3; job++) {
+        const struct run_facts *own = &made->runs->sides[0].facts[job];
+        const struct run_facts *got = &read->sides[0].facts[job];
+        ck_assert(matches_given_run(&read->sides[0], job, &own->account));
+        ck_assert(got->done && !got->absent && got->broken == own->broken &&
+                  got->unplanned == own->unplanned);
+    }
+    made_runs_free(made);
+}
+
+/* ---- why a check is undecided, or a run failed ---- */
+
+/* clang-format off */
+static const struct {
+    enum verdict verdict; /* of the first run */
+    uint32_t side;
+    enum verdict wanted;
+    const char *reason;
+} failures[] = {
+    {VERDICT_SAFETY, NOW, VERDICT_SAFETY, "a safety rule was violated"},
+    {VERDICT_LIVENESS, NOW, VERDICT_LIVENESS, "no leader was elected"},
+    {VERDICT_NONDETERMINISTIC, NOW, VERDICT_NONDETERMINISTIC, "seed 1 gave two results"},
+    {VERDICT_SAFETY, SAVED_AGAIN, VERDICT_PASS, "identical"},
+    {VERDICT_LIVENESS, SAVED_AGAIN, VERDICT_PASS, "identical"},
+    {VERDICT_NONDETERMINISTIC, SAVED_AGAIN, VERDICT_NONDETERMINISTIC, "seed 1 gave two results"},
+};
+/* clang-format on */
+
+TEST_EACH(one_failed_run_of_the_current_scenario_fails_a_check, 0, countof(failures))
+{
+    ck_assert(save_and_open(&(struct setup){.sides.b = "seed=2"}, 2));
+    runs_execute(at.check.runs, 1, "seeds");
+    struct sweep *sweep = &at.check.runs->sides[failures[_i].side].sweep;
+    sweep->verdicts[failures[_i].verdict] = sweep->first_seeds[failures[_i].verdict] = 1;
+    baseline_check_judge(&at.check, BASELINE_TOLERANCE);
+    ck_assert_int_eq(at.check.verdict, failures[_i].wanted);
+    assert_says("failure", baseline_reason(&at.check), failures[_i].reason);
+}
+
+/* clang-format off */
+static const struct {
+    const char *why;
+    struct run_facts saved, now; /* of the first seed */
+} doubts[] = {
+    {"too few runs have the new harm", {.verdict = VERDICT_PASS},
+     {.verdict = VERDICT_PASS, .account.harms = LOST}},
+    {"the saved runs stopped too early", {.verdict = VERDICT_UNDECIDED},
+     {.verdict = VERDICT_PASS, .account.harms = LOST}},
+    {"more runs are undecided", {.verdict = VERDICT_PASS}, {.verdict = VERDICT_UNDECIDED}},
+    {"acknowledgements may be weaker", {.verdict = VERDICT_PASS},
+     {.verdict = VERDICT_PASS, .account.ack_risk = 1}},
+};
+/* clang-format on */
+
+TEST_EACH(an_undecided_check_says_what_is_in_doubt, 0, countof(doubts))
+{
+    ck_assert(save_and_open(&(struct setup){.sides.b = "seed=2"}, 1));
+    struct side *sides = at.check.runs->sides;
+    runs_execute(at.check.runs, 1, "seeds");
+    sides[SAVED_AGAIN].facts[0] = doubts[_i].saved;
+    sides[NOW].facts[0] = doubts[_i].now;
+    sides[SAVED_AGAIN].facts[0].done = sides[NOW].facts[0].done = true;
+    baseline_check_judge(&at.check, BASELINE_TOLERANCE);
+    ck_assert_int_eq(at.check.verdict, VERDICT_UNDECIDED);
+    assert_says("doubt", baseline_reason(&at.check), doubts[_i].why);
+}
+
+/* ---- saving again ---- */
+
+static const struct {
+    const char *scenario, *metric;
+    uint64_t seeds;
+    const char *flags;
+} saves[] = {
+    {NULL, NULL, 1000, ""},
+    {NULL, NULL, 1001, " --seeds 1..1001"},
+    {"sweep.seeds=11..20", NULL, 10, ""},
+    {"sweep.seeds=11..20", NULL, 11, " --seeds 1..11"},
+    {NULL, "term.last", 1000, " --metric term.last"},
+};
+
+TEST_EACH(saving_again_keeps_the_seeds_and_the_extra_metric, 0, countof(saves))
+{
+    ck_assert(save_and_open(&(struct setup){.sides.b = saves[_i].scenario}, 2));
+    struct baseline *baseline = &at.check.baseline;
+    baseline->last = saves[_i].seeds;
+    if (saves[_i].metric)
+        baseline->gated[baseline->gated_count++] = copy_text(saves[_i].metric);
+    ck_assert_str_eq(baseline_save_flags(&at.check), saves[_i].flags);
+}
