@@ -47,6 +47,7 @@ static double measured_in(const struct made_run *run, const char *metric)
         double value;
     } values[] = {{"failover[crash].total_ms", failover_ms},
                   {"failover[crash].detect_ms", failover_ms},
+                  {"failover[crash].outage_ms", failover_ms},
                   {"failover[crash].terms", run->terms ? run->terms : 1},
                   {"failover[crash].convergence_ms", if_measured(run->convergence_ms)},
                   {"client.wait_ms", if_measured(run->wait_ms)},

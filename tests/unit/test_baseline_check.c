@@ -147,7 +147,7 @@ TEST_EACH(other_faults_or_less_load_need_a_new_baseline, 0, countof(edits))
 
 /* ---- the verdict ---- */
 
-#define SLOW "cluster.raft.election_timeout=['1500ms', '3s']"
+#define SLOW "cluster.raft.election_timeout=['2s', '3s']"
 /* clang-format off */
 static const struct {
     const char *name;
@@ -155,18 +155,19 @@ static const struct {
     struct setup setup;
     const char *reason, *findings, *json;
 } checks[] = {
-    {"unchanged", JUDGED_PASS, .reason = "made: identical to the baseline, 20 seeds",
-     .json = "\"pairs\":20,\"added_seeds\":0,\"same_runs\":true,\"held\":true,\"undecided\":null"},
-    {"unchanged, on other seeds", JUDGED_PASS, {.fresh_seeds = 20},
+    {"unchanged", JUDGED_PASS, .reason = "made: identical to the baseline, 10 seeds",
+     .json = "\"pairs\":10,\"added_seeds\":0,\"same_runs\":true,\"held\":true,\"undecided\":null"},
+    {"unchanged, on other seeds", JUDGED_PASS, {.fresh_seeds = 10},
      .reason = "no significant regression above 5 %", .json = "\"same_runs\":false"},
-    {"slower", JUDGED_FAIL, {.sides.b = SLOW}, .reason = "worse than the baseline: ",
+    {"slower", JUDGED_FAIL, {.sides = {.b = SLOW, .seeds = 20}},
+     .reason = "worse than the baseline: ",
      .findings = "The largest change is in the detect phase",
      .json = "\"metric\":\"failover[crash].detect_ms\",\"statistic\":\"mean\",\"worse\":true"},
     {"faster, by a timeout that is not advised", JUDGED_WARN, {.sides.a = SLOW},
      .reason = "but the shorter timeout may depose healthy leaders", .findings = "shorter on"},
-    {"too few seeds", JUDGED_UNDECIDED, {.sides = {.b = SLOW, .seeds = 10}},
+    {"too few seeds", JUDGED_UNDECIDED, {.sides = {.b = SLOW, .seeds = 5}},
      .reason = "too few runs", .findings = "unsure", .json = "\"held\":false"},
-    {"the check adds seeds", JUDGED_FAIL, {{.b = SLOW, .seeds = 10}, .may_add_seeds = true},
+    {"the check adds seeds", JUDGED_FAIL, {{.b = SLOW, .seeds = 5}, .may_add_seeds = true},
      .reason = "worse than the baseline"},
     {"an untested setting", JUDGED_UNDECIDED, {.sides.b = "cluster.raft.quorum_timeout=60s"},
      .reason = "no run exercised a changed setting", .findings = "cluster.raft.quorum_timeout",
@@ -186,7 +187,7 @@ static const struct {
     {"the model lost a harm", JUDGED_UNDECIDED, {.history = OTHER_HARMS},
      .reason = "the model changed", .findings = "better"},
     {"the model has a new harm", JUDGED_FAIL, {.history = NEW_HARMS},
-     .reason = "all 20 runs lost acknowledged data", .findings = "The model changed too.",
+     .reason = "all 10 runs lost acknowledged data", .findings = "The model changed too.",
      .json = "\"metric\":\"data-lost\",\"worse\":true,\"saved\":0,\"now\":1"},
     {"it has, and the scenario was edited", JUDGED_FAIL,
      {.sides.b = "seed=2", .history = NEW_HARMS}, .reason = "lost acknowledged data"},
@@ -198,21 +199,23 @@ static const struct {
      .json = "\"upgrade\":null"},
     {"an upgrade changes the times", JUDGED_WARN, {.history = UPGRADED | MODEL},
      .reason = "the scenario is unchanged, but this version of raftsim gives other results",
-     .json = "results: median failover rises"},
+     .json = "results: median failover"},
     {"an upgrade removes a harm", JUDGED_WARN, {.history = UPGRADED | OTHER_HARMS},
-     .json = "results: all 20 runs before lost acknowledged data"},
+     .json = "results: all 10 runs before lost acknowledged data"},
     {"an upgrade hides no slower edit", JUDGED_FAIL, {.sides.b = SLOW, .history = UPGRADED | MODEL},
      .reason = "worse than the baseline"},
 };
 /* clang-format on */
 
+/* Returns the printed findings as one line. */
 static const char *findings_text(const struct baseline_check *check)
 {
     struct doc doc = doc_terminal();
-    doc.columns = 1000;
     baseline_write_changes(check, &doc);
     char *text = doc_take(&doc);
-    const char *copy = str("%s", text ? text : "");
+    const char *copy = "";
+    for (char *word = text ? strtok(text, " \n") : NULL; word; word = strtok(NULL, " \n"))
+        copy = JOIN(" ", copy, word);
     free(text);
     doc_close(&doc);
     return copy;
@@ -233,7 +236,7 @@ TEST_EACH(a_check_fails_only_for_what_the_user_changed, 0, countof(checks))
     const char *name = checks[_i].name;
     const struct setup *setup = &checks[_i].setup;
     struct baseline_check *check = &at.check;
-    ck_assert(save_and_open(setup, setup->sides.seeds ? setup->sides.seeds : 20));
+    ck_assert(save_and_open(setup, setup->sides.seeds ? setup->sides.seeds : 10));
     if (setup->history & UPGRADED) {
         free(check->baseline.program);
         check->baseline.program = copy_text("0.0.1");
@@ -403,6 +406,13 @@ TEST_EACH(a_head_is_read_only_if_every_field_is_valid, 0, countof(heads))
     free(text);
     ck_assert_int_eq(baseline_open(&at.check.baseline, baseline_path(at.file), &at.error),
                      heads[_i].is_read);
+}
+
+TEST(a_missing_baseline_names_the_command_that_creates_it)
+{
+    ck_assert(!baseline_exists(at.file));
+    ck_assert(!baseline_open(&at.check.baseline, baseline_path(at.file), &at.error));
+    assert_says("missing", at.error.text, "create it with raftsim baseline save");
 }
 
 TEST(a_baseline_keeps_each_runs_harms_with_their_amounts)

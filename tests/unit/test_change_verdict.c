@@ -45,6 +45,8 @@ static void assert_verdict(const struct row *row)
                   "%s: %s, gate %s, reason %d, cost %d: %s", row->name, rating_name(got.rating),
                   verdict_name(change_gate(&got)), got.reason, change_has_cost(&got), text);
     assert_says(row->name, text, row->says);
+    if (row->metric && row->rating == RATING_WORSE)
+        ck_assert_msg(got.deciding == got.comparisons, "%s: another metric decides", row->name);
     if (row->rating == RATING_UNSURE || row->needs_seeds)
         ck_assert_msg(change_needs_seeds(&request) == row->needs_seeds, "%s: seeds", row->name);
     change_close(&got);
@@ -179,6 +181,12 @@ static const struct row times[] = {
      .says = "time without a working leader rises from 1 s to 3 s per run. The tolerance is 5 %."},
     {"less downtime overrules slower ones", BETTER,
      {{ALL, {.downtime_ms = 3000}, {SLOW, .downtime_ms = 2000}}}, .says = "leader falls from 3 s"},
+    {"more downtime overrules shorter outages", WORSE, .metric = "failover[crash].outage_ms",
+     .groups = {{ALL, {.downtime_ms = 1000}, {FAST, .downtime_ms = 3000}}},
+     .says = "leader rises from 1 s to 3 s"},
+    {"less downtime excuses no longer outages", WORSE, .metric = "failover[crash].outage_ms",
+     .groups = {{ALL, {.downtime_ms = 3000}, {SLOW, .downtime_ms = 2000}}},
+     .says = "outage_ms p90 rises"},
     {"downtime agrees", WORSE, {{ALL, {.downtime_ms = 1000}, {SLOW, .downtime_ms = 2000}}},
      .says = "failover p90 rises"},
     {"downtime in a longer run", SAME, {{ALL, .a.downtime_ms = 1000, .b.downtime_ms = 2000}},
