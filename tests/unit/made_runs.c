@@ -24,7 +24,7 @@ void made_scenario(struct scenario *scenario, bool kafka, const char *changes)
     struct settings settings = {0, items};
     struct error error;
     char *text = quoted(kafka ? kafka_text : raft_text), *list = quoted(changes ? changes : "");
-    for (char *item = strtok(list, ";"); item; item = strtok(NULL, ";")) {
+    for (char *rest, *item = strtok_r(list, ";", &rest); item; item = strtok_r(NULL, ";", &rest)) {
         assert_quietly(settings.count < countof(items));
         items[settings.count++] = item;
     }
@@ -52,6 +52,7 @@ static double measured_in(const struct made_run *run, const char *metric)
                   {"failover[crash].convergence_ms", if_measured(run->convergence_ms)},
                   {"client.wait_ms", if_measured(run->wait_ms)},
                   {"outage.total_ms", if_measured(run->downtime_ms)},
+                  {"outage.longest_ms", if_measured(run->longest_ms)},
                   {"client.failed_share", run->failed_share},
                   {"leaders.disrupted", run->disrupted}};
     for (size_t i = 0; i < countof(values); i++)

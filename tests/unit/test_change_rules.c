@@ -225,10 +225,9 @@ static const struct comparison far_more_failures = {.verdict = RATING_WORSE,
 /* clang-format off */
 static const struct {
     const char *name;
-    bool passes;
+    bool passes, accepts_harms;
     struct change_verdict change;
     const char *b;
-    bool accepts_harms;
 } slowdowns[] = {
     {"only slower", .passes = true},
     {"a few more failed requests", true, .change.reason = REASON_FAILED_REQUESTS},
