@@ -1,0 +1,586 @@
+/* Tests each harm on both sides of its thresholds, with its figures and its description. The right
+ * answers come from "The harms" in docs/measures.md and "Measuring a run" in reports/methods.md. */
+#include "sim/base/base.h"
+#include "tests/unit/decision.h"
+#include "tests/unit/unit.h"
+
+/* clang-format off */
+
+#define SLOW_RAFT(duration) \
+    CLUSTER(duration, 5, "'election_timeout': ['4s', '5s'], 'heartbeat': '100ms'")
+#define REPLACE(action, at, node, when, by) \
+    THEN(at, action, ON(node) FOR("1s")) THEN(when, "campaign", ON(by))
+/* Four outages of 3.5 s, each of another node. */
+#define ROLLING(action) \
+    REPLACE(action, "5s", "n1", "8.5s", "n2") REPLACE(action, "9s", "n2", "12.5s", "n3") \
+    REPLACE(action, "13s", "n3", "16.5s", "n4") REPLACE(action, "17s", "n4", "20.5s", "n5")
+#define THREE_OUTAGES OUTAGE("5s", "8s") OUTAGE("9s", "12s") OUTAGE("13s", "16s")
+#define STARTING(n2, n3) \
+    "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {" TIMEOUTS ", 'pre_vote': true}, " \
+    "'overrides': {'n2': {'start': '" n2 "'}, 'n3': {'start': '" n3 "'}}}"
+#define NO_VOTES(length) AT("0s", "drop", "'kinds': ['prevote']" FOR(length))
+
+static const struct decision leader_outages[] = {
+    {"just within an ordinary failover",
+     RAFT("20s") LED(OUTAGE("5s", "10.9s")),
+     "long-outage: none | long-outage/limit: 6 | long-outage/size: 5.9..5.95"},
+    {"just beyond it",
+     RAFT("20s") LED(OUTAGE("5s", "11.1s")),
+     "text: there was no working leader for 6.1* s of 20 s | long-outage/count: 1 | "
+     "long-outage/began: 5 | long-outage/ended: 11.1..11.11 | long-outage/length: 6.1..6.11"},
+    {"the longest of three is reported, and all cost time",
+     RAFT("50s") LED(OUTAGE("5s", "12s") OUTAGE("15s", "24s") OUTAGE("30s", "38s")),
+     "long-outage/count: 3 | long-outage/began: 15 | long-outage/cost: 24..24.1 | "
+     "not-survived/began: 15 | not-survived/ended: 24..24.1 | not-survived/size: 24..24.1"},
+    {"huge timeouts allow 60 s",
+     CLUSTER("80s", 3, "'election_timeout': ['50s', '90s'], 'heartbeat': '1s'")
+     LED(OUTAGE("5s", "66s")),
+     "long-outage: there was * | long-outage/limit: 60"},
+    {"four outages just within the downtime budget",
+     RAFT("30s") LED(THREE_OUTAGES OUTAGE("17s", "19.3s")),
+     "long-outage: none"},
+    {"four just beyond it",
+     RAFT("30s") LED(THREE_OUTAGES OUTAGE("17s", "19.6s")),
+     "long-outage: there was no working leader for 11.6* s of 30 s | long-outage/count: 1 | "
+     "long-outage/length: 11.6..11.7 | long-outage/size: 11.6..11.7"},
+    {"three beyond it",
+     RAFT("30s") LED(OUTAGE("5s", "10s") OUTAGE("11s", "16s") OUTAGE("17s", "22s")),
+     "long-outage: none"},
+    {"an outage under 100 ms is no fourth",
+     RAFT("30s")
+     LED(OUTAGE("5s", "10s") OUTAGE("11s", "16s") OUTAGE("17s", "22s") OUTAGE("23s", "23.08s")),
+     "long-outage: none"},
+    {"one over 100 ms is",
+     RAFT("30s")
+     LED(OUTAGE("5s", "10s") OUTAGE("11s", "16s") OUTAGE("17s", "22s") OUTAGE("23s", "23.12s")),
+     "long-outage: there was *"},
+    {"a calm past adds nothing to the budget",
+     RAFT("130s") LED(OUTAGE("2s", "3s") OUTAGE("105s", "108s") OUTAGE("109s", "112s")
+     OUTAGE("113s", "116s") OUTAGE("117s", "120s")),
+     "long-outage: there was *"},
+    {"a rolling restart may exceed the budget",
+     SLOW_RAFT("25s") LED(ROLLING("stop")),
+     "long-outage: none"},
+    {"crashes may not", SLOW_RAFT("25s") LED(ROLLING("crash")), "long-outage: there was *"},
+    {"nor may a rolling restart during which a fault begins",
+     SLOW_RAFT("25s") LED(ROLLING("stop") THEN("12s", "pause", ON("n5") FOR("200ms"))),
+     "long-outage: there was *"},
+    {"the cold start is timed from the start of a quorum", STARTING("10s", "25s"), "harms: none"},
+    {"a slow cold start is an outage",
+     STARTING("3s", "25s") TIMELINE(NO_VOTES("10s")),
+     "long-outage/count: 1 | long-outage/began: 3"},
+    {"a leader that is missing at the end",
+     RAFT("20s") LED(THEN("5s", "crash", ON_TWO)),
+     "text: there was no working leader for the last 15 s of 20 s | no-leader/limit: 6 | "
+     "outage.open_ms: 15000 | long-outage: * for at least 15* s of 20 s | "
+     "long-outage/size: 0..0.1 | not-survived/size: 0"},
+    {"after an earlier outage",
+     RAFT("30s") LED(OUTAGE("5s", "12s") THEN("20s", "crash", ON_TWO)),
+     "no-leader: there was no working leader for at least 17* s of 30 s, including the last 10 s"},
+    {"after an ordinary one",
+     RAFT("30s") LED(OUTAGE("5s", "10s") THEN("20s", "crash", ON_TWO)),
+     "no-leader: there was no working leader for the last 10 s of 30 s"},
+    {"a leader that never came",
+     STARTING("never", "never"),
+     "text: there was no working leader for the entire 30 s | not-survived: none"},
+    {"Kafka's leader is the controller",
+     KAFKA("30s") TIMELINE(AT("10s", "crash", ON("n4"))),
+     "no-leader: there was no working controller for the last 20 s of 30 s"},
+};
+
+DECISIONS(a_missing_leader_is_a_harm_beyond_an_ordinary_failover_or_the_budget, leader_outages)
+
+#define NO_QUORUM \
+    "not-survived: the cluster did not survive the fault: it had no working quorum for "
+#define FOLLOWERS "'node': ['n2', 'n3']"
+#define HOLD_APPENDS(length) \
+    THEN("5s", "hold", "'from': 'n1', 'kinds': ['append']" FOR(length)) \
+    THEN("5.01s", "propose", ON("n1"))
+
+static const struct decision survivals[] = {
+    {"no quorum for just under 2 s", RAFT("15s") LED(OUTAGE("5s", "6.9s")), "harms: none"},
+    {"for just over 2 s",
+     RAFT("15s") LED(OUTAGE("5s", "7.1s")),
+     "harms: not-survived | " NO_QUORUM "2.1* s | not-survived/limit: 2 | not-survived/count: 1"},
+    {"the election that follows does not count",
+     RAFT("15s") LED(THEN("5s", "crash", ON("all") FOR("1.9s"))),
+     "harms: none"},
+    {"a minority is down", RAFT("15s") LED(THEN("5s", "crash", ON("n1") FOR("8s"))), "harms: none"},
+    {"the disks of a quorum hang",
+     RAFT("20s") CLIENTS(WRITER) LED(THEN("5s", "disk-stall", FOLLOWERS FOR("4s"))),
+     NO_QUORUM "*"},
+    {"briefly",
+     RAFT("20s") CLIENTS(WRITER) LED(THEN("5s", "disk-stall", FOLLOWERS FOR("1.8s"))),
+     "not-survived: none"},
+    {"the disk of one follower hangs",
+     RAFT("20s") CLIENTS(WRITER) LED(THEN("5s", "disk-stall", ON("n3") FOR("4s"))),
+     "harms: none"},
+    {"all messages are held",
+     RAFT("20s") LED(THEN("5s", "hold", "'from': 'all'" FOR("4s"))),
+     NO_QUORUM "* | not-survived/length: 3.9..4"},
+    {"packet loss below 100 % leaves a quorum",
+     RAFT("20s")
+     LED(THEN("5s", "crash", ON("n1")) THEN("5s", "loss", "'probability': 0.95" FOR("7s"))),
+     "not-survived: none | long-outage/count: 1"},
+    {"a second fault blocks the election",
+     RAFT("20s") LED(THEN("5s", "crash", ON("n1")) THEN("5.5s", "hold", "'from': 'n2'" FOR("7s"))),
+     NO_QUORUM "7 s"},
+    {"a stuck leader that nobody replaces",
+     ETCD("20s") CLIENTS(WRITER) LED(HOLD_APPENDS("4s")),
+     "not-survived: *n1 stayed leader although it was stuck for 4* s | not-survived/limit: 1.9"},
+    {"one that recovers within the election timeout",
+     CLUSTER("20s", 3, "'preset': 'etcd-3.5', 'tick': '300ms'") CLIENTS(WRITER)
+     LED(HOLD_APPENDS("4s")),
+     "not-survived: none | outage.longest_ms: 3900..4400"},
+    {"one that stays until it crashes",
+     ETCD("20s") CLIENTS(WRITER) LED(HOLD_APPENDS("8s") THEN("9s", "crash", ON("n1"))),
+     "not-survived: *n1 stayed leader although it was stuck for * | not-survived/length: 3.9..4"},
+    {"long timeouts do not excuse waiting for a repair",
+     SLOW_RAFT("20s") LED(THEN("5s", "pause", ON("n1") FOR("3s") ", 'until_repaired': true")),
+     "not-survived: *it did not recover before the repair, and was unavailable for 3* s"},
+    {"the same pause with a known length",
+     SLOW_RAFT("20s") LED(THEN("5s", "pause", ON("n1") FOR("3s"))),
+     "harms: none"},
+    {"a client waits behind a stalled state machine",
+     RAFT("20s") CLIENTS(BESIDE("n1", "propose", ""))
+     LED(THEN("5s", "apply-stall", ON("n1") FOR("3.3s"))),
+     "not-survived: *the client was stalled, without a failover, for 3.* s | "
+     "not-survived/limit: 2"},
+    {"for less than an election timeout and its own",
+     RAFT("20s") CLIENTS(BESIDE("n1", "propose", ""))
+     LED(THEN("5s", "apply-stall", ON("n1") FOR("2.7s"))),
+     "not-survived: none"},
+    {"a partition has too few replicas",
+     KAFKA("50s") TIMELINE(AT("10s", "crash", FOLLOWERS FOR("20s"))),
+     "not-survived: *t/0 had too few replicas to accept writes for * | not-survived/limit: 2"},
+    {"it has just enough",
+     KAFKA("50s") TIMELINE(AT("10s", "crash", ON("n3") FOR("20s"))),
+     "harms: none"},
+    {"a partition's leader hangs beyond its session",
+     KAFKA("50s") CLIENTS(PRODUCER("")) TIMELINE(AT("10s", "disk-stall", ON("n1") FOR("13s"))),
+     "not-survived: *t/0 was stalled, without a failover, for * | not-survived/limit: 11"},
+    {"within it",
+     KAFKA("50s") CLIENTS(PRODUCER("")) TIMELINE(AT("10s", "disk-stall", ON("n1") FOR("8s"))),
+     "harms: none"},
+};
+
+DECISIONS(a_cluster_that_waits_for_its_fault_to_end_has_not_survived_it, survivals)
+
+#define N3_DOWN(at, length) THEN(at, "crash", ON("n3") FOR(length))
+#define N3_CUT_OFF(at, length) THEN(at, "isolate", ON("n3") FOR(length))
+#define AT_N3 CLIENTS(BESIDE("n3", "propose", ""))
+#define ANY_NODE(does) CLIENTS("{'" does "': {'every': '100ms', 'ask': 'any'}, 'timeout': '1s'}")
+#define SLOW_DISKS(fsync, length) \
+    THEN("5s", "disk-slow", ON("all") ", 'fsync': '" fsync "'" FOR(length))
+#define STALL(at, length) THEN(at, "apply-stall", ON("n1") FOR(length))
+
+static const struct decision clients[] = {
+    {"a failed node adds the client's timeout to the limit",
+     RAFT("30s") AT_N3 LED(N3_DOWN("5s", "6.7s")),
+     "client-outage: none | client-outage/size: 6.6..7"},
+    {"a wait just beyond that",
+     RAFT("30s") AT_N3 LED(N3_DOWN("5s", "7.4s")),
+     "text: the client was not served for 7.* s | client-outage/limit: 7.1 | "
+     "client-outage/began: 4.9..5.1 | client-outage/ended: 12.4..12.7 | client-outage/count: 1"},
+    {"a fault of the network does not add it",
+     RAFT("30s") AT_N3 LED(N3_CUT_OFF("10s", "6.5s")),
+     "client-outage: the client was not served for 6.* s | client-outage/limit: 6.1"},
+    {"a wait just within that",
+     RAFT("30s") AT_N3 LED(N3_CUT_OFF("10s", "5.7s")),
+     "client-outage: none"},
+    {"nor does a crash long before",
+     RAFT("30s") AT_N3 LED(THEN("2s", "crash", ON("n2")  FOR("10s")) N3_CUT_OFF("15s", "6.5s")),
+     "client-outage/limit: 6.1"},
+    {"the timeout adds at most 10 s",
+     RAFT("40s")
+     CLIENTS("{'propose': {'every': '100ms'}, 'at': 'n3', 'endpoints': ['n3'], 'timeout': '15s'}")
+     LED(N3_DOWN("5s", "20s")),
+     "client-outage/limit: 16.1"},
+    {"the longest wait is reported",
+     RAFT("50s") AT_N3 LED(N3_DOWN("5s", "8s") N3_DOWN("15s", "10s") N3_DOWN("30s", "9s")),
+     "client-outage/length: 10..10.3 | client-outage/size: 10..10.3"},
+    {"a reader among two clients",
+     RAFT("30s") CLIENTS(WRITER ", " BESIDE("n3", "read", "")) LED(N3_DOWN("5s", "9s")),
+     "client-outage: client 2 could not read for 9* s"},
+    {"time reported as long-outage counts towards no wait",
+     RAFT("30s") AT_N3 LED(OUTAGE("5s", "15s")),
+     "harms: long-outage not-survived"},
+    {"the rest of the wait does",
+     RAFT("40s") AT_N3 LED(N3_DOWN("5s", "18s") THEN("6s", "crash", ON("n2") FOR("8s"))),
+     "harms: long-outage client-outage not-survived | client-outage/length: 18..18.3"},
+    {"four short waits exceed the budget",
+     RAFT("30s") AT_N3
+     LED(N3_DOWN("5s", "3s") N3_DOWN("9s", "3s") N3_DOWN("13s", "3s") N3_DOWN("17s", "3s")),
+     "client-outage: the client was not served for 12* s across 4 outages | "
+     "client-outage/began: 4.9..5.1"},
+    {"four shorter ones do not",
+     RAFT("30s") AT_N3
+     LED(N3_DOWN("5s", "2s") N3_DOWN("9s", "2s") N3_DOWN("13s", "2s") N3_DOWN("17s", "2s")),
+     "client-outage: none"},
+    {"a wait that never ends",
+     RAFT("20s") AT_N3 LED(THEN("5s", "crash", ON("n3"))),
+     "harms: clients-unserved | text: the client was not served for the last * s | "
+     "clients-unserved/limit: 7.1 | clients.unserved: 1"},
+    {"two of three clients wait, and the longer wait is reported",
+     RAFT("20s")
+     CLIENTS(WRITER ", " BESIDE("n3", "propose", "") ", " BESIDE("n3", "propose", ", 'from': '8s'"))
+     LED(THEN("5s", "crash", ON("n3"))),
+     "text: client 2 was not served for the last * s (2 clients were waiting) | "
+     "clients.unserved: 2"},
+    {"a client that was never served",
+     RAFT("20s") CLIENTS(BESIDE("n3", "propose", ", 'from': '8s'"))
+     LED(THEN("5s", "crash", ON("n3"))),
+     "text: the client waited * s and was never served"},
+    {"also if it stopped at once",
+     RAFT("20s") CLIENTS(BESIDE("n3", "propose", ", 'from': '8s', 'until': '9s'"))
+     LED(THEN("5s", "crash", ON("n3"))),
+     "text: the client was never served, and stopped sending at 9*s"},
+    {"a client stops within an ordinary failover of the fault",
+     RAFT("20s") CLIENTS(BESIDE("n3", "propose", ", 'until': '10.7s'"))
+     LED(THEN("5s", "crash", ON("n3"))),
+     "clients-unserved: none"},
+    {"or after it",
+     RAFT("20s") CLIENTS(BESIDE("n3", "propose", ", 'until': '11.5s'"))
+     LED(THEN("5s", "crash", ON("n3"))),
+     "clients-unserved: the client was not served from 5*s until it stopped sending at 11.5*s"},
+    {"requests to a faulty node are excused",
+     RAFT("30s") STRICT ANY_NODE("propose") LED(THEN("5s", "isolate", ON("n3"))),
+     "harms: none | status: 0 | excused: requests-failed | "
+     "requests-failed: * commands from the client failed, "
+     "only because a client kept asking a faulty node"},
+    {"failures within a wait's limit are no harm",
+     RAFT("30s") ANY_NODE("propose") LED(N3_CUT_OFF("5s", "6s")),
+     "harms: none | excused: none"},
+    {"a lossy link fails many reads",
+     RAFT("30s") CLIENTS(BESIDE("n3", "read", ""))
+     LED(THEN("5s", "loss", "'from': 'n3', 'probability': 0.3" FOR("20s"))),
+     "requests-failed: * of * reads from the client failed | requests-failed/count: 30..90 | "
+     "requests-failed/began: 5..7 | requests-failed/ended: 24..27"},
+    {"or under 5 % of them",
+     RAFT("30s") CLIENTS(BESIDE("n3", "read", ""))
+     LED(THEN("5s", "loss", "'from': 'n3', 'probability': 0.02" FOR("20s"))),
+     "harms: none"},
+    {"requests take over 1 s for longer than an ordinary failover",
+     ETCD("30s") CLIENTS(WRITER) LED(SLOW_DISKS("450ms", "12s")),
+     "backlog: there was a backlog of requests from the client for * (the slowest request took "
+     "1.* s) | backlog/limit: 1 | backlog/began: 5..7 | backlog/ended: 16..19"},
+    {"for less", ETCD("30s") CLIENTS(WRITER) LED(SLOW_DISKS("450ms", "5s")), "harms: none"},
+    {"they take under 1 s",
+     ETCD("30s") CLIENTS(WRITER) LED(SLOW_DISKS("200ms", "12s")),
+     "harms: none"},
+    {"a leader applies nothing for just under 1 s",
+     RAFT("15s") CLIENTS(WRITER) LED(STALL("5s", "0.9s")),
+     "harms: none"},
+    {"for just over 1 s",
+     RAFT("15s") CLIENTS(WRITER) LED(STALL("5s", "1.2s")),
+     "text: the state machine of n1 stalled for 1.* s | apply-stalled/began: 5..5.1 | "
+     "apply-stalled/ended: 6.2 | apply-stalled/limit: 1"},
+    {"twice",
+     RAFT("15s") CLIENTS(WRITER) LED(STALL("5s", "1.2s") STALL("8s", "1.7s")),
+     "apply-stalled: * (the longest of 2 stalls) | apply-stalled/length: 1.6..1.7"},
+    {"a longer outage is more serious than a stall",
+     RAFT("30s") CLIENTS(WRITER) LED(STALL("2s", "1.5s") OUTAGE("12s", "19s")),
+     "harms: long-outage apply-stalled not-survived | "
+     "text: there was no working leader *; the state machine *"},
+    {"a shorter one is not",
+     RAFT("30s") CLIENTS(WRITER) LED(STALL("2s", "8s") OUTAGE("12s", "19s")),
+     "harms: apply-stalled long-outage *"},
+};
+
+DECISIONS(a_client_is_harmed_by_waits_beyond_their_limit, clients)
+
+#define NO_APPENDS(to) THEN("5s", "drop", "'to': " to ", 'kinds': ['append']")
+#define FIVE(duration) CLUSTER(duration, 5, "'preset': 'etcd-3.5'")
+#define SNAPSHOTS(duration) \
+    CLUSTER(duration, 3, "'preset': 'etcd-3.5', 'snapshot': {'every': 10, 'keep': 1}")
+#define NO_SNAPSHOTS N3_DOWN("2s", "5s") THEN("6s", "drop", "'kinds': ['snapshot']")
+/* Only n1 and n2 get the five entries. */
+#define FIVE_WITHOUT_N3 \
+    THEN("2s", "isolate", ON("n3")) THEN("3s", "propose", ON("n1") ", 'count': 5")
+
+static const struct decision logs[] = {
+    {"one follower gets no entries",
+     FIVE("15s") CLIENTS(WRITER) LED(NO_APPENDS("'n3'")),
+     "text: n3 has been lagging for * s | followers.behind: 1 | followers-behind/limit: 5.7"},
+    {"two get none",
+     FIVE("15s") CLIENTS(WRITER) LED(NO_APPENDS("['n3', 'n4']")),
+     "text: n3 and 1 more have been lagging for * s | followers.behind: 2"},
+    {"a follower that is cut off is not behind",
+     FIVE("15s") CLIENTS(WRITER) LED(THEN("5s", "isolate", ON("n3"))),
+     "harms: none | followers.behind: 0"},
+    {"a snapshot never arrives",
+     SNAPSHOTS("15s") CLIENTS(WRITER) LED(NO_SNAPSHOTS),
+     "followers-behind: *n3*snapshot* | followers.behind: 1"},
+    {"its follower is then cut off",
+     SNAPSHOTS("15s") CLIENTS(WRITER) LED(NO_SNAPSHOTS THEN("10s", "isolate", ON("n3"))),
+     "followers-behind: none"},
+    {"the only copies are on nodes that never return",
+     RAFT("10s") LED(FIVE_WITHOUT_N3 THEN("4s", "crash", ON_TWO)),
+     "data-lost: 5 committed entries are only on nodes that never return | data.lost: 5"},
+    {"one of them returns",
+     RAFT("10s")
+     LED(FIVE_WITHOUT_N3 THEN("4s", "crash", ON("n1")) THEN("4s", "crash", ON("n2") FOR("20s"))),
+     "data-lost: none | data.lost: 0"},
+    {"a survivor has a copy",
+     RAFT("10s") LED(THEN("3s", "propose", ON("n1")) THEN("4s", "crash", ON_TWO)),
+     "data-lost: none"},
+    {"the log holds no command",
+     RAFT("10s") LED(THEN("4s", "crash", ON("all"))),
+     "data-lost: none"},
+    {"the only copies were on lost disks",
+     RAFT("10s") LED(FIVE_WITHOUT_N3 THEN("4s", "destroy", ON_TWO)),
+     "data-lost: 5 acknowledged writes were stored only on disks that were lost"},
+    {"a later leader lacks them",
+     RAFT("15s") ", 'continue_after': 'until-loss'" LED(FIVE_WITHOUT_N3
+     THEN("4s", "crash", ON("n1")) THEN("4s", "wipe", ON("n2")) THEN("5s", "reconnect", ON("n3"))),
+     "status: 3 | data-lost: 5 committed entries were lost | "
+     "safety: the safety rule * was violated* | rules.broken: 1..9"},
+};
+
+DECISIONS(lagging_followers_and_lost_entries_are_counted, logs)
+
+#define TWO_REPLICAS(duration, more) \
+    KAFKA_WITH(duration, "'partitions': 1, 'replication_factor': 2" more, SESSIONS)
+/* n1 alone acknowledges the ten records from 25 s to 30 s, and then dies. */
+#define LAST_REPLICA_DIES(n2) \
+    CLIENTS("{'produce': {'topic': 't', 'every': '500ms', 'from': '25s', 'until': '30.1s'}}") \
+    TIMELINE(AT("10s", "crash", ON("n2") n2) THEN("31s", "crash", ON("n1")))
+#define N3_CANNOT_FETCH(length) \
+    TIMELINE(AT("10s", "cut", "'from': 'n1', 'to': 'n3', 'both': true" length))
+#define CONSUMER(group) "{'consume': {'topic': 't', 'group': '" group "'}}"
+#define WITH_OFFSETS(duration, offsets) \
+    KAFKA_WITH(duration, \
+    "'partitions': 1}, {'name': '__consumer_offsets', 'replication_factor': 1, 'partitions': " \
+    #offsets, SESSIONS)
+
+static const struct decision partitions[] = {
+    {"a broker's failover is ordinary",
+     KAFKA("60s") CLIENTS(PRODUCER("")) TIMELINE(AT("10s", "crash", ON("n1"))),
+     "harms: none | long-outage/size: 7..11"},
+    {"a partition is down for longer",
+     TWO_REPLICAS("60s", "") TIMELINE(AT("10s", "crash", ON_TWO FOR("17s"))),
+     "long-outage: t/0 had no working leader for * | long-outage/limit: 15 | "
+     "long-outage/began: 10"},
+    {"it stays down",
+     TWO_REPLICAS("60s", "") TIMELINE(AT("10s", "crash", ON_TWO)),
+     "partitions-down: t/0 had no working leader for the last * | partitions-down/limit: 15 | "
+     "partitions-down/count: 1 | stuck: none"},
+    {"two of three stay down, and the older is named",
+     KAFKA_WITH("60s", "'partitions': 3, 'replication_factor': 1", SESSIONS)
+     TIMELINE(AT("10s", "crash", ON("n2")) THEN("20s", "crash", ON("n1"))),
+     "partitions-down: 2 of 3 partitions had no working leader, including t/1 for the last *"},
+    {"it never had a leader",
+     KAFKA("60s") TIMELINE(AT("0s", "crash", ON_BROKERS)),
+     "partitions-down: t/0 had no working leader for the entire *"},
+    {"it cannot acknowledge for longer than an ordinary failover",
+     KAFKA("60s") TIMELINE(AT("10s", "crash", FOLLOWERS FOR("20s"))),
+     "client-outage: t/0 acknowledged no writes for * | client-outage/limit: 15 | "
+     "clients-unserved: none"},
+    {"or for ever",
+     KAFKA("60s") TIMELINE(AT("10s", "crash", FOLLOWERS)),
+     "text: t/0 could not acknowledge writes for the last * | clients-unserved/limit: 15 | "
+     "client-outage: none"},
+    {"while a producer's other partitions work",
+     KAFKA_WITH("60s", "'partitions': 3, 'replication_factor': 2, 'min_insync_replicas': 2",
+     SESSIONS) CLIENTS(PRODUCER("")) TIMELINE(AT("10s", "crash", ON("n2"))),
+     "clients-unserved: t/? acknowledged no writes for the last *"},
+    {"a producer gives up",
+     KAFKA("40s") CLIENTS(PRODUCER(", 'give_up': '3s'"))
+     TIMELINE(AT("10s", "pause", ON("n1") FOR("5s"))),
+     "text: the producer gave up on * records | records-dropped/count: 3..5"},
+    {"two give up",
+     KAFKA("40s") CLIENTS(PRODUCER(", 'give_up': '3s'") ", " PRODUCER(", 'give_up': '3s'"))
+     TIMELINE(AT("10s", "pause", ON("n1") FOR("5s"))),
+     "text: producers gave up on * records | records-dropped/count: 6..10"},
+    {"it is patient enough",
+     KAFKA("40s") CLIENTS(PRODUCER(", 'give_up': '7s'"))
+     TIMELINE(AT("10s", "pause", ON("n1") FOR("5s"))),
+     "harms: none"},
+    {"records are stranded on a dead broker",
+     TWO_REPLICAS("60s", "") LAST_REPLICA_DIES(FOR("25s")),
+     "data-lost: 1? acknowledged records are only on brokers that never return | "
+     "data.lost: 10..11"},
+    {"an unclean election loses them",
+     TWO_REPLICAS("400s", ", 'unclean_leader_election': true") LAST_REPLICA_DIES(FOR("25s")),
+     "data-lost: 1? acknowledged records were lost | data.lost: 10..11"},
+    {"a running broker stays out of the ISR",
+     KAFKA("120s") CLIENTS(PRODUCER("")) N3_CANNOT_FETCH(""),
+     "replica-out-of-sync: n3 was running but out of the ISR of t/0 for the last * | "
+     "replica-out-of-sync/limit: 60 | replica-out-of-sync/count: 1 | "
+     "replica-out-of-sync/length: 60..110"},
+    {"it rejoins",
+     KAFKA("120s") CLIENTS(PRODUCER("")) N3_CANNOT_FETCH(FOR("120s")),
+     "replica-out-of-sync: none"},
+    {"an isolated broker is not expected to",
+     KAFKA("120s") TIMELINE(AT("10s", "isolate", ON("n3"))),
+     "harms: none | end: 120"},
+    {"nor is a dead one",
+     KAFKA("120s") TIMELINE(AT("10s", "crash", ON("n3"))),
+     "harms: none | end: 120"},
+    {"a broker gives up registering",
+     KAFKA("120s") TIMELINE(AT("10s", "isolate", ON("n3")) THEN("11s", "restart", ON("n3"))),
+     "replica-out-of-sync: n3 exited at * because it could not register with a controller | "
+     "replica-out-of-sync/length: 108..110"},
+    {"topics do not model a system with a Raft group per partition",
+     CLUSTER("10s", 3, "'preset': 'redpanda'")
+     ", 'topics': [{'name': 't', 'partitions': 3}], 'elector': {'rules': 'kraft'}",
+     "wrong-model: the run did not test the partitions of redpanda* | topics.wrong_model: 1"},
+    {"that system without topics", CLUSTER("10s", 3, "'preset': 'redpanda'"), "harms: none"},
+    {"a consumer is served",
+     WITH_OFFSETS("30s", 1) CLIENTS(PRODUCER("") ", " CONSUMER("g")),
+     "harms: none | end: 30"},
+    {"its coordinator is lost",
+     WITH_OFFSETS("60s", 1) CLIENTS(PRODUCER("") ", " CONSUMER("g"))
+     TIMELINE(AT("20s", "crash", ON("partition-leader:__consumer_offsets/0"))),
+     "clients-unserved: group g * for the last * | "
+     "not-survived: *part of the offsets topic had too few replicas* | partitions-down: none"},
+    {"for a long time",
+     WITH_OFFSETS("120s", 1) CLIENTS(PRODUCER("") ", " CONSUMER("g"))
+     TIMELINE(AT("20s", "crash", ON("partition-leader:__consumer_offsets/0") FOR("60s"))),
+     "client-outage: group g * for * | client-outage/limit: 45 | clients-unserved: none"},
+    {"the coordinator of other groups is lost",
+     WITH_OFFSETS("60s", 3) CLIENTS(PRODUCER("") ", " CONSUMER("g"))
+     TIMELINE(AT("20s", "crash", ON("partition-leader:__consumer_offsets/0"))),
+     "clients-unserved: groups outside this scenario would have no coordinator: "
+     "__consumer_offsets/0 was unavailable for the last *"},
+};
+
+DECISIONS(partitions_and_their_clients_have_their_own_harms, partitions)
+
+#define PLAIN(duration) CLUSTER(duration, 3, TIMEOUTS)
+/* Heartbeats are too rare, so a healthy leader is replaced after each election timeout. */
+#define RESTLESS(duration, least, most) \
+    CLUSTER(duration, 3, "'election_timeout': ['" least "', '" most "'], 'heartbeat': '2000s'") \
+    LED("")
+#define SHORT_SESSIONS(duration, partitions) \
+    KAFKA_WITH(duration, "'partitions': " #partitions, \
+    "'rules': 'kraft', 'timeout': '9s', 'heartbeat': '10s'")
+/* n3 is cut off, and begins a term every 1 to 1.001 s. */
+#define LONELY(length) \
+    CLUSTER("30s", 3, "'election_timeout': ['1s', '1001ms'], 'heartbeat': '100ms'") \
+    LED(THEN("5s", "isolate", ON("n3")) THEN(length, "crash", ON("n3")))
+
+static const struct decision churn[] = {
+    {"three unplanned elections",
+     RESTLESS("38s", "10s", "11s"),
+     "elections.unplanned: 3 | harms: none"},
+    {"four",
+     RESTLESS("48s", "10s", "11s"),
+     "text: there was term churn (4 unplanned elections in 48 s) | term-churn/count: 4"},
+    {"four in just under an hour", RESTLESS("5000s", "1190s", "1195s"), "harms: term-churn"},
+    {"four in just over an hour",
+     RESTLESS("5000s", "1205s", "1210s"),
+     "elections.unplanned: 4 | harms: none"},
+    {"transfers are planned",
+     PLAIN("60s") LED("") CHAOS("'every': '4s', 'do': 'transfer', 'to': 'follower'"),
+     "terms.begun: 15..16 | harms: none"},
+    {"a partition's healthy leaders lose their sessions",
+     SHORT_SESSIONS("100s", 1),
+     "term-churn: t/0 had term churn (* unplanned elections in *s)"},
+    {"so do those of three",
+     SHORT_SESSIONS("100s", 3),
+     "term-churn: t/? had term churn (*), as did 2 other partitions"},
+    {"checks on Raft's terms do not allow that",
+     SHORT_SESSIONS("100s", 1) EXPECT("'terms.begun': '<= 1000'"),
+     "term-churn: t/0 * | expected: none"},
+    {"each crash of a partition's leader forces its election",
+     KAFKA("200s")
+     CHAOS("'every': '30s', 'do': 'crash', 'node': 'partition-leader:t/0', 'for': '15s'"),
+     "partition.leader_changes: 6..12 | term-churn: none"},
+    {"so does each pause",
+     KAFKA("200s")
+     CHAOS("'every': '30s', 'do': 'pause', 'node': 'partition-leader:t/0', 'for': '15s'"),
+     "partition.leader_changes: 6..12 | term-churn: none"},
+    {"nine unnecessary terms", LONELY("14.5s"), "terms.begun: 10 | harms: none"},
+    {"ten",
+     LONELY("15.5s"),
+     "text: there was term churn (11 terms in 30 s, 10 with no winner) | term-churn/count: 10"},
+};
+
+DECISIONS(term_churn_begins_at_four_elections_or_ten_terms, churn)
+
+#define NEVER(more) \
+    ", {'when': {'record': 'became_leader', 'count': 5}, 'do': 'crash', 'node': 'n2'" more "}"
+#define IDLE_DROP(more) THEN("3s", "drop", "'kinds': ['snapshot']" more)
+#define SPARE(duration) \
+    "'duration': '" duration \
+    "', 'cluster': {'nodes': 4, 'voters': 3, 'raft': {'preset': 'etcd-3.5'}}"
+#define REFUSED_ADD(more) \
+    THEN("2s", "drop", "'kinds': ['append']") THEN("3s", "add-node", ON("n4") more)
+#define LOST_TRANSFER(more) \
+    THEN("2s", "drop", "'kinds': ['timeout_now']") THEN("3s", "transfer", "'to': 'n2'" more)
+#define REASSIGN(more) \
+    AT("10s", "crash", ON("n3")) THEN("11s", "reassign", "'topic': 't', 'to': ['n1', 'n3']" more)
+
+static const struct decision actions[] = {
+    {"a trigger never fires",
+     RAFT("10s") LED(NEVER("")),
+     "text: the crash in $.timeline?1? never fired (its trigger is became_leader event number 5) "
+     "| timeline.not_fired: 1 | status: 0"},
+    {"two never fire",
+     RAFT("10s") LED(NEVER("") NEVER("")),
+     "text: the crash in $.timeline?1? *; 1 more also had no effect | timeline.not_fired: 2"},
+    {"an optional one need not", RAFT("10s") LED(NEVER(", 'optional': true")), "harms: none"},
+    {"a fault meets no message",
+     RAFT("10s") LED(IDLE_DROP("")),
+     "text: the drop in $.timeline?1? had no effect because *; "
+     "mark it \"optional\" if that may happen"},
+    {"a fault of no length need not", RAFT("10s") LED(IDLE_DROP(FOR("0s"))), "harms: none"},
+    {"nor need a repair", RAFT("10s") LED(THEN("2s", "heal", ON("all"))), "harms: none"},
+    {"chaos is too rare for the run",
+     RAFT("10s") CHAOS("'every': '11s', 'do': 'crash', 'node': 'n3'"),
+     "text: * had no effect because its \"every\" is longer than its time window | status: 0"},
+    {"or for its window",
+     RAFT("10s") CHAOS("'every': '3s', 'from': '2s', 'until': '5s', 'do': 'crash', 'node': 'n3'"),
+     "harms: fault-not-fired"},
+    {"it just fits",
+     RAFT("10s") CHAOS("'every': '3s', 'from': '2s', 'until': '5.1s', 'do': 'crash', 'node': 'n3'"),
+     "harms: none"},
+    {"it misses by chance",
+     RAFT("10s") CHAOS("'every': {'uniform': ['9s', '1h']}, 'do': 'crash', 'node': 'n3'"),
+     "harms: none"},
+    {"it finds no target in a calm cluster",
+     RAFT("10s") LED("") CHAOS("'every': '1s', 'from': '3s', 'do': 'crash', 'node': 'candidate'"),
+     "text: * had no effect because it never found a target"},
+    {"or none within max_down",
+     RAFT("10s") LED("") CHAOS("'every': '3s', 'do': 'crash', 'node': 'all', 'max_down': 1"),
+     "text: * it never found a target within its max_down"},
+    {"a transfer completes",
+     ETCD("10s") LED(THEN("3s", "transfer", "'to': 'n2'")),
+     "harms: none | steps.unfinished: 0"},
+    {"it does not",
+     ETCD("10s") LED(LOST_TRANSFER("")),
+     "step-unfinished: the transfer at 3*s remained unfinished for 7 s | "
+     "step-unfinished/limit: 5.7 | steps.unfinished: 1"},
+    {"two do not",
+     ETCD("15s") LED(LOST_TRANSFER("") THEN("6s", "transfer", "'to': 'n3'")),
+     "step-unfinished: the transfer at 3*s *, and 1 other step did not finish either | "
+     "steps.unfinished: 2"},
+    {"an optional one need not",
+     ETCD("10s") LED(LOST_TRANSFER(", 'optional': true")),
+     "step-unfinished: none"},
+    {"nor one that is expected to fail",
+     ETCD("10s") EXPECT("'transfers.done': '== 0'") LED(LOST_TRANSFER("")),
+     "step-unfinished: none"},
+    {"an upper bound does not expect that",
+     ETCD("10s") EXPECT("'transfers.done': '<= 1'") LED(LOST_TRANSFER("")),
+     "step-unfinished: the transfer *"},
+    {"a membership change completes",
+     SPARE("10s") LED(THEN("8s", "add-node", ON("n4"))),
+     "harms: none"},
+    {"it is abandoned",
+     SPARE("10s") LED(REFUSED_ADD(FOR("4s"))),
+     "step-unfinished: the add-node at 3*s was abandoned after 4 s"},
+    {"it gets at least another minute",
+     SPARE("10s") LED(REFUSED_ADD("")),
+     "step-unfinished/limit: 67 | end: 70..72"},
+    {"a reassignment gets the run's length again",
+     TWO_REPLICAS("100s", "") TIMELINE(REASSIGN("")),
+     "step-unfinished: the reassign at 11*s remained unfinished for * | end: 200..203"},
+    {"a broker shuts down", KAFKA("30s") TIMELINE(AT("10s", "stop", ON("n1"))), "harms: none"},
+    {"it cannot reach the controller",
+     KAFKA("30s") TIMELINE(AT("10s", "isolate", ON("n3")) THEN("11s", "stop", ON("n3"))),
+     "step-unfinished: the stop at 11*s remained unfinished for * | step-unfinished/limit: 60"},
+};
+
+DECISIONS(an_action_must_have_an_effect_and_a_step_must_finish, actions)
