@@ -69,6 +69,22 @@ TEST_EACH(a_long_outage_outranks_only_a_shorter_stall_or_lag, 0, countof(ranks))
     ck_assert_str_eq(harms_text(harms, harms_parse_below_long_outage(ranked)), ranked);
 }
 
+static const struct {
+    const char *scenario;
+    uint64_t ms;
+} ordinary[] = {{ETCD("1s"), 5700},
+                {KAFKA("1s"), 15000},
+                {CLUSTER("1s", 3, "'election_timeout': ['9s', '21s'], 'heartbeat': '1s'"), 60000}};
+
+TEST_EACH(an_ordinary_failover_is_three_timeouts_and_a_session_up_to_a_minute, 0, countof(ordinary))
+{
+    struct stage stage;
+    stage_open(&stage, ordinary[_i].scenario);
+    ck_assert_uint_eq(scenario_ordinary_failover_max_ns(&stage.scenario),
+                      ordinary[_i].ms * NS_PER_MS);
+    stage_close(&stage);
+}
+
 /* clang-format off */
 
 #define PATIENT(items) \

@@ -285,6 +285,10 @@ static const struct decision clients[] = {
     {"a shorter one is not",
      RAFT("30s") CLIENTS(WRITER) LED(STALL("2s", "8s") OUTAGE("12s", "19s")),
      "harms: apply-stalled long-outage *"},
+    {"a client that stays with a faulty node is excused, but meets no limit",
+     RAFT("20s") CLIENTS("{'propose': {'every': '100ms'}, 'endpoints': ['n3'], 'timeout': '1s'}")
+     LED(THEN("5s", "isolate", ON("n3"))) EXPECT("'client.wait_ms': '<= 1h'"),
+     "harms: none | excused: clients-unserved* | status: 6"},
 };
 
 DECISIONS(a_client_is_harmed_by_waits_beyond_their_limit, clients)
@@ -352,6 +356,18 @@ DECISIONS(lagging_followers_and_lost_entries_are_counted, logs)
     KAFKA_WITH(duration, \
     "'partitions': 1}, {'name': '__consumer_offsets', 'replication_factor': 1, 'partitions': " \
     #offsets, SESSIONS)
+#define READS_AT_N3(group, from) \
+    ", {'consume': {'topic': 't', 'group': '" group "', 'from': '" from "'}, 'at': 'n3'}"
+/* The consumers cannot reach n1, the only replica, from 20 s. */
+#define CUT_OFF_CONSUMERS(duration, consumers, length) \
+    KAFKA_WITH(duration, "'partitions': 1, 'replication_factor': 1}, {'name': " \
+               "'__consumer_offsets', 'replication_factor': 1, 'partitions': 1", SESSIONS) \
+    CLIENTS(PRODUCER("") consumers) \
+    TIMELINE(AT("20s", "cut", "'from': 'n1', 'to': 'n3', 'both': true" length))
+#define LATE_BROKERS(at) \
+    "'duration': '30s', 'topics': [{'name': 't', 'partitions': 1, 'min_insync_replicas': 2}], " \
+    "'elector': {" SESSIONS "}, 'cluster': {'nodes': 4, 'controllers': 1, 'raft': {" TIMEOUTS \
+    "}, 'overrides': {'n2': {'start': '" at "'}, 'n3': {'start': '" at "'}}}"
 
 static const struct decision partitions[] = {
     {"a broker's failover is ordinary",
@@ -443,6 +459,16 @@ static const struct decision partitions[] = {
      TIMELINE(AT("20s", "crash", ON("partition-leader:__consumer_offsets/0"))),
      "clients-unserved: groups outside this scenario would have no coordinator: "
      "__consumer_offsets/0 was unavailable for the last *"},
+    {"consumers that never reach their partition",
+     CUT_OFF_CONSUMERS("60s", READS_AT_N3("g", "25s") READS_AT_N3("h", "25s"), ""),
+     "clients-unserved: group ? never received a record (2 of 2 groups were waiting)"},
+    {"a consumer stops receiving",
+     CUT_OFF_CONSUMERS("60s", READS_AT_N3("g", "0s"), ""),
+     "clients-unserved: group g received nothing from t/0 for the last *s"},
+    {"for a long time",
+     CUT_OFF_CONSUMERS("120s", READS_AT_N3("g", "0s"), FOR("60s")),
+     "client-outage: group g received nothing from t/0 for * | clients-unserved: none"},
+    {"replicas that have yet to start are not too few", LATE_BROKERS("13s"), "not-survived: none"},
 };
 
 DECISIONS(partitions_and_their_clients_have_their_own_harms, partitions)
@@ -495,6 +521,9 @@ static const struct decision churn[] = {
     {"ten",
      LONELY("15.5s"),
      "text: there was term churn (11 terms in 30 s, 10 with no winner) | term-churn/count: 10"},
+    {"an elector takes an idle leader for dead",
+     KAFKA_WITH("100s", "'partitions': 1", "'rules': 'chronik-2.2.0'"),
+     "partition.spurious: 4..100 | term-churn: t/0 had term churn *"},
 };
 
 DECISIONS(term_churn_begins_at_four_elections_or_ten_terms, churn)
@@ -581,6 +610,19 @@ static const struct decision actions[] = {
     {"it cannot reach the controller",
      KAFKA("30s") TIMELINE(AT("10s", "isolate", ON("n3")) THEN("11s", "stop", ON("n3"))),
      "step-unfinished: the stop at 11*s remained unfinished for * | step-unfinished/limit: 60"},
+    {"a stopped leader exits before its handover",
+     ETCD("20s") LED(THEN("2s", "drop", "'kinds': ['timeout_now']") THEN("3s", "stop", ON("n1"))),
+     "step-unfinished: the stop at 3*s timed out before n1 had handed over leadership"},
+    {"every node gets its turn",
+     RAFT("20s") LED(THEN("5s", "restart", ON("each:node") ", 'every': '3s'")), "harms: none"},
+    {"the run ends before that",
+     RAFT("20s") ", 'until': {'record': 'crashed', 'count': 2}"
+     LED(THEN("5s", "restart", ON("each:node") ", 'every': '3s'")),
+     "fault-not-fired: * no effect on some nodes because the run ended before their turn"},
+    {"chaos misses a candidate by chance",
+     RAFT("20s") LED(THEN("8s", "crash", ON("n1")))
+     CHAOS("'every': '5s', 'do': 'pause', 'node': 'candidate'"),
+     "harms: none"},
 };
 
 DECISIONS(an_action_must_have_an_effect_and_a_step_must_finish, actions)

@@ -38,7 +38,7 @@ TEST_EACH(a_bound_holds_on_its_own_side_and_only_null_equals_null, 0, countof(bo
 static const struct {
     const char *objective, *runs, *answer;
     int status;
-    uint64_t worst_seed; /* 0 if not checked */
+    uint32_t worst_seed; /* 0 if not checked */
     bool needs_seeds;
 } batches[] = {
     /* Without a statistic, every value must be within the limit. */
@@ -159,10 +159,28 @@ TEST_EACH(an_objective_is_met_missed_or_undecided_over_all_runs, 0, countof(batc
                      batches[_i].status);
     ck_assert_int_eq(objectives_need_seeds(&answers), batches[_i].needs_seeds);
     ck_assert_int_eq(objectives_are_too_close(&answers), !!strstr(batches[_i].answer, "too close"));
+    ck_assert_ptr_null(objectives_find_caution(&answers));
     if (batches[_i].worst_seed) {
         ck_assert(answers.items[0].has_seed);
         ck_assert_uint_eq(answers.items[0].seed, batches[_i].worst_seed);
     }
+    objectives_close(&tally);
+    stage_close(&stage);
+}
+
+/* Bit 0 is the lower limit, and bit 1 the upper. */
+static const struct {
+    const char *runs;
+    uint32_t violated;
+} latest_runs[] = {{"15", 0}, {"9", 1}, {"21", 2}, {"21 15", 0}, {"21 -", 0}, {"21 9", 1}};
+
+TEST_EACH(only_the_latest_run_says_which_limits_it_violated, 0, countof(latest_runs))
+{
+    struct stage stage;
+    open_with_objective(&stage, "'client.wait_ms': ['>= 10ms', '<= 20ms']");
+    struct objective_tally tally = {.scenario = &stage.scenario};
+    add_runs(&tally, latest_runs[_i].runs);
+    ck_assert_uint_eq(objectives_violated_by_latest_run(&tally), latest_runs[_i].violated);
     objectives_close(&tally);
     stage_close(&stage);
 }
@@ -262,6 +280,9 @@ static const struct {
     {SWEEP("'term.last': '<= 1', 'safety': 'holds'"), NULL},
     {SWEEP("'liveness': 'absent'"), "can only expect"},
     {CLIENTS(BESIDE("n1", "read", "")) SWEEP("'linearizable': 'holds'"), "per run"},
+    {", 'continue_after': 'until-los'", "\"until-loss\""},
+    {UNTIL_FAILOVER OBJECTIVES("'client.wait_ms': '<= 5s'"), "cannot measure"},
+    {UNTIL_FAILOVER OBJECTIVES("'failover_ms': '<= 5s'"), NULL},
     {EXPECT("'safety': 'broken:nothing'"), "unknown rule"},
     {EXPECT("'safety': 'broken:library-failed'"), NULL},
     {", 'accept': 'library-failed'", "cannot accept"},
@@ -282,8 +303,34 @@ TEST_EACH(a_check_that_cannot_mean_what_it_says_is_refused, 0, countof(refusals)
     struct scenario scenario;
     struct error error = {0};
     rig_read(&scenario, str(RAFT("10s") "%s", refusals[_i].keys));
-    bool ok = expectations_check(&scenario, &error) && expectations_check_shares(&scenario, &error);
+    bool ok = expectations_check(&scenario, &error) &&
+              expectations_check_shares(&scenario, &error) &&
+              objectives_check_measurable(&scenario, &error);
     ck_assert_msg(refusals[_i].error ? !ok && strstr(error.text, refusals[_i].error) : ok, "%s: %s",
                   refusals[_i].keys, error.text);
     scenario_close(&scenario);
+}
+
+/* A report quotes the one limit that allowed a long outage without naming that harm. */
+static const struct {
+    const char *keys;
+    bool quoted;
+} limits[] = {
+    {EXPECT("'leaderless_ms': '<= 9s', 'messages.sent': '<= 9'"), true},
+    {EXPECT("'leaderless_ms': '<= 9s'") EXPECTING("long-outage"), false},
+    {EXPECT("'leaderless_ms': '<= 9s', 'outage.longest_ms': '<= 9s'"), false},
+    {EXPECT("'leaderless_ms': ['<= 9s', '>= 1s']"), false},
+    {EXPECT("'leaderless_ms': '>= 9s'"), false},
+    {EXPECT("'failover.total_ms': '<= 9s'"), false},
+    {EXPECT("'followers.lag_ms': '<= 9s'"), false},
+    {EXPECT("'leaderless_ms@w': '<= 9s'") ", 'windows': {'w': ['1s', '2s']}", false},
+};
+
+TEST_EACH(only_a_single_limit_on_the_whole_run_is_quoted_as_allowing_a_harm, 0, countof(limits))
+{
+    struct stage stage;
+    stage_open(&stage, str(RAFT("10s") "%s", limits[_i].keys));
+    ck_assert_str_eq(account_limit_text(&stage.scenario, HARM_long_outage),
+                     limits[_i].quoted ? " The scenario's limit is leaderless_ms <= 9s." : "");
+    stage_close(&stage);
 }

@@ -266,6 +266,13 @@ static const struct decision objectives[] = {
     {"a run that is stopped early",
      FAILOVER ", 'max_events': 100" OBJECTIVES("'leader_changes': '<= 5'"),
      "objectives: undecided 0 (a run was stopped early)"},
+    {"a percentile pools the requests",
+     WAITS_10S OBJECTIVES("'request.latency_ms.p50': '<= 1s', 'request.latency_ms.p99': '<= 1s'"),
+     "objectives: * ms*; * requests failed*"},
+    {"a window that until cuts off",
+     FAILOVER ", 'until': {'record': 'crashed'}, 'windows': {'a': ['1s', '9s'], 'b': ['6s', '9s']}"
+     OBJECTIVES("'leader_changes@a': '<= 5', 'leader_changes@b': '<= 5'"),
+     "objectives: met *; undecided * (a run was stopped early)"},
 };
 
 DECISIONS(an_objective_is_judged_on_one_run_and_may_replace_a_threshold, objectives)
@@ -374,6 +381,15 @@ static const struct decision verdicts[] = {
     {"a run without a duration stops after an hour",
      "'cluster': {'nodes': 1, 'raft': {'election_timeout': ['10s', '20s'], 'heartbeat': '5s'}}",
      "status: 6 | why: the scenario has no duration* | end: 3595..3600"},
+    {"a harm's own count could fall again",
+     CUT_OFF EXPECT("'rules.broken': '< 0', 'leaders.count': '!= 1'"), "status: 6"},
+    {"a node is still starting",
+     ETCD("10s") LED(THEN("5s", "restart", ON("n1")) THEN("5001ms", "campaign", ON("n1"))),
+     "status: 6 | why: *; the node was still starting, so try a later time"},
+    {"reads are linearizable",
+     RAFT("5s") READER EXPECT("'linearizable': 'holds'"), "status: 0 | got: met holds"},
+    {"a check on requests needs replies",
+     RAFT("5s") EXPECT("'request.latency_ms.max': '<= 1s'"), "got: missed no client got a reply"},
 };
 
 DECISIONS(a_run_gets_the_most_serious_verdict_and_its_reason, verdicts)
