@@ -201,7 +201,7 @@ TEST(an_objective_is_met_under_a_fault_that_rarely_or_never_causes_what_it_limit
         const char *preset, *objective;
         enum objective_state of_crash, before; /* the answers under a crash, and under loss */
         bool occurred;
-        uint64_t runs, runs_needed;
+        uint32_t runs, runs_needed;
         enum objective_state after;
     } rows[] = {
         {ETCD, FAILOVER, OBJECTIVE_MET, OBJECTIVE_UNDECIDED, true, 368, 9000, OBJECTIVE_MET},
