@@ -198,7 +198,7 @@ static void propose_better_cpus_and_clocks(struct fixes *fixes)
     fix = add_fault_removal(fixes, CLOCKS);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].drift_ppm) {
-            fix_set(fix, "clocks%s.drift_ppm=0", path_key(scenario->nodes[id].name));
+            fix_set(fix, "clock%s.drift_ppm=0", path_key(scenario->nodes[id].name));
             fix->condition = "clock drift";
         }
 }
