@@ -1,0 +1,185 @@
+/* Tests the search for causes and fixes, and the steps to recover, on small scenarios. */
+#include "tests/unit/advised.h"
+#include "tests/unit/unit.h"
+
+struct row {
+    const char *claim, *scenario, *says;
+};
+
+#define SECONDS(count) "'duration': '" #count "s', "
+#define ETCD PRESET("etcd-3.5", "")
+#define CHURN SECONDS(15) PRESET("etcd-3.4", "") THEN(FOR("2s", "isolate", "n3", "10s"))
+#define FAILOVER SECONDS(10) ETCD THEN(AT("5s", "crash", "n1"))
+#define PAUSE SECONDS(10) ETCD THEN(FOR("2s", "pause", "n1", "3s"))
+#define SLOW_DISKS SECONDS(10) ETCD ", 'disk': {'fsync': '3s'}"
+#define TWO_CRASHES SECONDS(10) ETCD THEN(AT("1s", "crash", "n1") AND AT("6s", "crash", "leader"))
+#define OBJECTIVE(metric, limit)                                                                   \
+    ", 'sweep': {'seeds': '1..10'}, 'objectives': {'" metric "': '" limit "'}"
+#define ZONES(count, zones)                                                                        \
+    "'cluster': {'nodes': " #count ", 'zones': " zones ", 'raft': {'preset': 'etcd-3.5'}}"
+
+/* A confirmed fix is "+overrides", and one that was only tried is "-overrides". */
+static const struct row searches[] = {
+    {"a calm run", SECONDS(5) ETCD, "!+ ... !cause"},
+    {"an ordinary failover", FAILOVER, "ordinary ... !+cluster.nodes ... !added a client"},
+    {"a missed check is not ordinary", FAILOVER ", 'expect': {'failover.total_ms': '<= 10ms'}",
+     "cause: the crash ... !ordinary"},
+    {"nor is a missed objective, which a fix may still miss",
+     FAILOVER OBJECTIVE("failover.total_ms.p99", "<= 10ms"),
+     "+cluster.raft.election_ticks=5 (still misses) ... !ordinary"},
+    {"pre-vote ends churn, so no pair is tried", CHURN,
+     "cause: the network isolation ... cause: the lack of pre-vote ... +cluster.raft.pre_vote=true "
+     "... !pair ... !ordinary"},
+    {"a fix may break a check that held", TWO_CRASHES ", 'expect': {'leader_changes': '<= 1'}",
+     "+cluster.nodes=5 (breaks a check)"},
+    {"but not worsen one that failed", TWO_CRASHES ", 'expect': {'leader_changes': '<= 0'}",
+     "-cluster.nodes=5 (misses leader_changes <= 0)"},
+    {"a fix that worsens a missed objective is a trade-off",
+     TWO_CRASHES OBJECTIVE("messages.sent.mean", "<= 10"), "-cluster.nodes=5 (misses"},
+    {"hung disks show only with a client",
+     SECONDS(20) PRESET("consul", "")
+         THEN(DO("2s", "disk-stall", "'node': ['n2', 'n3'], 'for': '15s'")),
+     "added a client ... cause: the disk stall ... +timeline[1].for=0s"},
+    {"the beginning of a long run is enough",
+     SECONDS(300) PRESET("etcd-3.4", "") THEN(FOR("2s", "isolate", "n3", "10s")),
+     "the beginning ... +cluster.raft.pre_vote=true"},
+    {"both crashes are necessary, and the pause is not",
+     SECONDS(10) ETCD THEN(FOR("1s", "pause", "n3", "10ms") AND AT("3s", "crash", "n1")
+                               AND AT("4s", "crash", "n2")),
+     "cause: the crash of n1 ... cause: the crash of n2 ... +cluster.nodes=5 ... !cause: the pause "
+     "... !campaign"},
+    {"no single crash is necessary",
+     SECONDS(10)
+         ETCD THEN(AT("3s", "crash", "n1") AND AT("3s", "crash", "n2") AND AT("3s", "crash", "n3")),
+     "needs the faults ... !cause ... !needs no fault"},
+    {"one of a fault's nodes matters",
+     SECONDS(10) "'cluster': {'nodes': 3, 'voters': ['n1', 'n2'], 'raft': {'preset': "
+                 "'etcd-3.5'}}" THEN(CRASH("'n2', 'n3'")),
+     "n2 matters most"},
+    {"all of them matter", SECONDS(10) ETCD THEN(CRASH("'n1', 'n2'")),
+     "cause: the crash ... !matter"},
+    {"the disks are the cause, not the fault", SLOW_DISKS THEN(FOR("8s", "pause", "n3", "1ms")),
+     "needs no fault ... cause: disk writes ... +disk.fsync=10ms ... "
+     "+cluster.raft.election_ticks=40 ... -cluster.raft.election_ticks=50 ... !cause: the pause"},
+    {"no timeout is tried on a stall", SECONDS(15) ETCD THEN(FOR("2s", "apply-stall", "n1", "10s")),
+     "+timeline[1].for=0s ... !election_ticks"},
+    {"no shorter timeout after a deposed leader", PAUSE,
+     "+timeline[1].for=0s ... !election_ticks=5;"},
+    {"no protection is given up without a harm",
+     SECONDS(10) OPTIONS("'check_quorum': true, 'pre_vote': true") THEN(AT("5s", "isolate", "n1")),
+     "ordinary ... !check_quorum=false"},
+    {"a third site survives each zone",
+     SECONDS(10) ZONES(3, "{'a': ['n1', 'n2'], 'b': ['n3']}") THEN(AT("5s", "crash", "zone:a")),
+     "+cluster.zones.a=['n1']; ... !fatal"},
+    {"more voters at a third site leave a fatal zone",
+     SECONDS(10) ZONES(5, "{'a': ['n1', 'n2', 'n3', 'n4'], 'b': ['n5']}")
+         THEN(CRASH("'n1', 'n2', 'n5'")),
+     "-cluster.nodes=7 (fatal: zone a)"},
+    {"two problems need a pair",
+     SECONDS(30)
+         ETCD THEN(FOR("2s", "pause", "all", "10s") AND FOR("15s", "apply-stall", "all", "10s")),
+     "+timeline[2].for=0s timeline[1].for=0s (pair)"},
+    {"quorum reads prevent a stale read",
+     SECONDS(8)
+         PRESET("etcd-3.5", ", 'read': 'local'") ", 'clients': [{'propose': {'every': '200ms'}}, "
+                                                 "{'read': {'every': '200ms', 'ask': 'any'}}]" THEN(
+                                                     AT("2s", "isolate", "n3")),
+     "shifts the faults ... +cluster.raft.read=index ... !election_ticks"},
+    {"acks=all saves the records",
+     SECONDS(20) KAFKA(6, REPLICAS(3, 2)) PRODUCER(", 'acks': 1")
+         TIMELINE(FOR("5s", "isolate", "partition-leader:t/0", "12s")),
+     "cause: producers that wait only ... +clients[0].produce.acks=all ... !elector.timeout"},
+};
+
+#define QUORUM "HOW TO GET A QUORUM AGAIN"
+#define LEADERS "HOW TO GET LEADERS AGAIN"
+#define ON_N1_AND_N2 KAFKA(5, REPLICAS(2, 1)) PRODUCER("")
+static const struct row recoveries[] = {
+    {"a failover needs no step", FAILOVER, "!["},
+    {"nor does a short loss of the quorum",
+     ETCD THEN(DO("5s", "crash", "'node': ['n1', 'n2'], 'for': '2s'")), "!["},
+    {"a long one does, but nothing drastic",
+     ETCD THEN(DO("5s", "crash", "'node': ['n1', 'n2'], 'for': '15s'")),
+     QUORUM " ... Start at least one of n1 and n2 ... ![force] ... ![remove]"},
+    {"either of two voters is enough", ETCD THEN(CRASH("'n1', 'n2'")),
+     QUORUM " ... Start at least one of n1 and n2 ... [force]"},
+    {"two of three are needed", NODES(3) THEN(CRASH("'n1', 'n2', 'n3'")),
+     "Start at least 2 of n1, n2 and n3"},
+    {"one choice among many is named", NODES(7) THEN(CRASH("'n1', 'n2', 'n3', 'n4', 'n5', 'n6'")),
+     "Start n1, n2 and n3 again"},
+    {"voters that are cut off still have their data",
+     ETCD THEN(AT("5s", "isolate", "n1") AND AT("5s", "isolate", "n2")),
+     "Reconnect at least one ... ![force]"},
+    {"voters that are down and cut off",
+     ETCD THEN(AT("4s", "isolate", "n1") AND AT("4s", "isolate", "n2") AND CRASH("'n1', 'n2'")),
+     "Start and reconnect at least one of n1 and n2"},
+    {"voters that start too late",
+     RAFT_WITH("'nodes': 3, 'overrides': {'n2': {'start': '25s'}, 'n3': {'start': 'never'}}", ""),
+     "Start at least one of n2 and n3"},
+    {"an erased voter is not started",
+     ETCD THEN(AT("5s", "destroy", "n1") AND AT("5s", "crash", "n2")),
+     "[lost] n1 ... Start n2 again"},
+    {"hung disks",
+     NODES(3) ", 'clients': [{'propose': {'every': '500ms'}}]" THEN(
+         DO("5s", "disk-stall", "'node': ['n2', 'n3']")),
+     "disks of n2 and n3"},
+    {"all replicas are down", ON_N1_AND_N2 TIMELINE(CRASH("'n1', 'n2'")),
+     LEADERS " ... [in sync] ... !not simulated"},
+    {"only a stale replica runs",
+     ON_N1_AND_N2 TIMELINE(FOR("2s", "crash", "n2", "18s") AND AT("15s", "crash", "n1")),
+     LEADERS " ... [in sync] ... n1 ... [unclean] ... --topic t --partition 0"},
+    {"the last replica in sync is erased",
+     ON_N1_AND_N2 TIMELINE(FOR("2s", "crash", "n2", "18s") AND AT("15s", "destroy", "n1")),
+     "[lost] ... n1 ... [unclean] ... ![in sync]"},
+    {"a partition that failed over",
+     ON_N1_AND_N2 TIMELINE(AT("5s", "crash", "partition-leader:t/0")), "![ ... !" LEADERS},
+};
+
+static const char *outcome_of(const struct advice *advice)
+{
+    struct strs parts = STRS(IF(advice->is_ordinary_failover, "ordinary"),
+                             IF(advice->subject == SUBJECT_CLIENT_ADDED, "added a client"),
+                             IF(advice->subject == SUBJECT_BEGINNING, "the beginning"),
+                             IF(advice->subject == SUBJECT_FAULT_FREE, "fault-free"),
+                             IF(advice->trials.moved_ns, "shifts the faults"),
+                             IF(advice->needs_faults, "needs the faults"),
+                             IF(advice->needs_no_fault, "needs no fault"));
+    uint32_t longer = 0;
+    for (size_t i = 0; i < advice->necessary.count; i++)
+        strs_add(&parts, str("cause: %s", advice->necessary.items[i]));
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        strs_add(&parts, JOIN(" ", str("%c%s", fix->helps ? '+' : '-', advised_changes(fix)),
+                              IF(fix->second, "(pair)"), IF(fix->loss, "(worse)"),
+                              IF(fix->fatal_zone, "(fatal: %s)", fix->fatal_zone),
+                              IF(fix->misses, "(misses %s)", fix->misses),
+                              IF(fix->still_misses.count, "(still misses)"),
+                              IF(fix->breaks.count, "(breaks a check)")));
+        longer += fix->helps && fix->lengthens;
+    }
+    ck_assert_uint_le(longer, 1);
+    return str("%s;", strs_join(parts, "; "));
+}
+
+TEST_EACH(the_search_names_the_necessary_faults_and_confirms_the_cure, 0, countof(searches))
+{
+    struct advised *it = advised_run(searches[_i].scenario);
+    struct advice advice;
+    advice_find(&it->explain, &advice);
+    assert_says(searches[_i].claim, outcome_of(&advice), searches[_i].says);
+    advice_close(&advice);
+    advised_free(it);
+}
+END_TEST
+
+TEST_EACH(recovery_steps_name_the_servers_that_must_return, 0, countof(recoveries))
+{
+    struct advised *it = advised_run(recoveries[_i].scenario);
+    const struct recovery_steps steps = list_recovery_steps(&it->explain);
+    struct strs parts = STRS(recovery_title(&it->explain));
+    for (uint32_t i = 0; i < steps.count; i++)
+        strs_add(&parts, str("[%s] %s", steps.steps[i].what, steps.steps[i].text));
+    assert_says(recoveries[_i].claim, strs_join(parts, " "), recoveries[_i].says);
+    advised_free(it);
+}
+END_TEST

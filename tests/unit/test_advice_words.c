@@ -1,0 +1,387 @@
+/* Tests which sentences present the cause and the advice, from invented results of the search. */
+#include "tests/unit/advised.h"
+#include "tests/unit/unit.h"
+
+/* A row leaves out the members that it does not need. */
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
+
+/* clang-format off */
+#define S NS_PER_S
+/* The scores of three reruns that agree. */
+#define SCORES(...)                                                                                \
+    .tried = 3, .scores = (struct score[])                                                         \
+    {                                                                                              \
+        {.decided = true, __VA_ARGS__}, {.decided = true, __VA_ARGS__},                            \
+        {                                                                                          \
+            .decided = true, __VA_ARGS__                                                           \
+        }                                                                                          \
+    }
+#define RUNS(...) {SCORES(__VA_ARGS__)}
+#define OUTAGE_OF(seconds, ...)                                                                    \
+    RUNS(.amount = (seconds)*S, .leaderless_ns = (seconds)*S, __VA_ARGS__)
+#define GOAL(harm, gauge)                                                                          \
+    .trials = {.goal = {HARM_##harm, GAUGE_##gauge}, .count = 9, .moved_ns = S}
+#define OUTAGE                                                                                     \
+    GOAL(long_outage, LEADERLESS), .before = OUTAGE_OF(20, .wait_ns = 30 * S, .changes = 2)
+#define LOSS GOAL(data_lost, COUNT), .before = RUNS(.amount = 184)
+#define UNSAFE                                                                                     \
+    GOAL(safety, COUNT), .before = RUNS(.amount = 1, .harms = HARM_BIT(safety), .wait_ns = 30 * S)
+#define ENDLESS GOAL(no_leader, COUNT), .before = OUTAGE_OF(20, .harms = HARM_BIT(no_leader))
+#define ORDINARY(lost)                                                                             \
+    GOAL(COUNT, LEADERLESS), .before = OUTAGE_OF(20, .losses = (lost)), .is_ordinary_failover = true
+#define CAUSES(...)                                                                                \
+    .necessary = {(const char *[]){__VA_ARGS__}, countof(((const char *[]){__VA_ARGS__}))}
+#define ONE(text) {(const char *[]){text}, 1}
+/* clang-format on */
+
+static const struct fix_kind a = {.does = "Do A: it works", .price = "money"}, b = {.does = "Do B"};
+/* clang-format off */
+#define FIX(which, how_hard, ...) {.kind = &(which), .effort = EFFORT_##how_hard, __VA_ARGS__}
+#define RATED(level, left, added, ...)                                                             \
+    .judgement = {LEVEL_##level, HARM_##left, HARM_##added, __VA_ARGS__}
+#define ON(count, improved)                                                                        \
+    .seeds = (count), .better = (improved), .median_before = 21 * S, .median = 3 * S
+#define SHORTER .variant = OUTAGE_OF(2, .wait_ns = 4 * S, .changes = 1)
+#define CURES RATED(GONE, COUNT, COUNT, ON(8, 8))
+#define HELPS .helps = true, CURES, SHORTER
+#define HELPS_BY(override) .helps = true, CURES, .variant = {ONE(override), SCORES(.amount = 0)}
+#define USELESS RATED(SAME, COUNT, COUNT, ON(8, 0)), SHORTER
+/* clang-format on */
+
+static const struct {
+    struct advice advice;
+    const char *says;
+} causes[] = {
+    {{OUTAGE, CAUSES("x")}, "Cause: x. ... !client ... !Even without"},
+    {{OUTAGE, CAUSES("x", "y")}, "Cause: a combination of x and y ... either one"},
+    {{OUTAGE, CAUSES("x", "y", "z")}, "x, y and z ... any one of them"},
+    {{OUTAGE, CAUSES("x"), .partly_known = true}, "Likely cause"},
+    {{OUTAGE, .partly_known = true}, "too long"},
+    {{OUTAGE, .needs_faults = true}, "the combination of faults"},
+    {{OUTAGE, .needs_no_fault = true}, "also occurs without them"},
+    {{OUTAGE}, "could not trace"},
+    {{OUTAGE, CAUSES("x"), .subject = SUBJECT_CLIENT_ADDED}, "added a client ... Cause: x."},
+    {{ORDINARY(1), .subject = SUBJECT_FAULT_FREE}, "Even without faults ... !could not trace"},
+    {{ORDINARY(1), .subject = SUBJECT_BEGINNING}, "!."},
+    {{ORDINARY(1), CAUSES("x")}, "Cause: x."},
+    {{CAUSES("x")}, "!."},
+};
+
+enum { BRIEF, FULL };
+static const struct {
+    const char *claim;
+    int detail;
+    struct advice advice;
+    const char *says;
+    struct fix fixes[2];
+} rows[] = {
+    {"one fix",
+     BRIEF,
+     {OUTAGE},
+     "Survive it next time: [1] Do A: ... 20 s ... 2 s ... wait ... 30 s ... 4 s ... [command] ... "
+     "9 runs"
+     " ... !RISES ... !Cost ... !leaves ... !only ... !>= ... !No setting ... !no change ... !End "
+     "it now ... !objectives ... !not tried",
+     {FIX(a, SETTING, HELPS)}},
+    {"in full",
+     FULL,
+     {OUTAGE},
+     "Do A. It works. In this run, the time without a leader goes from 20 s to 2 s. ... confirmed "
+     "on 8 other seeds ... 21 s to 3 s"
+     " ... Clients' ... Cost: money. ... !tune ... !did not help ... !Even with ... !update ... "
+     "!trade-off ... ![figures]",
+     {FIX(a, SETTING, HELPS)}},
+    {"headings come in their order",
+     BRIEF,
+     {OUTAGE},
+     "End it now: [1] Do B ... Remove the cause: [2] Do A ... [command] [figures] ... !. [command] "
+     "[group] ... !No setting",
+     {FIX(a, DISKS, HELPS, .traits = REMOVES_FAULTS), FIX(b, RESCUE, HELPS)}},
+    {"one heading for two",
+     FULL,
+     {OUTAGE},
+     "[1] Do A ... [command] [2] Do B ... [command]",
+     {FIX(a, SETTING, HELPS), FIX(b, SETTING, HELPS)}},
+    {"only removals help",
+     BRIEF,
+     {OUTAGE},
+     "No setting",
+     {FIX(a, DISKS, HELPS, .traits = REMOVES_FAULTS)}},
+    {"the command is for a fix that does not raise the wait",
+     BRIEF,
+     {OUTAGE},
+     "[1] Do A ... RISES ... [2] Do B ... [command]",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .wait_ns = 31 * S)),
+      FIX(b, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .wait_ns = 30 * S))}},
+    {"a risky fix shows its cost", BRIEF, {OUTAGE}, "Cost: money.", {FIX(a, RISKY, HELPS)}},
+    {"a timer can be tuned",
+     FULL,
+     {OUTAGE},
+     "raftsim tune",
+     {FIX(a, LONGER, HELPS, .traits = TUNABLE)}},
+    {"the system's own setting",
+     BRIEF,
+     {OUTAGE},
+     "Do A (etcd-3.5: x = 1)",
+     {FIX(a, SETTING, HELPS, .own = "x = 1")}},
+    {"another version",
+     BRIEF,
+     {OUTAGE},
+     "Do A (2.0 or later)",
+     {FIX(a, VERSION, HELPS, .own = "2.0 or later", .names_version = true)}},
+    {"a short override", BRIEF, {OUTAGE}, "Do A (x=1)", {FIX(a, SETTING, HELPS_BY("x=1"))}},
+    {"no override of the timeline",
+     BRIEF,
+     {OUTAGE},
+     "Do A:",
+     {FIX(a, STEP, HELPS_BY("timeline[0].at=1s"))}},
+    {"nor of a removal",
+     BRIEF,
+     {OUTAGE},
+     "Do A:",
+     {FIX(a, DISKS, HELPS_BY("x=1"), .traits = REMOVES_FAULTS)}},
+    {"what remains",
+     BRIEF,
+     {OUTAGE, .objective_seeds = 7},
+     "leaves term-churn ... still misses p99 ... breaks c ... objectives on 7 seeds ... ![checked]",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, term_churn, COUNT, ON(8, 8)), SHORTER,
+          .still_misses = ONE("p99"), .breaks = ONE("c"))}},
+    {"what remains, in full",
+     FULL,
+     {OUTAGE, .objective_seeds = 7},
+     "Even with this change, most runs had term churn ... still misses p99 ... breaks the check c "
+     "... checked on 7 seeds",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, term_churn, COUNT, ON(8, 8)), SHORTER,
+          .still_misses = ONE("p99"), .breaks = ONE("c"))}},
+    {"not on every seed",
+     FULL,
+     {OUTAGE},
+     "helps on 19 of 20 other seeds",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(20, 19)), SHORTER)}},
+    {"one other seed",
+     FULL,
+     {OUTAGE},
+     "one other seed",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(1, 1)), SHORTER)}},
+    {"no other seed",
+     FULL,
+     {OUTAGE},
+     "did not occur with 8 other seeds",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(0, 0)), SHORTER)}},
+    {"no other seed, in brief",
+     BRIEF,
+     {OUTAGE},
+     "this seed only",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(0, 0)), SHORTER)}},
+    {"this run does not count",
+     FULL,
+     {OUTAGE},
+     "misses the leader ... On 8 other seeds ... median wait",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(8, 8), .other_roles = true),
+          SHORTER)}},
+    {"so the figure is a median",
+     BRIEF,
+     {OUTAGE},
+     "median ... 21 s ... 3 s ... !20 s",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(8, 8), .other_roles = true),
+          SHORTER)}},
+    {"other terms, and a check that now fails",
+     FULL,
+     {OUTAGE},
+     "with 3 terms instead of 0 ... update the scenario's checks",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .terms = 3, .missed = true))}},
+    {"a count",
+     FULL,
+     {LOSS},
+     "lost acknowledged writes goes from 184 to 0. ... !wait",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = RUNS(.amount = 0))}},
+    {"an endless outage has a lower bound",
+     FULL,
+     {ENDLESS},
+     "from at least 20 s to 2 s",
+     {FIX(a, SETTING, HELPS)}},
+    {"an earlier outage hides the gain",
+     FULL,
+     {ENDLESS},
+     "no longer ends in an outage ... also helps on 8 of 8",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(20, .terms = 0))}},
+    {"a violation",
+     FULL,
+     {UNSAFE},
+     "no longer violates ... 8 more runs ... in all of them ... wait 4 s ... !30 s",
+     {FIX(a, SETTING, HELPS)}},
+    {"in some runs",
+     FULL,
+     {UNSAFE},
+     "in 6 of them",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(6, 6)), SHORTER)}},
+    {"a step lowers the risk in most runs",
+     FULL,
+     {UNSAFE},
+     "[less risk] ... 5 of 8 ... ![none]",
+     {FIX(a, RESCUE, RATED(SAME, COUNT, COUNT, ON(8, 5)), SHORTER)}},
+    {"in half of them",
+     FULL,
+     {UNSAFE},
+     "[none] ... ![less risk] ... !did not help",
+     {FIX(a, RESCUE, RATED(SAME, COUNT, COUNT, ON(8, 4)), SHORTER)}},
+    {"a setting must prevent all",
+     FULL,
+     {UNSAFE},
+     "![less risk]",
+     {FIX(a, SETTING, RATED(SAME, COUNT, COUNT, ON(8, 7)), SHORTER)}},
+
+    {"nothing helps",
+     BRIEF,
+     {OUTAGE},
+     "found no change ... These changes did not help: do A; do B. ... !trade-off ... !no "
+     "configurable",
+     {FIX(a, SETTING, USELESS), FIX(b, SETTING, USELESS)}},
+    {"a kind is named once",
+     BRIEF,
+     {OUTAGE},
+     "This change did not help: do A.",
+     {FIX(a, SETTING, USELESS), FIX(a, SETTING, USELESS)}},
+    {"a pair is not named",
+     BRIEF,
+     {OUTAGE},
+     "!did not help",
+     {FIX(a, SETTING, USELESS, .second = &b)}},
+    {"nor is a fix that was not comparable",
+     BRIEF,
+     {OUTAGE},
+     "!did not help",
+     {FIX(a, SETTING, RATED(SAME, COUNT, COUNT, .other_faults = true), SHORTER)}},
+    {"beside a fix, only -v names the others",
+     BRIEF,
+     {OUTAGE},
+     "!do B ... !Do B",
+     {FIX(a, SETTING, HELPS), FIX(b, SETTING, USELESS, .misses = "p99")}},
+    {"worse across seeds",
+     BRIEF,
+     {OUTAGE},
+     "does not advise ... Do A ... worse: slower. ... !did not help",
+     {FIX(a, SETTING, USELESS, .loss = "slower")}},
+    {"a fatal zone",
+     BRIEF,
+     {OUTAGE},
+     "not survive the loss of zone a",
+     {FIX(a, SHAPE, CURES, SHORTER, .fatal_zone = "zone a")}},
+    {"a single voter",
+     BRIEF,
+     {OUTAGE},
+     "single voter",
+     {FIX(a, STEP, RATED(GONE, COUNT, COUNT, .single_voter = true), SHORTER)}},
+    {"a lesser harm",
+     BRIEF,
+     {OUTAGE},
+     "less serious problem: more runs had term churn",
+     {FIX(a, STEP, RATED(GONE, COUNT, term_churn, ON(8, 8)), SHORTER)}},
+    {"a worse harm is no trade-off",
+     BRIEF,
+     {OUTAGE},
+     "!trade-off",
+     {FIX(a, STEP, RATED(GONE, COUNT, data_lost, ON(8, 8)), SHORTER)}},
+    {"nor is a partial gain",
+     BRIEF,
+     {OUTAGE},
+     "!trade-off",
+     {FIX(a, STEP, RATED(LOWER, COUNT, term_churn, ON(8, 8)), SHORTER)}},
+    {"nor a gain that a free fix matches",
+     FULL,
+     {OUTAGE},
+     "!trade-off",
+     {FIX(a, STEP, HELPS), FIX(b, SETTING, RATED(GONE, COUNT, term_churn, ON(8, 8)), SHORTER)}},
+    {"an easier way to save data is always shown",
+     BRIEF,
+     {LOSS},
+     "only if data matters more ... Do B",
+     {FIX(a, SHAPE, HELPS),
+      FIX(b, SETTING, RATED(GONE, COUNT, clients_unserved, ON(8, 8)), SHORTER)}},
+    {"a longer timeout only prevents elections",
+     BRIEF,
+     {OUTAGE},
+     "clients wait for the old leader",
+     {FIX(a, LONGER, RATED(SAME, COUNT, COUNT, ON(8, 0)), .lengthens = true,
+          .variant = OUTAGE_OF(20, .changes = 0))}},
+    {"it does not even do that",
+     BRIEF,
+     {OUTAGE},
+     "did not help ... !trade-off",
+     {FIX(a, LONGER, USELESS, .lengthens = true)}},
+    {"a missed objective",
+     BRIEF,
+     {OUTAGE},
+     "misses the objective p99 ... ![none]",
+     {FIX(a, SETTING, CURES, SHORTER, .misses = "p99")}},
+    {"a missed check",
+     BRIEF,
+     {OUTAGE},
+     "misses the check c",
+     {FIX(a, SETTING, CURES, SHORTER, .misses = "c", .misses_check = true)}},
+
+    {"an ordinary failover",
+     BRIEF,
+     {ORDINARY(1)},
+     "no harm. ... no change to advise ... raftsim tune ... ![none] ... !did not help ... !Correct",
+     {FIX(a, SETTING, USELESS)}},
+    {"two of them, with a fix",
+     BRIEF,
+     {ORDINARY(2)},
+     "lost its leader 2 times ... would shorten ... Do A ... !tune",
+     {FIX(a, SETTING, HELPS)}},
+    {"nothing was run", BRIEF, {.subject = SUBJECT_ORIGINAL}, "!["},
+    {"the user's code has a bug",
+     BRIEF,
+     {OUTAGE, .buggy = "the elector"},
+     "Fix the elector first ... ![none]"},
+    {"a long run",
+     BRIEF,
+     {OUTAGE, .subject = SUBJECT_BEGINNING, .untried = 2},
+     "the first 30 s ... skipped 2 changes ... --runs ... !fault-free"},
+    {"a run without faults",
+     BRIEF,
+     {OUTAGE, .subject = SUBJECT_FAULT_FREE},
+     "2 times in 30 s ... fault-free run ... !the first"},
+    {"a veto, in brief",
+     BRIEF,
+     {OUTAGE, .why_not_shorter = "Spikes."},
+     "not advised. Use -v",
+     {FIX(a, SETTING, HELPS)}},
+    {"a veto, in full",
+     FULL,
+     {OUTAGE, .why_not_shorter = "Spikes."},
+     "not advised. Spikes.",
+     {FIX(a, SETTING, HELPS)}},
+};
+
+#define FAILOVER                                                                                   \
+    PRESET("etcd-3.5", "")                                                                         \
+    ", 'clients': [{'propose': {'every': '1s'}}]" THEN(AT("5s", "crash", "n1"))
+
+TEST_EACH(the_cause_says_no_more_than_the_reruns_showed, 0, countof(causes))
+{
+    struct advised *it = advised_run(FAILOVER);
+    struct advice advice = causes[_i].advice;
+    advice.scenario = it->scenario;
+    assert_says("the cause", necessary_causes_text(&advice), causes[_i].says);
+    advised_free(it);
+}
+END_TEST
+
+TEST_EACH(the_advice_gives_each_fix_its_figures_and_drawbacks, 0, countof(rows))
+{
+    struct advised *it = advised_run(FAILOVER);
+    struct advice advice = rows[_i].advice;
+    advice.scenario = it->scenario;
+    it->options.verbose = rows[_i].detail == FULL;
+    for (size_t i = 0; i < countof(rows->fixes) && rows[_i].fixes[i].kind; i++) {
+        struct fix *fix = fix_add(&advice.fixes, rows[_i].fixes[i].kind);
+        *fix = rows[_i].fixes[i];
+        fix->does = fix->kind->does;
+        fix->own = fix->own ? fix->own : "";
+    }
+    assert_says(rows[_i].claim, advised_text(advice_lines(&it->explain, &advice)), rows[_i].says);
+    advised_free(it);
+}
+END_TEST
