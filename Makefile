@@ -54,7 +54,7 @@ programs  = $(addprefix $(BUILD)/,raftsim unit replay conformance)
 tested    = $(or $(PROGRAMS),$(BUILD))/$(1)
 variants := build/same/gcc-O0 build/same/clang-O3
 # Tests of scripts and the Makefile, where the sanitizers have nothing to see.
-scripted := $(patsubst %,tests/cli/%.sh,build compare-builds install lint make servers tidy)
+scripted := $(patsubst %,tests/cli/%.sh,build compare-builds install lint make plant-bugs servers tidy tiers)
 # tests/tiers.txt says which test files are in check. A build without libuv lacks some files of unit tests.
 tier      = $(shell scripts/checks/tiers.py $(1) tests/$(2))
 tests_about = $(or $(shell scripts/checks/tiers.py about $(TESTS)),$(error TESTS=$(TESTS) selects no test))

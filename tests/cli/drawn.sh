@@ -10,13 +10,13 @@ if at_full_speed; then
     holds "all commands name the same gravest harm, and no green run ends broken" \
         python3 -B tests/drawn/one_account.py "$program" "$folder/account" 1 "$(few_or_all 15 60)"
     holds "both gates judge a drawn change alike, and no advice is worse" \
-        python3 -B tests/drawn/one_judge.py "$program" "$folder/judge" 1 "$(few_or_all 3 10)"
+        python3 -B tests/drawn/one_judge.py "$program" "$folder/judge" 1 "$(few_or_all 6 10)"
     holds "no gate passes a share of failed requests that rose beyond the tolerance" \
         python3 -B tests/drawn/failed_requests.py "$program" "$folder/failures" 1 "$(few_or_all 8 24)"
     holds "all commands give the same answer for an objective" \
         python3 -B tests/drawn/one_objective.py "$program" "$folder/objective" 1 "$(few_or_all 12 36)"
     holds "every judgement begins with a verdict and its reason, which agree with the exit status and all formats" \
-        python3 -B tests/drawn/verdict_laws.py "$program" "$folder/verdicts" 1 "$(few_or_all 3 8)"
+        python3 -B tests/drawn/verdict_laws.py "$program" "$folder/verdicts" 1 "$(few_or_all 5 8)"
     mkdir "$folder"/{advice,shipped}
     # Seed 68 is a regression case: its first advice used to leave nine tenths of the reported client outage.
     holds "advice does not depend on names, order or spelling; on fresh seeds it lowers the harm and adds none" \

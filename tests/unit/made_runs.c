@@ -154,7 +154,7 @@ void made_runs_free(struct made_runs *made)
     free(made);
 }
 
-void assert_says(const char *row, const char *text, const char *part)
+void assert_contains(const char *row, const char *text, const char *part)
 {
     if (part && (*part ? !strstr(text, part) : *text))
         ck_abort_msg("%s: expected \"%s\" in \"%s\"", row, part, text);

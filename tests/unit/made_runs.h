@@ -55,6 +55,6 @@ struct made_runs *made_runs_new(const struct made_group groups[MADE_GROUPS],
 void made_runs_free(struct made_runs *made);
 
 /* Fails the test unless `text` contains `part`. NULL matches any text, and "" only an empty one. */
-void assert_says(const char *row, const char *text, const char *part);
+void assert_contains(const char *row, const char *text, const char *part);
 
 #endif

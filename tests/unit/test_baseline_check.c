@@ -140,7 +140,8 @@ static const struct {
 TEST_EACH(other_faults_or_less_load_need_a_new_baseline, 0, countof(edits))
 {
     bool opened = save_and_open(&edits[_i].setup, 2);
-    assert_says("edit", opened ? "" : at.error.text, edits[_i].refusal ? edits[_i].refusal : "");
+    assert_contains("edit", opened ? "" : at.error.text,
+                    edits[_i].refusal ? edits[_i].refusal : "");
     if (opened)
         ck_assert_int_eq(at.check.runs->side_count > SAVED_AGAIN, edits[_i].reruns);
 }
@@ -250,10 +251,10 @@ TEST_EACH(a_check_fails_only_for_what_the_user_changed, 0, countof(checks))
 
     const struct judgement got = baseline_judgement(check);
     ck_assert_msg(got.word == checks[_i].word, "%s: %s", name, judgement_line(&got));
-    assert_says(name, got.reason, checks[_i].reason);
-    assert_says(name, findings_text(check), checks[_i].findings);
+    assert_contains(name, got.reason, checks[_i].reason);
+    assert_contains(name, findings_text(check), checks[_i].findings);
     if (checks[_i].json)
-        assert_says(name, json_of(check), checks[_i].json);
+        assert_contains(name, json_of(check), checks[_i].json);
 }
 
 /* ---- the reason and the findings, on made-up runs ---- */
@@ -315,11 +316,11 @@ TEST_EACH(a_check_names_what_decided_it, 0, countof(reports))
     const char *findings = findings_text(&check);
     ck_assert_int_eq(change_gate(&check.change), check.verdict);
     ck_assert_msg(got.word == reports[_i].word, "%s", judgement_line(&got));
-    assert_says("reason", got.reason, reports[_i].reason);
-    assert_says("findings", findings, reports[_i].findings);
+    assert_contains("reason", got.reason, reports[_i].reason);
+    assert_contains("findings", findings, reports[_i].findings);
     ck_assert_msg(!reports[_i].omitted || !strstr(findings, reports[_i].omitted), "%s", findings);
     if (reports[_i].json)
-        assert_says("JSON", json_of(&check), reports[_i].json);
+        assert_contains("JSON", json_of(&check), reports[_i].json);
     if (reports[_i].worst)
         ck_assert_str_eq(baseline_worst_regression_text(&check), reports[_i].worst);
     change_close(&check.change);
@@ -416,7 +417,7 @@ TEST(a_missing_baseline_names_the_command_that_creates_it)
 {
     ck_assert(!baseline_exists(at.file));
     ck_assert(!baseline_open(&at.check.baseline, baseline_path(at.file), &at.error));
-    assert_says("missing", at.error.text, "create it with raftsim baseline save");
+    assert_contains("missing", at.error.text, "create it with raftsim baseline save");
 }
 
 TEST(a_baseline_keeps_each_runs_harms_with_their_amounts)
@@ -472,7 +473,7 @@ TEST_EACH(one_failed_run_of_the_current_scenario_fails_a_check, 0, countof(failu
     sweep->verdicts[failures[_i].verdict] = sweep->first_seeds[failures[_i].verdict] = 1;
     baseline_check_judge(&at.check, BASELINE_TOLERANCE);
     ck_assert_int_eq(at.check.verdict, failures[_i].wanted);
-    assert_says("failure", baseline_reason(&at.check), failures[_i].reason);
+    assert_contains("failure", baseline_reason(&at.check), failures[_i].reason);
 }
 
 /* clang-format off */
@@ -500,7 +501,7 @@ TEST_EACH(an_undecided_check_says_what_is_in_doubt, 0, countof(doubts))
     sides[SAVED_AGAIN].facts[0].done = sides[NOW].facts[0].done = true;
     baseline_check_judge(&at.check, BASELINE_TOLERANCE);
     ck_assert_int_eq(at.check.verdict, VERDICT_UNDECIDED);
-    assert_says("doubt", baseline_reason(&at.check), doubts[_i].why);
+    assert_contains("doubt", baseline_reason(&at.check), doubts[_i].why);
 }
 
 /* ---- saving again ---- */

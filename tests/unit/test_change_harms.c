@@ -228,12 +228,12 @@ TEST_EACH(a_sign_test_over_the_seeds_rates_a_harm, 0, countof(ratings))
     const struct harm_comparison harms = harms_compare(made->runs, 0, 1, 0);
     uint32_t row = harms_headline_row(&harms);
     ck_assert_msg(harms.verdict == ratings[_i].rating, "%s: %s", name, rating_name(harms.verdict));
-    assert_says(name, row == HARM_ROWS ? "" : harm_change_text(&harms, row, "under A"),
-                ratings[_i].says);
+    assert_contains(name, row == HARM_ROWS ? "" : harm_change_text(&harms, row, "under A"),
+                    ratings[_i].says);
     if (ratings[_i].json) {
         cJSON *tree = harm_change_to_json(&harms, row);
         char *json = cJSON_PrintUnformatted(tree);
-        assert_says(name, json, ratings[_i].json);
+        assert_contains(name, json, ratings[_i].json);
         cJSON_free(json);
         cJSON_Delete(tree);
     }
@@ -257,7 +257,7 @@ TEST_EACH(a_symptom_is_gone_only_if_the_change_removed_it, 0, countof(symptoms))
     struct made_runs *made =
         made_runs_new(symptoms[_i].groups, (struct made_sides){.a = CHECKS, .b = CHECKS}, NULL);
     const struct harm_comparison harms = harms_compare(made->runs, 0, 1, 0);
-    assert_says("symptom", describe_vanished_symptom(&harms), symptoms[_i].says);
+    assert_contains("symptom", describe_vanished_symptom(&harms), symptoms[_i].says);
     made_runs_free(made);
 }
 

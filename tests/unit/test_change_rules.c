@@ -92,7 +92,7 @@ TEST_EACH(only_safety_and_data_matter_more_than_objectives, 0, countof(objective
     enum rating got = weigh_objectives(&verdict, objectives[_i].so_far, &a, &b);
     ck_assert_msg(got == objectives[_i].rating, "%s: %s", objectives[_i].name, rating_name(got));
     ck_assert((verdict.reason == REASON_OBJECTIVE) == (got != objectives[_i].so_far));
-    assert_says(objectives[_i].name, text_of(&verdict.reason_words), objectives[_i].says);
+    assert_contains(objectives[_i].name, text_of(&verdict.reason_words), objectives[_i].says);
     text_close(&verdict.reason_words);
 }
 
@@ -171,7 +171,7 @@ TEST_EACH(a_slower_failover_is_a_fair_price_for_a_safe_timeout, 0, countof(timeo
                   "%s: %s, gate %s, veto \"%s\": %s", timeouts[_i].name, rating_name(got.rating),
                   verdict_name(change_gate(&got)), text_of(&got.veto), text);
     ck_assert(change_has_cost(&got) == timeouts[_i].vetoed);
-    assert_says(timeouts[_i].name, text, timeouts[_i].says);
+    assert_contains(timeouts[_i].name, text, timeouts[_i].says);
     change_close(&got);
     made_runs_free(made);
 }

@@ -253,9 +253,9 @@ TEST_EACH(a_changed_setting_is_untested_if_no_run_depends_on_it, 0, countof(sett
     struct scenario scenarios[2];
     struct runs *runs = run_both(scenarios, settings[_i].sides);
     struct differences untested = find_untested_settings(runs, 0, 1);
-    assert_says(settings[_i].name, describe_untested_settings(&untested), settings[_i].says);
-    assert_says(settings[_i].name, describe_settings_no_fault_tests(&untested),
-                untested.count ? "no standard fault exercises " : "");
+    assert_contains(settings[_i].name, describe_untested_settings(&untested), settings[_i].says);
+    assert_contains(settings[_i].name, describe_settings_no_fault_tests(&untested),
+                    untested.count ? "no standard fault exercises " : "");
     differences_close(&untested);
     close_both(runs, scenarios);
 }

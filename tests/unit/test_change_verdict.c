@@ -44,7 +44,7 @@ static void assert_verdict(const struct row *row)
                       got.reason == row->reason && change_has_cost(&got) == row->has_cost,
                   "%s: %s, gate %s, reason %d, cost %d: %s", row->name, rating_name(got.rating),
                   verdict_name(change_gate(&got)), got.reason, change_has_cost(&got), text);
-    assert_says(row->name, text, row->says);
+    assert_contains(row->name, text, row->says);
     if (row->metric && row->rating == RATING_WORSE)
         ck_assert_msg(got.deciding == got.comparisons, "%s: another metric decides", row->name);
     if (row->rating == RATING_UNSURE || row->needs_seeds)
