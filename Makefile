@@ -131,7 +131,7 @@ release-check: ## every stage, with all scenarios that the laws draw
 compatible: $(call tested,raftsim) $(OLD) ## statuses, JSON and CSV match the last release's: [OLD=PROGRAM]
 	@scripts/checks/compare-builds $(OLD) $< --intended tests/builds/intended.ini
 quick: build/quick ## units, tidy, goldens and transcripts: run it after each change
-	@PROGRAMS=$< scripts/checks/check units tidy golden transcripts
+	@PROGRAMS=$< scripts/checks/check test tidy golden transcripts
 tidy: ## layers, include cycles, banned words, tables and files
 	@scripts/checks/tidy.py
 lint: ## clang-tidy, shellcheck, mypy and actionlint

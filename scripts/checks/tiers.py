@@ -49,7 +49,7 @@ def all_tests() -> list[Test]:
 
 def cli_tests_about(name: str) -> list[Test]:
     tests = [test for test in all_tests() if test.path.startswith("tests/cli/")]
-    pattern = re.compile(rf"tests/cli/{re.escape(name)}((-.*)?\.sh)?")
+    pattern = re.compile(rf"tests/cli/{re.escape(name.removeprefix('tests/cli/'))}((-.*)?\.sh)?")
     found = [test for test in tests if name in test.about or pattern.fullmatch(test.path)]
     if not found:
         names = {word for test in tests for word in (pathlib.Path(test.path).stem, *test.about)}
@@ -62,6 +62,7 @@ def cli_tests_about(name: str) -> list[Test]:
 def list_errors() -> list[str]:
     """What `make tidy` finds wrong with the list. It adds up recorded costs, and times nothing."""
     errors, seen = [], set()
+    commands = re.findall(r"^ROW\((\w+),", pathlib.Path("sim/cli/commands.def").read_text(), re.M)
     for number, line in enumerate(LIST.read_text().splitlines(), 1):
         if not line or line.startswith("#"):
             continue
@@ -72,10 +73,10 @@ def list_errors() -> list[str]:
             errors.append(f"{LIST}:{number}: {row[3]} {'is listed twice' if row[3] in seen else 'does not exist'}")
         else:
             seen.add(row[3])
+            errors += [f"{LIST}:{number}: unknown command {word}" for word in row[4].split() if word not in commands]
     core = [test for test in all_tests() if test.tier == "check"]
     if (cost_s := sum(test.cost_s for test in core)) > CHECK_BUDGET_S:
         errors.append(f"{LIST}: make check's files cost {cost_s:.1f} CPU s, at most {CHECK_BUDGET_S}: move one to ci")
-    commands = re.findall(r"^ROW\((\w+),", pathlib.Path("sim/cli/commands.def").read_text(), re.M)
     errors += [f"{LIST}: make check has no file about the command {command}"
                for command in commands if not any(command in test.about for test in core)]
     claims = "".join(pathlib.Path(test.path).read_text() for test in core)

@@ -1,8 +1,13 @@
 # Runs explained: what is said of known stories, advice that works, refusals.
 . tests/cli/lib/claims.sh
 
-# Most claims read the story, so the advice is tried on few seeds. A later --runs overrides that.
-explain() { "$program" explain -v --runs 2 "$@" >"$folder/out" 2>"$folder/err"; }
+# Most claims read the story, so CI tries the advice on two seeds, unless the claim gives a number.
+explain()
+{
+    local runs=()
+    [[ -n ${THOROUGH-} || " $* " =~ \ --(runs|seeds)\  ]] || runs=(--runs 2)
+    "$program" explain -v "$@" "${runs[@]}" >"$folder/out" 2>"$folder/err"
+}
 story() # name, raft options, timeline: three nodes, n1 is made leader at 1 s, n2 asks at 3 s
 {
     cat >"$folder/$1.json" <<END

@@ -31,8 +31,8 @@ list_errors "${rows[@]}" "check 197.0 tests/cli/explain-new.sh"
 holds "files that cost exactly the budget are accepted" test ! -s "$folder/out"
 list_errors "${rows[@]}" "check 197.1 tests/cli/explain-new.sh"
 tells "more is refused" "cost 200.1 CPU s, at most 200"
-list_errors "${rows[@]}" "ci 1.0 tests/cli/gone.sh" "${rows[0]}" "nightly 1.0 tests/cli/long.sh"
-tells "so are a missing file, a repeated one and an unknown tier" \
+list_errors "${rows[@]}" "ci 1.0 tests/cli/gone.sh" "${rows[0]}" "nightly 1.0 tests/cli/long.sh" "ci 1.0 tests/cli/explain-new.sh rnu"
+tells "so are a missing file, a repeated one, and an unknown tier or command" "tiers.txt:8: unknown command rnu" \
     "tiers.txt:5: tests/cli/gone.sh does not exist" "tiers.txt:6: tests/cli/run.sh is listed twice" "tiers.txt:7: expected"
 list_errors "${rows[@]:1}"
 tells "check must have every command and exit status" "about the command run" "the exit status 143"

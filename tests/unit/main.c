@@ -1,5 +1,6 @@
 #include "tests/unit/unit.h"
 
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -36,29 +37,33 @@ TCase *unit_case_of(const char *file)
     return suites[i].tests;
 }
 
-static Suite *suite_of(const char *file)
+static bool is_named(const char *file, char **names)
+{
+    while (*names && strcmp(*names, file) != 0)
+        names++;
+    return *names != NULL;
+}
+
+static bool is_built_in(const char *file)
 {
     for (size_t i = 0; i < suite_count; i++)
         if (strcmp(suites[i].file, file) == 0)
-            return suites[i].suite;
-    return NULL;
+            return true;
+    return false;
 }
 
 /* Runs the tests of the given source files, or all tests. */
 int main(int argc, char **argv)
 {
-    SRunner *runner = srunner_create(NULL);
-    for (size_t i = 0; argc == 1 && i < suite_count; i++)
-        srunner_add_suite(runner, suites[i].suite);
-    for (int i = 1; i < argc; i++) {
-        Suite *suite = suite_of(argv[i]);
-        if (!suite) {
+    for (int i = 1; i < argc; i++)
+        if (!is_built_in(argv[i])) {
             fprintf(stderr, "unit: no tests of %s are built in\n", argv[i]);
-            srunner_free(runner);
             return EXIT_FAILURE;
         }
-        srunner_add_suite(runner, suite);
-    }
+    SRunner *runner = srunner_create(NULL);
+    for (size_t i = 0; i < suite_count; i++)
+        if (argc == 1 || is_named(suites[i].file, argv + 1))
+            srunner_add_suite(runner, suites[i].suite);
     srunner_run_all(runner, CK_ENV);
     int run = srunner_ntests_run(runner);
     int failed = srunner_ntests_failed(runner);
