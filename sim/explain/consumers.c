@@ -119,7 +119,7 @@ static const char *coordinator_unreachable_text(const struct explain *explain)
             continue;
         return str("From %s, group %s could not reach its coordinator, the leader of %s, for %s.",
                    str_at(wait.longest.from_ns), plan->group,
-                   partition_name(scenario, plan->coordinator_partition).text, str_span(length_ns));
+                   partition_name(scenario, plan->coordinator_partition), str_span(length_ns));
     }
     return "";
 }

@@ -1305,7 +1305,7 @@ struct lines partition_timeline_lines(const struct explain *explain,
                       failover->leader == (successor ? successor->leader : failover->lost)
                           ? "resumed"
                           : "took over",
-                      partition_name(explain->page.scenario, outage->partition).text));
+                      partition_name(explain->page.scenario, outage->partition)));
     return lines;
 }
 

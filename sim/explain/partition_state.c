@@ -91,6 +91,6 @@ const char *partition_state_text(const struct cluster_state *cluster, uint32_t p
     for (uint32_t position = 0; position < layout->stride; position++)
         if (state->isr & metadata_at(position))
             strs_add(&isr, node_name(cluster, metadata_replica(layout, partition, position)));
-    return SENTENCES(str("%s %s.", partition_name(cluster->scenario, partition).text, leader),
+    return SENTENCES(str("%s %s.", partition_name(cluster->scenario, partition), leader),
                      IF(isr.count, "The ISR is %s.", strs_join(isr, ", ")));
 }

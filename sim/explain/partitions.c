@@ -220,8 +220,8 @@ static const char *other_stall_text(const struct explain *explain)
         if (!one->episode && (one->from_ns > outages->to_ns || one->to_ns < outages->from_ns))
             return str("%s, writes to %s stalled from %s to %s.",
                        one->from_ns < outages->from_ns ? "Earlier" : "Later",
-                       partition_name(explain->page.scenario, one->partition).text,
-                       str_at(one->from_ns), str_at(one->to_ns));
+                       partition_name(explain->page.scenario, one->partition), str_at(one->from_ns),
+                       str_at(one->to_ns));
     return "";
 }
 

@@ -52,7 +52,7 @@ const char *format_count_of_others(uint64_t count, const char *noun)
 
 const char *partition_name_of(const struct explain *explain, uint32_t partition)
 {
-    return str("%s", partition_name(explain->page.scenario, partition).text);
+    return str("%s", partition_name(explain->page.scenario, partition));
 }
 
 const char *translated(const struct explain *explain, const char *format, ...)

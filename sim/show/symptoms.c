@@ -79,7 +79,7 @@ static struct symptom symptom_of_outage(const struct run *run, const struct outa
     } else if (outage->who.kind == FLOW_CONSUMER) {
         symptom.kind = SYMPTOM_CONSUMER;
         symptom.words = str("%s waited %s for %s", who, length,
-                            partition_name(run->scenario, symptom.partition - 1).text);
+                            partition_name(run->scenario, symptom.partition - 1));
     } else {
         symptom.kind = SYMPTOM_CLIENT;
         symptom.words = str("%s%s waited %s%s", IF(symptom.partition, "writes to "), who, length,
@@ -168,15 +168,14 @@ static void add_partition_events(const struct run *run, struct symptoms *all)
         if (one->cause == PARTITION_LOST_START ||
             (one->outcome != PARTITION_ELECTED && one->outcome != PARTITION_KEPT))
             continue;
-        add_symptom(
-            all,
-            (struct symptom){
-                .kind = SYMPTOM_ELECTION,
-                .partition = 1 + one->partition,
-                .from_ns = min_u64(one->elected_ns, one->end_ns),
-                .words = str("%s: %s", partition_name(run->scenario, one->partition).text,
-                             one->leader == one->lost ? "same leader re-elected" : "new leader"),
-                .routine = !is_unplanned_partition_election(run->cluster, one)});
+        add_symptom(all, (struct symptom){
+                             .kind = SYMPTOM_ELECTION,
+                             .partition = 1 + one->partition,
+                             .from_ns = min_u64(one->elected_ns, one->end_ns),
+                             .words = str("%s: %s", partition_name(run->scenario, one->partition),
+                                          one->leader == one->lost ? "same leader re-elected"
+                                                                   : "new leader"),
+                             .routine = !is_unplanned_partition_election(run->cluster, one)});
     }
 }
 

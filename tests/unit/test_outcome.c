@@ -186,7 +186,7 @@ static struct outcome_period read_period(const struct scenario *scenario, const 
         if (strcmp(outcome_kind_name(kind), json_member(item, "kind")->valuestring) == 0)
             period.kind = kind;
     for (uint32_t i = 0; partition && i < scenario->layout.partition_count; i++)
-        if (strcmp(partition_name(scenario, i).text, partition->valuestring) == 0)
+        if (strcmp(partition_name(scenario, i), partition->valuestring) == 0)
             period.partition = i;
     for (const cJSON *name = brokers ? brokers->child : NULL; name; name = name->next)
         period.brokers |= (uint32_t)(UINT64_C(1) << node_named(scenario, name) >> 1);

@@ -237,7 +237,7 @@ struct flow_id decode_client_or_partition(uint32_t encoded)
 const char *client_or_partition_text(const struct scenario *scenario, struct flow_id id)
 {
     if (id.kind == FLOW_PARTITION)
-        return str("%s", partition_name(scenario, id.number).text);
+        return str("%s", partition_name(scenario, id.number));
     if (find_consumer_plan(scenario, id))
         return str("group %s", find_consumer_plan(scenario, id)->group);
     return scenario->client_count == 1 ? "the client" : str("client %u", id.number);

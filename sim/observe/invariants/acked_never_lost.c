@@ -48,7 +48,7 @@ static void tell(const struct cluster_state *cluster, uint32_t partition, uint32
     cluster_break(cluster, invariant_acked_never_lost.name, node, promise->node,
                   "%s leads %s in epoch %u without record %u at offset %llu, which %s acknowledged "
                   "with acks all in epoch %u",
-                  node_name(cluster, node), partition_name(cluster->scenario, partition).text,
+                  node_name(cluster, node), partition_name(cluster->scenario, partition),
                   replica->epoch, promise->record, (unsigned long long)promise->end - 1,
                   node_name(cluster, promise->node), promise->epoch);
 }

@@ -52,7 +52,7 @@ static void check_high_watermark_replication(void *state, const struct cluster_s
             cluster, invariant_committed_by_min_insync.name, record->node, 0,
             "%s raised the high watermark of %s to %llu in leader epoch %llu; "
             "min_insync_replicas is %u, and %u hold the records",
-            node_name(cluster, record->node), partition_name(cluster->scenario, partition).text,
+            node_name(cluster, record->node), partition_name(cluster->scenario, partition),
             (unsigned long long)record->value, (unsigned long long)record->term, least, holders);
 }
 

@@ -28,13 +28,13 @@ static void check_leader_comes_from_isr(void *state, const struct cluster_state 
     if (!(change.leader & change.after->isr))
         cluster_break(cluster, invariant_elect_from_isr.name, record->node, record->peer,
                       "%s leads %s, but is missing from the new ISR",
-                      broker_name_with_id(cluster, record->peer).text,
-                      partition_name_with_id(cluster, change.partition).text);
+                      broker_name_with_id(cluster, record->peer),
+                      partition_name_with_id(cluster, change.partition));
     else if (is_unclean && why_unclean_forbidden(&change))
         cluster_break(cluster, invariant_elect_from_isr.name, record->node, record->peer,
                       "%s was elected for %s from outside the ISR, although %s",
-                      broker_name_with_id(cluster, record->peer).text,
-                      partition_name_with_id(cluster, change.partition).text,
+                      broker_name_with_id(cluster, record->peer),
+                      partition_name_with_id(cluster, change.partition),
                       why_unclean_forbidden(&change));
 }
 

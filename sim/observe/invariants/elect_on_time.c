@@ -30,11 +30,11 @@ static void check_election_deadlines(void *state, const struct cluster_state *cl
         if (deadline)
             deadline_report_missed(
                 cluster, &invariant_elect_on_time, deadline,
-                "%s %s, although its replica %s is %s%s", partition_name_with_id(cluster, i).text,
+                "%s %s, although its replica %s is %s%s", partition_name_with_id(cluster, i),
                 is->leader     ? "kept a leader that was silent for the timeout"
                 : is->assigned ? "got no leader"
                                : "was not created",
-                first_replica_name_with_id(cluster, i, candidates).text,
+                first_replica_name_with_id(cluster, i, candidates),
                 view_has_sessions(view) ? "unfenced" : "alive",
                 !is->assigned          ? ""
                 : candidates & is->isr ? " and in the ISR"

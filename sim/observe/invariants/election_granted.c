@@ -32,8 +32,8 @@ static void check_requested_elections(void *state, const struct cluster_state *c
             deadline_report_missed(
                 cluster, &invariant_election_granted, deadline,
                 "an operator requested %s election for %s, but %s was not elected",
-                is->leader ? "a preferred" : "an unclean", partition_name_with_id(cluster, i).text,
-                first_replica_name_with_id(cluster, i, view_healthy_replicas(view, i)).text);
+                is->leader ? "a preferred" : "an unclean", partition_name_with_id(cluster, i),
+                first_replica_name_with_id(cluster, i, view_healthy_replicas(view, i)));
     }
 }
 

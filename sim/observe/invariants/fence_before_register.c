@@ -10,7 +10,7 @@ static void check_fenced_before_register(void *state, const struct cluster_state
         cluster_break(cluster, invariant_fence_before_register.name, record->node, command->broker,
                       "%s was registered again while it was unfenced, so it keeps its leaderships "
                       "and its place in ISRs",
-                      broker_name_with_id(cluster, command->broker).text);
+                      broker_name_with_id(cluster, command->broker));
 }
 
 const struct invariant invariant_fence_before_register = {

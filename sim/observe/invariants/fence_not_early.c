@@ -15,7 +15,7 @@ static void check_fencing_not_early(void *state, const struct cluster_state *clu
     cluster_break(cluster, invariant_fence_not_early.name, record->node, command->broker,
                   "%s was fenced only %s after %s, although the timeout is %s and it had neither "
                   "stopped nor restarted",
-                  broker_name_with_id(cluster, command->broker).text,
+                  broker_name_with_id(cluster, command->broker),
                   short_span(view_longest_silence_ns(view, command->broker)).text,
                   was_heard ? "its last heartbeat"
                             : "this controller's election, which starts a new session",

@@ -19,12 +19,12 @@ static void check_fencing_deadlines(void *state, const struct cluster_state *clu
                 cluster, &invariant_fence_on_time, deadline,
                 "%s was not fenced, although its registered incarnation sent no heartbeat "
                 "for %s and the timeout is %s",
-                broker_name_with_id(cluster, id).text, short_span(silence_ns).text,
+                broker_name_with_id(cluster, id), short_span(silence_ns).text,
                 short_duration(view->options->timeout_ns).text);
         else if (deadline && is_handling_heartbeat_from(cluster, id))
             deadline_report_missed(cluster, &invariant_fence_on_time, deadline,
                                    "%s was not fenced, although its heartbeats have \"stops\" set",
-                                   broker_name_with_id(cluster, id).text);
+                                   broker_name_with_id(cluster, id));
     }
 }
 

@@ -22,7 +22,7 @@ static void check_partition_isr(const struct cluster_state *cluster, uint32_t no
                       "%s is fenced and %s %s in partition epoch %u", node_name(cluster, broker),
                       is->leader == broker && metadata_count(is->isr) == 1 ? "is the leader of"
                                                                            : "still in the ISR of",
-                      partition_name(cluster->scenario, partition).text, is->partition_epoch);
+                      partition_name(cluster->scenario, partition), is->partition_epoch);
         return;
     }
 }

@@ -17,7 +17,7 @@ static void judge(const struct cluster_state *cluster, const struct record *reco
                       "%s leads %s in epoch %llu and its high watermark was %llu and is %llu; its "
                       "log ends at %llu",
                       node_name(cluster, record->node),
-                      partition_name(cluster->scenario, partition).text,
+                      partition_name(cluster->scenario, partition),
                       (unsigned long long)record->term, (unsigned long long)before,
                       (unsigned long long)now, (unsigned long long)replica->end);
 }

@@ -13,8 +13,8 @@ static void check_initial_isr(const struct cluster_state *cluster, const struct 
         cluster_break(
             cluster, invariant_isr_as_requested.name, record->node, 0,
             "%s was created %s %s in its ISR, although that replica is %s",
-            partition_name_with_id(cluster, change->partition).text, fenced ? "with" : "without",
-            first_replica_name_with_id(cluster, change->partition, fenced ? fenced : missing).text,
+            partition_name_with_id(cluster, change->partition), fenced ? "with" : "without",
+            first_replica_name_with_id(cluster, change->partition, fenced ? fenced : missing),
             fenced ? "fenced or not registered" : "unfenced");
 }
 
@@ -34,10 +34,9 @@ static void check_isr_change(const struct cluster_state *cluster, const struct r
             cluster, invariant_isr_as_requested.name, record->node, 0,
             "%s %s the ISR of %s, although its leader had not requested that in the "
             "current partition epoch, %u",
-            first_replica_name_with_id(cluster, change->partition, added ? added : removed).text,
+            first_replica_name_with_id(cluster, change->partition, added ? added : removed),
             added ? "joined" : "was removed from",
-            partition_name_with_id(cluster, change->partition).text,
-            change->before->partition_epoch);
+            partition_name_with_id(cluster, change->partition), change->before->partition_epoch);
 }
 
 /* Checks that the ISR in a proposed change is not empty, and is a valid first ISR or a permitted
@@ -51,7 +50,7 @@ static void check_proposed_isr(void *state, const struct cluster_state *cluster,
         cluster_break(
             cluster, invariant_isr_as_requested.name, record->node, 0,
             "the ISR of %s was emptied, although its last member must stay even when it is fenced",
-            partition_name_with_id(cluster, change.partition).text);
+            partition_name_with_id(cluster, change.partition));
     else if (change.before->assigned)
         check_isr_change(cluster, record, &change);
     else

@@ -32,7 +32,7 @@ static void check_change_updates_isr(const struct cluster_state *cluster,
             return;
     cluster_break(cluster, invariant_isr_request_granted.name, record->node, 0,
                   "the leader of %s requested another ISR, but the change keeps the old one",
-                  partition_name_with_id(cluster, change.partition).text);
+                  partition_name_with_id(cluster, change.partition));
 }
 
 /* Starts a deadline when a leader makes a valid ISR request. Reports a violation if a request
@@ -54,7 +54,7 @@ static void check_isr_request_deadlines(void *state, const struct cluster_state 
                 "the leader of %s requests to %s its ISR of %u (min_insync is %u), but no "
                 "change in partition epoch "
                 "%u was proposed",
-                partition_name_with_id(cluster, i).text,
+                partition_name_with_id(cluster, i),
                 input->isr == is->isr   ? "confirm"
                 : input->isr & ~is->isr ? "expand"
                                         : "shrink",

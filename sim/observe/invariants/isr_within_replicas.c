@@ -11,7 +11,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         cluster_break(cluster, invariant_isr_within_replicas.name, record->node, 0,
                       "%s in partition epoch %u: of its replicas (bits %#x), in sync are %#x, and "
                       "eligible besides %#x",
-                      partition_name(cluster->scenario, partition).text, is->partition_epoch,
+                      partition_name(cluster->scenario, partition), is->partition_epoch,
                       is->replicas, is->isr, is->elr);
 }
 

@@ -18,7 +18,7 @@ static void blame(const struct cluster_state *cluster, uint32_t partition,
 {
     cluster_break(cluster, invariant_leader_in_isr.name, is->leader, 0,
                   "%s leads %s from leader epoch %u on and %s", node_name(cluster, is->leader),
-                  partition_name(cluster->scenario, partition).text, is->leader_epoch, what);
+                  partition_name(cluster->scenario, partition), is->leader_epoch, what);
 }
 
 /* Until the ISR of a new partition is written, nobody can say who is in it. A leader that is alone

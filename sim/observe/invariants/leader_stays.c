@@ -16,8 +16,8 @@ static void check_healthy_leader_not_replaced(void *state, const struct cluster_
         return;
     cluster_break(cluster, invariant_leader_stays.name, record->node, old,
                   "%s lost the leadership of %s although it was healthy, and %s",
-                  broker_name_with_id(cluster, old).text,
-                  partition_name_with_id(cluster, change.partition).text,
+                  broker_name_with_id(cluster, old),
+                  partition_name_with_id(cluster, change.partition),
                   !change.leader ? "no other broker got it"
                   : is_requested ? "the new leader is not the preferred replica"
                                  : "neither \"rebalance\" nor an operator asked for that");

@@ -9,7 +9,7 @@ static void check_leader_epoch_bumped(void *state, const struct cluster_state *c
         change.after->leader_epoch == change.before->leader_epoch)
         cluster_break(cluster, invariant_new_leader_epoch.name, record->node, 0,
                       "the leader of %s changed from %u to %u without \"new_leader_epoch\"",
-                      partition_name_with_id(cluster, change.partition).text, change.before->leader,
+                      partition_name_with_id(cluster, change.partition), change.before->leader,
                       change.after->leader);
 }
 

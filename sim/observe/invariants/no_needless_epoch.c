@@ -29,8 +29,8 @@ static void check_epoch_is_needed(void *state, const struct cluster_state *clust
     cluster_break(cluster, invariant_no_needless_epoch.name, record->node, record->peer,
                   "%s got a new leader epoch that nobody had requested, although it kept its ISR "
                   "and still had %s as its leader",
-                  partition_name_with_id(cluster, change.partition).text,
-                  record->peer ? broker_name_with_id(cluster, record->peer).text : "no broker");
+                  partition_name_with_id(cluster, change.partition),
+                  record->peer ? broker_name_with_id(cluster, record->peer) : "no broker");
 }
 
 const struct invariant invariant_no_needless_epoch = {

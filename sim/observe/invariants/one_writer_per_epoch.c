@@ -43,7 +43,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         cluster_break(cluster, invariant_one_writer_per_epoch.name, record->node, (uint32_t)first,
                       "%s stores a client's record in %s in leader epoch %llu, in which %s did too",
                       node_name(cluster, record->node),
-                      partition_name(cluster->scenario, partition).text,
+                      partition_name(cluster->scenario, partition),
                       (unsigned long long)record->term, node_name(cluster, (uint32_t)first));
 }
 

@@ -24,7 +24,7 @@ static void compare(const struct cluster_state *cluster, struct epochs *before, 
         cluster_break(cluster, invariant_partition_epoch_never_back.name, node, 0,
                       "%s: in the metadata of %s, leader epoch %u and partition epoch %u become %u "
                       "and %u",
-                      partition_name(cluster->scenario, partition).text, node_name(cluster, node),
+                      partition_name(cluster->scenario, partition), node_name(cluster, node),
                       before->leader_epoch, before->partition_epoch, now.leader_epoch,
                       now.partition_epoch);
     *before = now;

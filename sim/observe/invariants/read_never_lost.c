@@ -31,7 +31,7 @@ static void tell(const struct cluster_state *cluster, uint32_t partition, uint32
     cluster_break(cluster, invariant_read_never_lost.name, node, promise->node,
                   "%s leads %s in epoch %u without the records before offset %llu that could be "
                   "read at %s in epoch %u",
-                  node_name(cluster, node), partition_name(cluster->scenario, partition).text,
+                  node_name(cluster, node), partition_name(cluster->scenario, partition),
                   replica->epoch, (unsigned long long)promise->end,
                   node_name(cluster, promise->node), promise->epoch);
 }

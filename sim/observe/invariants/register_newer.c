@@ -18,7 +18,7 @@ static void check_registered_incarnation(void *state, const struct cluster_state
     if (is_older || !command->incarnation || command->incarnation > max_u64(newest, registered))
         cluster_break(cluster, invariant_register_newer.name, record->node, command->broker,
                       "%s was registered with incarnation %" PRIu64 ", but %s incarnation %" PRIu64,
-                      broker_name_with_id(cluster, command->broker).text, command->incarnation,
+                      broker_name_with_id(cluster, command->broker), command->incarnation,
                       is_older ? "it was already registered with" : "its newest heartbeat has",
                       is_older ? registered : newest);
 }

@@ -29,7 +29,7 @@ static void check_registration_deadlines(void *state, const struct cluster_state
             deadline_report_missed(cluster, &invariant_register_on_time, deadline,
                                    "%s sends heartbeats with incarnation %" PRIu64
                                    ", but was not registered",
-                                   broker_name_with_id(cluster, id).text, view->brokers[id].newest);
+                                   broker_name_with_id(cluster, id), view->brokers[id].newest);
     }
 }
 

@@ -29,7 +29,7 @@ static void check_unfencing_deadlines(void *state, const struct cluster_state *c
             deadline_report_missed(
                 cluster, &invariant_unfence_on_time, deadline,
                 "%s is alive and has applied its epoch %" PRIu64 ", but was not unfenced",
-                broker_name_with_id(cluster, id).text, view->applied->brokers[id].epoch);
+                broker_name_with_id(cluster, id), view->applied->brokers[id].epoch);
     }
 }
 

@@ -36,7 +36,7 @@ static void check_unfenced_broker_is_ready(void *state, const struct cluster_sta
     struct text reason = {0};
     append_why_not_ready(view, command->broker, &reason);
     cluster_break(cluster, invariant_unfence_when_ready.name, record->node, command->broker,
-                  "%s was unfenced although %s", broker_name_with_id(cluster, command->broker).text,
+                  "%s was unfenced although %s", broker_name_with_id(cluster, command->broker),
                   text_of(&reason));
     text_close(&reason);
 }

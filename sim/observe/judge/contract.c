@@ -1,8 +1,9 @@
 #include "sim/observe/judge/contract.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
+
+#include "sim/base/str.h"
 
 /* Returns the partition's state before and after the change that the elector has just proposed. */
 struct proposed_change proposed_change_of(const struct cluster_state *cluster,
@@ -27,25 +28,18 @@ bool was_isr_change_requested(const struct proposed_change *change, uint16_t add
     return false;
 }
 
-/* Returns a name for violation messages, such as "b2 (broker 2)". */
-struct name_with_id broker_name_with_id(const struct cluster_state *cluster, uint32_t broker)
+const char *broker_name_with_id(const struct cluster_state *cluster, uint32_t broker)
 {
-    struct name_with_id name;
-    snprintf(name.text, sizeof name.text, "%.30s (broker %u)", node_name(cluster, broker), broker);
-    return name;
+    return str("%s (broker %u)", node_name(cluster, broker), broker);
 }
 
-/* Returns a name for violation messages, such as "orders/0 (partition 3)". */
-struct name_with_id partition_name_with_id(const struct cluster_state *cluster, uint32_t partition)
+const char *partition_name_with_id(const struct cluster_state *cluster, uint32_t partition)
 {
-    struct name_with_id name;
-    snprintf(name.text, sizeof name.text, "%.40s (partition %u)",
-             partition_name(cluster->scenario, partition).text, partition);
-    return name;
+    return str("%s (partition %u)", partition_name(cluster->scenario, partition), partition);
 }
 
-struct name_with_id first_replica_name_with_id(const struct cluster_state *cluster,
-                                               uint32_t partition, uint16_t set)
+const char *first_replica_name_with_id(const struct cluster_state *cluster, uint32_t partition,
+                                       uint16_t set)
 {
     must(set != 0);
     return broker_name_with_id(cluster,

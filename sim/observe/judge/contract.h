@@ -50,15 +50,12 @@ bool was_isr_change_requested(const struct proposed_change *change, uint16_t add
 
 /* A name such as "b2 (broker 2)" or "orders/0 (partition 3)". It includes the number because the
  * elector protocol uses only numbers. */
-struct name_with_id {
-    char text[100];
-};
-struct name_with_id broker_name_with_id(const struct cluster_state *cluster, uint32_t broker);
-struct name_with_id partition_name_with_id(const struct cluster_state *cluster, uint32_t partition);
+const char *broker_name_with_id(const struct cluster_state *cluster, uint32_t broker);
+const char *partition_name_with_id(const struct cluster_state *cluster, uint32_t partition);
 /* Returns the name of the first broker in `set`, a non-empty bit mask of the partition's
  * replicas. */
-struct name_with_id first_replica_name_with_id(const struct cluster_state *cluster,
-                                               uint32_t partition, uint16_t set);
+const char *first_replica_name_with_id(const struct cluster_state *cluster, uint32_t partition,
+                                       uint16_t set);
 
 /* ---- commands that are due ---- */
 

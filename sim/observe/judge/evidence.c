@@ -281,7 +281,7 @@ static const char *field_text(const struct scenario *scenario, const struct reco
     case 'p':
         return record->peer ? scenario->nodes[record->peer].name : "nobody";
     case 'q':
-        return str("%s", partition_name(scenario, (uint32_t)record->index).text);
+        return str("%s", partition_name(scenario, (uint32_t)record->index));
     case 'm':
         return str("%s", message_noun(record->message).text);
     case 'w':

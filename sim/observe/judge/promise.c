@@ -1,7 +1,8 @@
 #include "sim/observe/judge/promise.h"
 
-#include <stdio.h>
 #include <stdlib.h>
+
+#include "sim/base/str.h"
 
 void promise_book_open(void *state, const struct cluster_state *cluster)
 {
@@ -70,11 +71,8 @@ void promise_book_led(struct promise_book *book, const struct cluster_state *clu
     *held = 0;
 }
 
-struct short_text partition_name(const struct scenario *scenario, uint32_t partition)
+const char *partition_name(const struct scenario *scenario, uint32_t partition)
 {
     uint32_t topic = scenario->layout.topic_of[partition];
-    struct short_text name;
-    snprintf(name.text, sizeof name.text, "%.28s/%u", scenario->topic_names[topic],
-             partition - scenario->topics[topic].first);
-    return name;
+    return str("%s/%u", scenario->topic_names[topic], partition - scenario->topics[topic].first);
 }

@@ -105,7 +105,7 @@ static inline bool promise_void(const struct promises *promises, const struct pr
     return promise->epoch < promises->void_epoch && promise->end > promises->void_end;
 }
 
-/* "orders/0": as the plan calls it. */
-struct short_text partition_name(const struct scenario *scenario, uint32_t partition);
+/* Returns a name such as "orders/0", as a string of sim/base/str.h. */
+const char *partition_name(const struct scenario *scenario, uint32_t partition);
 
 #endif

@@ -207,7 +207,7 @@ void partition_liveness_check(struct partition_liveness *state, struct liveness 
     uint32_t replica = healthy_replica(state, cluster, stuck);
     snprintf(state->stuck, sizeof state->stuck,
              "%s should have had a leader by %s, because %s was in sync and healthy. However, %s",
-             partition_name(cluster->scenario, stuck).text, str_at(cluster->now_ns),
+             partition_name(cluster->scenario, stuck), str_at(cluster->now_ns),
              node_name(cluster, replica), why_leaderless(cluster, stuck, replica));
     state->due_ns = NS_MAX;
     if (cluster->brokers->rules->build && !liveness->absent) {

@@ -11,7 +11,7 @@ static const char *name_of(const struct run *run, const struct outage *outage)
     if (outage->who.kind != FLOW_CONSUMER)
         return name;
     uint32_t partition = flow_partition(measures_service(run->measures), outage->who);
-    return str("%s on %s", name, partition_name(run->scenario, partition).text);
+    return str("%s on %s", name, partition_name(run->scenario, partition));
 }
 
 static cJSON *tree_of_outage(const struct run *run, const struct outage *outage)

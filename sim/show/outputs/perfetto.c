@@ -47,7 +47,7 @@ struct thread {
 
 /* A named group of slices that may overlap, spread over as many threads as needed. */
 struct track {
-    struct short_text name;
+    const char *name;
     uint32_t process;
     struct thread *threads;
     size_t count, room;
@@ -100,7 +100,7 @@ static const struct thread *reserve_thread(struct trace *trace, struct track *tr
         track->threads[track->count++] =
             (struct thread){.process = track->process, .number = ++trace->threads};
         name_thread_or_process(trace, &track->threads[at],
-                               str("%s%s", track->name.text, IF(at > 0, " %zu", at + 1)));
+                               str("%s%s", track->name, IF(at > 0, " %zu", at + 1)));
     }
     track->threads[at].free_us = to_ns / NS_PER_US;
     return &track->threads[at];
@@ -170,9 +170,9 @@ static void add_scenario_tracks(struct trace *trace)
     const struct judge *judge = &run->cluster->stream->judge;
     const struct episode *all_outages;
     uint32_t count = measures_episodes(run->measures, &all_outages);
-    struct track outages = {.name = {"outages"}, .process = SCENARIO_PROCESS};
-    struct track faults = {.name = {"faults"}, .process = SCENARIO_PROCESS};
-    struct track broken = {.name = {"broken rule"}, .process = SCENARIO_PROCESS};
+    struct track outages = {.name = "outages", .process = SCENARIO_PROCESS};
+    struct track faults = {.name = "faults", .process = SCENARIO_PROCESS};
+    struct track broken = {.name = "broken rule", .process = SCENARIO_PROCESS};
     name_thread_or_process(trace, &(struct thread){.process = SCENARIO_PROCESS},
                            trace->scenario->name);
     for (uint32_t i = 0; i < count; i++)
@@ -386,14 +386,14 @@ static void add_disk_write_slices(struct trace *trace, struct track *track, uint
 static void add_node_tracks(struct trace *trace, uint32_t node)
 {
     static const struct {
-        struct short_text name;
+        const char *name;
         void (*add)(struct trace *trace, struct track *track, uint32_t node);
-    } tracks[] = {{{"role"}, add_role_slices},
-                  {{"campaigns"}, add_campaign_slices},
-                  {{"messages"}, add_node_step_slices},
-                  {{"lost messages"}, add_lost_messages},
-                  {{"connections"}, add_connection_events},
-                  {{"disk"}, add_disk_write_slices}};
+    } tracks[] = {{"role", add_role_slices},
+                  {"campaigns", add_campaign_slices},
+                  {"messages", add_node_step_slices},
+                  {"lost messages", add_lost_messages},
+                  {"connections", add_connection_events},
+                  {"disk", add_disk_write_slices}};
     uint32_t process = SCENARIO_PROCESS + node;
     name_thread_or_process(trace, &(struct thread){.process = process},
                            trace->scenario->nodes[node].name);

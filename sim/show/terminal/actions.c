@@ -32,9 +32,9 @@ static const char *role_text(const struct page *page, const struct deed *deed)
     const char *leader = scenario->elector ? "the active controller" : "the leader";
     uint32_t count = raft_set_count(&deed->hit);
     if (count == 1 && only && only->kind == TARGET_PARTITION_LEADER)
-        return str(" (the leader of %s)", partition_name(scenario, only->partition).text);
+        return str(" (the leader of %s)", partition_name(scenario, only->partition));
     if (count == 1 && only && target_draws_replica(only->kind))
-        return str(" (a follower of %s%s)", partition_name(scenario, only->partition).text,
+        return str(" (a follower of %s%s)", partition_name(scenario, only->partition),
                    IF(raft_set_has(&deed->hit, deed->leader), ", and %s", leader));
     if (count == 1 && raft_set_has(&deed->hit, deed->leader))
         return str(" (%s)", leader);

@@ -90,7 +90,7 @@ void outcome_print(const struct outcome_comparison *comparison, const struct sce
         if (!differs && !comparison->sharing && count > PARTITIONS_SHOWN)
             continue;
         shown++;
-        doc_print(doc, "  %s\n", partition_name(scenario, i).text);
+        doc_print(doc, "  %s\n", partition_name(scenario, i));
         print_partition(&comparison->real, i, scenario, doc);
         if (!differs)
             continue;
@@ -121,16 +121,16 @@ static cJSON *tree_of_periods(const struct run_outcome *outcome, const struct sc
         const struct outcome_period *period = &outcome->items[i];
         struct raft_set brokers = brokers_in(period);
         bool fault = period->kind == PERIOD_FAULT, state = period->kind == PERIOD_STATE;
-        ADD_ITEM(list, OBJECT(KEY("kind", outcome_kind_name(period->kind)),
-                              KEY_IF(fault, "brokers", tree_of_nodes(scenario, &brokers)),
-                              KEY_IF(!fault, "partition",
-                                     partition_name(scenario, period->partition).text),
-                              KEY("from_ms", period->from_ns / NS_PER_MS),
-                              KEY("to_ms", period->to_ns / NS_PER_MS),
-                              KEY_IF(state, "leader", tree_of_node(scenario, period->leader)),
-                              KEY_IF(state, "isr", tree_of_nodes(scenario, &brokers)),
-                              KEY_IF(period->kind == PERIOD_LOST, "records", period->records),
-                              KEY("open", period->open), KEY("unmatched", period->unmatched)));
+        ADD_ITEM(list,
+                 OBJECT(KEY("kind", outcome_kind_name(period->kind)),
+                        KEY_IF(fault, "brokers", tree_of_nodes(scenario, &brokers)),
+                        KEY_IF(!fault, "partition", partition_name(scenario, period->partition)),
+                        KEY("from_ms", period->from_ns / NS_PER_MS),
+                        KEY("to_ms", period->to_ns / NS_PER_MS),
+                        KEY_IF(state, "leader", tree_of_node(scenario, period->leader)),
+                        KEY_IF(state, "isr", tree_of_nodes(scenario, &brokers)),
+                        KEY_IF(period->kind == PERIOD_LOST, "records", period->records),
+                        KEY("open", period->open), KEY("unmatched", period->unmatched)));
     }
     return list;
 }

@@ -145,7 +145,7 @@ static void draw_partition(const struct page *page, struct lanes *lanes,
                            const struct partition_outage *outage)
 {
     struct short_text length = short_span(outage->length_ns);
-    doc_print(&lanes->body, "  %s", partition_name(page->scenario, outage->partition).text);
+    doc_print(&lanes->body, "  %s", partition_name(page->scenario, outage->partition));
     if (outage->alike)
         doc_print(&lanes->body, " and %s more", short_count(outage->alike).text);
     if (partition_failover_exceeds_outage(outage) && !outage->open)

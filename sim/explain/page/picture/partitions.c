@@ -121,7 +121,7 @@ static cJSON *grouped_outage_json(const struct page_source *source,
     struct strs names = {0};
     for (uint32_t i = 0; i < count; i++) {
         if (i < NAMES_MAX)
-            strs_add(&names, str("%s", partition_name(run->scenario, failovers[i].partition).text));
+            strs_add(&names, str("%s", partition_name(run->scenario, failovers[i].partition)));
         if (failover_length_ns(run, &failovers[i]) > failover_length_ns(run, longest))
             longest = &failovers[i];
     }
@@ -149,7 +149,7 @@ static void add_write_stalls_json(const struct page_source *source,
         if (stall->episode)
             continue;
         const char *cause =
-            str("writes stalled on %s%s", partition_name(run->scenario, stall->partition).text,
+            str("writes stalled on %s%s", partition_name(run->scenario, stall->partition),
                 IF(stall->alike, " and %u more", stall->alike));
         ADD_ITEM(outages,
                  OBJECT(KEY("stall", (bool)true), KEY("partitions", stall->alike + 1),
@@ -263,9 +263,8 @@ static cJSON *partition_history_json(const struct page_source *source, uint32_t 
         else if (one.subject == OUTAGE_OF_CLIENT)
             ADD_ITEM(stalls, LIST(microseconds_json(one.from_ns), microseconds_json(one.to_ns)));
     }
-    const struct short_text name = partition_name(run->scenario, partition);
-    return OBJECT(KEY("name", name.text), KEY("changes", changes), KEY("stalls", stalls),
-                  KEY("without", without));
+    return OBJECT(KEY("name", partition_name(run->scenario, partition)), KEY("changes", changes),
+                  KEY("stalls", stalls), KEY("without", without));
 }
 
 void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *outages)

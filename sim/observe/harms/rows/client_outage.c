@@ -162,7 +162,7 @@ static const char *describe_missing_service(const struct harm_view *view, struct
     const struct scenario *scenario = view->cluster->scenario;
     if (who.kind == FLOW_CONSUMER) {
         uint32_t partition = flow_partition(measures_service(view->measures), who);
-        return str("received nothing from %s", partition_name(scenario, partition).text);
+        return str("received nothing from %s", partition_name(scenario, partition));
     }
     if (who.kind == FLOW_PARTITION)
         return "acknowledged no writes";

@@ -127,7 +127,7 @@ static const char *describe_consumer_wait(const struct service *service, struct 
     if (!client_was_served(service, consumer->client))
         return str("%s never received a record%s", who, others);
     return str("%s received nothing from %s for the last %s%s", who,
-               partition_name(scenario, consumer->lag.partition).text,
+               partition_name(scenario, consumer->lag.partition),
                str_span(service->cluster->now_ns - since_ns), others);
 }
 
@@ -156,7 +156,7 @@ static const char *describe_coordinator_wait(const struct harm_view *view,
     }
     return str("groups outside this scenario would have no coordinator: %s was unavailable for the "
                "last %s",
-               partition_name(scenario, who.number).text, str_span(result->length_ns));
+               partition_name(scenario, who.number), str_span(result->length_ns));
 }
 
 static const char *describe_client_wait(const struct service *service, struct flow_id who,

@@ -47,7 +47,7 @@ static const char *describe_long_outage(const struct harm_view *view,
     if (!result->subject)
         return harm_leaderless_text(view);
     return str("%s had no working leader for %s",
-               partition_name(view->cluster->scenario, result->subject - 1).text,
+               partition_name(view->cluster->scenario, result->subject - 1),
                str_span(result->length_ns));
 }
 

@@ -37,15 +37,14 @@ static const char *describe_leaderless_partitions(const struct harm_view *view,
                                                   const struct harm_sign *result)
 {
     const struct scenario *scenario = view->cluster->scenario;
-    struct short_text name = partition_name(scenario, result->subject);
+    const char *name = partition_name(scenario, result->subject);
     const char *period =
         str("the %s %s", result->length_ns == view->cluster->now_ns ? "entire" : "last",
             str_span(result->length_ns));
     if (result->count == 1)
-        return str("%s had no working leader for %s", name.text, period);
+        return str("%s had no working leader for %s", name, period);
     return str("%s of %s partitions had no working leader, including %s for %s",
-               str_count(result->count), str_count(data_partition_count(scenario)), name.text,
-               period);
+               str_count(result->count), str_count(data_partition_count(scenario)), name, period);
 }
 
 const struct harm harm_partitions_down = {

@@ -93,7 +93,7 @@ static const char *describe_out_of_sync_replica(const struct harm_view *view,
     uint32_t partition = result->subject / layout->stride;
     uint32_t broker = metadata_replica(layout, partition, result->subject % layout->stride);
     return str("%s was running but out of the ISR of %s for the last %s",
-               node_name(view->cluster, broker), partition_name(scenario, partition).text,
+               node_name(view->cluster, broker), partition_name(scenario, partition),
                str_span(result->length_ns));
 }
 

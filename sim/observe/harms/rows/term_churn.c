@@ -79,8 +79,8 @@ static const char *describe_partition_churn(const struct harm_view *view)
 {
     const struct partition_churn churn = partition_churn_until(view, NS_MAX);
     return str("%s had term churn (%s unplanned elections in %s)%s",
-               partition_name(view->cluster->scenario, churn.worst).text,
-               str_count(churn.elections), str_span(view->cluster->now_ns),
+               partition_name(view->cluster->scenario, churn.worst), str_count(churn.elections),
+               str_span(view->cluster->now_ns),
                IF(churn.partitions > 1, ", as did %s",
                   str_counted(churn.partitions - 1, "other partition")));
 }
