@@ -1,7 +1,6 @@
 #include "sim/cluster/stream.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -182,8 +181,8 @@ static struct judge *add_violation(const struct cluster_state *cluster, const ch
     return &stream->damage[stream->damage_count++];
 }
 
-void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
-                   const char *format, ...)
+void cluster_store_violation(const struct cluster_state *cluster, const char *rule, uint32_t a,
+                             uint32_t b, const char *format, ...)
 {
     struct judge *judge = add_violation(cluster, rule);
     if (!judge)
@@ -193,14 +192,16 @@ void cluster_break(const struct cluster_state *cluster, const char *rule, uint32
         raft_set_add(&judge->nodes, a);
     if (b)
         raft_set_add(&judge->nodes, b);
+    struct text detail = {0}, sentence = {0};
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(judge->detail, sizeof judge->detail, format, arguments);
+    text_add_list(&detail, format, arguments);
     va_end(arguments);
     va_start(arguments, format);
-    vsnprintf(judge->sentence, sizeof judge->sentence,
-              translate_raft_terms(cluster->scenario, format).text, arguments);
+    text_add_list(&sentence, translate_raft_terms(cluster->scenario, format).text, arguments);
     va_end(arguments);
+    sentence_copy(judge->detail, str_take(&detail));
+    sentence_copy(judge->sentence, str_take(&sentence));
 }
 
 void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,

@@ -3,6 +3,8 @@
 #ifndef SIM_CLUSTER_STREAM_H
 #define SIM_CLUSTER_STREAM_H
 
+#include "sim/base/sentence.h"
+#include "sim/base/str.h"
 #include "sim/cluster/exchange.h"
 #include "sim/cluster/state.h"
 #include "sim/cluster/unanswered.h"
@@ -27,8 +29,9 @@ struct judge {
     const char *rule;
     uint64_t at_ns;
     struct raft_set nodes;
-    char detail[240];
-    char sentence[240]; /* `detail` as shown to users, with "epoch" instead of "term" for KRaft */
+    char detail[SENTENCE_SIZE];
+    /* `detail` as shown to users, with "epoch" instead of "term" for KRaft. */
+    char sentence[SENTENCE_SIZE];
     /* The byte range of `detail` that holds an error message written by the user's library. Both
      * are 0 if there is no such message. */
     uint16_t own_from, own_to;
@@ -130,9 +133,19 @@ stream_emit(struct stream *stream, const struct cluster_state *cluster, struct r
 void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
                        struct subscription subscription);
 /* Reports a broken invariant. The run ends after this event, unless the scenario accepts the rule
- * or continues after it. `a` and `b` are the nodes involved, or 0. */
-void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
-                   const char *format, ...) __attribute__((format(printf, 5, 6)));
+ * or continues after it. `a` and `b` are the nodes involved, or 0. Use cluster_break. */
+void cluster_store_violation(const struct cluster_state *cluster, const char *rule, uint32_t a,
+                             uint32_t b, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
+/* Makes the call, and then frees the strings of its arguments. A rule that does not end the run can
+ * break at every event, so these strings must not wait for the end of the run. */
+#define IN_OWN_SCOPE(call)                                                                         \
+    do {                                                                                           \
+        const struct str_scope own_scope = str_scope_begin();                                      \
+        call;                                                                                      \
+        str_scope_end(own_scope);                                                                  \
+    } while (0)
+#define cluster_break(...) IN_OWN_SCOPE(cluster_store_violation(__VA_ARGS__))
 /* Reports that the node's library has failed (RAFT_FAILED). */
 void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
                             const struct raft_output *output);

@@ -212,7 +212,7 @@ static struct hit *slot_for_found_setting(struct deployment *deployment,
         strcmp(definition->name, "min.insync.replicas") == 0)
         return NULL;
     lookup_add_unused(&deployment->lookup, definition->name, finding->line,
-                      finding->topic ? str("belongs to topic %.60s", finding->topic)
+                      finding->topic ? str("belongs to topic %s", finding->topic)
                                      : "applies only to topics");
     return NULL;
 }

@@ -5,10 +5,9 @@
 #include "sim/backends/backend.h"
 #include "sim/backends/library.h"
 #include "sim/base/hint.h"
+#include "sim/base/sentence.h"
 #include "sim/scenario/groups.h"
 #include "sim/scenario/read.h"
-
-enum { TOPIC_NAME_MAX = 249 /* Kafka's limit */ };
 
 /* What exercises the settings. */
 static const struct exercise broker_loss = {"a crash of a broker that leads a partition", NULL};

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "sim/base/sentence.h"
+#include "sim/base/str.h"
 #include "tests/unit/unit.h"
 
 TEST(control_and_bidi_override_characters_are_escaped_only_once)
@@ -110,4 +112,14 @@ TEST(a_wide_character_takes_two_columns_and_an_accent_none)
         ck_assert_msg(got <= width && got + 2 >= width, "%zu columns in %zu", got, width);
     }
     text_close(&name);
+}
+
+TEST(a_sentence_that_is_too_long_to_keep_loses_whole_words_and_shows_it)
+{
+    char kept[SENTENCE_SIZE];
+    const char *name = str("%0*d", TOPIC_NAME_MAX, 7), *four = JOIN(" ", name, name, name, name);
+    sentence_copy(kept, four);
+    ck_assert_str_eq(kept, four);
+    sentence_copy(kept, JOIN(" ", four, name));
+    ck_assert_str_eq(kept, JOIN(" ", four, "..."));
 }

@@ -3,6 +3,7 @@
 #ifndef SIM_CONFIG_LOOKUP_SHAPE_H
 #define SIM_CONFIG_LOOKUP_SHAPE_H
 
+#include "sim/base/sentence.h"
 #include "sim/base/text.h"
 
 enum shape_part {
@@ -57,7 +58,7 @@ enum {
 
 /* The declared topics that state the same replicas and min ISR. A value of 0 is inherited. */
 struct shape_topic {
-    char name[64]; /* of the first of them, unescaped */
+    char name[TOPIC_NAME_MAX + 1]; /* of the first of them, unescaped */
     struct shape_count replicas;
     uint32_t min_isr, count;
 };
@@ -128,7 +129,7 @@ enum unapplied_cause {
 /* A value that may matter to the simulation, but does not reach it. */
 struct unapplied_setting {
     enum unapplied_cause cause;
-    char key[80], value[80]; /* long ones are shortened */
+    char key[sizeof "topic " + TOPIC_NAME_MAX], value[80]; /* longer ones are shortened */
     uint32_t line;
     uint64_t hash;
 };

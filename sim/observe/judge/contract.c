@@ -105,8 +105,8 @@ const struct deadline *deadline_update_and_get_overdue(void *state,
 
 /* Reports a violation of `rule`. The message is `what` (a printf format), followed by how long ago
  * the command was due. The run's first violation also blames the call that started the deadline. */
-void deadline_report_missed(const struct cluster_state *cluster, const struct invariant *rule,
-                            const struct deadline *deadline, const char *what, ...)
+void deadline_store_violation(const struct cluster_state *cluster, const struct invariant *rule,
+                              const struct deadline *deadline, const char *what, ...)
 {
     struct text words = {0};
     va_list arguments;

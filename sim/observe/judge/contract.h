@@ -104,8 +104,9 @@ const struct deadline *deadline_update_and_get_overdue(void *state,
 /* Reports a missed deadline as a violation of `rule`. The message is `what`, followed by how long
  * ago the command was due. The report quotes the call to the elector that started the deadline. */
 __attribute__((format(printf, 4, 5))) void
-deadline_report_missed(const struct cluster_state *cluster, const struct invariant *rule,
-                       const struct deadline *deadline, const char *what, ...);
+deadline_store_violation(const struct cluster_state *cluster, const struct invariant *rule,
+                         const struct deadline *deadline, const char *what, ...);
+#define deadline_report_missed(...) IN_OWN_SCOPE(deadline_store_violation(__VA_ARGS__))
 
 /* Returns true if the input that the elector is handling is a heartbeat from this broker. */
 bool is_handling_heartbeat_from(const struct cluster_state *cluster, uint32_t broker);

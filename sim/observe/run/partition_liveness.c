@@ -1,6 +1,5 @@
 #include "sim/observe/run/partition_liveness.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "sim/base/str.h"
@@ -205,10 +204,11 @@ void partition_liveness_check(struct partition_liveness *state, struct liveness 
     if (stuck == UINT32_MAX || liveness_needs(liveness, cluster, &until_ns))
         return;
     uint32_t replica = healthy_replica(state, cluster, stuck);
-    snprintf(state->stuck, sizeof state->stuck,
-             "%s should have had a leader by %s, because %s was in sync and healthy. However, %s",
-             partition_name(cluster->scenario, stuck), str_at(cluster->now_ns),
-             node_name(cluster, replica), why_leaderless(cluster, stuck, replica));
+    sentence_copy(
+        state->stuck,
+        str("%s should have had a leader by %s, because %s was in sync and healthy. However, %s",
+            partition_name(cluster->scenario, stuck), str_at(cluster->now_ns),
+            node_name(cluster, replica), why_leaderless(cluster, stuck, replica)));
     state->due_ns = NS_MAX;
     if (cluster->brokers->rules->build && !liveness->absent) {
         liveness->absent = true;

@@ -3,6 +3,7 @@
 #ifndef SIM_OBSERVE_RUN_PARTITION_LIVENESS_H
 #define SIM_OBSERVE_RUN_PARTITION_LIVENESS_H
 
+#include "sim/base/sentence.h"
 #include "sim/observe/judge/liveness.h"
 #include "sim/observe/measure/measure.h"
 
@@ -11,7 +12,7 @@ struct partition_liveness {
     uint64_t due_ns;    /* time of the next check, or NS_MAX for never */
     uint16_t *eligible; /* per partition: its latest non-empty set of ISR and ELR replicas */
     size_t room;
-    char stuck[280]; /* describes the first partition that got no leader; empty if none */
+    char stuck[SENTENCE_SIZE]; /* describes the first partition that got no leader, or is empty */
 };
 
 /* Returns how long a partition may stay without a leader after the last change in the cluster. */

@@ -3,6 +3,7 @@
 #define SIM_OBSERVE_RUN_STATE_H
 
 #include "sim/base/last_output.h"
+#include "sim/base/sentence.h"
 #include "sim/base/terminal.h"
 #include "sim/cluster/driver.h"
 #include "sim/observe/harms/harm.h"
@@ -135,7 +136,7 @@ struct run {
     enum verdict verdict;
     /* If undecided: the limit reached, or the action without a target. Else a live run's warning.
      */
-    char why[240];
+    char why[SENTENCE_SIZE];
     struct last_output last_output; /* the last output of a user's program that failed */
     const char *linearizable;       /* "holds", "broken" or "unknown"; "holds" if not checked */
     bool liveness_absent;           /* no leader was elected although one was required */

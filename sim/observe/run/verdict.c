@@ -293,7 +293,7 @@ static const char *unchecked_reason(const struct run *run)
 {
     for (uint32_t i = 0; i < run->finding_count; i++)
         if (run->findings[i].unchecked && !run->findings[i].in_doubt)
-            return str("%.120s was not checked, because these processes do not report it",
+            return str("%s was not checked, because these processes do not report it",
                        run->findings[i].expectation->text);
     return NULL;
 }
@@ -319,7 +319,7 @@ static const char *doubt_reason(const struct run *run)
             "\"liveness\": \"holds\" could not be judged, and the run ends without a working "
             "leader; if that is intended, add \"expected_harms\": \"%s\"",
             harm_at(HARM_no_leader)->name);
-    return str("%.100s is %s and has not ended, so its bound could not be judged",
+    return str("%s is %s and has not ended, so its bound could not be judged",
                run->doubt->expectation->text, run->doubt->got_text);
 }
 
@@ -380,7 +380,7 @@ void verdict_find(struct run *run)
     const char *undecided = undecided_reason(run);
     bool in_doubt = !undecided && run->doubt;
     if (undecided || in_doubt)
-        snprintf(run->why, sizeof run->why, "%s", undecided ? undecided : doubt_reason(run));
+        sentence_copy(run->why, undecided ? undecided : doubt_reason(run));
     if (run->cluster->stream->judge.broken && !is_expected(run, "safety"))
         run->verdict = VERDICT_SAFETY;
     else if (run->liveness_absent && !is_absence_expected(run))

@@ -137,7 +137,7 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
     run_judge(run);
     if (difference && !user_failure(run)) {
         run->verdict = VERDICT_NONDETERMINISTIC;
-        snprintf(run->why, sizeof run->why, "%s", difference);
+        sentence_copy(run->why, difference);
     }
     run_free(again);
     free(first.items);

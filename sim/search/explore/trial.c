@@ -243,7 +243,7 @@ static void judge(struct testbed *bed, struct trial *trial)
     }
     if (trial->end == EXPLORE_UNDECIDED)
         snprintf(trial->cause, sizeof trial->cause, "this schedule");
-    snprintf(trial->detail, sizeof trial->detail, "%s", detail);
+    sentence_copy(trial->detail, detail);
     str_scope_end(scope);
 }
 

@@ -4,6 +4,7 @@
 
 #include <cjson/cJSON.h>
 
+#include "sim/base/sentence.h"
 #include "sim/base/workers.h"
 #include "sim/observe/run/failure.h"
 #include "sim/observe/run/run.h"
@@ -52,7 +53,7 @@ struct trial {
     char rule[64];              /* "one-vote-per-term", "liveness", a harm's name, "signal 11" */
     char
         cause[CAUSE_SIZE]; /* kinds of fault without which it does not happen: "crash, disk-lose" */
-    char detail[240];
+    char detail[SENTENCE_SIZE];
     struct last_output last_output;
 };
 

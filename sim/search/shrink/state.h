@@ -4,6 +4,7 @@
 
 #include <cjson/cJSON.h>
 
+#include "sim/base/sentence.h"
 #include "sim/observe/run/run.h"
 
 enum { SHRINK_WORD = 160 };
@@ -29,13 +30,13 @@ struct shrink_trial {
     char wanted[SHRINK_WORD]; /* the bound of that expectation */
     char turned[SHRINK_WORD]; /* the inverted bound, which the actual value meets */
     char got[48];
-    char why[240]; /* why the run is undecided, or why liveness or the user's code failed */
+    char why[SENTENCE_SIZE]; /* why the run is undecided, or liveness or the user's code failed */
     struct last_output last_output;
     /* Bit sets of the run's harms: all harms, and the expected harms. `outweighed` holds the harms
      * that normally rank above long-outage, but rank below it here because the outage cost more
      * time. */
     uint32_t harms, expected, outweighed;
-    char harm_text[240]; /* a description of the trial's main harm */
+    char harm_text[SENTENCE_SIZE]; /* a description of the trial's main harm */
     bool strict_missed;
     bool all_held;     /* every expectation was checked and met */
     bool in_doubt;     /* an expectation could not be judged, because a harm had not ended */

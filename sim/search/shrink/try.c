@@ -101,8 +101,8 @@ static void note_harms(const struct run *run, struct shrink_trial *outcome)
     outcome->harms = account->harms;
     outcome->expected = account->expected;
     outcome->outweighed = account->outweighed;
-    snprintf(outcome->harm_text, sizeof outcome->harm_text, "%s",
-             account->harms ? account_harm_text(run, shrink_main_harm(outcome)) : "");
+    sentence_copy(outcome->harm_text,
+                  account->harms ? account_harm_text(run, shrink_main_harm(outcome)) : "");
 }
 
 static void note(const struct run *run, struct shrink_trial *outcome)
@@ -117,14 +117,13 @@ static void note(const struct run *run, struct shrink_trial *outcome)
     outcome->simulated_ns = run->duration_ns;
     outcome->absent = run->liveness_absent;
     outcome->in_doubt = run->doubt && run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET;
-    snprintf(outcome->why, sizeof outcome->why, "%s",
-             run->verdict == VERDICT_UNDECIDED ? run->why : run_liveness(run));
+    sentence_copy(outcome->why, run->verdict == VERDICT_UNDECIDED ? run->why : run_liveness(run));
     if (cluster->missed_item > 0)
         outcome->missed = run->scenario->items[cluster->missed_item - 1].key | 1;
     if (cluster->stream->judge.broken) {
         const struct judge *judge = aimed_break(run);
         if (judge_library_failed(judge)) {
-            snprintf(outcome->why, sizeof outcome->why, "%s", judge->detail);
+            sentence_copy(outcome->why, judge->detail);
             outcome->last_output = run->last_output;
         }
         snprintf(outcome->rule, SHRINK_WORD, "%s", judge->rule);

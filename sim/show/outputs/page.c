@@ -1,4 +1,5 @@
 #include "sim/show/terminal/page.h"
+#include "sim/show/names.h"
 #include "sim/show/terminal/outcome.h"
 
 enum { FIRST_SHOWN = 3, ALL_SHOWN = 6 };
@@ -7,10 +8,10 @@ static size_t widest_name(const struct scenario *scenario)
 {
     size_t widest = 3;
     for (uint32_t node = 1; node <= scenario->node_count; node++) {
-        size_t width = text_width(scenario->nodes[node].name);
+        size_t width = text_width(short_node_name(scenario, node, PAGE_NAME_WIDTH_MAX).text);
         widest = width > widest ? width : widest;
     }
-    return widest < PAGE_NAME_WIDTH_MAX ? widest : PAGE_NAME_WIDTH_MAX;
+    return widest;
 }
 
 /* The longest election that is not the cold start; without one, the first. */

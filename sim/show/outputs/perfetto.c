@@ -153,8 +153,7 @@ static void add_outage(struct trace *trace, struct track *track, const struct ep
 static void add_fault_slices(struct trace *trace, struct track *track)
 {
     const struct cluster_state *cluster = trace->report->run->cluster;
-    struct page page = {
-        .report = trace->report, .scenario = trace->scenario, .name_width = PAGE_NAME_WIDTH_MAX};
+    struct page page = {.report = trace->report, .scenario = trace->scenario};
     for (size_t i = 0; i < cluster->deed_count; i++) {
         const struct deed *fault = &cluster->deeds[i];
         uint64_t end_ns = deed_is_lasting(fault) ? clamp_to_run_end(trace, deed_bar_end_ns(fault))

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/show/gnuplot/draw.h"
+#include "sim/show/names.h"
 #include "sim/show/terminal/page.h"
 
 enum { ROWS_MAX = 4 };
@@ -57,17 +58,15 @@ static void choose_lanes(struct plot *plot)
 /* Adds the action at `first` and those that join it; returns how many they are. */
 static size_t add_fault(struct plot *plot, size_t first)
 {
-    struct page page = {.report = plot->report,
-                        .scenario = plot->report->run->scenario,
-                        .name_width = PAGE_NAME_WIDTH_MAX};
+    struct page page = {.report = plot->report, .scenario = plot->report->run->scenario};
     struct deed joined;
     size_t used = deeds_join(plot->report->run->cluster, first, &joined);
     uint64_t end_ns = deed_bar_end_ns(&joined);
     plot->faults = str_scope_grow(plot->faults, plot->fault_count, sizeof *plot->faults);
-    plot->faults[plot->fault_count++] =
-        (struct plot_fault){.begin_ns = joined.began_ns,
-                            .end_ns = min_u64(end_ns, plot->report->run->simulated_ns),
-                            .label = deed_text(&page, &joined)};
+    plot->faults[plot->fault_count++] = (struct plot_fault){
+        .begin_ns = joined.began_ns,
+        .end_ns = min_u64(end_ns, plot->report->run->simulated_ns),
+        .label = caption_with_short_names(page.scenario, deed_text(&page, &joined))};
     return used;
 }
 

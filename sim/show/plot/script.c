@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/show/lanes.h"
+#include "sim/show/names.h"
 #include "sim/show/plot/data.h"
 #include "sim/show/plot/plot.h"
 #include "sim/show/run_judgement.h"
@@ -105,7 +106,7 @@ static struct strs subtitle_lines(const struct run *run)
     for (uint32_t left = run_further_harms(run); left;)
         strs_add(&parts,
                  account_harm_text(run, harms_pop_most_serious(&left, run->account.outweighed)));
-    const char *all = strs_join(parts, "; ");
+    const char *all = caption_with_short_names(run->scenario, strs_join(parts, "; "));
     size_t end = text_fitting(all, SUBTITLE_COLUMNS);
     while (all[end] && all[end - 1] != ' ')
         end--;
@@ -137,10 +138,8 @@ static void title(const struct sheet *sheet)
 {
     const struct run *run = sheet->plot->report->run;
     const struct scenario *scenario = run->scenario;
-    struct text name = {0};
-    draw_clipped(scenario->name, TITLE_COLUMNS - 24, &name);
-    put(sheet, MARGIN, TITLE, str("%s, seed %" PRIu64, str_take(&name), run->seed),
-        "left font ',14'");
+    const char *name = str_shortened(scenario->name, TITLE_COLUMNS - 24);
+    put(sheet, MARGIN, TITLE, str("%s, seed %" PRIu64, name, run->seed), "left font ',14'");
     subtitle(sheet);
     const char *needed =
         str("%s simulated; %s%s%s", str_span(run->simulated_ns),
@@ -209,7 +208,8 @@ static void draw_focus(const struct sheet *sheet)
     if (!focus->words)
         return;
     struct text clipped = {0};
-    draw_clipped(focus->words, SUBTITLE_COLUMNS, &clipped);
+    draw_clipped(caption_with_short_names(sheet->plot->report->run->scenario, focus->words),
+                 SUBTITLE_COLUMNS, &clipped);
     const char *words = str_take(&clipped);
     uint32_t from = pixel_at(sheet, focus->from_ns), y = sheet->symptoms;
     bool fits = from + PLOT_LETTER * text_width(words) <= PLOT_RIGHT;
@@ -228,16 +228,18 @@ static void draw_symptom_row(const struct sheet *sheet, const struct symptom *ro
     for (size_t i = 0; i < count; i++) {
         uint32_t from = pixel_at(sheet, row[i].from_ns), to = pixel_at(sheet, row[i].to_ns) + 2;
         uint32_t next = i + 1 < count ? pixel_at(sheet, row[i + 1].from_ns) : WIDTH;
-        uint32_t width = PLOT_LETTER * (uint32_t)(text_width(row[i].words) + 1);
+        const char *words =
+            caption_with_short_names(sheet->plot->report->run->scenario, row[i].words);
+        uint32_t width = PLOT_LETTER * (uint32_t)(text_width(words) + 1);
         if (to > drawn_to)
             put_box(sheet, (struct pixel_box){from, y + 2, to, y + LINE - 2},
                     to - from > 4 ? "#f5d69f" : "#a63c00");
         drawn_to = to;
         if (from + width <= next) {
-            put(sheet, from + 6, y + LINE / 2, row[i].words, "left front font ',10'");
+            put(sheet, from + 6, y + LINE / 2, words, "left front font ',10'");
             taken_to = from + width;
         } else if (i + 1 == count && taken_to + width <= from) {
-            put(sheet, from - 4, y + LINE / 2, row[i].words, "right front font ',10'");
+            put(sheet, from - 4, y + LINE / 2, words, "right front font ',10'");
         }
         taken_to = (uint32_t)max_u64(taken_to, to);
     }
@@ -282,8 +284,7 @@ static void lanes(const struct sheet *sheet)
         "center rotate font ',10'");
     for (uint32_t i = 0; i < plot->lane_count; i++)
         put(sheet, PLOT_LEFT - 8, sheet->lanes + i * sheet->lane + sheet->lane / 2,
-            short_name(scenario->nodes[plot->lanes[i]].name, NAME_COLUMNS).text,
-            "right font ',11'");
+            short_node_name(scenario, plot->lanes[i], NAME_COLUMNS).text, "right font ',11'");
     const char *top = str("%u.5", plot->lane_count);
     fprintf(sheet->out, "set yrange [0.5:%s]\nunset ytics\n", top);
     begin_plot(sheet, "0.5", top);
@@ -342,8 +343,7 @@ static void brokers(const struct sheet *sheet)
     put(sheet, PLOT_LEFT, sheet->led + HEADING / 2, words, "left font ',10'");
     for (uint32_t i = 0; i < led->lane_count; i++)
         put(sheet, PLOT_LEFT - 8, top + i * LED_LANE + LED_LANE / 2,
-            short_name(scenario->nodes[led->brokers[i]].name, NAME_COLUMNS).text,
-            "right font ',11'");
+            short_node_name(scenario, led->brokers[i], NAME_COLUMNS).text, "right font ',11'");
     fprintf(sheet->out, "set yrange [%u:0]\nunset ytics\n", led->lane_count);
     begin_plot(sheet, "0", str("%u", led->lane_count));
     fprintf(sheet->out,

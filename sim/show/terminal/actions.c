@@ -40,7 +40,7 @@ static const char *role_text(const struct page *page, const struct deed *deed)
         return str(" (%s)", leader);
     if (count == 1 && only && only->kind == TARGET_FOLLOWER)
         return scenario->elector ? " (a follower of the active controller)" : " (a follower)";
-    return IF(names_leader(scenario, deed), " (%s is %s)", page_node(page, deed->leader).text,
+    return IF(names_leader(scenario, deed), " (%s is %s)", scenario->nodes[deed->leader].name,
               leader);
 }
 

@@ -2,6 +2,7 @@
 
 #include "sim/cluster/faults.h"
 #include "sim/show/ending.h"
+#include "sim/show/names.h"
 #include "sim/show/terminal/page.h"
 
 /* A side of a partition, or one end of a link. */
@@ -9,7 +10,9 @@ static const char *nodes_text(const struct page *page, const struct raft_set *no
 {
     enum { WIDTH = 24 };
     uint32_t count = page->scenario->node_count;
-    return count > 1 && raft_set_count(nodes) == count ? "all" : page_set(page, nodes, WIDTH);
+    return count > 1 && raft_set_count(nodes) == count
+               ? "all"
+               : node_names_or_count(page->scenario, nodes, WIDTH);
 }
 
 /* The partitions of a deed are of one topic, or what some broker led. */

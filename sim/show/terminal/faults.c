@@ -1,4 +1,5 @@
 #include "sim/cluster/sets.h"
+#include "sim/show/names.h"
 #include "sim/show/terminal/picture.h"
 
 enum { LINES_MAX = 8 };
@@ -30,9 +31,12 @@ static const char *fault_label(const struct page *page, const struct deed *deed)
 /* The mark stands at its time; the words beside it, on the side where there is room. */
 static void fault_line(const struct page *page, size_t column, char mark, const char *words)
 {
-    size_t width = text_width(words), columns = page->report->columns;
+    size_t columns = page->report->columns;
+    size_t after = columns - min_u64(column + 2, columns), before = column - min_u64(9, column);
+    words = str_shortened(caption_with_short_names(page->scenario, words), max_u64(after, before));
+    size_t width = text_width(words);
     struct text text = {0};
-    bool right = column + 2 + width <= columns || column < width + 9;
+    bool right = width <= after;
     text_add(&text, "  fault");
     if (right) {
         text_column(&text, column, 1);
@@ -41,11 +45,7 @@ static void fault_line(const struct page *page, size_t column, char mark, const 
         text_column(&text, column - width - 1, 1);
         text_add(&text, "%s %c", words, mark);
     }
-    if (text_width(text_of(&text)) > columns)
-        doc_print(page->doc, "%.*s~\n", (int)columns - 1, text_of(&text));
-    else
-        doc_print(page->doc, "%s\n", text_of(&text));
-    text_close(&text);
+    doc_print(page->doc, "%s\n", str_take(&text));
 }
 
 static bool in_scope(const struct scope *scope, const struct deed *deed)

@@ -1,5 +1,6 @@
 #include <inttypes.h>
 
+#include "sim/show/names.h"
 #include "sim/show/terminal/page.h"
 
 void page_command(const struct page *page, const char *label, const char *command)
@@ -15,7 +16,7 @@ const char *page_seed_command(const struct page *page, const char *command)
 
 struct short_text page_node(const struct page *page, uint32_t node)
 {
-    return node ? short_name(page->scenario->nodes[node].name, page->name_width)
+    return node ? short_node_name(page->scenario, node, page->name_width)
                 : (struct short_text){{0}};
 }
 
@@ -25,7 +26,8 @@ const char *page_set(const struct page *page, const struct raft_set *set, size_t
     for (uint32_t id = 0; names.count <= width && (id = raft_set_next(set, id));)
         strs_add(&names, str("%s", page_node(page, id).text));
     const char *all = strs_join(names, " ");
-    return text_width(all) <= width ? all : str("%u nodes", raft_set_count(set));
+    return names.count == 1 || text_width(all) <= width ? all
+                                                        : str("%u nodes", raft_set_count(set));
 }
 
 bool page_shows(const struct page *page, uint32_t episode)

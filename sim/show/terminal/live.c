@@ -112,10 +112,11 @@ static const char *with_wrap_points(const char *line)
 static void print_process_problem(const struct page *page, const struct unexpected_event *event)
 {
     struct record refused = {.kind = RECORD_DISCONNECTED, .detail = event->refusal};
-    struct short_text node = page_node(page, event->node), peer = page_node(page, event->peer);
-    const char *who = event->peer ? str("%s refused a connection from %s: %s", peer.text, node.text,
+    const char *node = event->node ? page->scenario->nodes[event->node].name : "";
+    const char *who = event->peer ? str("%s refused a connection from %s: %s",
+                                        page->scenario->nodes[event->peer].name, node,
                                         record_detail_name(&refused))
-                                  : str("%s ", node.text);
+                                  : str("%s ", node);
     page_event(page, event->at_ns,
                JOIN("", who, with_wrap_points(event->words),
                     IF(event->count > 1, " (%u times)", event->count)));

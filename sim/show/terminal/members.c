@@ -26,7 +26,7 @@ static void change_row(const struct page *page, const struct raft_members *befor
     struct strs fates = {0};
     for (uint32_t id = 1; id <= page->scenario->node_count; id++) {
         const char *fate = fate_of(before, change, id);
-        strs_add(&fates, IF(fate, "%s %s", page_node(page, id).text, fate));
+        strs_add(&fates, IF(fate, "%s %s", page->scenario->nodes[id].name, fate));
     }
     page_event(page, change->at_ns,
                fates.count ? strs_join(fates, "; ") : "no member was added or removed");

@@ -14,7 +14,7 @@ static void print_lost_entries_panic(const struct page *page, uint32_t id)
                str("%s panicked: \"tocommit is out of range\". The disk of %s lost entries that "
                    "the node had acknowledged and the leader had committed. The node %s. Remove it "
                    "from the cluster, then add it back as a new member.",
-                   page_node(page, id).text, page_node(page, id).text, fate));
+                   page->scenario->nodes[id].name, page->scenario->nodes[id].name, fate));
 }
 
 /* Reports that a leader panicked after removing itself from the cluster. */
@@ -25,7 +25,7 @@ static void print_removed_leader_panic(const struct page *page, uint32_t id)
         str("%s panicked because it removed itself while it was the leader and had entries in "
             "flight. raft-rs cannot handle that. Transfer leadership first, or make a removed "
             "leader step down (\"step_down_on_removal\").",
-            page_node(page, id).text));
+            page->scenario->nodes[id].name));
 }
 
 static void print_registration_timeout(const struct page *page, uint32_t id)
@@ -35,7 +35,7 @@ static void print_registration_timeout(const struct page *page, uint32_t id)
         str("%s exited because it could not register with a controller within %s "
             "(initial.broker.registration.timeout.ms). If a supervisor would start it again, add "
             "a \"restart\".",
-            page_node(page, id).text, str_duration(BROKER_REGISTRATION_TIMEOUT_NS)));
+            page->scenario->nodes[id].name, str_duration(BROKER_REGISTRATION_TIMEOUT_NS)));
 }
 
 /* Prints the PANICS section, if any node panicked. */

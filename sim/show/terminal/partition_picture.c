@@ -3,6 +3,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
+#include "sim/show/names.h"
 #include "sim/show/terminal/picture.h"
 
 enum { DRAWN_MAX = 3, BRIEF_DRAWN_MAX = 2 };
@@ -145,7 +146,9 @@ static void draw_partition(const struct page *page, struct lanes *lanes,
                            const struct partition_outage *outage)
 {
     struct short_text length = short_span(outage->length_ns);
-    doc_print(&lanes->body, "  %s", partition_name(page->scenario, outage->partition));
+    doc_print(&lanes->body, "  %s",
+              caption_with_short_names(page->scenario,
+                                       partition_name(page->scenario, outage->partition)));
     if (outage->alike)
         doc_print(&lanes->body, " and %s more", short_count(outage->alike).text);
     if (partition_failover_exceeds_outage(outage) && !outage->open)

@@ -4,6 +4,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/show/ending.h"
+#include "sim/show/names.h"
 #include "sim/show/terminal/page.h"
 
 enum { ROWS_MAX = 8, NAME_WIDTH = 10, BROKER_WIDTH = 6 };
@@ -186,27 +187,25 @@ static const char *cause_cell(const struct page *page, const struct partition_ep
             : partition_cause_words((enum partition_cause)episode->cause);
     if (!partition_cause_is_fault(episode->cause) && episode->cause != PARTITION_LOST_STOP)
         return words;
-    return str("%s %s", words,
-               short_name(page->scenario->nodes[episode->lost].name, BROKER_WIDTH).text);
+    return str("%s %s", words, short_node_name(page->scenario, episode->lost, BROKER_WIDTH).text);
 }
 
 static const char *partition_cell(const struct scenario *scenario, uint32_t partition)
 {
     uint32_t topic = scenario->layout.topic_of[partition];
     const char *number = str("/%u", partition - scenario->topics[topic].first);
-    return str("%s%s", short_name(scenario->topic_names[topic], NAME_WIDTH - strlen(number)).text,
-               number);
+    return str("%s%s", short_topic_name(scenario, topic, NAME_WIDTH - strlen(number)), number);
 }
 
 /* "n1 -> n2", or "n1 again" */
 static const char *leader_cell(const struct page *page, const struct partition_episode *episode)
 {
-    const struct node_plan *nodes = page->scenario->nodes;
-    const char *lost = episode->lost ? nodes[episode->lost].name : "-";
-    const char *leader = episode->leader ? nodes[episode->leader].name : "nobody";
-    if (episode->lost && episode->lost == episode->leader)
-        return str("%s again", short_name(lost, BROKER_WIDTH).text);
-    return str("%s>%s", short_name(lost, 4).text, short_name(leader, BROKER_WIDTH).text);
+    const struct scenario *scenario = page->scenario;
+    uint32_t lost = episode->lost, leader = episode->leader;
+    if (lost && lost == leader)
+        return str("%s again", short_node_name(scenario, lost, BROKER_WIDTH).text);
+    return str("%s>%s", lost ? str("%s", short_node_name(scenario, lost, 4).text) : "-",
+               leader ? str("%s", short_node_name(scenario, leader, BROKER_WIDTH).text) : "nobody");
 }
 
 static void episode_row(const struct page *page, const struct partition_episode *episode,

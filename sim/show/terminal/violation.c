@@ -1,5 +1,6 @@
 #include "sim/cluster/user_log.h"
 #include "sim/observe/judge/evidence.h"
+#include "sim/show/names.h"
 #include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 
@@ -23,7 +24,7 @@ static void evidence_rows(const struct page *page, const struct judge *judge)
 static void rule_lines(const struct page *page, const char *head, const struct judge *judge)
 {
     const char *nodes = str("node%s %s", IF(raft_set_count(&judge->nodes) != 1, "s"),
-                            page_set(page, &judge->nodes, 40));
+                            node_names_or_count(page->scenario, &judge->nodes, 40));
     DOC_SAY(page->doc,
             str("%s %s, %s, at %s", head, judge->rule, nodes, short_instant(judge->at_ns).text),
             .indent = 4);

@@ -28,7 +28,7 @@ const struct chart *chart_at(size_t index)
 
 void chart_note(const struct study *study, struct diagram *diagram)
 {
-    draw_clipped(study->own.scenario.name, NAME_COLUMNS, &diagram->note);
+    text_add(&diagram->note, "%s", str_shortened(study->own.scenario.name, NAME_COLUMNS));
     text_add(&diagram->note, ", seeds %" PRIu64 "..%" PRIu64, study->own.range.first,
              study->own.range.last);
 }
@@ -188,12 +188,11 @@ struct latency chart_latency(const struct study *study)
 /* With the settings that differ, if the key has room for them. */
 static const char *curve_name(const struct study *study, const struct source *source)
 {
-    struct text name = {0};
     const char *difference = plan_difference(&study->own.scenario, &source->scenario);
     bool has_room =
         source != &study->own && study->other_count == 1 && strlen(difference) <= NAME_COLUMNS;
-    draw_clipped(source->name, NAME_COLUMNS, &name);
-    return str("%s%s", str_take(&name), IF(has_room, " (%s)", difference));
+    return str("%s%s", str_shortened(source->name, NAME_COLUMNS),
+               IF(has_room, " (%s)", difference));
 }
 
 void curves_open(struct curves *curves, const struct study *study)

@@ -150,7 +150,7 @@ size_t list_spec_properties(const struct cluster_spec *given,
             continue;
         struct spec_value *fact = &properties[count++];
         *fact = (struct spec_value){i, all[i].name, .origin = given->origins[i]};
-        snprintf(fact->value, sizeof fact->value, "%s", value);
+        sentence_copy(fact->value, value);
     }
     return count;
 }

@@ -6,6 +6,7 @@
 
 #include "sim/base/json.h"
 #include "sim/base/paths.h"
+#include "sim/base/sentence.h"
 #include "sim/config/lookup/shape.h"
 #include "sim/scenario/leader_changes.h"
 #include "sim/scenario/system_settings.h"
@@ -43,7 +44,7 @@ struct spec_origin {
 
 /* The declared topics that have the same replicas and min ISR. */
 struct spec_topic {
-    char name[64]; /* of the first of them, unescaped */
+    char name[TOPIC_NAME_MAX + 1]; /* of the first of them, unescaped */
     uint64_t count, replicas, min_isr;
     uint32_t kinds; /* a bit for each of the shape's topics that it stands for */
     struct spec_origin origin;
@@ -91,8 +92,8 @@ struct cluster_spec {
 /* One property of the cluster, formatted for display. */
 struct spec_value {
     enum spec_property property;
-    const char *name; /* for example "voters" */
-    char value[200];  /* for example "3" */
+    const char *name;          /* for example "voters" */
+    char value[SENTENCE_SIZE]; /* for example "3" */
     struct spec_origin origin;
 };
 /* Lists the cluster's properties, such as voters and zones, with their values and origins.

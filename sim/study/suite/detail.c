@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/observe/measure/metric.h"
+#include "sim/show/names.h"
 #include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 #include "sim/study/suite/parts.h"
@@ -168,10 +169,13 @@ static const char *describe_roles(const struct page *page)
             raft_set_add(&candidates, id);
     }
     return SENTENCES(
-        str("At that time, %s was leader.",
-            raft_set_count(&leaders) ? page_set(page, &leaders, 30) : "no node"),
-        IF(raft_set_count(&candidates), "Candidates: %s.", page_set(page, &candidates, 30)),
-        IF(raft_set_count(&stopped), "Down or blocked: %s.", page_set(page, &stopped, 30)));
+        str("At that time, %s was leader.", raft_set_count(&leaders)
+                                                ? node_names_or_count(page->scenario, &leaders, 30)
+                                                : "no node"),
+        IF(raft_set_count(&candidates), "Candidates: %s.",
+           node_names_or_count(page->scenario, &candidates, 30)),
+        IF(raft_set_count(&stopped), "Down or blocked: %s.",
+           node_names_or_count(page->scenario, &stopped, 30)));
 }
 
 static void write_undecided(const struct page *page)

@@ -249,8 +249,7 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
         veto_deposing(trial->runs, candidate);
     }
     if (trial->verdict.rating == RATING_WORSE)
-        snprintf(candidate->loss, sizeof candidate->loss, "%s",
-                 change_loss_text(&trial->verdict, "now"));
+        sentence_copy(candidate->loss, change_loss_text(&trial->verdict, "now"));
     change_trial_free(trial);
     bool is_eligible = candidate->present || (meets_demands(candidate, &tune->demands) &&
                                               !candidate->adds && !candidate->undecides);
@@ -267,7 +266,7 @@ static bool ask_veto(const struct tune *tune, struct candidate *candidate,
     bool ok = experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &plan);
     must(ok);
     const char *why = veto(tune->scenario, &plan);
-    snprintf(candidate->veto, sizeof candidate->veto, "%s", why ? why : "");
+    sentence_copy(candidate->veto, why ? why : "");
     scenario_close(&plan);
     return why != NULL;
 }

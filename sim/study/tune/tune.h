@@ -3,6 +3,7 @@
 #ifndef SIM_STUDY_TUNE_TUNE_H
 #define SIM_STUDY_TUNE_TUNE_H
 
+#include "sim/base/sentence.h"
 #include "sim/study/change/change.h"
 #include "sim/study/compare/sweep_checks.h"
 #include "sim/study/needless/shorter.h"
@@ -40,7 +41,7 @@ struct candidate {
     bool present;               /* the plan as it is */
     bool refused;               /* by the preset's system; only the present timers can be */
     bool below_floor;           /* of that system */
-    char veto[400];             /* the sentence that forbids it; "": none does */
+    char veto[SENTENCE_SIZE];   /* the sentence that forbids it; "": none does */
     /* The leader crashed: how long it took to serve again, in ms. */
     uint64_t crashes, unended; /* unended: nobody served any more */
     uint64_t split;            /* crashes after which a term failed by a split vote */
@@ -50,10 +51,10 @@ struct candidate {
     uint64_t tolerated_pause_ns; /* a leader that stands still for so long is not replaced */
     /* The whole scenario, with its timeline: run only for those that would be recommended. */
     bool tried;
-    bool undecides; /* it leaves runs undecided, which may hide any harm */
-    uint32_t adds;  /* the harms that it adds to those under the present timers */
-    uint32_t ends;  /* the harms that only the runs under the present timers have */
-    char loss[300]; /* why the judge calls it worse than them; "": it does not */
+    bool undecides;           /* it leaves runs undecided, which may hide any harm */
+    uint32_t adds;            /* the harms that it adds to those under the present timers */
+    uint32_t ends;            /* the harms that only the runs under the present timers have */
+    char loss[SENTENCE_SIZE]; /* why the judge calls it worse than them; "": it does not */
     struct objective_answers objectives;
     struct missed_limit missed;
     /* The seeds on which these two were judged, and on which `raftsim test` judges them. */

@@ -1,6 +1,7 @@
 /* Charts how many partitions each broker led during the worst run, with one lane per broker. */
 #include <inttypes.h>
 
+#include "sim/show/names.h"
 #include "sim/show/plot/led.h"
 #include "sim/study/report/chart.h"
 
@@ -25,9 +26,10 @@ static void add_broker_lanes(const struct study *study, const struct led *led,
     if (counts.count)
         diagram_add(diagram, SERIES_WORDS, BLACK, NULL)->data = counts;
     for (uint32_t i = 0; i < led->lane_count; i++) {
-        const char *name = study->own.scenario.nodes[led->brokers[i]].name;
-        text_add(&diagram->y.ticks, "%s%s %.2f", i ? ", " : "",
-                 draw_quoted(short_name(name, NAME_COLUMNS).text), led->lane_count - i - .55);
+        struct short_text name =
+            short_node_name(&study->own.scenario, led->brokers[i], NAME_COLUMNS);
+        text_add(&diagram->y.ticks, "%s%s %.2f", i ? ", " : "", draw_quoted(name.text),
+                 led->lane_count - i - .55);
     }
 }
 

@@ -1,0 +1,106 @@
+"""Checks that long names are never cut, on random scenarios with topics.
+
+usage: long_names.py PROGRAM FOLDER FIRST_SEED LAST_SEED COMMAND...
+Each scenario runs twice: with short names of topics, and with the longest names that Kafka allows, which share their
+first 200 characters. The JSON of each COMMAND must differ in nothing but those names. Its text must show each long name
+whole, or with a mark where letters are missing.
+
+A group's name picks its coordinator, so both runs use the same long one. They also share long names of the scenario,
+its nodes and its actions. Prints what is wrong, and then exits with status 1."""
+import json
+import random
+import re
+import subprocess
+import sys
+from collections import Counter
+from pathlib import Path
+
+from outage_scenarios import ALL_FAULTS, random_scenario
+
+PREFIX = ".".join(["production.inventory"] * 10)[:200]
+SHORT = {"t": "qqa", "u": "qqb"}  # No other word of the output contains these.
+LONG = {"t": f"{PREFIX}.orders".ljust(249, "x"), "u": f"{PREFIX}.refunds".ljust(249, "x")}
+GROUP, TITLE, ACTION = (f"{PREFIX}.{kind}".ljust(249, "x") for kind in ("group", "scenario", "action"))
+NODE = "production.inventory.node.{}-00"  # 31 characters, the limit
+FLAGS: dict = {"run": [], "explain": ["--runs", "1", "--jobs", "1"], "sweep": ["--seeds", "1..2", "--jobs", "1"]}
+VARYING = {"elapsed_s"}  # real time
+
+
+def scenario_with_two_topics(seed):
+    """Returns a scenario with the topics "t" and "u". Every third one has a bug that breaks a safety rule."""
+    scenario, chance = random_scenario(2 * seed, ALL_FAULTS), random.Random(seed)
+    scenario["topics"].append({"name": "u", "partitions": 1, "replication_factor": chance.choice([1, 2])})
+    scenario["clients"].append({"produce": {"topic": "u", "every": "900ms", "from": "4s"}})
+    scenario["timeline"].append({"at": "9s", "do": chance.choice(["crash", "wipe"]), "node": "partition-leader:u/0",
+                                 "optional": True})
+    if seed % 3 == 0:
+        scenario |= {"cluster": {"nodes": ["b1", "b2", "b3"], "raft": {"preset": "chronik-2.2.3", "no_loop": True}},
+                     "elector": {"rules": "chronik-2.2.0"}, "chaos": [],
+                     "topics": [{"name": topic, "partitions": 1} for topic in "tu"],
+                     "clients": [{"produce": {"topic": topic, "every": "200ms", "acks": 1}} for topic in "tu"],
+                     "timeline": [{"at": "30s", "do": "crash", "node": "partition-leader:u/0"}], "duration": "60s"}
+    for number, item in enumerate(scenario["timeline"]):
+        item["id"] = f"{ACTION}{number}"
+    return scenario | {"name": TITLE}
+
+
+def with_names(scenario, topics):
+    text = re.sub(r'(?<=[":])[tu](?=["/])', lambda found: topics[found[0]], json.dumps(scenario))
+    return re.sub(r'(?<=")[bc]\d(?=")', lambda found: NODE.format(found[0]), text).replace('"g"', f'"{GROUP}"')
+
+
+def output_of(command, text, form):
+    (folder / "names.json").write_text(text)
+    ran = subprocess.run([program, command, "names.json", *FLAGS[command], "--format", form], cwd=folder,
+                         capture_output=True, text=True, check=False)
+    assert ran.stdout, ran.stderr
+    return ran.stdout
+
+
+def differences(a, b, path):
+    if isinstance(a, dict) and isinstance(b, dict) and list(a) == list(b):
+        for key in a.keys() - VARYING:
+            yield from differences(a[key], b[key], f"{path}.{key}")
+    elif isinstance(a, list) and isinstance(b, list) and len(a) == len(b):
+        for index, pair in enumerate(zip(a, b)):
+            yield from differences(*pair, f"{path}[{index}]")
+    elif a != b:
+        yield f"{path} is {a!r} with short names, but {b!r} with long ones"
+
+
+def replaced(text, names):
+    for name, word in names.items():
+        text = text.replace(name, word)
+    return text
+
+
+def cut_names(output, may_shorten):
+    """Yields the words that begin like a long name, and are none."""
+    nodes = [NODE.format(f"{kind}{number}") for kind in "bc" for number in "123"]
+    output = re.sub(r"\S+\.(?:jsonl|html)", "", output)  # Names of files have at most 100 characters.
+    rest = replaced(output, dict.fromkeys([*LONG.values(), GROUP, TITLE, ACTION, *nodes], " "))
+    for word in re.findall(r"(?<![\w./~-])prod(?!uc(?:e|ing))[\w.~-]*|[\w.-]*~[\w.~-]*[x0]\b", rest):
+        if not (may_shorten and re.search(r"~|\.\.", word)):
+            yield f"a name is cut to {word}"
+
+
+def problems(scenario, command):
+    short, long = with_names(scenario, SHORT), with_names(scenario, LONG)
+    output = output_of(command, long, "json")
+    seen.update(name for name in (*LONG.values(), GROUP, "read-never-lost") if name in output)
+    renamed = replaced(output, {LONG[topic]: SHORT[topic] for topic in LONG})
+    yield from differences(json.loads(output_of(command, short, "json")), json.loads(renamed), "$")
+    yield from cut_names(output, may_shorten=False)
+    if command != "sweep":
+        yield from cut_names(output_of(command, long, "text"), may_shorten=True)
+
+
+program, folder = str(Path(sys.argv[1]).resolve()), Path(sys.argv[2])
+folder.mkdir(parents=True, exist_ok=True)
+seen: Counter = Counter()
+wrong = [f"seed {seed}, {command}: {problem}".replace(PREFIX, "PREFIX")
+         for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1) for command in sys.argv[5:]
+         for problem in dict.fromkeys(problems(scenario_with_two_topics(seed), command))]
+if len(seen) < 4:
+    wrong.append("the outputs lack a topic, the group or a broken rule, so they prove too little")
+sys.exit("\n".join(wrong) or None)
