@@ -62,8 +62,11 @@ static uint64_t session_end(const struct controller *controller, uint32_t broker
 static void on_stranger(struct controller *controller, uint32_t broker)
 {
     if (silence_knows(&controller->contact, broker) && !controller->config.rules->takes_over) {
-        if (controller->input->now_ns < session_end(controller, broker))
+        if (controller->input->now_ns < session_end(controller, broker)) {
+            const struct elector_note refusal = {ELECTOR_NOTE_OLD_SESSION, .broker = broker};
+            controller_note(controller, refusal);
             return;
+        }
         /* Kafka's next check only discards the old session, and is then repeated. */
         controller->check_due_ns = controller_fence_due(controller) + CONTROLLER_AGAIN_NS;
     }

@@ -114,7 +114,8 @@ struct elector_input {
     X(REFUSED, "not the raft leader")  /* it decided, and may not propose */                       \
     X(NOT_PROPOSED, "not proposed")    /* it decided, and proposes nothing (chronik-head) */       \
     X(NO_CANDIDATE, "nobody may lead") /* no replica qualifies */                                  \
-    X(ISR_REFUSED, "isr refused")      /* an ALTER_ISR that is void or names a fenced broker */
+    X(ISR_REFUSED, "isr refused")      /* an ALTER_ISR that is void or names a fenced broker */    \
+    X(OLD_SESSION, "old session")      /* `broker` may not register yet; concerns no partition */
 
 enum elector_note_kind {
 #define X(id, name) ELECTOR_NOTE_##id,

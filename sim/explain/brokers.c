@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "sim/cluster/brokers/controller_channel.h"
-#include "sim/cluster/faults.h"
 
 const struct broker_wait *find_broker_wait(const struct brokers_seen *seen,
                                            enum broker_wait_kind kind, uint32_t broker,
@@ -53,23 +52,10 @@ static void update_broker_waits(void *state, const struct cluster_state *cluster
     const struct broker *broker = &brokers_of(cluster)->items[record->node];
     bool runs = record->kind != RECORD_CRASHED && record->kind != RECORD_STARTED;
     uint16_t old = awaited_old_controller(seen, &broker->channels[API_ALTER_PARTITION]);
-    bool is_refused =
-        broker->channels[API_BROKER_HEARTBEAT].connected && !broker->lifecycle.is_registered;
     set_waiting(seen, record, AWAITS_OLD_CONTROLLER, runs && old, old);
-    set_waiting(seen, record, AWAITS_OLD_SESSION, runs && is_refused, 0);
     if (!runs)
         set_waiting(seen, record, AWAITS_RESTART,
                     record->kind == RECORD_CRASHED && record->detail == CRASH_UNREGISTERED, 0);
-}
-
-/* Returns the pause that the broker is taking after a failed heartbeat, or 0. */
-static uint64_t heartbeat_backoff_ns(const struct brokers *brokers, const struct broker *broker)
-{
-    const struct controller_channel *channel = &broker->channels[API_BROKER_HEARTBEAT];
-    if (!brokers->is_kafka || channel->request || channel->connected)
-        return 0;
-    return broker->lifecycle.backoff_ns ? broker->lifecycle.backoff_ns
-                                        : brokers->options.heartbeat_ns;
 }
 
 /* If the proposed metadata command fences a broker, stores when and why that happened. */
@@ -82,11 +68,6 @@ static void record_fencing(struct brokers_seen *seen, const struct cluster_state
     const struct seen_broker *node = &seen->nodes[command->broker];
     uint64_t elected_ns = seen->nodes[record->node].elected_ns;
     bool heard = node->heard_by == record->node && node->heard_ns >= elected_ns;
-    uint64_t silent_ns = heard ? node->heard_ns : elected_ns;
-    const struct fault_query pause = {
-        .during = timespan_since(silent_ns), .node = command->broker, .effects = EFFECT(PAUSES)};
-    bool ran = node_runs(cluster, command->broker) && node->started_ns <= silent_ns &&
-               !fault_find(cluster, pause);
     const struct broker *broker = &brokers_of(cluster)->items[command->broker];
     const struct controller_channel *heartbeats = &broker->channels[API_BROKER_HEARTBEAT];
     seen->fencings = make_room(seen->fencings, &seen->fencing_room, seen->fencing_count + 1,
@@ -95,13 +76,12 @@ static void record_fencing(struct brokers_seen *seen, const struct cluster_state
         (struct fencing){.at_ns = cluster->now_ns,
                          .heard_ns = heard ? node->heard_ns : NS_MAX,
                          .controller_elected_ns = elected_ns,
-                         .started_ns = node->started_ns,
+
                          .broker = (uint16_t)command->broker,
                          .controller = (uint16_t)record->node,
                          .old_controller = awaited_old_controller(seen, heartbeats),
-                         .backoff_ns = heartbeat_backoff_ns(brokers_of(cluster), broker),
-                         .reason = record->detail,
-                         .ran = ran};
+
+                         .reason = record->detail};
 }
 
 /* Stores when the controller heard from a broker. Ignores a restarted broker that has not
@@ -187,7 +167,7 @@ static void charge_wait_to_slowest_follower(struct brokers_seen *seen,
 }
 
 /* Updates `state`, a struct brokers_seen, from one trace event. It tracks slow writes and fetches,
- * heartbeats, controller elections, starts, lost caches and fencings. */
+ * heartbeats, controller elections, lost caches and fencings. */
 static void update_brokers_seen(void *state, const struct cluster_state *cluster,
                                 const struct record *record)
 {
@@ -210,11 +190,6 @@ static void update_brokers_seen(void *state, const struct cluster_state *cluster
     } else if (record->kind == RECORD_BECAME_LEADER) {
         seen->nodes[record->node].elected_ns = cluster->now_ns;
         seen->controller = record->node;
-    } else if (record->kind == RECORD_STARTED) {
-        seen->nodes[record->node].started_ns = cluster->now_ns;
-        seen->starts =
-            make_room(seen->starts, &seen->start_room, seen->start_count + 1, sizeof *record);
-        seen->starts[seen->start_count++] = *record;
     } else if (record->kind == RECORD_CACHE_LOST) {
         seen->caches =
             make_room(seen->caches, &seen->cache_room, seen->cache_count + 1, sizeof *seen->caches);
@@ -223,6 +198,23 @@ static void update_brokers_seen(void *state, const struct cluster_state *cluster
     } else {
         record_fencing(seen, cluster, record);
     }
+}
+
+static void store_event(void *state, const struct cluster_state *cluster,
+                        const struct record *record)
+{
+    struct brokers_seen *seen = state;
+    (void)cluster;
+    if (record->kind == RECORD_STARTED)
+        seen->nodes[record->node].refused = false;
+    if (record->kind == RECORD_REGISTRATION_REFUSED) {
+        if (seen->nodes[record->peer].refused)
+            return;
+        seen->nodes[record->peer].refused = true;
+    }
+    seen->events =
+        make_room(seen->events, &seen->event_room, seen->event_count + 1, sizeof *record);
+    seen->events[seen->event_count++] = *record;
 }
 
 static void store_injected_message_drop(void *state, const struct cluster_state *cluster,
@@ -254,12 +246,16 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
                                   .messages = RAFT_MSG_BIT(BROKER_HEARTBEAT) |
                                               RAFT_MSG_BIT(BROKER_HEARTBEAT_REPLY) |
                                               RAFT_MSG_BIT(ALTER_PARTITION)});
+    cluster_subscribe(cluster,
+                      KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_BROKER_FENCED,
+                            RECORD_REGISTRATION_REFUSED, RECORD_CACHE_LOST),
+                      (struct subscription){.observe = store_event, .state = seen});
     cluster_subscribe(cluster, KINDS(RECORD_LOST),
                       (struct subscription){.observe = store_injected_message_drop, .state = seen});
     cluster_subscribe(
         cluster,
-        KINDS(RECORD_DELIVERED, RECORD_BECAME_LEADER, RECORD_METADATA_PROPOSED, RECORD_STARTED,
-              RECORD_CACHE_LOST, RECORD_SENT, RECORD_HIGH_WATERMARK, RECORD_APPENDED),
+        KINDS(RECORD_DELIVERED, RECORD_BECAME_LEADER, RECORD_METADATA_PROPOSED, RECORD_CACHE_LOST,
+              RECORD_SENT, RECORD_HIGH_WATERMARK, RECORD_APPENDED),
         (struct subscription){.observe = update_brokers_seen,
                               .state = seen,
                               .messages = RAFT_MSG_BIT(BROKER_HEARTBEAT) | RAFT_MSG_BIT(FETCH) |
@@ -276,7 +272,7 @@ void brokers_seen_close(struct brokers_seen *seen)
     deliveries_close(&seen->deliveries);
     free(seen->drops);
     free(seen->waits);
-    free(seen->starts);
+    free(seen->events);
     free(seen->fencings);
     free(seen->caches);
 }

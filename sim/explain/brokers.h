@@ -13,19 +13,15 @@ struct fencing {
     /* when this controller last received the broker's heartbeat; NS_MAX if never */
     uint64_t heard_ns;
     uint64_t controller_elected_ns; /* when this controller was elected */
-    uint64_t started_ns;            /* when the broker's process last started */
-    uint64_t backoff_ns; /* the pause after failed heartbeats that the broker was in, or 0 */
     uint16_t broker, controller;
     uint16_t old_controller; /* the replaced controller that its heartbeats still went to, or 0 */
     uint8_t reason;          /* enum metadata_reason */
-    bool ran; /* the broker has been running ever since it last renewed its session */
 };
 
 /* A period in which a Kafka broker was held up by its dealings with the controller. */
 struct broker_wait {
     enum broker_wait_kind {
         AWAITS_OLD_CONTROLLER, /* its ISR change was addressed to a replaced controller */
-        AWAITS_OLD_SESSION,    /* the controller refused to register its new process */
         AWAITS_RESTART         /* it had exited, because it could not register in time */
     } kind;
     uint16_t broker, controller;
@@ -55,7 +51,7 @@ struct seen_broker {
     uint64_t heard_ns;
     uint32_t heard_by;
     uint64_t elected_ns; /* when it last became the Raft leader */
-    uint64_t started_ns; /* when its process last started */
+    bool refused;        /* the controller has refused to register its current process */
     struct slowness slow;
 };
 
@@ -73,9 +69,11 @@ struct brokers_seen {
     } fetch;                /* the latest fetch that reached a leader */
     struct packed arrivals; /* [Kafka record number - 1]: when a broker last received that record */
     struct deliveries deliveries;
-    struct record *drops;  /* messages that the scenario dropped, oldest first */
-    struct record *starts; /* process starts, oldest first */
-    size_t drop_count, drop_room, start_count, start_room;
+    struct record *drops; /* messages that the scenario dropped, oldest first */
+    /* Starts, crashes, fencings, lost page caches and each process's first refused registration,
+     * oldest first. */
+    struct record *events;
+    size_t drop_count, drop_room, event_count, event_room;
     size_t fencing_count, fencing_room, cache_count, cache_room;
     struct broker_wait *waits; /* oldest first */
     size_t wait_count, wait_room;

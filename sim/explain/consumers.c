@@ -1,6 +1,5 @@
 #include "sim/explain/consumers.h"
 
-#include "sim/cluster/brokers/state.h"
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/service.h"
@@ -31,33 +30,6 @@ static uint64_t coordinator_wait_ns(const struct watch *watch, uint32_t client,
     return total_ns;
 }
 
-/* Returns a clause if the offsets partition has only one replica, or needs all of its replicas in
- * sync. */
-static const char *offsets_replicas_clause(const struct explain *explain, uint32_t partition)
-{
-    const struct scenario *scenario = explain->page.scenario;
-    const struct metadata_topic *offsets = scenario->offsets;
-    if (offsets->replication_factor == 1)
-        return str(", whose only replica was on %s",
-                   name_of(explain, metadata_replica(&scenario->layout, partition, 0)));
-    return IF(offsets->min_insync >= offsets->replication_factor,
-              ", which needs all %u replicas in sync", offsets->replication_factor);
-}
-
-/* Returns a sentence if the consumer is reading from a deposed leader. Until such a leader learns
- * of its successor, it answers fetches without an error. */
-static const char *client_on_stale_leader_text(const struct explain *explain,
-                                               const struct consumer_flow *flow)
-{
-    const struct cluster_state *cluster = explain->cluster;
-    uint32_t leader = partition_leader(cluster, flow->lag.partition);
-    bool is_stale = flow->broker && flow->broker != leader && node_runs(cluster, flow->broker) &&
-                    broker_replica(cluster, flow->broker, flow->lag.partition)->leads;
-    return IF(is_stale,
-              "It last read from %s, which still acted as leader although %s had replaced it.",
-              name_of(explain, flow->broker), name_of(explain, leader));
-}
-
 /* Describes a period in which a consumer group received nothing. Returns "" if the coordinator
  * was not to blame and producers waited about as long. */
 static const char *group_wait_text(const struct explain *explain, const struct service_wait *wait)
@@ -79,26 +51,8 @@ static const char *group_wait_text(const struct explain *explain, const struct s
     return SENTENCES(
         str("Group %s received nothing from %s %s.", plan->group,
             partition_name_of(explain, flow->lag.partition), when),
-        wait->open ? client_on_stale_leader_text(explain, flow) : "",
-        IF(coordinator_ns >= LONG_WAIT_NS, "It waited %s for its coordinator, the leader of %s%s.",
-           str_span(coordinator_ns), partition_name_of(explain, plan->coordinator_partition),
-           offsets_replicas_clause(explain, plan->coordinator_partition)));
-}
-
-/* Gives the number of unavailable partitions of the consumer offsets topic at the end of the run,
- * but only if clients went unserved. An unavailable offsets partition can be harmless: a group
- * without a coordinator keeps reading until a partition leader changes. */
-static const char *offsets_partitions_down_text(const struct explain *explain)
-{
-    const struct scenario *scenario = explain->page.scenario;
-    const struct metadata_topic *offsets = scenario->offsets;
-    uint32_t down = 0;
-    for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++)
-        down += coordinator_down_since_ns(explain->run->measures, i) != NS_MAX;
-    return IF(down && harms_have(explain->run->account.harms, HARM_clients_unserved),
-              "At the end, %u of %u offsets partitions were unavailable. A group's name decides "
-              "which one it needs.",
-              down, offsets->count);
+        IF(coordinator_ns >= LONG_WAIT_NS, "It waited %s for its coordinator, the leader of %s.",
+           str_span(coordinator_ns), partition_name_of(explain, plan->coordinator_partition)));
 }
 
 /* Names the first group that was cut off from a coordinator for too long. */
@@ -124,13 +78,10 @@ static const char *coordinator_unreachable_text(const struct explain *explain)
     return "";
 }
 
-const char *consumers_summary(const struct explain *explain)
+const char *consumers_summary(const struct explain *explain, bool has_timeline)
 {
     const struct service_wait *wait =
         longest_consumer_wait(measures_service(explain->run->measures));
-    const char *group = wait ? group_wait_text(explain, wait) : "";
-    if (!explain->page.scenario->offsets)
-        return group;
-    return SENTENCES(group, coordinator_unreachable_text(explain),
-                     offsets_partitions_down_text(explain));
+    return SENTENCES(wait && !has_timeline ? group_wait_text(explain, wait) : "",
+                     explain->page.scenario->offsets ? coordinator_unreachable_text(explain) : "");
 }

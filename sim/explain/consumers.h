@@ -4,9 +4,8 @@
 
 #include "sim/explain/words.h"
 
-/* Returns sentences on the longest wait of any consumer, and on unavailable group coordinators.
- * Says nothing about consumer waits if the longest was just a partition outage: producers waited
- * about as long, and the coordinator was not to blame. */
-const char *consumers_summary(const struct explain *explain);
+/* Names a group that could not reach its coordinator. Without a timeline, also describes the
+ * longest wait of any consumer, unless producers waited about as long. */
+const char *consumers_summary(const struct explain *explain, bool has_timeline);
 
 #endif

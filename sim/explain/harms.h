@@ -6,16 +6,13 @@
 #include "sim/explain/long_wait.h"
 #include "sim/explain/words.h"
 
-/* Describes which nodes or clients the most serious harm affected, and which faults were in effect,
- * unless the explanation covers that harm elsewhere. The headline has already named the harm. */
+/* Describes which nodes or clients the most serious harm affected, unless the explanation covers
+ * that harm elsewhere. The headline has already named the harm. */
 const char *worst_harm_summary(const struct explain *explain);
 /* Names and describes each of the less serious harms, except those that the explanation covers
  * elsewhere. */
 const char *lesser_harms_summary(const struct explain *explain);
-/* Returns a headline for a client that waited long despite a working leader, with the cause if
- * known. */
-const char *long_wait_headline(const struct explain *explain, const struct service_wait *wait);
-/* Describes a client's long wait in full sentences, and names the faults in effect. */
-const char *long_wait_summary(const struct explain *explain, const struct service_wait *wait);
+/* Dates the long wait of a client despite a working leader. */
+const char *long_wait_summary(const struct service_wait *wait);
 
 #endif

@@ -12,7 +12,7 @@ struct labelled_line *lines_add(struct lines *lines, const char *label, const ch
     lines->items = str_scope_grow(lines->items, lines->count, sizeof *lines->items);
     struct labelled_line *line = &lines->items[lines->count++];
     line->text = text;
-    snprintf(line->label, sizeof line->label, "%s", label);
+    line->label = str("%s", label);
     return line;
 }
 

@@ -7,7 +7,7 @@
 #include "sim/show/terminal/page.h"
 
 struct labelled_line {
-    char label[16];
+    const char *label;
     const char *text;
     bool heading; /* the text is the title of the numbered lines below it */
     bool command; /* the text is a shell command, so it is wrapped in a way that a shell accepts */

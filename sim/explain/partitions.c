@@ -98,7 +98,7 @@ static void join(const struct explain *explain, struct group *group, const struc
 
 /* ---- in words ---- */
 
-static const char *range_text(struct interval range)
+const char *span_range_text(struct interval range)
 {
     const char *least = str_span(range.from_ns), *most = str_span(range.to_ns);
     return strcmp(least, most) == 0 ? least : str("%s to %s", least, most);
@@ -129,7 +129,7 @@ static const char *decided_text(const struct explain *explain, const struct grou
         return *no_controller ? no_controller : "No new leader was chosen.";
     }
     const char *after = IF(one->decided_ns >= one->begin_ns && one->cause != PARTITION_LOST_START,
-                           " after %s", range_text(group->detection));
+                           " after %s", span_range_text(group->detection));
     return SENTENCES(IF(group->reason != NO_DETAIL, "The %s %s made its decision%s (reason: %s).",
                         role, elector, after, metadata_reason_name(group->reason)),
                      IF(group->note != NO_DETAIL,
@@ -140,7 +140,7 @@ static const char *decided_text(const struct explain *explain, const struct grou
 static const char *end_text(const struct explain *explain, const struct group *group)
 {
     const struct partition_episode *one = group->one;
-    const char *length = range_text(group->length);
+    const char *length = span_range_text(group->length);
     if (one->outcome == PARTITION_OPEN)
         return str("When the run ended, there had been no %sleader for %s.",
                    IF(one->cause == PARTITION_LOST_STUCK, "working "), length);
@@ -211,55 +211,14 @@ struct lines partition_lines(const struct explain *explain)
     return lines;
 }
 
-/* The longest stall that has nothing to do with the outage that the summary describes. */
-static const char *other_stall_text(const struct explain *explain)
-{
-    struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = run_partition_outages(explain->run, outages);
-    for (const struct partition_outage *one = outages + 1; one < outages + count; one++)
-        if (!one->episode && (one->from_ns > outages->to_ns || one->to_ns < outages->from_ns))
-            return str("%s, writes to %s stalled from %s to %s.",
-                       one->from_ns < outages->from_ns ? "Earlier" : "Later",
-                       partition_name(explain->page.scenario, one->partition), str_at(one->from_ns),
-                       str_at(one->to_ns));
-    return "";
-}
-
-const char *partitions_summary(const struct explain *explain, uint32_t told)
+const char *spurious_elections_summary(const struct explain *explain)
 {
     const struct partition_episode *episodes;
-    uint32_t count = measures_partitions(explain->run->measures, &episodes);
-    uint32_t lost = 0, open = 0, kept = 0, moved = 0;
-    if (!count)
-        return "";
-    uint64_t most_ns = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        uint64_t begin_ns = episodes[i].begin_ns, stopped_ns = episodes[i].stopped_ns;
-        uint64_t end_ns = begin_ns + failover_length_ns(explain->run, &episodes[i]);
-        if (partition_cause_is_fault(episodes[i].cause))
-            stopped_ns = begin_ns;
-        uint64_t length_ns = stopped_ns < end_ns ? end_ns - stopped_ns : 0;
-        kept += episodes[i].cause == PARTITION_LOST_SPURIOUS;
-        if (episodes[i].cause == PARTITION_LOST_START || episodes[i].outcome == PARTITION_KEPT ||
-            partition_episode_is_write_stall(explain->run->measures, &episodes[i]))
-            continue;
-        lost += length_ns > 0;
-        moved += length_ns == 0;
-        open += episodes[i].outcome == PARTITION_OPEN;
-        most_ns = length_ns > most_ns ? length_ns : most_ns;
-    }
-    bool first = told == UINT32_MAX; /* the worst is yet to be told */
-    uint64_t wait_ns = (uint64_t)(run_metric(explain->run, "produce.stall_ms") * (double)NS_PER_MS);
-    lost = first || lost > told ? lost : 0;
-    return SENTENCES(
-        IF(lost == 1, "A partition lost its leader once, for %s.", str_span(most_ns)),
-        IF(lost > 1, "Partitions lost their leader %s in total, for up to %s.", str_times(lost),
-           str_span(most_ns)),
-        IF(lost && open, "At the end, %s still had no leader.", str_counted(open, "partition")),
-        IF(moved, "Partition leadership moved %s without downtime.", str_times(moved)),
-        first ? IF(wait_ns >= NS_PER_S, "Writes to a partition stalled for %s.", str_span(wait_ns))
-              : other_stall_text(explain),
-        IF(kept, "A healthy partition leader was replaced or re-elected %s.", str_times(kept)));
+    uint32_t count = measures_partitions(explain->run->measures, &episodes), spurious = 0;
+    for (uint32_t i = 0; i < count; i++)
+        spurious += episodes[i].cause == PARTITION_LOST_SPURIOUS;
+    return IF(spurious, "A healthy partition leader was replaced or re-elected %s.",
+              str_times(spurious));
 }
 
 const char *exited_brokers_summary(const struct explain *explain)

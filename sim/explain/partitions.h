@@ -4,12 +4,26 @@
 #define SIM_EXPLAIN_PARTITIONS_H
 
 #include "sim/explain/words.h"
+#include "sim/observe/measure/outage.h"
+#include "sim/observe/measure/partition_log.h"
 #include "sim/observe/measure/partition_outage.h"
 
-/* Returns a sentence on how often and how long partitions had no leader, if any lost its leader.
- * `described_count` is the number of leader losses that the text already describes, or UINT32_MAX
- * if the text is empty. */
-const char *partitions_summary(const struct explain *explain, uint32_t described_count);
+/* The one outage that an explanation tells as a timeline. */
+struct story {
+    bool found;
+    bool is_of_verdict; /* the run's most serious harm names this partition or its consumer */
+    uint32_t partition;
+    struct outage outage;
+};
+/* Returns the outage that the verdict names, or else the longest failover or wait. */
+struct story partition_story(const struct explain *explain);
+/* Returns a clause such as "orders/3 had no leader for 7.96 s". */
+const char *story_title(const struct explain *explain, const struct story *story);
+/* Dates the outage, and sums up the other partitions and the clients' waits. */
+const char *story_summary(const struct explain *explain, const struct story *story);
+struct lines story_timeline(const struct explain *explain, const struct story *story);
+/* Says how often a healthy partition leader was replaced or re-elected, if any was. */
+const char *spurious_elections_summary(const struct explain *explain);
 /* Names the brokers that exited because they could not register, if any did. */
 const char *exited_brokers_summary(const struct explain *explain);
 /* Returns lines on the partition leader elections that the worst outages do not already cover. */
@@ -25,23 +39,22 @@ struct outage_sections {
 struct outage_sections describe_partition_outages(const struct explain *explain);
 /* An open failover counts up to the end of the run. */
 uint64_t failover_length_ns(const struct run *run, const struct partition_episode *failover);
-/* Lists the few events that determined the length of an outage. */
-struct lines partition_timeline_lines(const struct explain *explain,
-                                      const struct partition_outage *outage);
-/* Returns true if the worst partition outage lasted longer than `least_ns`, and then stores it in
- * `worst`, unless that is NULL. */
-bool find_worst_partition_outage(const struct explain *explain, uint64_t least_ns,
-                                 struct partition_outage *worst);
-/* Returns a title such as "orders/3 had no leader for 7.96 s". */
-const char *partition_outage_title(const struct explain *explain,
-                                   const struct partition_outage *outage);
-/* Describes the outage and its cause in a sentence or two. */
-const char *partition_outage_summary(const struct explain *explain,
-                                     const struct partition_outage *outage);
+/* Returns true if the worst partition outage lasted longer than `least_ns`. */
+bool has_partition_outage_over(const struct explain *explain, uint64_t least_ns);
+/* Formats a range of lengths, as in "8.7 s to 8.9 s", or one length if both print alike. */
+const char *span_range_text(struct interval range);
+/* Returns the group of a FLOW_CONSUMER. */
+const char *consumer_group_name(const struct explain *explain, struct flow_id consumer);
 /* Returns a sentence if the partition stayed leaderless to the end because there was no controller
  * to elect a leader. */
 const char *no_controller_text(const struct explain *explain,
                                const struct partition_episode *failover);
+/* For a change that elects a leader, returns true if a reassignment ended with it. The new leader
+ * may then join the ISR in the same change. */
+static inline bool completes_reassignment(const struct isr_change *change)
+{
+    return change->reason == METADATA_REASSIGNED || change->reason == METADATA_ISR_EXPAND;
+}
 /* Returns the brokers at the given positions (a bit mask) in the partition's replica list. */
 struct raft_set replicas_of(const struct explain *explain, uint32_t partition, uint16_t positions);
 /* Chooses between two names for a setting: `kafka` if the scenario elects partition leaders as
@@ -50,10 +63,12 @@ const char *setting_name(const struct explain *explain, const char *kafka, const
 /* Returns the broker that delayed records most, if it was much slower than all others, or else 0
  * (slow_replica.c). */
 uint32_t slow_replica(const struct explain *explain);
-/* Describes which replica is slow, why, and what would help. */
+/* Describes which replica is slow, and what would help. */
 struct lines slow_replica_lines(const struct explain *explain);
 /* Says how many acknowledged records were lost, and why. Returns "" if none were. */
 const char *records_lost_summary(const struct explain *explain);
+/* Returns the takeover that lost the most records, or NULL. */
+const struct records_lost *largest_loss_of_records(const struct explain *explain);
 uint64_t count_lost_records(const struct explain *explain);
 /* Lists the losses of acknowledged records, with their reasons (records_lost.c). */
 struct lines lost_records_lines(const struct explain *explain);

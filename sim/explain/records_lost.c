@@ -93,44 +93,52 @@ static const char *replicas_gone_for_good_text(const struct explain *explain,
                all ? ", so the partition has no replica left" : "");
 }
 
-static bool has_acks_1_producer(const struct scenario *scenario, uint32_t partition)
+/* Returns true if the broker that lacks the records was neither in the ISR nor in the ELR when it
+ * was last elected. */
+static bool was_elected_out_of_sync(const struct explain *explain, const struct records_lost *lost)
 {
-    for (uint32_t i = 0; i < scenario->client_count; i++)
-        if (scenario->clients[i].kind == CLIENT_PRODUCES &&
-            scenario->clients[i].topic == scenario->layout.topic_of[partition] &&
-            scenario->clients[i].acks == ACKS_LEADER)
-            return true;
-    return false;
+    const struct isr_history *isr = explain->watch->brokers.isr;
+    const struct isr_change *change = isr_at(isr, lost->partition, lost->at_ns);
+    while (change && change->agreed != lost->to)
+        change = isr_previous_change(isr, change);
+    const struct isr_change *elected = change;
+    for (; change && change->agreed == lost->to; change = isr_previous_change(isr, change))
+        elected = change;
+    return change && !completes_reassignment(elected) &&
+           !((change->isr | change->elr) &
+             metadata_bit(&explain->page.scenario->layout, lost->partition, lost->to));
 }
 
-/* Returns why acknowledged Kafka records were lost: a wiped disk, replicas that never return, a
- * lost page cache, an unclean election, or unfinished replication. */
+/* Returns the recorded reason for a loss: a wiped disk, replicas that never return, a lost page
+ * cache, an unclean election, or else the acks=1 of the lost records. Returns "" without one. */
 static const char *loss_reason_text(const struct explain *explain, const struct records_lost *lost)
 {
-    const struct isr_change *change =
-        isr_at(explain->watch->brokers.isr, lost->partition, lost->at_ns);
     const struct cache_lost *cache = find_cache_loss(explain, lost);
-    const char *from = name_of(explain, lost->from), *to = name_of(explain, lost->to);
+    const char *to = name_of(explain, lost->to);
     const struct deed *wipe = last_disk_wipe(explain, lost, lost->to);
     if (wipe && !has_rejoined_isr_since(explain, lost, wipe->began_ns))
         return disk_wipe_cause_text(explain, lost, wipe);
     if (is_last_leader_gone_for_good(explain, lost))
         return replicas_gone_for_good_text(explain, lost);
-    if (cache && change && metadata_reason_unclean(change->reason))
-        return str("%s lost the records from its page cache when it lost power at %s. It was "
-                   "elected anyway, because no replica was known to be complete.",
-                   to, str_at(cache->at_ns));
-    if (cache)
-        return str("%s lost the records from its page cache when it lost power at %s. Kafka "
-                   "acknowledges a record before it is on disk.",
-                   name_of(explain, cache->broker), str_at(cache->at_ns));
-    if (change && metadata_reason_unclean(change->reason))
-        return str("%s was elected although it was not in sync.", to);
-    return str("%sThe old leader, %s, had not yet replicated these records to %s.",
-               has_acks_1_producer(explain->page.scenario, lost->partition)
-                   ? "With acks=1, a leader acknowledges a record before any follower has it. "
-                   : "",
-               from, lost->from == lost->to ? "its followers" : to);
+    const char *reasons = SENTENCES(
+        IF(cache,
+           "%s lost records from its page cache when it lost power at %s. Kafka acknowledges a "
+           "record before it is on disk.",
+           to, str_at(cache->at_ns)),
+        IF(was_elected_out_of_sync(explain, lost), "%s was elected although it was not in sync.",
+           to));
+    return *reasons || !lost->acks_1
+               ? reasons
+               : "With acks=1, a leader acknowledges a record before any follower has it.";
+}
+
+const struct records_lost *largest_loss_of_records(const struct explain *explain)
+{
+    const struct records_lost *losses, *largest = NULL;
+    size_t count = measures_records_lost(explain->run->measures, &losses);
+    for (size_t i = 0; i < count; i++)
+        largest = !largest || losses[i].count > largest->count ? &losses[i] : largest;
+    return largest;
 }
 
 uint64_t count_lost_records(const struct explain *explain)
@@ -145,17 +153,14 @@ uint64_t count_lost_records(const struct explain *explain)
 
 const char *records_lost_summary(const struct explain *explain)
 {
-    const struct records_lost *losses, *worst = NULL;
-    size_t count = measures_records_lost(explain->run->measures, &losses);
+    const struct records_lost *worst = largest_loss_of_records(explain);
     uint64_t sum = count_lost_records(explain);
-    for (size_t i = 0; i < count; i++)
-        worst = !worst || losses[i].count > worst->count ? &losses[i] : worst;
     if (!worst)
         return "";
     return SENTENCES(
         str("%s acknowledged record%s lost.", str_count(sum), sum == 1 ? " was" : "s were"),
-        IF(worst->count < sum, "%s of them were in %s.", str_count(worst->count),
-           partition_name_of(explain, worst->partition)),
+        IF(worst->count < sum, "%s of them %s in %s.", str_count(worst->count),
+           worst->count == 1 ? "was" : "were", partition_name_of(explain, worst->partition)),
         loss_reason_text(explain, worst));
 }
 
@@ -172,13 +177,13 @@ struct lines lost_records_lines(const struct explain *explain)
             continue;
         }
         const char *words = str(
-            "%s acknowledged record%s missing%s%s. %s", str_count(lost->count),
+            "%s acknowledged record%s missing%s%s.", str_count(lost->count),
             lost->count == 1 ? " is" : "s are",
             IF(!is_last_leader_gone_for_good(explain, lost), " from the log of %s",
                name_of(explain, lost->to)),
-            IF(lost->from != lost->to, ", which took over from %s", name_of(explain, lost->from)),
-            loss_reason_text(explain, lost));
-        lines_add(&lines, partition_name_of(explain, lost->partition), words);
+            IF(lost->from != lost->to, ", which took over from %s", name_of(explain, lost->from)));
+        lines_add(&lines, partition_name_of(explain, lost->partition),
+                  SENTENCES(words, loss_reason_text(explain, lost)));
     }
     if (more)
         lines_add(&lines, "..",

@@ -1,7 +1,6 @@
 /* Finds a replica that is slow but stays in the ISR. Each record with acks=all waits for it only
  * briefly, so the run shows no outage. */
 
-#include "sim/explain/blame.h"
 #include "sim/explain/partitions.h"
 
 uint32_t slow_replica(const struct explain *explain)
@@ -15,24 +14,6 @@ uint32_t slow_replica(const struct explain *explain)
         slowest = seen->nodes[id].slow.sum_ns > seen->nodes[slowest].slow.sum_ns ? id : slowest;
     }
     return all_ns >= NS_PER_S && seen->nodes[slowest].slow.sum_ns * 3 >= all_ns * 2 ? slowest : 0;
-}
-
-/* Returns why the broker `slow` was a slow replica, if that is known: a fault, or a long round trip
- * to the leader. */
-static const char *why_replica_is_slow_text(const struct explain *explain, uint32_t slow)
-{
-    const struct slowness *slowness = &explain->watch->brokers.nodes[slow].slow;
-    struct blamed_fault blamed = fault_delaying_messages(
-        explain, select_replication_messages(slow, slowness->leader,
-                                             timespan(slowness->from_ns, slowness->to_ns)));
-    uint64_t trip_ns = slowness->leader == slow
-                           ? 0
-                           : round_trip_ns(explain->page.scenario, slow, slowness->leader);
-    if (blamed.fault)
-        return blame_sentence(explain, &blamed);
-    return IF(trip_ns * 2 > slowness->sum_ns / slowness->count,
-              "The round trip to the leader %s takes %s.", name_of(explain, slowness->leader),
-              str_span(trip_ns));
 }
 
 struct lines slow_replica_lines(const struct explain *explain)
@@ -49,8 +30,7 @@ struct lines slow_replica_lines(const struct explain *explain)
                         str(slowness->leader == slow
                                 ? "It was the leader and took %s on average to store a record."
                                 : "On average, its next fetch came %s after the leader's reply.",
-                            str_span(slowness->sum_ns / slowness->count)),
-                        why_replica_is_slow_text(explain, slow)));
+                            str_span(slowness->sum_ns / slowness->count))));
     lines_add(
         &lines, "settings",
         str("No setting makes a slow replica faster. With acks=all, a write waits for every "

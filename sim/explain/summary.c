@@ -56,12 +56,13 @@ static uint64_t raft_harm_ns(const struct explain *explain)
 bool partitions_are_worst(const struct explain *explain)
 {
     enum harm_id gravest = harms_first_in_table(explain->run->account.harms);
+    const struct story story = partition_story(explain);
     if (gravest == HARM_partitions_down)
         return true;
     return gravest != HARM_safety && gravest != HARM_no_leader &&
            explain->page.episodes[0].outcome != OUTCOME_OPEN &&
-           (count_lost_records(explain) ||
-            find_worst_partition_outage(explain, raft_harm_ns(explain), NULL));
+           (count_lost_records(explain) || story.is_of_verdict ||
+            (story.found && outage_length_ns(&story.outage) > raft_harm_ns(explain)));
 }
 
 bool catch_up_is_worst(const struct explain *explain)
@@ -93,18 +94,18 @@ static struct headline harmless_headline(const struct explain *explain)
     uint32_t count = explain->page.episode_count - 1;
     bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
     const struct service_wait *wait = longest_unexplained_wait(run);
-    struct partition_outage outage;
+    const struct story story = partition_story(explain);
     if (open && !count)
         return (struct headline){GAUGE_NOTHING, str("the run ended before there was a working %s",
                                                     leader_noun(explain))};
     if (wait && wait_length_ns(wait) > without_ns(explain) &&
-        !find_worst_partition_outage(explain, wait_length_ns(wait), NULL))
-        return (struct headline){GAUGE_WAIT, long_wait_headline(explain, wait)};
+        !has_partition_outage_over(explain, wait_length_ns(wait)))
+        return (struct headline){GAUGE_WAIT, long_wait_text(run, wait)};
     if (catch_up_is_worst(explain))
         return (struct headline){GAUGE_CATCH_UP,
                                  catch_up_text(run->cluster, worst_failing_catch_up(run))};
-    if (find_worst_partition_outage(explain, raft_harm_ns(explain), &outage))
-        return (struct headline){GAUGE_WAIT, partition_outage_title(explain, &outage)};
+    if (story.found && has_partition_outage_over(explain, raft_harm_ns(explain)))
+        return (struct headline){GAUGE_WAIT, story_title(explain, &story)};
     if (count)
         return (struct headline){GAUGE_LEADERLESS,
                                  str("%s%s without a %s%s", IF(open, "at least "),
@@ -137,13 +138,12 @@ const char *headline_text(const struct explain *explain)
     if (judge->broken)
         return str("%s at %s", broken_rule_text(run->scenario, judge->rule),
                    short_instant(judge->at_ns).text);
-    /* The wait is that harm, and its own words have the cause. */
+    /* The wait is that harm. */
     if (harm == HARM_client_outage && wait && run->account.signs[harm].count == 1 &&
         latency == UINT32_MAX)
-        return long_wait_headline(explain, wait);
+        return long_wait_text(run, wait);
     if (harm == HARM_not_survived && wait && !run->liveness_absent && latency == UINT32_MAX)
-        return str("the cluster %s; %s", harm_at(harm)->predicate,
-                   long_wait_headline(explain, wait));
+        return str("the cluster %s; %s", harm_at(harm)->predicate, long_wait_text(run, wait));
     const char *failed = run->liveness_absent ? "liveness was violated"
                                               : IF(latency != UINT32_MAX, "%s was %s",
                                                    run->findings[latency].expectation->text,
@@ -153,8 +153,11 @@ const char *headline_text(const struct explain *explain)
                     wait && harm != HARM_client_outage ? long_wait_text(run, wait) : "");
     if (*failed)
         return failed;
-    return run->account.excused ? account_harm_text(run, harms_first_in_table(run->account.excused))
-                                : harmless_headline(explain).words;
+    if (run->account.excused)
+        return account_harm_text(run, harms_first_in_table(run->account.excused));
+    const struct story story = partition_story(explain);
+    return story.found && partitions_are_worst(explain) ? story_title(explain, &story)
+                                                        : harmless_headline(explain).words;
 }
 
 /* ---- where the time went ---- */
@@ -423,38 +426,48 @@ static const char *leader_losses_summary(const struct explain *explain)
         details);
 }
 
+/* Sums up the Raft outages of a run whose story is about a partition. */
+static const char *leader_losses_total(const struct explain *explain)
+{
+    uint32_t count = explain->page.episode_count - 1;
+    return IF(count, "The cluster lost its %s %s, for %s%s%s.",
+              has_controller(explain->run) ? "controller" : "Raft leader", str_times(count),
+              IF(count > 1, "a total of "),
+              IF(explain->page.episodes[count].outcome == OUTCOME_OPEN, "at least "),
+              str_span(without_ns(explain)));
+}
+
 const char *summary_text(const struct explain *explain)
 {
     const struct run *run = explain->run;
     if (run->cluster->stream->judge.broken)
         return broken_text(explain);
     struct strs sentences = {0};
-    strs_add(&sentences, consumers_summary(explain));
+    const struct story story = partition_story(explain);
+    bool has_timeline = story.found && partitions_are_worst(explain);
+    strs_add(&sentences, consumers_summary(explain, has_timeline));
     strs_add(&sentences, worst_harm_summary(explain));
     const struct service_wait *wait = longest_unexplained_wait(run);
     if (wait)
-        strs_add(&sentences, long_wait_summary(explain, wait));
+        strs_add(&sentences, long_wait_summary(wait));
     if (find_failed_latency_check(run) != UINT32_MAX)
         strs_add(&sentences, latency_text(explain, find_failed_latency_check(run)));
     strs_add(&sentences,
              IF(run->liveness_absent, "Liveness was violated: %s.", run_liveness_reason(run)));
     strs_add(&sentences, records_lost_summary(explain));
-    struct partition_outage outage;
-    uint32_t told = UINT32_MAX;
-    if (measures_of_topics(run->measures) && explain->page.episodes[0].outcome != OUTCOME_OPEN &&
-        find_worst_partition_outage(explain, raft_harm_ns(explain), &outage)) {
-        strs_add(&sentences, partition_outage_summary(explain, &outage));
-        told = outage.episode ? outage.alike + 1 : 0;
-    }
-    if (explain->page.episode_count > 1)
+    if (story.found && explain->page.episodes[0].outcome != OUTCOME_OPEN)
+        strs_add(&sentences, story_summary(explain, &story));
+    if (is_brief(explain) && has_timeline)
+        strs_add(&sentences, leader_losses_total(explain));
+    else if (explain->page.episode_count > 1)
         strs_add(&sentences, leader_losses_summary(explain));
-    else if (!is_brief(explain) || told == UINT32_MAX)
+    else
         strs_add(&sentences, startup_summary(explain));
     strs_add(&sentences,
              IF(!run->liveness_absent && !run->liveness_holds,
                 "Liveness was not checked at the end, because %s.", run_liveness_reason(run)));
     strs_add(&sentences, exited_brokers_summary(explain));
-    strs_add(&sentences, partitions_summary(explain, told));
+    strs_add(&sentences, spurious_elections_summary(explain));
     strs_add(&sentences, catch_up_summary(explain));
     strs_add(&sentences, lesser_harms_summary(explain));
     return strs_join(sentences, " ");

@@ -12,6 +12,12 @@
 
 static void say_note(struct world *world, const struct node *node, const struct elector_note *note)
 {
+    if (note->kind == ELECTOR_NOTE_OLD_SESSION) {
+        world_emit(world, (struct record){.kind = RECORD_REGISTRATION_REFUSED,
+                                          .node = node->state.id,
+                                          .peer = note->broker});
+        return;
+    }
     world_emit(world, (struct record){.kind = RECORD_ELECTOR_NOTE,
                                       .node = node->state.id,
                                       .peer = note->broker,

@@ -161,6 +161,15 @@ static cJSON *tree_of_partition_outages(const struct explain *explain)
     return list;
 }
 
+static cJSON *tree_of_timeline(const struct explain *explain)
+{
+    const struct story story = partition_story(explain);
+    if (!story.found)
+        return cJSON_CreateNull();
+    return OBJECT(KEY("partition", partition_name_of(explain, story.partition)),
+                  KEY("words", lines_to_json(story_timeline(explain, &story))));
+}
+
 static void add_run(const struct explain *explain, cJSON *tree)
 {
     const struct objective_answers objectives = run_objectives(explain->run);
@@ -175,6 +184,7 @@ static void add_run(const struct explain *explain, cJSON *tree)
     add_episodes(explain, tree);
     struct recovery_steps recovery_steps = list_recovery_steps(explain);
     ADD_KEYS(tree, KEY("while_a_leader_served", lines_to_json(idle_campaign_lines(explain))),
+             KEY("timeline", tree_of_timeline(explain)),
              KEY("partition_outages", tree_of_partition_outages(explain)),
              KEY("partitions", lines_to_json(partition_lines(explain))),
              KEY("slow_replica", lines_to_json(slow_replica_lines(explain))),

@@ -11,6 +11,7 @@
 #include "sim/explain/sections.h"
 #include "sim/explain/snapshots.h"
 #include "sim/explain/summary.h"
+#include "sim/explain/timeline.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
@@ -140,14 +141,16 @@ static void head(const struct explain *explain, const struct advice *advice)
     print_transport_warning(page->scenario, "\n", 2, page->doc);
 }
 
-/* False: no outage of a partition is the worst part of the run. */
-static bool worst_partition_outage(const struct explain *explain, struct partition_outage *worst)
+/* Returns the partition's story if it is the worst part of the run. */
+static struct story worst_story(const struct explain *explain)
 {
-    struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    if (!partitions_are_worst(explain) || !run_partition_outages(explain->run, outages))
-        return false;
-    *worst = outages[0];
-    return true;
+    return partitions_are_worst(explain) ? partition_story(explain) : (struct story){0};
+}
+
+static void story_section(const struct explain *explain, const struct story *story)
+{
+    section(explain, str("TIMELINE OF %s", partition_name_of(explain, story->partition)),
+            story_timeline(explain, story));
 }
 
 /* A client's wait that took longer than any time without a leader; NULL: none. */
@@ -164,11 +167,11 @@ static uint64_t worst_instant_ns(const struct explain *explain)
 {
     const struct episode *episode = &explain->page.episodes[worst_outage_index(explain)];
     const struct service_wait *wait = worst_wait(explain);
-    struct partition_outage outage;
+    const struct story story = worst_story(explain);
     if (explain->cluster->stream->judge.broken)
         return explain->cluster->stream->judge.at_ns;
-    if (worst_partition_outage(explain, &outage))
-        return (outage.from_ns + outage.to_ns) / 2;
+    if (story.found)
+        return (story.outage.from_ns + story.outage.to_ns) / 2;
     return wait ? (wait->from_ns + wait->to_ns) / 2
                 : episode->begin_ns + outage_duration_ns(explain->run, episode) / 2;
 }
@@ -191,8 +194,15 @@ static void partitions(const struct explain *explain)
 {
     section(explain, "RECORDS LOST", lost_records_lines(explain));
     const struct outage_sections worst = describe_partition_outages(explain);
-    for (uint32_t i = 0; i < worst.described; i++)
-        section(explain, worst.titles[i], worst.lines[i]);
+    const struct story story = partition_story(explain);
+    if (story.found)
+        story_section(explain, &story);
+    for (uint32_t i = 0; i < worst.described; i++) {
+        const struct partition_outage *other = &worst.outages[i];
+        if (!story.found || other->partition != story.partition ||
+            other->from_ns > story.outage.to_ns || other->to_ns < story.outage.from_ns)
+            section(explain, worst.titles[i], worst.lines[i]);
+    }
     section(explain, "OTHER PARTITION ELECTIONS", partition_lines(explain));
     section(explain, "A SLOW REPLICA", slow_replica_lines(explain));
 }
@@ -219,18 +229,22 @@ static void raft_leaders(const struct explain *explain)
     recovery_and_order(explain);
 }
 
-/* The one section that explains the headline. The summary says all about a client's wait. */
+/* The one section that explains the headline. */
 static void worst_section(const struct explain *explain)
 {
     const struct page *page = &explain->page;
-    struct partition_outage outage;
-    if (worst_partition_outage(explain, &outage)) {
-        section(explain, "TIMELINE", partition_timeline_lines(explain, &outage));
+    const struct story story = worst_story(explain);
+    const struct service_wait *wait = worst_wait(explain);
+    if (story.found) {
+        story_section(explain, &story);
     } else if (catch_up_is_worst(explain)) {
         section(explain, "SNAPSHOTS", snapshot_lines(explain));
     } else if (page->episode_count == 1 && slow_replica(explain)) {
         section(explain, "A SLOW REPLICA", slow_replica_lines(explain));
-    } else if (!worst_wait(explain)) {
+    } else if (wait) {
+        section(explain, "FAULTS DURING THE WAIT",
+                fault_timeline(explain, (struct interval){wait->from_ns, wait->to_ns}));
+    } else {
         struct lines lines =
             page->episode_count == 1 ? idle_campaign_lines(explain) : (struct lines){0};
         if (!lines.count && is_told(explain, worst_outage_index(explain)))

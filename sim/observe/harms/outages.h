@@ -55,6 +55,8 @@ uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id);
  * stores that number as its `subject`, to say who was affected. */
 uint32_t encode_client_or_partition(struct flow_id id);
 struct flow_id decode_client_or_partition(uint32_t encoded);
+/* Returns false unless the harm not-survived is about a client or partition, and else stores it. */
+bool find_flow_not_survived(const struct harm_sign *sign, struct flow_id *who);
 /* Returns the consumer that `id` refers to, or NULL if it refers to a partition or another kind of
  * client. For a consumer, FLOW_COMMANDS means its requests to the group coordinator. */
 const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id);

@@ -241,6 +241,7 @@ static const char *const sentences[RECORD_KINDS] = {
     [RECORD_ELECTOR_NOTE] = "$n leaves $q unchanged: $d",
     [RECORD_PARTITION_CHANGED] = "$n applies a change to $q in epoch $t, partition epoch $v",
     [RECORD_BROKER_FENCED] = "$n fences broker $p",
+    [RECORD_REGISTRATION_REFUSED] = "$n refuses to register broker $p",
     [RECORD_BROKER_UNFENCED] = "$n unfences broker $p",
     [RECORD_PARTITION_LED] = "$n takes over $q in epoch $t with log end offset $v",
     [RECORD_PARTITION_LEFT] = "$n no longer leads $q",

@@ -68,13 +68,16 @@ static uint64_t common_end(const struct replica *a, const struct replica *b)
 }
 
 /* One entry for each takeover. */
-static void count_lost(struct partition_logs *logs, struct records_lost lost)
+static void count_lost(struct partition_logs *logs, const struct cluster_state *cluster,
+                       uint32_t record, struct records_lost lost)
 {
+    lost.acks_1 = produced_at(brokers_of(cluster), record)->acks == ACKS_LEADER;
     struct records_lost *last = logs->loss_count ? &logs->losses[logs->loss_count - 1] : NULL;
     logs->tally.now[COUNT_LOST]++;
     if (last && last->partition == lost.partition && last->from == lost.from &&
         last->to == lost.to) {
         last->count++;
+        last->acks_1 &= lost.acks_1;
         return;
     }
     lost.count = 1;
@@ -84,8 +87,8 @@ static void count_lost(struct partition_logs *logs, struct records_lost lost)
 }
 
 /* Counts what is acknowledged, reaches beyond `safe`, and is not in the replica: each once. */
-static void look_for_lost(struct partition_logs *logs, const struct replica *replica, uint64_t safe,
-                          struct records_lost lost)
+static void look_for_lost(struct partition_logs *logs, const struct cluster_state *cluster,
+                          const struct replica *replica, uint64_t safe, struct records_lost lost)
 {
     struct partition_log *log = &logs->items[lost.partition];
     for (uint64_t i = log->acked.count; i > 0; i--) {
@@ -93,7 +96,7 @@ static void look_for_lost(struct partition_logs *logs, const struct replica *rep
         if (acked->highest < safe)
             return;
         if (acked->record && !holds(logs, replica, acked)) {
-            count_lost(logs, lost);
+            count_lost(logs, cluster, acked->record, lost);
             acked->record = 0;
         }
         if (!acked->record && i == log->acked.count)
@@ -110,7 +113,8 @@ static void taken_over(struct partition_logs *logs, const struct cluster_state *
         return;
     const struct replica *now = broker_replica(cluster, record->node, partition);
     if (last->id && logs->items[partition].acked.count > 0)
-        look_for_lost(logs, now, common_end(broker_replica(cluster, last->id, partition), now),
+        look_for_lost(logs, cluster, now,
+                      common_end(broker_replica(cluster, last->id, partition), now),
                       (struct records_lost){.at_ns = cluster->now_ns,
                                             .partition = partition,
                                             .from = last->id,
@@ -147,10 +151,11 @@ static void acknowledged(struct partition_logs *logs, const struct cluster_state
     uint16_t leader = logs->leaders[record->index].id;
     must(leader != 0);
     if (!holds(logs, best_replica(cluster, (uint32_t)record->index, leader), &acked)) {
-        count_lost(logs, (struct records_lost){.at_ns = cluster->now_ns,
-                                               .partition = (uint32_t)record->index,
-                                               .from = (uint16_t)record->node,
-                                               .to = leader});
+        count_lost(logs, cluster, number,
+                   (struct records_lost){.at_ns = cluster->now_ns,
+                                         .partition = (uint32_t)record->index,
+                                         .from = (uint16_t)record->node,
+                                         .to = leader});
         return;
     }
     uint32_t highest = log->acked.count ? acked_at(log, log->acked.count - 1)->highest : 0;
@@ -198,7 +203,7 @@ void partition_logs_finish(void *state, const struct cluster_state *cluster)
         struct partition_log *log = &logs->items[partition];
         uint16_t leader = logs->leaders[partition].id;
         if (log->acked.count > 0)
-            look_for_lost(logs, best_replica(cluster, partition, leader), 0,
+            look_for_lost(logs, cluster, best_replica(cluster, partition, leader), 0,
                           (struct records_lost){.at_ns = cluster->now_ns,
                                                 .partition = partition,
                                                 .from = leader,

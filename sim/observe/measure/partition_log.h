@@ -25,6 +25,7 @@ struct records_lost {
     uint64_t count;
     uint32_t partition;
     uint16_t from, to; /* brokers: the leader before, and the one that lacks them */
+    bool acks_1;       /* every one of these records was written with acks=1 */
 };
 
 /* Counted in all (tally). WAITED: from first sent to acknowledged, all records together. */

@@ -18,6 +18,14 @@ static bool has_downtime(const struct partition_episode *failover)
            failover->stopped_ns < failover->end_ns;
 }
 
+/* Returns true if both failovers ended at the same instant, or through the same election. An
+ * election ended a failover if its winner led by the time that all running brokers knew of it. */
+static bool ended_together(const struct partition_episode *a, const struct partition_episode *b)
+{
+    return a->end_ns == b->end_ns || (a->elected_ns == b->elected_ns &&
+                                      a->end_ns <= a->published_ns && b->end_ns <= b->published_ns);
+}
+
 bool partition_outage_includes(const struct partition_outage *outage,
                                const struct partition_episode *failover)
 {
@@ -25,7 +33,8 @@ bool partition_outage_includes(const struct partition_outage *outage,
      * Failovers with and without downtime are never part of the same outage. */
     const struct partition_episode *own = outage->episode;
     return own && own->begin_ns == failover->begin_ns && own->lost == failover->lost &&
-           own->cause == failover->cause && has_downtime(own) == has_downtime(failover) &&
+           own->cause == failover->cause && ended_together(own, failover) &&
+           has_downtime(own) == has_downtime(failover) &&
            (own->outcome == PARTITION_OPEN) == (failover->outcome == PARTITION_OPEN);
 }
 

@@ -261,6 +261,13 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
     return result;
 }
 
+bool find_flow_not_survived(const struct harm_sign *sign, struct flow_id *who)
+{
+    enum reason reason = sign->subject % REASONS;
+    *who = decode_client_or_partition(sign->subject / REASONS);
+    return reason == TOO_FEW_REPLICAS || reason == REQUESTS_STUCK;
+}
+
 static const char *describe_reason(const struct harm_view *view, uint32_t subject)
 {
     const struct scenario *scenario = view->cluster->scenario;

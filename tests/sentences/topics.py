@@ -1,0 +1,84 @@
+"""Checks the default text of `raftsim explain` against the traces of random scenarios with topics.
+
+usage: topics.py PROGRAM FOLDER FIRST_SEED LAST_SEED
+Fails if a sentence is false or matches no check of topics_claims.py. The scenarios of such sentences stay in FOLDER."""
+import json
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+from topics_claims import Context, judge
+from topics_draw import random_scenario, scenario_text
+from topics_trace import Trace, instant
+
+FLAGS = ["--runs", "1", "--jobs", "1"]
+
+
+def without_advice(text):
+    """Removes the paragraph on the cause, and everything from the recovery steps or the advice on."""
+    text = re.split(r"^(?:HOW TO GET .*|WHAT WOULD HAVE HELPED|instant )", text, flags=re.M)[0]
+    return re.sub(r"^  Cause: .*?\n\n", "", text, flags=re.M | re.S)
+
+
+def sentences(paragraph):
+    return re.split(r"\.(?: |$)", " ".join(paragraph.split()))[:-1]
+
+
+def judge_text(trace, text):
+    """Yields (sentence, result of `judge`) for the verdict, the title, the summary and the timeline."""
+    head, *paragraphs = text.strip().split("\n\n")
+    found = re.fullmatch(r"[A-Z]+ +(.*?)\n\S+, elector \S+, seed \d+(?:: (.*?))?(?:\n +Note: .*)?", head, re.S)
+    if not found:
+        yield head, None
+        return
+    title = Context(trace)
+    for clause in " ".join("; ".join(filter(None, found.groups())).split()).split("; "):
+        yield clause, judge(title, clause)
+    summary = Context(trace)
+    for paragraph in paragraphs:
+        heading = re.match(r"TIMELINE OF (\S+)\n", paragraph)
+        if not heading:
+            for sentence in sentences(paragraph + ("" if paragraph.endswith(".") else ".")):
+                yield sentence, judge(summary, sentence)
+            continue
+        yield f"The title, the summary and the timeline are about {heading[1]}", {title.told, summary.told} <= {None, heading[1]}
+        rows = re.findall(r"^  (\d+\.\d+ s|\.\.) +(.*(?:\n   .*)*)", paragraph, re.M)
+        times = [instant(label) for label, _ in rows if label != ".."]
+        yield "The timeline has rows, in order", bool(times) and times == sorted(times)
+        for label, row in rows:
+            for sentence in sentences(row):
+                yield f"{label}: {sentence}", judge(Context(trace, heading[1], None if label == ".." else instant(label)), sentence)
+
+
+def check_scenario(program, path, scenario):
+    """Returns the false sentences, the unchecked sentences, and the number of claims checked."""
+    path.write_text(scenario_text(scenario))
+    trace_path = path.with_name("trace.jsonl")
+    result = subprocess.run([program, "run", path, "--format", "json", "--trace", trace_path], stdout=subprocess.PIPE, check=False)
+    trace = Trace(scenario, trace_path.read_text().splitlines(), json.loads(result.stdout))
+    text = subprocess.run([program, "explain", path, *FLAGS], stdout=subprocess.PIPE, text=True, check=False).stdout
+    results = list(judge_text(trace, without_advice(text)))
+    false = [sentence for sentence, holds in results if holds is False]
+    unchecked = [sentence for sentence, holds in results if holds is None]
+    return false, unchecked, len(results) - len(unchecked)
+
+
+def main(program, folder, first, last):
+    checked = failures = 0
+    for seed in range(int(first), int(last) + 1):
+        path = Path(folder, f"{seed}.json")
+        false, unchecked, claims = check_scenario(program, path, random_scenario(seed))
+        for label, found in (("false", false), ("unchecked", unchecked)):
+            for sentence in found:
+                print(f"{path}: {label}: {sentence}")
+        checked += claims
+        failures += len(false) + len(unchecked)
+        if not false and not unchecked:
+            path.unlink()
+    print(f"{checked} claims checked; {failures} sentences false or unchecked")
+    return 1 if failures or not checked else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))

@@ -1,0 +1,557 @@
+"""Verifies each kind of sentence that `explain` prints by default about a run with topics.
+
+A check gets a Context and the parts of the sentence. Its pattern must match the whole sentence."""
+import re
+from dataclasses import dataclass
+from typing import Any
+
+from topics_trace import MS, SECOND, Range, Trace, count, instant, length, names
+
+PARTS: dict = {"n": (r"[bcn]\d", str), "ns": (r"[bcn]\d(?:(?:, | and )[bcn]\d)*", names), "t": (r"\d+\.\d{3} s", instant),
+               "d": (r"[\d.]+ (?:ns|us|ms|s|min)", length), "p": (r"[\w-]+/\d+", str), "w": (r".+?", str),
+               "i": (r"once|twice|[\d,]+(?: times)?", count)}
+CHECKS: list = []
+SETTLE = 50 * MS  # Messages that are already in flight arrive within this time.
+
+
+@dataclass
+class Context:
+    trace: Trace
+    name: str = ""  # the partition that the timeline is about
+    at: Any = None  # the Range of the timeline's current row
+    told: Any = None  # the partition that the summary is about
+
+    @property
+    def partition(self):
+        return self.trace.number(self.name)
+
+    def now(self, record, **fields):
+        return self.trace.find(record, *self.at, **fields)
+
+    def changes(self):
+        return self.trace.changes(self.partition, self.at)
+
+
+def checks(*patterns):
+    """Registers a check. In a pattern, <x> is a part from PARTS."""
+    def register(check):
+        for pattern in patterns:
+            readers = [PARTS[part][1] for part in re.findall(r"<(\w+)>", pattern)]
+            CHECKS.append((re.compile(re.sub(r"<(\w+)>", lambda part: f"({PARTS[part[1]][0]})", pattern)), readers, check))
+        return check
+    return register
+
+
+def judge(ctx, sentence):
+    """Returns whether the sentence, without its full stop, is true. Returns None if no check matches it."""
+    for pattern, readers, check in CHECKS:
+        if found := pattern.fullmatch(sentence):
+            result = check(ctx, *(text and read(text) for read, text in zip(readers, found.groups())))
+            return None if result is NotImplemented else bool(result)
+    return None
+
+
+def judge_part(ctx, clause):
+    result = judge(ctx, clause)
+    return NotImplemented if result is None else result
+
+
+def session_timeout(ctx):
+    return int(ctx.trace.scenario.get("elector", {}).get("timeout", "9s").removesuffix("s")) * SECOND
+
+
+# ---- timeline: repetitions and faults ----
+
+@checks(r"<w> \(<i> up to <t>\)")
+def repeated(ctx, event, times, last):
+    instants = {one["at_ns"] // MS * MS for (_, kind), records in list(ctx.trace.records.items()) if not kind
+                for one in records if ctx.at.low <= one["at_ns"] <= last.high}
+    holds = [at for at in instants if judge(Context(ctx.trace, ctx.name, Range(at, at + MS - 1)), event)]
+    return len(holds) >= times and ctx.at.low in holds and last.low in holds
+
+
+@checks("<i> rows are left out")
+def rows_left_out(ctx, rows):
+    return ctx.at is None and rows > 1
+
+
+def action_on_line(ctx, line, record="action_begin"):
+    """Returns the timeline entry on that line, if it began or ended now."""
+    return ctx.now(record, item=line - 2) and ctx.trace.scenario["timeline"][line - 2]
+
+
+@checks(r"<ns> (?=crashed|lost power|got SIGTERM)<w> \(line <i>\)")
+def process_was_ended(ctx, nodes, how, line):
+    entry = action_on_line(ctx, line)
+    if how == "got SIGTERM":
+        return entry and entry["do"] == "stop" and nodes & {one["node"] for one in ctx.now("action_begin")}
+    return (entry and entry["do"] == "crash" and entry.get("power", False) == (how == "lost power")
+            and all(ctx.trace.is_down(node, ctx.at.high) for node in nodes))
+
+
+NOUNS = {"pause": "process pause", "isolate": "network isolation", "cut": "link failure", "drop": "message loss",
+         "disk-stall": "disk stall", "reassign": "reassignment"}
+
+
+@checks(r"The <w> \(line <i>\) (?:began|was requested)")
+def fault_began(ctx, fault, line):
+    entry = action_on_line(ctx, line)
+    hit = {one["node"] for one in ctx.now("action_begin", item=line - 2)} - {None}
+    named = set(re.findall(r"\b[bc]\d\b", fault))
+    return (entry and fault.replace("network partition", "network isolation").startswith(NOUNS[entry["do"]])
+            and (not hit or not named or hit & named))
+
+
+@checks(r"The <w> \(line <i>\) ended")
+def fault_ended(ctx, fault, line):
+    entry = action_on_line(ctx, line, "action_end")
+    return entry and fault.replace("network partition", "network isolation") == NOUNS[entry["do"]]
+
+
+@checks("<n> started again")
+def started(ctx, node):
+    return ctx.now("started", node=node, how="again")
+
+
+@checks("<n> exited", "<n> could not register in time, and exited")
+def exited(ctx, node):
+    return [one for one in ctx.now("crashed", node=node) if "scenario" not in one["why"]]
+
+
+@checks("<n> lost <i> records? from its page cache")
+def cache_lost(ctx, node, records):
+    return ctx.now("cache_lost", node=node, partition=ctx.partition, records=records)
+
+
+@checks("The run ended")
+def run_ended(ctx):
+    return ctx.at.has(ctx.trace.end)
+
+
+# ---- timeline: the controller ----
+
+@checks("The cluster lost its controller, <n>")
+def controller_lost(ctx, node):
+    return any(old == node and ctx.at.has(since) for old, since, _, _ in ctx.trace.controller_outages())
+
+
+@checks("<n> (?:became the|resumed as) controller")
+def controller_began(ctx, node):
+    return any(new == node and ctx.at.has(until) for _, _, new, until in ctx.trace.controller_outages())
+
+
+def fencing_proposals(ctx, broker, why):
+    return ctx.now("broker_fenced", broker=broker) and ctx.trace.find("metadata_proposed", 0, ctx.at.high, why=why)
+
+
+@checks("The controller approved <n>'s shutdown")
+def shutdown_approved(ctx, broker):
+    return fencing_proposals(ctx, broker, "broker stops")
+
+
+@checks(r"<n>'s session expired, <d> after (?:its last heartbeat|<n> was elected controller)"
+        r"(?: \(broker.session.timeout.ms is <d>\))?")
+def session_expired(ctx, broker, silence, elected, setting):
+    """Heartbeats of a restarted process do not renew the old session."""
+    def renewals(proposal):
+        controller, at = proposal["node"], proposal["at_ns"]
+        if elected:
+            return ctx.trace.find("became_leader", 0, at, node=elected)[-1:] if elected == controller else []
+        restarts = [one["at_ns"] for one in ctx.trace.find("started", at - silence.low, at, node=broker)]
+        return ctx.trace.find("delivered", 0, min([at - 1, *restarts]), "broker_heartbeat", node=controller, sender=broker)[-1:]
+
+    return (silence.high >= session_timeout(ctx) and (not setting or setting.has(session_timeout(ctx))) and
+            any(silence.has(proposal["at_ns"] - one["at_ns"])
+                for proposal in fencing_proposals(ctx, broker, "session lost") for one in renewals(proposal)))
+
+
+@checks("<n>'s heartbeat was still waiting for the old controller <n>")
+def heartbeat_went_to_old_controller(ctx, broker, old):
+    sent = [one for kind in ("broker_heartbeat", "broker_versions")
+            for one in ctx.trace.find("sent", ctx.at.low - 2 * session_timeout(ctx), ctx.at.high, kind, node=broker, to=old)]
+    return sent and ctx.trace.find("became_leader", 0, ctx.at.high)[-1]["node"] != old
+
+
+@checks("<n>'s request to change an ISR waited <d> for the old controller <n>")
+def isr_change_went_to_old_controller(ctx, broker, wait, old):
+    until = ctx.at.low + wait.low
+    return (ctx.trace.find("became_leader", 0, ctx.at.high)[-1]["node"] != old
+            and not ctx.trace.find("delivered", ctx.at.high, until, "alter_partition_reply", node=broker))
+
+
+@checks(r"The controller refused to register <n> until its old session had expired \(broker.session.timeout.ms is <d>\)")
+def registration_refused(ctx, broker, setting):
+    return ctx.now("registration_refused", broker=broker) and setting.has(session_timeout(ctx))
+
+
+@checks("The controller refused a change of the ISR")
+def isr_change_refused(ctx):
+    return any("isr refused" in one.values() for one in ctx.now("elector_note", partition=ctx.partition))
+
+
+# ---- timeline: the leader and the ISR ----
+
+@checks("<n> was the leader, and the ISR was <ns>")
+def first_state(ctx, leader, isr):
+    earlier = ctx.trace.find("partition_changed", 0, ctx.at.low - 1, partition=ctx.partition)[-1:]
+    return any(one["leader"] == leader and set(one["isr"]) == isr for one in earlier + [one for one, _ in ctx.changes()])
+
+
+@checks("<n> was elected(?:,? <w>)?")
+def elected(ctx, node, how):
+    def is_true(before, after):
+        was_in_isr, reassigned = node in before["isr"], after["why"] in ("reassigned", "isr expands")
+        return {None: (was_in_isr or after["why"] == "initial") and not ctx.trace.is_down(node, after["at_ns"]),
+                "although it was down": ctx.trace.is_down(node, after["at_ns"]),
+                "although it was not in the ISR": not was_in_isr and after["isr"] == [node] and not reassigned,
+                "to complete the reassignment": reassigned,
+                "from the eligible leader replicas (ELR)": not was_in_isr and after["why"] != "unclean",
+                "as the preferred replica": after["why"] == "preferred"}[how]
+
+    if how == "although it was not in sync":
+        return any(after["leader"] == node and node not in before["isr"] and after["isr"] == [node]
+                   for number in range(ctx.trace.topic["partitions"])
+                   for before, after in ctx.trace.changes(number, Range(0, ctx.trace.end)) if after["why"] != "initial")
+    return any(before["leader"] != node == after["leader"] and is_true(before, after) for before, after in ctx.changes())
+
+
+@checks(r"No replica could be elected(?: \(<w>\))?")
+def nobody_elected(ctx, why):
+    topic = ctx.trace.topic
+    is_true = {None: True, "the replication factor is 1": topic["replication_factor"] == 1,
+               "unclean.leader.election.enable is false": not topic.get("unclean_leader_election")}[why]
+    return is_true and any(before["leader"] and not after["leader"] for before, after in ctx.changes())
+
+
+@checks("The ISR became empty")
+def isr_emptied(ctx):
+    return any(before["isr"] and not after["isr"] for before, after in ctx.changes())
+
+
+@checks(r"The ISR (?=shrank|grew|became)<w> <ns>(?:, below min.insync.replicas \(<i>\))?")
+def isr_changed(ctx, verb, isr, least):
+    def verb_fits(old):
+        return verb == ("shrank to" if isr < old else "grew to" if isr > old else "became")
+
+    minimum = ctx.trace.topic["min_insync_replicas"]
+    return (least == (minimum if len(isr) < minimum else None)
+            and any(set(after["isr"]) == isr and verb_fits(set(before["isr"])) for before, after in ctx.changes()))
+
+
+@checks(r"<ns> lagged \(replica.lag.time.max.ms is 30 s\), so the <w>")
+def lagged(ctx, nodes, result):
+    return judge(ctx, f"The {result}") and any(
+        after["why"] == "isr shrinks" and set(before["isr"]) - set(after["isr"]) == nodes for before, after in ctx.changes())
+
+
+@checks("<n> took over as leader")
+def took_over(ctx, node):
+    return ctx.now("partition_led", node=node, partition=ctx.partition)
+
+
+@checks("<n>'s log lacked <i> acknowledged records?")
+def records_missing(ctx, node, records):
+    """The old leader must have stored that many records beyond the end of the new leader's log, or after its takeover."""
+    led = ctx.trace.find("partition_led", 0, ctx.at.high, node=node, partition=ctx.partition)[-1]
+    beyond = [one for one in ctx.trace.find("appended", partition=ctx.partition)
+              if one["node"] != node and one["offset"] >= led["end"] and one["term"] < led["term"]]
+    return records <= min(len(beyond), ctx.trace.result["metrics"]["data.lost"])
+
+
+# ---- timeline: waits ----
+
+@checks("For <d>, <w>")
+def record_was_stuck(ctx, wait, place):
+    """Nothing may be acknowledged meanwhile. The place is checked with that period as the row's time."""
+    period = Range(ctx.at.high + SETTLE, ctx.at.low + wait.low - SETTLE)
+    if not any(since <= period.low and period.high <= until for since, until in ctx.trace.producer_waits(ctx.partition)):
+        return False
+    return judge_part(Context(ctx.trace, ctx.name, period), place)
+
+
+def in_flight(ctx, kind, **ends):
+    """Returns whether a message that was sent before the period's end did not arrive before it."""
+    arrived = {(one["message"], one["node"], one["from"]): one["at_ns"] for one in ctx.trace.find("delivered", 0, ctx.at.high, kind)}
+    return any(arrived.get((one["message"], one["to"], one["node"]), -1) < one["at_ns"]
+               for one in ctx.trace.find("sent", 0, ctx.at.high, kind, **ends))
+
+
+@checks("the producer's requests did not reach <n>")
+def requests_did_not_arrive(ctx, broker):
+    return in_flight(ctx, "produce", to=broker) and not ctx.now("appended", node=broker, partition=ctx.partition)
+
+
+@checks("<n>'s replies did not reach the producer")
+def replies_did_not_arrive(ctx, broker):
+    return in_flight(ctx, "produce_reply", node=broker)
+
+
+@checks("<n> did not answer the producer")
+def did_not_answer(ctx, broker):
+    return (ctx.trace.find("delivered", 0, ctx.at.low, "produce", node=broker)
+            and not ctx.now("sent", kind="produce_reply", node=broker, index=ctx.partition, reject=False))
+
+
+@checks("<n> rejected the producer's writes")
+def rejected(ctx, broker):
+    """The producer backs off for about a second between attempts."""
+    return ctx.trace.find("delivered", ctx.at.high - 3 * SECOND, ctx.at.high + SETTLE, "produce_reply", sender=broker,
+                          index=ctx.partition, reject=True)
+
+
+def disk_stalled(ctx, broker):
+    return any(ctx.trace.scenario["timeline"][one["item"]]["do"] == "disk-stall"
+               and not ctx.trace.find("action_end", 0, ctx.at.high, deed=one["deed"])
+               for one in ctx.trace.find("action_begin", 0, ctx.at.high, node=broker))
+
+
+@checks("writes waited for <n>'s disk", "Heartbeats do not use that disk, so the controller does not notice until <n> is stopped")
+def waited_for_disk(ctx, broker):
+    return disk_stalled(ctx, broker)
+
+
+def held_uncommitted(ctx, broker, partition):
+    """Returns whether the broker stored a record before the period's end that it had not committed by then."""
+    stored = ctx.trace.find("appended", 0, ctx.at.high, node=broker, partition=partition)
+    marks = ctx.trace.find("high_watermark", 0, ctx.at.high, node=broker, partition=partition)
+    return stored and (not marks or marks[-1]["offset"] <= stored[-1]["offset"])
+
+
+@checks("writes waited behind <p> on the producer's connection to <n>")
+def waited_behind(ctx, ahead, broker):
+    return held_uncommitted(ctx, broker, ctx.trace.number(ahead)) or disk_stalled(ctx, broker)
+
+
+@checks("<n> waited for <ns> to replicate a write")
+def waited_for_followers(ctx, leader, followers):
+    """A healthy follower sends a fetch every 0.5 s. One that kept fetching must have had other metadata than the leader."""
+    def was_silent(node):
+        fetches = ctx.now("delivered", kind="fetch", node=leader, sender=node)
+        replies = ctx.now("delivered", kind="fetch_reply", node=node, sender=leader)
+        return min(len(fetches), len(replies)) * SECOND <= ctx.at.high - ctx.at.low
+
+    def has_other_metadata(node):
+        return len({ctx.trace.find("metadata_applied", 0, ctx.at.low, node=one)[-1]["index"] for one in (node, leader)}) > 1
+
+    return (any(held_uncommitted(ctx, leader, number) for number in range(ctx.trace.topic["partitions"]))
+            and all(was_silent(node) or has_other_metadata(node) for node in followers))
+
+
+@checks(r"The producer asked <n> for the leader, and got no reply within <d> \(request.timeout.ms\)")
+def lookup_timed_out(ctx, broker, timeout):
+    return any(not ctx.trace.find("delivered", ctx.at.low, ctx.at.low + timeout.low, "metadata_reply", index=one["index"])
+               for one in ctx.now("sent", kind="metadata", to=broker))
+
+
+@checks("A write was acknowledged, after a wait of <d>")
+def acknowledged(ctx, wait):
+    return ctx.now("acked", partition=ctx.partition) and any(
+        ctx.at.has(until) and wait.has(until - since) for since, until in ctx.trace.producer_waits(ctx.partition))
+
+
+@checks("Group billing waited <d> for its coordinator, the leader of <p>")
+def waited_for_coordinator(ctx, wait, name):
+    found = ctx.trace.find("coordinator", why="found")[0]
+    leaders = {one["leader"] for one in ctx.trace.find("partition_changed", 0, found["at_ns"], partition=ctx.trace.number(name))}
+    return found["broker"] in leaders and any(
+        wait.has(min((one["at_ns"] for one in ctx.trace.find("coordinator", began["at_ns"] + 1, why="wait ended")),
+                     default=ctx.trace.end) - began["at_ns"]) for began in ctx.now("coordinator", why="wait began"))
+
+
+@checks("Group billing received records, after a wait of <d>")
+def consumed(ctx, wait):
+    return ctx.now("consumed") and received_nothing(ctx, ctx.name, wait)
+
+
+# ---- verdict, title and summary ----
+
+def has_period(ctx, periods, wait):
+    """Looks for a period of that length, which has the bounds in ctx.at if the sentence gave any."""
+    since, until = ctx.at or (None, None)
+    return any(wait.has(end - begin) and (not since or since.has(begin)) and (not until or until.has(end))
+               for *_, begin, end in periods)
+
+
+@checks("From <t> to (?:<t>|the end of the run), (?=\\w+/|group)<w>")
+def dated_outage(ctx, since, until, outage):
+    dated = Context(ctx.trace, at=(since, until or Range(ctx.trace.end, ctx.trace.end)))
+    result = judge_part(dated, outage)
+    ctx.told = dated.told
+    return result
+
+
+@checks("(?:Earlier|Later), from <t>, <w>")
+def other_outage(ctx, since, outage):
+    return judge_part(Context(ctx.trace, at=(since, None)), outage)
+
+
+@checks("At <t>, <p> got a new leader after <d>")
+def dated_failover(ctx, at, name, wait):
+    ctx.told = name
+    return new_leader(Context(ctx.trace, at=(None, at)), name, wait)
+
+
+@checks("<p> got a new leader after <d>")
+def new_leader(ctx, name, wait):
+    ctx.told = name
+    return has_period(ctx, [one for one in ctx.trace.outages("partition", name)
+                            if ctx.trace.find("partition_led", one[2] - 1, one[2] + 1, partition=ctx.trace.number(name))
+                            or ctx.trace.find("action_end", one[2] - 1, one[2] + 1)], wait)
+
+
+@checks("The old leader kept working until then", "It had no working leader for <d> of that time")
+def old_leader_kept_working(ctx, gap=None):
+    _, since, until = max(ctx.trace.outages("partition", ctx.told), key=lambda one: one[2] - one[1])
+    blocked = sum(max(0, min(until, end) - max(since, begin)) for _, begin, end in ctx.trace.outages("writes", ctx.told))
+    return gap.low <= blocked and gap.low < until - since if gap else blocked < until - since
+
+
+@checks("<p> had no (?:working )?leader for (?:the last )?<d>")
+def had_no_leader(ctx, name, wait):
+    """The outage may begin after the failover. The leader that the metadata names may commit nothing during it."""
+    ctx.told, partition = name, ctx.trace.number(name)
+
+    def was_served(since, until):
+        return any(ctx.trace.find("acked", one["at_ns"], until - SETTLE, node=one["node"], partition=partition) and
+                   ctx.trace.find("partition_changed", 0, one["at_ns"], partition=partition)[-1]["leader"] == one["node"]
+                   for one in ctx.trace.find("appended", since + SETTLE, until, partition=partition))
+
+    failovers = ctx.trace.outages("partition", name)
+    periods = [*failovers, *((name, begin, until) for _, since, until in failovers
+                                                      for _, begin, _ in ctx.trace.outages("writes", name) if since < begin < until)]
+    return has_period(ctx, [one for one in periods if not was_served(*one[1:])], wait)
+
+
+@checks("<p> (?:acknowledged no|could not acknowledge) writes for (?:the last )?<d>")
+def acknowledged_nothing(ctx, name, wait):
+    ctx.told, partition = name, ctx.trace.number(name)
+    blocked = [one for one in ctx.trace.outages("writes", name)
+               if not ctx.trace.find("acked", one[1] + SETTLE, one[2] - SETTLE, partition=partition)]
+    return has_period(ctx, ctx.trace.producer_waits(partition) + blocked, wait)
+
+
+@checks("<p> acknowledged no writes for <d> across <i> outages")
+def acknowledged_nothing_repeatedly(ctx, name, total, outages):
+    ctx.told = name
+    waits = [one for one in ctx.trace.producer_waits(ctx.trace.number(name)) if one[1] - one[0] >= SECOND]
+    return any(total.has(sum(one[-1] - one[-2] for one in periods[i:i + outages]))
+               for periods in (waits, ctx.trace.outages("writes", name)) for i in range(len(periods)))
+
+
+@checks("group billing received nothing from <p> for (?:the last )?<d>")
+def received_nothing(ctx, name, wait):
+    ctx.told = name
+    mine = {one["produced"] for one in ctx.trace.find("produced", partition=ctx.trace.number(name))}
+    periods = [one for one in ctx.trace.outages("client", f"group billing on {name}")
+               if not any(record["produced"] in mine for record in ctx.trace.find("consumed", one[1] + MS, one[2] - MS))]
+    return has_period(ctx if not ctx.name else Context(ctx.trace), periods, wait)
+
+
+@checks("group billing received nothing for <d>(?: across <i> outages)?")
+def group_received_nothing(ctx, total, outages):
+    lists = [ctx.trace.outages("client", f"group billing on orders/{i}") for i in range(ctx.trace.topic["partitions"])]
+    return any(total.has(sum(until - since for _, since, until in periods[i:i + (outages or 1)]))
+               for periods in lists for i in range(len(periods)))
+
+
+@checks("the cluster did not survive the fault: <p> (?:had too few replicas to accept writes|was stalled, without a failover,) for <d>")
+def not_survived(ctx, name, wait):
+    ctx.told = name
+    return any(until - since >= wait.low for _, since, until in ctx.trace.outages("writes", name) + ctx.trace.outages("client", name))
+
+
+@checks("the cluster did not survive the fault: it had no working quorum for <d>", "no controller for <d>")
+def had_no_controller(ctx, wait):
+    return sum(until - since for _, since, _, until in ctx.trace.controller_outages()) >= wait.low
+
+
+@checks("the cluster did not survive the fault: part of the offsets topic had too few replicas, so any group stored there "
+        "could not commit for <d>")
+def offsets_unavailable(ctx, wait):
+    return any(until - since >= wait.low for _, since, until in ctx.trace.outages("coordinator"))
+
+
+@checks("the longest failover took <d>")
+def longest_failover(ctx, wait):
+    rows = [one for one in ctx.trace.result["outages"]
+            if one["subject"] in ("leader", "partition") and one["ended"] == "replaced" and one["start_ms"]]
+    return wait.has(max(one["end_ms"] - one["start_ms"] for one in rows) * MS)
+
+
+@checks("safe, live, no other checks")
+def safe_and_live(ctx):
+    return ctx.trace.find("serving")[-1]["node"] and not ctx.trace.scenario.get("expect")
+
+
+def has_count_and_range(longest, others, least, most):
+    lengths = [one for one in longest if one]
+    return len(lengths) == (others or 1) and least.has(min(lengths)) and (most or least).has(max(lengths))
+
+
+def other_partitions(ctx):
+    return [name for i in range(ctx.trace.topic["partitions"]) if (name := f"{ctx.trace.topic['name']}/{i}") != ctx.told]
+
+
+@checks("Another (?:<i> )?partitions? waited <d>(?: to <d>)? for a leader")
+def other_failovers(ctx, *figures):
+    return has_count_and_range([max((until - since for _, since, until in ctx.trace.outages("partition", name)), default=0)
+                                for name in other_partitions(ctx)], *figures)
+
+
+def longest_wait(ctx, name):
+    return max(until - since for since, until in ctx.trace.producer_waits(ctx.trace.number(name)))
+
+
+@checks("Writes to <i> other partitions? stalled for <d>(?: to <d>)?")
+def other_stalls(ctx, *figures):
+    return has_count_and_range([wait for name in other_partitions(ctx) if (wait := longest_wait(ctx, name)) >= SECOND], *figures)
+
+
+@checks("The longest wait was <d> for a producer(?: and <d> for (?:group billing|a consumer))?")
+def longest_waits(ctx, producer, consumer):
+    groups = [until - since for name, since, until in ctx.trace.outages("client") if name.startswith("group")]
+    return (producer.has(max(longest_wait(ctx, name) for name in [ctx.told, *other_partitions(ctx)]))
+            and (consumer and consumer.has(max(groups)) if groups else not consumer or consumer.low < SECOND))
+
+
+@checks("The cluster lost its controller <i>, for (?:a total of )?(?:at least )?<d>")
+def controller_losses(ctx, times, total):
+    outages = ctx.trace.controller_outages()
+    return len(outages) == times and total.has(sum(until - since for _, since, _, until in outages))
+
+
+@checks("<n> became the controller <d> after the start and was never replaced")
+def only_controller(ctx, node, wait):
+    serving = ctx.trace.find("serving")
+    return len(serving) == 1 and serving[0]["node"] == node and wait.has(serving[0]["at_ns"])
+
+
+@checks("no leader was lost")
+def no_leader_lost(ctx):
+    return not ctx.trace.controller_outages() and not ctx.trace.outages("partition")
+
+
+@checks("<i> acknowledged records? (?:was|were) lost")
+def records_lost(ctx, records):
+    return records == ctx.trace.result["metrics"]["data.lost"] <= len(ctx.trace.find("acked"))
+
+
+@checks("<i> of them (?:was|were) in <p>")
+def records_lost_in(ctx, records, name):
+    ctx.told = name
+    return records < ctx.trace.result["metrics"]["data.lost"] and len(ctx.trace.find("partition_led", partition=ctx.trace.number(name))) > 1
+
+
+@checks("<n> lost records from its page cache when it lost power at <t>")
+def lost_page_cache(ctx, node, at):
+    return ctx.trace.find("cache_lost", *at, node=node)
+
+
+@checks("Kafka acknowledges a record before it is on disk")
+def acknowledged_from_cache(ctx):
+    return ctx.trace.find("cache_lost")
+
+
+@checks("With acks=1, a leader acknowledges a record before any follower has it")
+def written_with_acks_1(ctx):
+    return str(ctx.trace.scenario["clients"][0]["produce"].get("acks")) == "1"
