@@ -426,6 +426,13 @@ static const char *leader_losses_summary(const struct explain *explain)
         details);
 }
 
+static bool is_verdict_about_raft(const struct run *run)
+{
+    enum harm_id harm = account_most_serious(&run->account);
+    return harm == HARM_term_churn ||
+           (harm == HARM_long_outage && !run->account.signs[harm].subject);
+}
+
 /* Sums up the Raft outages of a run whose story is about a partition. */
 static const char *leader_losses_total(const struct explain *explain)
 {
@@ -457,7 +464,7 @@ const char *summary_text(const struct explain *explain)
     strs_add(&sentences, records_lost_summary(explain));
     if (story.found && explain->page.episodes[0].outcome != OUTCOME_OPEN)
         strs_add(&sentences, story_summary(explain, &story));
-    if (is_brief(explain) && has_timeline)
+    if (is_brief(explain) && has_timeline && !is_verdict_about_raft(run))
         strs_add(&sentences, leader_losses_total(explain));
     else if (explain->page.episode_count > 1)
         strs_add(&sentences, leader_losses_summary(explain));

@@ -21,8 +21,8 @@ done
 
 explain_generated_scenario kraft-4.3 crash
 holds "a fault is named once, in words" says_once "the crash of b1"
-holds "the timeline runs from the last heartbeat to the new leader" \
-    says_like "30.729 s .* last heartbeat from b1. 40.841 s c2 fenced b1.* 40.871 s b2 took over"
+holds "the timeline runs from the crash to the first acknowledgement" \
+    says_like "b1 crashed .* 40.8[0-9]* s b1's session expired.* was elected.* A write was acknowledged"
 tells "the suggested instant is in the partition's outage" "--at 36442ms"
 
 sed -n '/^<!-- file mine.json/,/^```$/{/^[{ }]/p; /^```$/q}' docs/tutorial.md >"$folder/mine.json"
@@ -95,10 +95,10 @@ explain_after_broker_crash()
     run_explain kafka.json "${@:2}"
 }
 explain_after_broker_crash '{"at": "45s", "do": "disk-stall", "node": "b3", "for": "7s"}'
-tells "a second, shorter stall of a partition is reported" "orders/0 stalled from 45.000 s to 52.004 s"
+tells "a second, shorter stall of a partition is reported" "Later, from 45.000 s, orders/0 acknowledged no writes for 7 s"
 explain_after_broker_crash '{"at": "164s", "do": "stop", "node": ["b1", "b3"]}' --set duration=170s \
     --set 'timeline[0]={"at": "10s", "do": "crash", "node": "all", "for": "120s"}'
-tells "a stall that never ends comes before a longer failover" "only b2 was in the ISR" "--at 212086ms"
+tells "a stall that never ends comes before a longer failover" "The ISR shrank to b2, below min.insync.replicas (2)" "--at 212086ms"
 tells "  and its fix is not measured by that failover" "the run no longer ends in an outage" "Cause: the shutdown of b1 and b3"
 
 run_explain "$PWD/scenarios/kraft-broker-crash.json" --max-events 30000

@@ -26,23 +26,23 @@ holds "  and no step loses data" lacks -E 'did not restore|permanently gone|This
 
 roll='{"at": "10s", "do": "stop", "node": "n3", "for": "2s"}, {"at": "16s", "do": "stop", "node": "n2", "for": "2s"}'
 explain_kafka "$one_controller" "$replicated" "$roll" --set duration=40s
-tells "a quick rolling restart waits for old sessions" "until its old session has expired, even after a clean shutdown"
+tells "a quick rolling restart waits for old sessions" "refused to register n3 until its old session had expired (broker.session.timeout.ms is 9 s)"
 explain_kafka "$one_controller" "$replicated" "$roll" --set duration=40s --set cluster.raft.preset=kraft-3.9 -v
 holds "  but not in Kafka 3.9" lacks "its old session"
 explain_kafka "$one_controller" '"replication_factor": 1' '{"at": "10s", "do": "stop", "node": "n1", "for": "2s"}' \
     --set duration=40s
-tells "an only replica waits for its old session too" "n1 had restarted, but a broker cannot register"
+tells "an only replica waits for its old session too" "refused to register n1 until its old session had expired"
 
 silent='{"at": "5s", "do": "isolate", "node": "controller"}'
 cut='{"at": "10s", "do": "cut", "from": "n1", "to": "n2", "both": true}'
 explain_kafka "$three_controllers" "$replicated" "$silent, $cut" --set elector.replica_lag=10s --set duration=50s
-tells "an ISR change waits for a silent old controller" "n1's request to change the ISR waited 10 s for the old controller"
+tells "an ISR change waits for a silent old controller" "n1's request to change an ISR waited 10 s for the old controller"
 explain_kafka "$three_controllers" "$replicated" "${silent/isolate/crash}, $cut" --set elector.replica_lag=10s --set duration=50s
 holds "  but not for one whose port is closed" lacks "for the old controller"
 
 explain_kafka "$three_controllers" "$replicated" "${silent/5s/10s}"',
     {"at": "10s", "do": "pause", "node": ["n4", "n5", "n6"], "for": "40s"}' --set cluster.raft.preset=kraft-3.9 --set duration=100s
-tells "Kafka 3.9 fences healthy brokers that back off" "was backing off for 9 s after a failed heartbeat"
+tells "Kafka 3.9 fences healthy brokers that miss a new controller" "n1's session expired, 9 s after n6 was elected controller"
 explain_kafka "$three_controllers" "$replicated" "${silent/5s/7s}" --set elector.heartbeat=8s --set duration=50s -v
 tells "a heartbeat can wait for the old controller until the session expires" \
     "heartbeat was still waiting for the old controller"
@@ -50,9 +50,10 @@ tells "a heartbeat can wait for the old controller until the session expires" \
 explain_kafka "$one_controller" '"replication_factor": 1, "unclean_leader_election": true' \
     '{"at": "10s", "do": "crash", "node": "n1"}, {"at": "30s", "do": "reassign", "topic": "orders", "to": ["n2"]}' \
     --set duration=340s
-tells "after a reassignment, an unclean election waits for the periodic check" "(unclean.leader.election.interval.ms)"
+holds "after a reassignment, an unclean election waits for the periodic check" \
+    says_like "30.000 s The reassignment .* 300.0[0-9]* s n2 was elected, although it was not in the ISR"
 
 explain_kafka "$one_controller" "$replicated" '{"at": "10s", "do": "crash", "node": "n4", "for": "50s"},
     {"at": "12s", "do": "stop", "node": ["n1", "n2"], "for": "5s"}' -v
 holds "a shutdown that waits for a controller is not dated by its handover" \
-    says_like "n1 had been shutting down for (49|50)[.0-9]* s and handed over"
+    says_like "12.000 s n1 and n2 got SIGTERM .* 6[12][.0-9]* s The controller approved n1's shutdown"

@@ -34,7 +34,7 @@ holds "the picture shows the leader and the ISR of the worst partitions" \
 holds "and the page fits 80 columns" fits
 "$program" explain -v scenarios/kraft-controller-and-broker-crash.json >"$folder/out"
 holds "a new controller begins the sessions of brokers anew" \
-    says "had just become the controller, which restarted b2's session timeout"
+    says_like "b2's session expired, [0-9.]* s after c[0-9] was elected controller"
 holds "no Kafka cluster is told to use other rules" eval '! grep -qF "elector.rules" "$folder/out"'
 "$program" explain -v scenarios/kraft-power-failure.json >"$folder/out"
 holds "lost records come first" sh -c "head -n 1 '$folder/out' | grep -qF 'acknowledged records were lost'"
@@ -53,7 +53,7 @@ PLAN
 holds "a follower that is slow but in sync is named first" \
     sh -c "head -n 3 '$folder/out' | grep -qF 'records waited for b3'"
 holds "with the fault behind it" \
-    eval 'tr -s " \n" " " <"$folder/out" | grep -qF "disk slowdown on b3 (line 5, from 20.000 s to 40.000 s"'
+    eval 'tr -s " \n" " " <"$folder/out" | grep -qF "Cause: the disk slowdown on b3 (line 5)"'
 sed 's/"node": "b3"/"node": "b1"/' "$folder/slow.json" >"$folder/leader.json"
 holds "so is a leader with a slow disk" \
     eval '"$program" explain -v "$folder/leader.json" | head -n 3 | grep -qF "records waited for b1"'
@@ -67,7 +67,7 @@ holds "clients of a leader that only the controller cannot reach need a shorter 
 holds "programs are told why a leader acknowledged nothing" python3 -c "
 import json
 outage = json.load(open('$folder/out'))['partition_outages'][0]
-assert 'could not store records' in outage['words'][0]['text'], outage"
+assert any('waited for b1\'s disk' in row['text'] for row in outage['words']), outage"
 
 # ---- a broker that falls silent: partitions come first ----
 
@@ -83,11 +83,11 @@ holds "the results have the time to a new leader, and the producer's wait" \
     said "Failover partitions (isolate): $session producers waited up to $timeout"
 holds "partitions come before the controller's elections" said 'PARTITIONS.*LEADER AND ISR.*ELECTIONS'
 holds "the picture marks the leader that is cut off" said 'b1 LL*!!*l'
-silent explain
-holds "a leader that is cut off leaves a gap" eval 'said "had no leader for" && lacks "without downtime"'
-silent explain --set 'timeline=[{"at": "20s", "do": "cut", "from": "b1", "to": "c1", "both": true}]'
+silent explain --format json
+holds "a leader that is cut off leaves a gap" eval 'said "had no leader for" && lacks "got a new leader after"'
+silent explain --set 'timeline=[{"at": "20s", "do": "cut", "from": "b1", "to": "c1", "both": true}]' --format json
 holds "one that only the controller cannot reach leads until it is replaced" \
-    said "a new leader after $session (20.000 s to .*kept working as leader until"
+    said "a new leader after $session (20.000 s to "
 silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db"
 holds "a sweep begins with the failover of partitions, the producer's wait and the outages" said \
     "Failover partitions (isolate): p50 $session.* producer wait: p50 $timeout.* OUTAGES A partition was unavailable for writes in 10 of 10 runs"
@@ -139,7 +139,8 @@ holds "a reassignment to a dead broker is listed" said 'Still in progress when t
 apart run '{"at": "40s", "do": "reassign", "topic": "t", "partition": 0, "to": ["n2", "n3"]}'
 holds "a partition that is given fewer replicas is not under-replicated" lacks 'under-replicated'
 apart explain '{"at": "20s", "do": "crash", "node": ["n5", "n6"], "for": "100s"}, {"at": "40s", "do": "crash", "node": "n1"}'
-holds "the ISR cannot shrink without a controller" said 'The ISR could not shrink until a controller was available'
+holds "the ISR cannot shrink without a controller" \
+    said 'lost its controller.* 12[0-9][.0-9]* s n[5-7] became the controller.* 1[23][0-9][.0-9]* s [^:]*ISR shrank'
 holds "controllers that came back are not to be removed" lacks 'remove-controller'
 apart explain '{"at": "20s", "do": "stop", "node": "leader"}'
 holds "a controller that is stopped has not crashed" said 'was shut down'
@@ -155,7 +156,7 @@ holds "brokers close their logs although no controller answers their shutdown" s
 expect "a leader that never returns takes only the records that no follower has" 0 \
     "$program" run -v detect-chronik-2.2.7 --set network.loss=10% --set 'expect={"data.lost": [">= 1", "<= 100"]}'
 
-# ---- a fault is blamed only for the messages that it hit ----
+# ---- the timeline says where records waited ----
 
 # explain_faults ITEMS: b1 leads the only partition, and the producer uses the links of c1.
 explain_faults() {
@@ -171,15 +172,15 @@ EOF
 explain_faults '{"at": "5s", "do": "drop", "to": "b1", "kinds": ["produce"]},
     {"at": "6s", "do": "drop", "to": "b2", "kinds": ["produce"]}'
 holds "dropped requests are not blamed on replication" \
-    says "b1 was the leader, but the producer's requests did not reach it. The likely cause was the message loss from all nodes to b1"
+    eval 'says "the producer'"'"'s requests did not reach b1" && lacks "to replicate a write"'
 explain_faults '{"at": "5200ms", "do": "partition", "sides": [["b1"], ["b2"]], "for": "9s"},
     {"at": "5s", "do": "delay", "to": "b3", "add": "5ms"}'
 holds "a follower that keeps up is not blamed for having a fault" \
-    says "waited for b2, which was still in the ISR. The likely cause was the network partition"
+    eval 'says "b1 waited for b2 to replicate a write" && lacks -E "waited for (b2 and )?b3"'
 explain_faults '{"at": "5s", "do": "crash", "node": "b2", "for": "25s"},
     {"at": "5s", "do": "crash", "node": "b3"}, {"at": "16s", "do": "crash", "node": "b1"}'
-holds "replicas are said to be down only until one restarts" \
-    eval 'says "were down until b2 restarted" && says "but that broker was no longer in the ISR"'
+holds "a replica that restarts outside the ISR is not elected" \
+    eval 'says_like "No replica could be elected .* b2 started again" && lacks "b2 was elected"'
 
 "$program" run scenarios/random-brokers-chronik.json --seed 20 -v >"$folder/out"
 holds "overlapping stalls count each of the 9 partitions at most once" says_like "orders/1 and [1-8] more: 121 s"

@@ -40,7 +40,7 @@ refused "a buffer must hold a batch" "at least one batch" \
 
 "$program" explain "$folder/kill.json" -v >"$folder/out"
 holds "explain names the partition that held up a connection" \
-    says_like "held up by t/[0-5], which waited for b1|waited behind t/[0-5] on the producer's connection"
+    says_like "waited behind t/[0-5] on the producer's connection"
 "$program" explain "$folder/kill.json" -v "${pause[@]}" "${small[@]}" >"$folder/out"
 tells "explain names a full buffer" "the producer's buffer was full"
 

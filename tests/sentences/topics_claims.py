@@ -56,8 +56,12 @@ def judge_part(ctx, clause):
     return NotImplemented if result is None else result
 
 
+def elector_setting(ctx, key, default):
+    return int(ctx.trace.scenario.get("elector", {}).get(key, default).removesuffix("s")) * SECOND
+
+
 def session_timeout(ctx):
-    return int(ctx.trace.scenario.get("elector", {}).get("timeout", "9s").removesuffix("s")) * SECOND
+    return elector_setting(ctx, "timeout", "9s")
 
 
 # ---- timeline: repetitions and faults ----
@@ -90,7 +94,7 @@ def process_was_ended(ctx, nodes, how, line):
 
 
 NOUNS = {"pause": "process pause", "isolate": "network isolation", "cut": "link failure", "drop": "message loss",
-         "disk-stall": "disk stall", "reassign": "reassignment"}
+         "disk-stall": "disk stall", "hold": "stalled traffic", "reassign": "reassignment"}
 
 
 @checks(r"The <w> \(line <i>\) (?:began|was requested)")
@@ -238,9 +242,9 @@ def isr_changed(ctx, verb, isr, least):
             and any(set(after["isr"]) == isr and verb_fits(set(before["isr"])) for before, after in ctx.changes()))
 
 
-@checks(r"<ns> lagged \(replica.lag.time.max.ms is 30 s\), so the <w>")
-def lagged(ctx, nodes, result):
-    return judge(ctx, f"The {result}") and any(
+@checks(r"<ns> lagged \(replica.lag.time.max.ms is <d>\), so the <w>")
+def lagged(ctx, nodes, setting, result):
+    return setting.has(elector_setting(ctx, "replica_lag", "30s")) and judge(ctx, f"The {result}") and any(
         after["why"] == "isr shrinks" and set(before["isr"]) - set(after["isr"]) == nodes for before, after in ctx.changes())
 
 
@@ -474,7 +478,7 @@ def offsets_unavailable(ctx, wait):
 @checks("the longest failover took <d>")
 def longest_failover(ctx, wait):
     rows = [one for one in ctx.trace.result["outages"]
-            if one["subject"] in ("leader", "partition") and one["ended"] == "replaced" and one["start_ms"]]
+            if one["subject"] in ("leader", "partition") and one["end_ms"] and one["start_ms"]]
     return wait.has(max(one["end_ms"] - one["start_ms"] for one in rows) * MS)
 
 
@@ -499,7 +503,9 @@ def other_failovers(ctx, *figures):
 
 
 def longest_wait(ctx, name):
-    return max(until - since for since, until in ctx.trace.producer_waits(ctx.trace.number(name)))
+    """A brief wait for the partition's first acknowledgement belongs to the startup."""
+    first, *later = (until - since for since, until in ctx.trace.producer_waits(ctx.trace.number(name)))
+    return max([first if first >= SECOND else 0, *later])
 
 
 @checks("Writes to <i> other partitions? stalled for <d>(?: to <d>)?")

@@ -1,0 +1,60 @@
+# Tests that explain tells the outage of the right partition, with its own figures and only the events that occurred.
+. tests/cli/lib/claims.sh
+
+# Explains a run of three brokers and three controllers. Arguments: topic keys, timeline entries, flags.
+explain_kafka() {
+    plan kafka '{"duration": "70s", "network": {"transport": "tcp", "latency": "1ms"},
+        "cluster": {"nodes": ["b1", "b2", "b3", "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"], "raft": {"preset": "kraft-4.3"}},
+        "topics": [{"name": "t", '"$1"'}],
+        "clients": [{"produce": {"topic": "t", "every": "200ms", "from": "5s"}}], "timeline": ['"$2"']}'
+    COLUMNS=80 "$program" explain "$folder/kafka.json" --runs 1 --jobs 1 "${@:3}" >"$folder/out" 2>"$folder/err"
+}
+crash() { printf '{"at": "%s", "do": "crash", "node": "%s", "for": "%s"}' "$@"; }
+
+explain_kafka '"partitions": 6' "$(crash 10s b1 40s), $(crash 15s b2 40s)" --set acks=1
+holds "a second crash is told, with the election of the dead broker" \
+    says_like "b1 crashed .* b2 crashed .* b2 was elected, although it was down.* b2's session expired.* b3 was elected"
+holds "  the other partitions keep their own lengths" says_like "Another 3 partitions waited [7-9][.0-9]* s to [0-9.]* s for a leader"
+holds "  the text fits 80 columns" fits
+explain_kafka '"partitions": 6' "$(crash 10s b1 40s), $(crash 15s b2 40s)" --set acks=1 --format json
+holds "  JSON lists apart the partitions that lost one leader but recovered at different times" \
+    jq -e '.timeline.partition == "t/0" and (.partition_outages[0].title | startswith("t/0 had no leader for"))' "$folder/out"
+
+explain_kafka '"partitions": 6, "min_insync_replicas": 2' '{"at": "10s", "do": "stop", "node": "b3", "for": "45s"}, '"$(crash 25s b2 15s)"
+holds "a broker that was down for longer than its session is not refused" eval 'says "b2 started again" && lacks "old session"'
+tells "  every stalled partition is counted" "Writes to 5 other partitions stalled" "below min.insync.replicas (2)"
+
+explain_kafka '"partitions": 2, "replication_factor": 1' '{"at": "10s", "do": "stop", "node": "b1", "for": "50s"}'
+holds "an only replica that is down neither waits for its session nor rejects writes" \
+    eval 'says "the replication factor is 1" "b1 started again" && lacks -E "old session|rejected"'
+
+explain_kafka '"partitions": 4, "min_insync_replicas": 2' '{"at": "10s", "do": "cut", "from": "b1", "to": ["b2", "b3"], "both": true, "for": "20s"}'
+holds "the timeline is about the verdict's partition" says_like "^WARN (t/[0-3]) had no working leader .* TIMELINE OF \1 "
+
+explain_kafka '"partitions": 3, "min_insync_replicas": 2' '{"at": "10s", "do": "isolate", "node": "b1", "for": "15s"}'
+holds "without a harm, it is about the longest wait" \
+    says_like "seed 1: t/. acknowledged no writes for ([0-9.]* s).* The longest wait was \1 for a producer"
+
+explain_kafka '"partitions": 3' '{"at": "10s", "do": "stop", "node": "each:broker", "every": "15s", "for": "10s"}' --set duration=90s \
+    --set 'clients=[]'
+holds "a handover has the verdict's length in the title" says_like "longest failover took ([0-9.]* ms);.* got a new leader after \1"
+
+explain_kafka '"partitions": 1, "replication_factor": 2' '{"at": "10s", "do": "reassign", "topic": "t", "to": ["b3", "b2"]}' --set 'clients=[]'
+holds "a reassignment is no unclean election" eval 'says "b3 was elected to complete the reassignment" && lacks "not in the ISR"'
+
+explain_kafka '"partitions": 1, "replication_factor": 2' \
+    '{"at": "10s", "do": "reassign", "topic": "t", "to": ["b3", "b2"]}, {"at": "20s", "do": "crash", "node": ["b2", "b3"], "for": "30s"}'
+tells "an earlier reassignment is listed, and so are the sessions of its replicas" "The reassignment of t/0" "b3's session expired"
+
+unclean='"partitions": 1, "replication_factor": 2, "unclean_leader_election": true'
+explain_kafka "$unclean" "$(crash 10s b2 25s), $(crash 28s b1 40s)" --set acks=1
+holds "lost records follow the unclean election" says_like "b2 crashed .* b1 crashed .* not in the ISR.* b2's log lacked [0-9]* acknowledged"
+holds "  which is their only stated reason" lacks "With acks=1"
+
+long=payments.settlement.instructions.eu-west-1.v2
+explain_kafka "$unclean" "$(crash 10s b2 25s), $(crash 28s b1 40s)" --set "topics[0].name=$long" --set "clients[0].produce.topic=$long" --format json
+holds "a long topic name stays whole" jq -e --arg name "$long/0" '.timeline.partition == $name and .records_lost[0].what == $name' "$folder/out"
+
+explain_kafka '"partitions": 1, "min_insync_replicas": 3' '{"at": "10s", "do": "stop", "node": "b3"},
+    {"at": "15s", "do": "pause", "node": "b2", "for": "100ms", "every": "2s", "times": 5}'
+tells "a repeated event is folded" "began (5 times up to 23.000 s)"
