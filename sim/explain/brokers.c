@@ -72,16 +72,17 @@ static void record_fencing(struct brokers_seen *seen, const struct cluster_state
     const struct controller_channel *heartbeats = &broker->channels[API_BROKER_HEARTBEAT];
     seen->fencings = make_room(seen->fencings, &seen->fencing_room, seen->fencing_count + 1,
                                sizeof *seen->fencings);
-    seen->fencings[seen->fencing_count++] =
-        (struct fencing){.at_ns = cluster->now_ns,
-                         .heard_ns = heard ? node->heard_ns : NS_MAX,
-                         .controller_elected_ns = elected_ns,
+    seen->fencings[seen->fencing_count++] = (struct fencing){
+        .at_ns = cluster->now_ns,
+        .heard_ns = heard ? node->heard_ns : NS_MAX,
+        .controller_elected_ns = elected_ns,
 
-                         .broker = (uint16_t)command->broker,
-                         .controller = (uint16_t)record->node,
-                         .old_controller = awaited_old_controller(seen, heartbeats),
+        .broker = (uint16_t)command->broker,
+        .controller = (uint16_t)record->node,
+        .old_controller =
+            node_runs(cluster, command->broker) ? awaited_old_controller(seen, heartbeats) : 0,
 
-                         .reason = record->detail};
+        .reason = record->detail};
 }
 
 /* Stores when the controller heard from a broker. Ignores a restarted broker that has not

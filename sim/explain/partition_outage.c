@@ -216,7 +216,7 @@ const char *story_title(const struct explain *explain, const struct story *story
         return str("group %s received nothing from %s for %s",
                    consumer_group_name(explain, row->who), name, length);
     return str("%s %s writes for %s", name,
-               row->subject == OUTAGE_OF_WRITES ? "could not acknowledge" : "acknowledged no",
+               row->subject == OUTAGE_OF_WRITES ? "was unavailable for" : "acknowledged no",
                length);
 }
 

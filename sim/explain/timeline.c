@@ -586,8 +586,8 @@ static void include_overlapping_outages(struct timeline *timeline)
         }
 }
 
-/* Widens the period back to when the ISR was last complete, and to the start of the lag or the
- * silence for which a replica then left it. */
+/* Widens the period back to when the ISR was last complete, and to the start of the lag,
+ * silence or shutdown for which a replica then left it. */
 static void include_earlier_losses_of_replicas(struct timeline *timeline)
 {
     const struct explain *explain = timeline->explain;
@@ -611,6 +611,11 @@ static void include_earlier_losses_of_replicas(struct timeline *timeline)
         const struct fencing *fencing = decision_to_fence(seen, event);
         if (fencing && fencing->reason == METADATA_FENCED)
             from_ns = min_u64(from_ns, session_renewed_ns(fencing));
+        const struct fault_query sigterm = {timespan_until(event->at_ns), .node = event->peer,
+                                            .effects = EFFECT(SHUTS_DOWN)};
+        const struct deed *signal = fault_find(explain->cluster, sigterm);
+        if (fencing && fencing->reason == METADATA_SHUTDOWN && signal)
+            from_ns = min_u64(from_ns, signal->began_ns);
     }
     timeline->period.from_ns = from_ns;
 }
@@ -681,10 +686,10 @@ struct lines partition_timeline(const struct explain *explain, uint32_t partitio
     add_failed_decisions(&timeline);
     add_partition_changes(&timeline);
     add_lost_records(&timeline);
+    add_ends_of_waits(&timeline);
     add_stuck_records(&timeline);
     add_waits_for_old_controller(&timeline);
     add_coordinator_waits(&timeline);
-    add_ends_of_waits(&timeline);
     prepend_first_state(&timeline);
     return rows_of(&timeline);
 }

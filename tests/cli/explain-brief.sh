@@ -98,7 +98,7 @@ explain_after_broker_crash '{"at": "45s", "do": "disk-stall", "node": "b3", "for
 tells "a second, shorter stall of a partition is reported" "Later, from 45.000 s, orders/0 acknowledged no writes for 7 s"
 explain_after_broker_crash '{"at": "164s", "do": "stop", "node": ["b1", "b3"]}' --set duration=170s \
     --set 'timeline[0]={"at": "10s", "do": "crash", "node": "all", "for": "120s"}'
-tells "a stall that never ends comes before a longer failover" "The ISR shrank to b2, below min.insync.replicas (2)" "--at 212086ms"
+tells "a stall that never ends comes before a longer failover" "The ISR shrank to b2, below min.insync.replicas (2)" "--at 212039ms"
 tells "  and its fix is not measured by that failover" "the run no longer ends in an outage" "Cause: the shutdown of b1 and b3"
 
 run_explain "$PWD/scenarios/kraft-broker-crash.json" --max-events 30000

@@ -39,7 +39,7 @@ explain_kafka '"partitions": 3' '{"at": "10s", "do": "stop", "node": "each:broke
     --set 'clients=[]'
 holds "a handover has the verdict's length in the title" says_like "longest failover took ([0-9.]* ms);.* got a new leader after \1"
 
-explain_kafka '"partitions": 1, "replication_factor": 2' '{"at": "10s", "do": "reassign", "topic": "t", "to": ["b3", "b2"]}' --set 'clients=[]'
+explain_kafka '"partitions": 1, "replication_factor": 1' '{"at": "10s", "do": "reassign", "topic": "t", "to": ["b3"]}' --set 'clients=[]'
 holds "a reassignment is no unclean election" eval 'says "b3 was elected to complete the reassignment" && lacks "not in the ISR"'
 
 explain_kafka '"partitions": 1, "replication_factor": 2' \
@@ -55,6 +55,10 @@ long=payments.settlement.instructions.eu-west-1.v2
 explain_kafka "$unclean" "$(crash 10s b2 25s), $(crash 28s b1 40s)" --set "topics[0].name=$long" --set "clients[0].produce.topic=$long" --format json
 holds "a long topic name stays whole" jq -e --arg name "$long/0" '.timeline.partition == $name and .records_lost[0].what == $name' "$folder/out"
 
-explain_kafka '"partitions": 1, "min_insync_replicas": 3' '{"at": "10s", "do": "stop", "node": "b3"},
-    {"at": "15s", "do": "pause", "node": "b2", "for": "100ms", "every": "2s", "times": 5}'
+explain_kafka '"partitions": 1, "min_insync_replicas": 3' '{"at": "10s", "do": "stop", "node": "b3"}' \
+    --set 'chaos=[{"from": "13s", "until": "24s", "every": "2s", "do": "pause", "node": "b2", "for": "100ms"}]'
 tells "a repeated event is folded" "began (5 times up to 23.000 s)"
+
+explain_kafka '"partitions": 1' '{"at": "10s", "do": "isolate", "node": "b1"}, {"at": "14s", "do": "crash", "node": "leader"},
+    {"at": "15s", "do": "crash", "node": "b1"}'
+holds "a dead broker does not wait for the old controller" eval 'says "session expired" && lacks "still waiting"'

@@ -11,6 +11,7 @@ PARTS: dict = {"n": (r"[bcn]\d", str), "ns": (r"[bcn]\d(?:(?:, | and )[bcn]\d)*"
                "d": (r"[\d.]+ (?:ns|us|ms|s|min)", length), "p": (r"[\w-]+/\d+", str), "w": (r".+?", str),
                "i": (r"once|twice|[\d,]+(?: times)?", count)}
 CHECKS: list = []
+REQUEST_TIMEOUT = 30 * SECOND
 SETTLE = 50 * MS  # Messages that are already in flight arrive within this time.
 
 
@@ -274,10 +275,11 @@ def record_was_stuck(ctx, wait, place):
 
 
 def in_flight(ctx, kind, **ends):
-    """Returns whether a message that was sent before the period's end did not arrive before it."""
+    """Returns whether a request or reply that the producer still awaited had not arrived by the period's end. It may be of
+    any partition, because they share a connection."""
     arrived = {(one["message"], one["node"], one["from"]): one["at_ns"] for one in ctx.trace.find("delivered", 0, ctx.at.high, kind)}
     return any(arrived.get((one["message"], one["to"], one["node"]), -1) < one["at_ns"]
-               for one in ctx.trace.find("sent", 0, ctx.at.high, kind, **ends))
+               for one in ctx.trace.find("sent", ctx.at.low - REQUEST_TIMEOUT, ctx.at.high, kind, **ends))
 
 
 @checks("the producer's requests did not reach <n>")
@@ -337,7 +339,8 @@ def waited_for_followers(ctx, leader, followers):
     def has_other_metadata(node):
         return len({ctx.trace.find("metadata_applied", 0, ctx.at.low, node=one)[-1]["index"] for one in (node, leader)}) > 1
 
-    return (any(held_uncommitted(ctx, leader, number) for number in range(ctx.trace.topic["partitions"]))
+    requests = ctx.trace.find("delivered", 0, ctx.at.low, "produce", node=leader)  # A retry stores nothing new.
+    return (requests and not ctx.now("sent", kind="produce_reply", node=leader, index=ctx.partition, reject=False)
             and all(was_silent(node) or has_other_metadata(node) for node in followers))
 
 
@@ -434,6 +437,25 @@ def acknowledged_nothing(ctx, name, wait):
     return has_period(ctx, ctx.trace.producer_waits(partition) + blocked, wait)
 
 
+@checks("<p> was unavailable for writes for <d>")
+def was_unavailable(ctx, name, wait):
+    """A write that already waited may still complete, but none may succeed as quickly as usual."""
+    ctx.told, partition = name, ctx.trace.number(name)
+
+    def served_promptly(since, until):
+        produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", since, until, partition=partition)}
+        return any(one["at_ns"] - produced.get(one["produced"], 0) < SETTLE
+                   for one in ctx.trace.find("acked", since, until - SETTLE, partition=partition))
+
+    return has_period(ctx, [one for one in ctx.trace.outages("writes", name) if not served_promptly(*one[1:])], wait)
+
+
+@checks("the client was not served for <d>(?: across <i> outages)?")
+def client_was_not_served(ctx, total, outages):
+    waits = [until - since for name, since, until in ctx.trace.outages("client") if "/" not in name]
+    return any(total.has(sum(waits[i:i + (outages or 1)])) for i in range(len(waits)))
+
+
 @checks("<p> acknowledged no writes for <d> across <i> outages")
 def acknowledged_nothing_repeatedly(ctx, name, total, outages):
     ctx.told = name
@@ -520,10 +542,49 @@ def longest_waits(ctx, producer, consumer):
             and (consumer and consumer.has(max(groups)) if groups else not consumer or consumer.low < SECOND))
 
 
-@checks("The cluster lost its controller <i>, for (?:a total of )?(?:at least )?<d>")
-def controller_losses(ctx, times, total):
+@checks("The cluster lost its controller <i>, for (?:a total of )?(?:at least )?<d>(?: in a run of <d>)?")
+def controller_losses(ctx, times, total, run):
     outages = ctx.trace.controller_outages()
-    return len(outages) == times and total.has(sum(until - since for _, since, _, until in outages))
+    return (not run or run.has(ctx.trace.end)) and len(outages) == times and total.has(sum(until - since for _, since, _, until in outages))
+
+
+@checks("there was no working controller for <d> of <d>")
+def time_without_controller(ctx, total, run):
+    startup = ctx.trace.find("serving")[0]["at_ns"]
+    return run.has(ctx.trace.end) and total.has(startup + sum(one[3] - one[1] for one in ctx.trace.controller_outages()))
+
+
+@checks("In addition, the election at startup took <d>")
+def startup_took(ctx, wait):
+    return wait.has(ctx.trace.find("serving")[0]["at_ns"])
+
+
+@checks("(?:The longest outage began|The controller was lost once:) at <t>:? <n> (?:crashed|lost power)")
+def controller_crashed(ctx, at, node):
+    old, since, _, _ = max(ctx.trace.controller_outages(), key=lambda one: one[3] - one[1])
+    return old == node and at.has(since) and ctx.trace.find("crashed", *at, node=node)
+
+
+@checks("<n> took over <d> later")
+def controller_took_over(ctx, node, wait):
+    return any(new == node and wait.has(until - since) for _, since, new, until in ctx.trace.controller_outages())
+
+
+@checks("From <t> to <t>, only <n> could respond")
+def had_no_quorum(ctx, since, until, node):
+    ctx.at = Range(since.high + SETTLE, until.low)
+    return not any(ctx.now("sent", kind=kind, node=other) for kind in ("vote", "vote_reply", "prevote", "prevote_reply")
+                   for other in ctx.trace.scenario["cluster"]["controllers"] if other != node)
+
+
+@checks(r"A quorum needs <i> of the voters \(<ns>\)")
+def quorum_size(ctx, size, voters):
+    return voters == set(ctx.trace.scenario["cluster"]["controllers"]) and size == len(voters) // 2 + 1
+
+
+@checks("<ns> (?:was|were) down")
+def voters_were_down(ctx, nodes):
+    return ctx.at and all(ctx.trace.is_down(node, ctx.at.low) for node in nodes)
 
 
 @checks("<n> became the controller <d> after the start and was never replaced")
