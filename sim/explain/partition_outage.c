@@ -259,10 +259,13 @@ static const char *other_partitions_text(const struct explain *explain, const st
 {
     uint32_t partitions = explain->page.scenario->layout.partition_count, count = 0;
     uint64_t *longest_ns = allocate(partitions, sizeof *longest_ns), least_ns = NS_MAX, most_ns = 0;
-    for (struct outage row = {0}; next_outage(explain, &row);)
-        if (of_failovers ? row.subject == OUTAGE_OF_PARTITION : is_write_stall(explain, &row))
-            longest_ns[row.who.number] =
-                max_u64(longest_ns[row.who.number], outage_length_ns(&row));
+    bool unfinished = false;
+    for (struct outage row = {0}; next_outage(explain, &row);) {
+        if (of_failovers ? row.subject != OUTAGE_OF_PARTITION : !is_write_stall(explain, &row))
+            continue;
+        longest_ns[row.who.number] = max_u64(longest_ns[row.who.number], outage_length_ns(&row));
+        unfinished |= row.ending == ENDED_NEVER && row.who.number != story->partition;
+    }
     for (uint32_t i = 0; i < partitions; i++) {
         if (i == story->partition || !longest_ns[i])
             continue;
@@ -277,8 +280,10 @@ static const char *other_partitions_text(const struct explain *explain, const st
     if (!of_failovers)
         return str("Writes to %s stalled for %s.", format_count_of_others(count, "partition"),
                    range);
-    return str("Another %s waited %s for a leader.",
-               count == 1 ? "partition" : str_counted(count, "partition"), range);
+    return str("Another %s of %s%s.",
+               count == 1 ? "partition had a failover"
+                          : str("%s partitions had failovers", str_count(count)),
+               range, IF(unfinished, ", and the run ended before every leader was back"));
 }
 
 static const char *longest_waits_text(const struct explain *explain)

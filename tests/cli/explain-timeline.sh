@@ -14,7 +14,7 @@ crash() { printf '{"at": "%s", "do": "crash", "node": "%s", "for": "%s"}' "$@"; 
 explain_kafka '"partitions": 6' "$(crash 10s b1 40s), $(crash 15s b2 40s)" --set acks=1
 holds "a second crash is told, with the election of the dead broker" \
     says_like "b1 crashed .* b2 crashed .* b2 was elected, although it was down.* b2's session expired.* b3 was elected"
-holds "  the other partitions keep their own lengths" says_like "Another 3 partitions waited [7-9][.0-9]* s to [0-9.]* s for a leader"
+holds "  the other partitions keep their own lengths" says_like "Another 3 partitions had failovers of [7-9][.0-9]* s to [0-9.]* s"
 holds "  the text fits 80 columns" fits
 explain_kafka '"partitions": 6' "$(crash 10s b1 40s), $(crash 15s b2 40s)" --set acks=1 --format json
 holds "  JSON lists apart the partitions that lost one leader but recovered at different times" \

@@ -518,10 +518,13 @@ def other_partitions(ctx):
     return [name for i in range(ctx.trace.topic["partitions"]) if (name := f"{ctx.trace.topic['name']}/{i}") != ctx.told]
 
 
-@checks("Another (?:<i> )?partitions? waited <d>(?: to <d>)? for a leader")
+@checks("Another (?:<i> )?partitions? had (?:a failover|failovers) of <d>(?: to <d>)?(?:, and the run <w> before every leader was back)?")
 def other_failovers(ctx, *figures):
+    *counts, ended = figures
+    if bool(ended) != any(one[2] == ctx.trace.end for name in other_partitions(ctx) for one in ctx.trace.outages("partition", name)):
+        return False
     return has_count_and_range([max((until - since for _, since, until in ctx.trace.outages("partition", name)), default=0)
-                                for name in other_partitions(ctx)], *figures)
+                                for name in other_partitions(ctx)], *counts)
 
 
 def longest_wait(ctx, name):
