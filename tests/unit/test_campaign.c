@@ -66,12 +66,17 @@ static const struct {
      "{'at': '2501ms', 'do': 'campaign', 'node': 'n2'},"
      "{'at': '4s', 'do': 'campaign', 'node': 'n2'}",
      FAILURE_LOG, 2},
-    {"it crashes",
-     "{'at': '2s', 'do': 'isolate', 'node': 'n2'}, {'at': '3s', 'do': 'campaign', 'node': 'n2'},"
-     "{'at': '4s', 'do': 'crash', 'node': 'n2'}",
+    {"it crashes while its requests are in flight",
+     "{'at': '2s', 'do': 'hold', 'from': 'n2', 'for': '1h'},"
+     "{'at': '3s', 'do': 'campaign', 'node': 'n2'}, {'at': '4s', 'do': 'crash', 'node': 'n2'}",
      FAILURE_STOPPED, 2},
-    {"a leader of a higher term appears",
+    {"another node wins the term after its requests were lost",
      "{'at': '2s', 'do': 'isolate', 'node': 'n2', 'for': '3s'},"
+     "{'at': '3s', 'do': 'campaign', 'node': 'n2'}, {'at': '3s', 'do': 'restart', 'node': 'n1'},"
+     "{'at': '3100ms', 'do': 'campaign', 'node': 'n3'}",
+     FAILURE_UNREACHABLE, 0},
+    {"a leader of a higher term appears",
+     "{'at': '2s', 'do': 'hold', 'from': 'n2', 'for': '3s'},"
      "{'at': '3s', 'do': 'campaign', 'node': 'n2'},"
      "{'at': '3s', 'do': 'restart', 'node': 'n1'},"
      "{'at': '3100ms', 'do': 'campaign', 'node': 'n3', 'optional': true},"

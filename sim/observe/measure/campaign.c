@@ -154,19 +154,41 @@ static enum failure refusal_of(const struct campaign *campaign, const struct ref
     return members_quorum(members, &all) ? most : FAILURE_NONE;
 }
 
+/* Returns true if the voters that neither refused nor lost a message could still form a quorum. */
+static bool can_still_win(const struct campaign *campaign, const struct refusals *refusals,
+                          const struct raft_members *members)
+{
+    struct raft_set possible = members->voters;
+    set_add_all(&possible, &members->outgoing);
+    for (size_t i = 0; i < FAILURE_COUNT; i++)
+        set_remove_all(&possible, &refusals->by[i]);
+    set_add_all(&possible, &campaign->votes);
+    return members_quorum(members, &possible);
+}
+
+/* Once refusals and lost messages have ruled out a quorum, they are the reason. A later event, such
+ * as a crash or a newer term, only ends a campaign that has already failed. */
 static enum failure failure_of(const struct campaigns *campaigns,
                                const struct cluster_state *cluster, const struct campaign *campaign)
 {
+    static const struct refusals none;
     const struct node_state *node = cluster->nodes[campaign->node];
+    const struct caller *caller = &campaigns->callers[campaign->node];
+    const struct refusals *refusals =
+        caller->refused ? &campaigns->refusals[campaign->node] : &none;
+    const struct raft_members *members = health_members(cluster, campaign->node);
     const struct term_begun *term = campaigns_term(campaigns, campaign->term);
-    if (!node->running || campaigns->callers[campaign->node].paused)
+    bool another_won = term && term->leader && term->leader != campaign->node;
+    enum failure refusal = refusal_of(campaign, refusals, members);
+    if (caller->refused && !can_still_win(campaign, refusals, members)) {
+        if (another_won && refusal == FAILURE_SPLIT)
+            return FAILURE_ANOTHER;
+        return refusal == FAILURE_NONE ? FAILURE_UNREACHABLE : refusal;
+    }
+    if (!node->running || caller->paused)
         return FAILURE_STOPPED;
-    if (term && term->leader && term->leader != campaign->node)
+    if (another_won)
         return FAILURE_ANOTHER;
-    enum failure refusal = FAILURE_NONE;
-    if (campaigns->callers[campaign->node].refused)
-        refusal = refusal_of(campaign, &campaigns->refusals[campaign->node],
-                             health_members(cluster, campaign->node));
     if (refusal != FAILURE_NONE)
         return refusal;
     bool overtaken = node->view->term > campaign->term ||
@@ -252,16 +274,17 @@ static void begin(struct campaigns *campaigns, const struct cluster_state *clust
     raft_set_add(&campaign->votes, record->node);
     caller->open = campaigns->count;
     caller->refused = false;
+    caller->first_request = UINT64_MAX;
 }
 
-/* Those who lost the term before it was won did not make it fail. The winner itself may have
+/* A vote was not split if another node wins the term later. The winner itself may have
  * lost it before: a crash can make a node forget that it campaigned in the term. */
 static void forgive(struct campaigns *campaigns, const struct term_begun *term)
 {
     for (uint32_t i = campaigns->count; i-- > 0 && campaigns->items[i].at_ns >= term->at_ns;) {
         struct campaign *campaign = &campaigns->items[i];
         if (campaigns_term(campaigns, campaign->term) == term && !campaign->prevote &&
-            campaign->ended && !campaign->won && campaign->node != term->leader)
+            campaign->failure == FAILURE_SPLIT && campaign->node != term->leader)
             campaign->failure = FAILURE_ANOTHER;
     }
 }
@@ -302,20 +325,46 @@ static void count_vote(const struct campaigns *campaigns, const struct record *r
         raft_set_add(&campaign->votes, record->peer);
 }
 
+/* Returns the refusals of the node's open campaign, which are cleared on their first use. */
+static struct refusals *refusals_of(const struct campaigns *campaigns, uint32_t node)
+{
+    if (!campaigns->callers[node].refused)
+        campaigns->refusals[node] = (struct refusals){0};
+    campaigns->callers[node].refused = true;
+    return &campaigns->refusals[node];
+}
+
+/* Tracks which voters' messages were lost. A connection can lose a message of an earlier campaign
+ * much later, so only message numbers from this campaign's first request on count. */
+static void count_sent_or_lost(const struct campaigns *campaigns, const struct record *record)
+{
+    bool request = record->message == RAFT_MSG_VOTE || record->message == RAFT_MSG_PREVOTE;
+    bool prevote = record->message == RAFT_MSG_PREVOTE || record->message == RAFT_MSG_PREVOTE_REPLY;
+    uint32_t candidate = request ? record->node : record->peer;
+    uint32_t voter = request ? record->peer : record->node;
+    const struct campaign *campaign = open_campaign(campaigns, candidate);
+    struct caller *caller = &campaigns->callers[candidate];
+    if (!campaign || campaign->prevote != prevote || (!prevote && record->term != campaign->term))
+        return;
+    if (record->kind == RECORD_LOST && record->value >= caller->first_request) {
+        raft_set_add(&refusals_of(campaigns, candidate)->by[FAILURE_UNREACHABLE], voter);
+    } else if (record->kind == RECORD_SENT && request) {
+        caller->first_request = min_u64(caller->first_request, record->value);
+        if (caller->refused) /* KRaft repeats a request that failed */
+            raft_set_remove(&campaigns->refusals[candidate].by[FAILURE_UNREACHABLE], voter);
+    }
+}
+
 static void count_refusal(const struct campaigns *campaigns, const struct record *record)
 {
     enum failure failure = failure_of_note(record->detail);
     struct campaign *campaign = record->peer ? open_campaign(campaigns, record->peer) : NULL;
-    if (!campaign || campaign->prevote != record->prevote ||
+    if (!campaign || campaign->prevote != record->prevote || record->term < campaign->term ||
         (record->term != campaign->term && failure != FAILURE_OVERTAKEN))
         return;
     if (campaign->prevote && failure == FAILURE_SPLIT) /* the term that it asks for has begun */
         failure = FAILURE_OVERTAKEN;
-    struct refusals *refusals = &campaigns->refusals[record->peer];
-    if (!campaigns->callers[record->peer].refused)
-        *refusals = (struct refusals){0};
-    campaigns->callers[record->peer].refused = true;
-    raft_set_add(&refusals->by[failure], record->node);
+    raft_set_add(&refusals_of(campaigns, record->peer)->by[failure], record->node);
 }
 
 static void rejoin(struct campaigns *campaigns, const struct cluster_state *cluster, uint32_t node)
@@ -348,9 +397,9 @@ static void note_deed(struct campaigns *campaigns, const struct cluster_state *c
 }
 
 const uint8_t *const campaigns_kinds =
-    KINDS(RECORD_CAMPAIGN, RECORD_REFUSED, RECORD_DELIVERED, RECORD_BECAME_LEADER,
-          RECORD_BECAME_FOLLOWER, RECORD_FOLLOWS, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
-          RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_BEGIN);
+    KINDS(RECORD_CAMPAIGN, RECORD_REFUSED, RECORD_SENT, RECORD_DELIVERED, RECORD_LOST,
+          RECORD_BECAME_LEADER, RECORD_BECAME_FOLLOWER, RECORD_FOLLOWS, RECORD_STARTED,
+          RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_BEGIN);
 
 static void observe_change(struct campaigns *campaigns, const struct cluster_state *cluster,
                            const struct record *record)
@@ -380,7 +429,9 @@ static void observe_change(struct campaigns *campaigns, const struct cluster_sta
 void campaigns_observe(void *state, const struct cluster_state *cluster,
                        const struct record *record)
 {
-    if (record->kind != RECORD_DELIVERED)
+    if (record->kind == RECORD_SENT || record->kind == RECORD_LOST)
+        count_sent_or_lost(state, record);
+    else if (record->kind != RECORD_DELIVERED)
         observe_change(state, cluster, record);
     else if (record->message == RAFT_MSG_VOTE_REPLY || record->message == RAFT_MSG_PREVOTE_REPLY)
         count_vote(state, record);

@@ -14,10 +14,12 @@ struct caller {
     enum trigger trigger; /* of its last campaign */
     bool failed;          /* its last campaign failed, and it has followed nobody since */
     bool rejoined, cut, paused; /* paused: while its campaign was under way */
-    bool refused;               /* somebody refused it in its campaign under way */
+    bool refused;               /* its campaign under way has an entry in `refusals` */
+    uint64_t first_request;     /* message number of that campaign's first request, or UINT64_MAX */
 };
 
-/* Who refused a campaign, by what it says of the failure. */
+/* The voters whose votes a campaign will not get, by reason. FAILURE_UNREACHABLE holds those whose
+ * request or reply was lost. */
 struct refusals {
     struct raft_set by[FAILURE_COUNT];
 };

@@ -158,7 +158,8 @@ void measures_open(struct measures *measures, const struct cluster_state *cluste
         cluster, campaigns_kinds,
         (struct subscription){.observe = campaigns_observe,
                               .state = &measures->campaigns,
-                              .messages = RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(PREVOTE_REPLY)});
+                              .messages = RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(VOTE_REPLY) |
+                                          RAFT_MSG_BIT(PREVOTE) | RAFT_MSG_BIT(PREVOTE_REPLY)});
     if (!cluster_knows(cluster, KNOWS_GRANTS))
         cluster_subscribe(cluster, KINDS(RECORD_VOTED),
                           (struct subscription){.observe = campaigns_observe_voter,
