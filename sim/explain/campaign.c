@@ -208,44 +208,9 @@ static const char *forced_text(const struct explain *explain, const struct campa
     return scenario_line_text(explain, fault_next(explain->cluster, &query, NULL));
 }
 
-/* The longest fault of the node that campaigns, from a time up to the campaign. */
-static const struct deed *fault_of_candidate(const struct explain *explain, uint32_t at,
-                                             uint64_t from_ns, uint64_t least_ns, uint64_t effects)
-{
-    const struct campaign *campaign = &explain->page.campaigns[at];
-    return longest_fault(explain,
-                         (struct fault_query){.during = timespan(from_ns, campaign->at_ns),
-                                              .node = campaign->node,
-                                              .effects = effects},
-                         least_ns);
-}
-
 bool is_forced(const struct campaign *campaign)
 {
     return campaign->trigger == TRIGGER_FORCED || campaign->trigger == TRIGGER_TRANSFER;
-}
-
-const char *separating_fault_text(const struct explain *explain, uint32_t at)
-{
-    const struct campaign_start *start = &explain->watch->starts[at];
-    const struct campaign *campaign = &explain->page.campaigns[at];
-    if (!start->leader || is_forced(campaign))
-        return "";
-    const uint64_t votes = RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(VOTE_REPLY) | RAFT_MSG_BIT(PREVOTE) |
-                           RAFT_MSG_BIT(PREVOTE_REPLY);
-    /* Over TCP, and where followers fetch, the way to the leader is needed too. */
-    const struct fault_query query = {.during = timespan(start->restart.at_ns, campaign->at_ns),
-                                      .from = start->leader,
-                                      .to = campaign->node,
-                                      .both = explain->cluster->tcp ||
-                                              scenario_is_kraft(explain->page.scenario),
-                                      .effects = ~EFFECT(DUPLICATES),
-                                      .kinds = raft_peer_message_mask() & ~votes};
-    const struct deed *deed =
-        longest_fault(explain, query, (campaign->at_ns - start->restart.at_ns) / 2);
-    return IF(deed && !is_fault_already_named(explain, deed),
-              "Traffic between %s and %s was affected by %s.", name_of(explain, campaign->node),
-              name_of(explain, start->leader), fault_phrase_text(explain, deed));
 }
 
 bool timer_expired_on_schedule(const struct explain *explain, uint32_t at)
@@ -263,23 +228,21 @@ bool timer_expired_on_schedule(const struct explain *explain, uint32_t at)
 static const char *deviation_text(const struct explain *explain, uint32_t at)
 {
     const struct campaign_start *start = &explain->watch->starts[at];
-    const char *node = name_of(explain, explain->page.campaigns[at].node);
-    if (start->blocked_to_ns > start->restart.at_ns) {
-        const struct deed *deed =
-            fault_of_candidate(explain, at, start->blocked_from_ns, 0,
-                               EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES);
-        return str("%s had been blocked from %s to %s%s.", node, str_at(start->blocked_from_ns),
-                   str_at(min_u64(start->blocked_to_ns, explain->page.campaigns[at].at_ns)),
-                   because_of_fault_text(explain, deed));
-    }
+    const struct campaign *campaign = &explain->page.campaigns[at];
+    const char *node = name_of(explain, campaign->node);
+    if (start->blocked_to_ns > start->restart.at_ns)
+        return str("%s had been blocked from %s to %s.", node, str_at(start->blocked_from_ns),
+                   str_at(min_u64(start->blocked_to_ns, campaign->at_ns)));
     if (timer_expired_on_schedule(explain, at))
         return "";
     if (start->skipped)
         return str("After starting up, %s had shortened that timeout by %" PRIu64
                    " ticks (skip_first_ticks).",
                    node, start->skipped);
-    const struct deed *deed =
-        fault_of_candidate(explain, at, start->restart.at_ns, 0, EFFECT(CHANGES_CLOCK));
+    const struct fault_query query = {.during = timespan(start->restart.at_ns, campaign->at_ns),
+                                      .node = campaign->node,
+                                      .effects = EFFECT(CHANGES_CLOCK)};
+    const struct deed *deed = fault_find(explain->cluster, query);
     return IF(deed, "%s's clock was wrong%s.", node, because_of_fault_text(explain, deed));
 }
 
@@ -409,7 +372,7 @@ const char *failure_words(enum failure failure)
         [FAILURE_LEASE] = "the voters still followed a leader",
         [FAILURE_LOG] = "the candidate's log was behind",
         [FAILURE_UNREACHABLE] = "too few voters answered in time",
-        [FAILURE_OVERTAKEN] = "a newer term had already begun",
+        [FAILURE_OVERTAKEN] = "a newer term overtook the candidate",
         [FAILURE_STOPPED] = "the candidate stalled or went down",
         [FAILURE_PRIORITY] = "the candidate's priority was too low",
         [FAILURE_ANOTHER] = "another node had won that term",

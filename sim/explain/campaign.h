@@ -98,7 +98,5 @@ uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t campa
 const char *split_vote_text(const struct explain *explain, uint32_t outage_index);
 /* Describes the votes that a campaign got and missed, and how it ended. */
 const char *campaign_text(const struct explain *explain, uint32_t campaign);
-/* Returns a sentence about the link fault that separated the candidate from its leader. */
-const char *separating_fault_text(const struct explain *explain, uint32_t campaign);
 
 #endif

@@ -40,9 +40,8 @@ const struct deed *fault_causing_outage(const struct explain *explain, const str
     return found;
 }
 
-/* Returns true if cause_text already describes the fault, as "n1 crashed" describes a crash. */
-static bool is_fault_evident(const struct explain *explain, const struct episode *outage,
-                             const struct deed *fault)
+bool is_fault_evident(const struct explain *explain, const struct episode *outage,
+                      const struct deed *fault)
 {
     uint64_t evident = outage->cause == CAUSE_REMOVAL ? EFFECT(REMOVES_MEMBER)
                                                       : EFFECTS_ENDING_PROCESS | EFFECT(PAUSES);
@@ -59,11 +58,9 @@ const char *cause_with_fault_text(const struct explain *explain, uint32_t outage
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
     const struct deed *fault = fault_causing_outage(explain, outage);
-    const char *cause =
-        str("At %s %s", str_at(outage->begin_ns), cause_text(explain, outage_index));
-    if (!fault || is_fault_evident(explain, outage, fault))
-        return str("%s%s.", cause, scenario_line_text(explain, fault));
-    return SENTENCES(str("%s.", cause), likely_cause_text(explain, fault, NULL));
+    bool is_cited = fault && is_fault_evident(explain, outage, fault);
+    return str("At %s %s%s.", str_at(outage->begin_ns), cause_text(explain, outage_index),
+               scenario_line_text(explain, is_cited ? fault : NULL));
 }
 
 /* Returns how long the write blocked the leader. An unfinished write counts up to the end of the
@@ -181,26 +178,22 @@ static const struct deed *fault_dropping_transfer_message(const struct explain *
     return NULL;
 }
 
-/* Returns the fault that stopped the leadership transfer, or NULL. Looks first for faults that
- * always stop a transfer, such as a crash, and then for faults that only might, such as packet
- * loss. */
+/* Returns the fault that stopped the leadership transfer, or NULL. That is a fault that made the
+ * transferee unavailable, or that dropped a message of the transfer. */
 static const struct deed *obstacle_to_transfer(const struct explain *explain,
                                                const struct episode *outage, uint32_t transferee)
 {
     const struct cluster_state *cluster = explain->cluster;
-    struct fault_query query = {.during = timespan_at(outage->begin_ns),
-                                .node = transferee,
-                                .from = outage->lost,
-                                .to = transferee,
-                                .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES) |
-                                           EFFECT(PAUSES) | EFFECT(HANGS_WRITES) |
-                                           EFFECT(PARTITIONS) | EFFECT(CUTS_LINKS),
-                                .lasting = true};
-    const struct deed *certain = fault_find(cluster, query);
-    certain = certain ? certain : fault_dropping_transfer_message(explain, outage, transferee);
-    query.effects = EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECTS_SEPARATING |
-                    (EFFECTS_ON_SOME_LINKS & ~EFFECT(DROPS_MESSAGES)) | EFFECT(LOSES_PACKETS);
-    return certain ? certain : fault_find(cluster, query);
+    const struct fault_query query = {.during = timespan_at(outage->begin_ns),
+                                      .node = transferee,
+                                      .from = outage->lost,
+                                      .to = transferee,
+                                      .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES) |
+                                                 EFFECT(PAUSES) | EFFECT(HANGS_WRITES) |
+                                                 EFFECT(PARTITIONS) | EFFECT(CUTS_LINKS),
+                                      .lasting = true};
+    const struct deed *fault = fault_find(cluster, query);
+    return fault ? fault : fault_dropping_transfer_message(explain, outage, transferee);
 }
 
 const char *failed_transfer_text(const struct explain *explain, uint32_t outage_index)
@@ -245,7 +238,7 @@ static const char *stalled_leader_phrase(const struct episode *outage)
 }
 
 /* The leader stalled or lost its quorum because one follower failed. Returns a phrase for what
- * happened to that follower, such as "was cut off". */
+ * happened to that follower, such as "was cut off", or "" if nothing was seen to happen. */
 static const char *follower_failure_phrase(const struct episode *outage,
                                            const struct lost_leader *former,
                                            const struct deed *fault)
@@ -254,13 +247,13 @@ static const char *follower_failure_phrase(const struct episode *outage,
         return ending_words(how_fault_ends_process(fault))->past;
     if (fault && fault->action->cause == CAUSE_ISOLATE)
         return "was cut off";
-    if (outage->awaited && former->by_up && fault)
-        return fault->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding";
     if (!former->by_up)
         return fault_has_any_effect(fault, EFFECT(FAILS_WRITES))
                    ? "could not write to its disk"
                    : ending_words(how_fault_ends_process(fault))->past;
-    return former->by_held ? "stopped responding" : "could not write to its disk";
+    if (raft_set_has(&former->hung, outage->by))
+        return outage->awaited ? "waited for its disk" : "could not write to its disk";
+    return former->by_held ? "stopped responding" : "";
 }
 
 /* Returns a clause such as "n1 lost its quorum when n2 crashed". */
@@ -269,10 +262,10 @@ static const char *quorum_loss_cause_text(const struct explain *explain,
                                           const struct lost_leader *former)
 {
     const struct deed *fault = fault_causing_outage(explain, outage);
+    const char *failure = outage->by ? follower_failure_phrase(outage, former, fault) : "";
     const char *when = fault_has_any_effect(fault, EFFECTS_ON_MEMBERS)
                            ? "when the membership changed"
-                           : IF(outage->by, "when %s %s", name_of(explain, outage->by),
-                                follower_failure_phrase(outage, former, fault));
+                           : IF(*failure, "when %s %s", name_of(explain, outage->by), failure);
     return JOIN(" ", name_of(explain, outage->lost),
                 outage->awaited ? stalled_leader_phrase(outage) : "lost its quorum", when);
 }
@@ -428,7 +421,7 @@ const char *challenger_text(const struct explain *explain, uint32_t outage_index
         IF(first != first_campaign_of_timeout(explain, deposing), ", after campaigning since %s",
            str_at(explain->page.campaigns[first].at_ns));
     const char *timer = timer_duration_text(explain, first);
-    return SENTENCES(str("%s%s.", started, since), timer, separating_fault_text(explain, first));
+    return SENTENCES(str("%s%s.", started, since), timer);
 }
 
 /* ---- all outages ---- */

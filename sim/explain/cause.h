@@ -25,8 +25,10 @@ const char *host_bugs_text(const struct explain *explain, uint32_t node);
 /* Returns the injected fault or operator action that caused this outage, or NULL. */
 const struct deed *fault_causing_outage(const struct explain *explain,
                                         const struct episode *outage);
-/* Says when and why the outage began, and names the injected fault or operator action that caused
- * it. If the cause already describes that fault, only cites its line in the scenario. */
+/* Returns true if cause_text already describes the fault, as "n1 crashed" describes a crash. */
+bool is_fault_evident(const struct explain *explain, const struct episode *outage,
+                      const struct deed *fault);
+/* Says when and how the outage began. If that describes a fault, cites its line in the scenario. */
 const char *cause_with_fault_text(const struct explain *explain, uint32_t outage_index);
 /* Returns a sentence about the most frequent cause of outages, if it occurred three times or more.
  */

@@ -297,12 +297,8 @@ static const char *connection_failure_text(const struct explain *explain,
     const char *verb = dials                        ? "could not dial"
                        : raft_set_count(&peers) > 1 ? "lost connections to"
                                                     : "lost a connection to";
-    const struct deed *fault =
-        fault_blocking_dial(explain, first->node, first->peer, first->at_ns, first->at_ns);
-    return SENTENCES(str("%s %s %s (%s), starting at %s.", name_of(explain, first->node), verb,
-                         names_text(explain, &peers), record_detail_name(first),
-                         str_at(first->at_ns)),
-                     dials && fault ? likely_cause_text(explain, fault, NULL) : "");
+    return str("%s %s %s (%s), starting at %s.", name_of(explain, first->node), verb,
+               names_text(explain, &peers), record_detail_name(first), str_at(first->at_ns));
 }
 
 /* Adds a line for each node and reason for which connections failed, up to WAITS_SHOWN. If `dials`

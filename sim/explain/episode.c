@@ -139,8 +139,8 @@ static void lost_line(const struct explain *explain, uint32_t at, struct lines *
 
 /* ---- what else the scenario did ---- */
 
-/* Faults that lasted in the episode, but for the one that caused it, and those that ended so
- * shortly before that timers and connections had not recovered. */
+/* Lists the outage's own fault, unless lost_line cites it. Then lists the other faults during the
+ * outage, and those that ended so shortly before that timers and connections had not recovered. */
 static void faults_line(const struct explain *explain, uint32_t at, struct lines *lines)
 {
     enum { TOLD = 4 };
@@ -148,6 +148,7 @@ static void faults_line(const struct explain *explain, uint32_t at, struct lines
     const struct episode *episode = &explain->page.episodes[at];
     uint32_t count = 0;
     struct strs said = {0};
+    const struct deed *own = fault_causing_outage(explain, episode);
     uint64_t lingers_ns =
         longest_timeout_ns(cluster->scenario) + cluster->scenario->connections.recovery_ns;
     uint64_t from_ns = episode->begin_ns;
@@ -155,10 +156,14 @@ static void faults_line(const struct explain *explain, uint32_t at, struct lines
         from_ns -= min_u64(from_ns, lingers_ns);
     /* A fault that ended as the episode began may have caused it. */
     const struct fault_query query = {.during = timespan_since(from_ns - (from_ns > 0))};
+    if (own && !is_fault_evident(explain, episode, own)) {
+        strs_add(&said, fault_with_times_text(explain, own, &(struct fault_query){0}));
+        count++;
+    }
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
         bool overlaps = deed->began_ns < episode->end_ns &&
                         (deed_is_lasting(deed) || deed->began_ns >= episode->begin_ns);
-        if (!overlaps || deed->item + 1 == episode->item || count++ >= TOLD)
+        if (!overlaps || deed == own || deed->item + 1 == episode->item || count++ >= TOLD)
             continue;
         strs_add(&said, fault_with_times_text(explain, deed, &query));
     }
@@ -248,8 +253,6 @@ static void noticed_line(const struct explain *explain, uint32_t at, struct line
              delayed_message_text(
                  explain, ignore_delay_if_partitioned(
                               explain, delay_causing_campaign(explain, first), episode->end_ns)));
-    if (before)
-        strs_add(&sentences, separating_fault_text(explain, first));
     if (deposed)
         strs_add(&sentences, translated(explain,
                                         "%s %sstarted a new term, and any node that sees a higher "
@@ -340,8 +343,7 @@ static void campaign_row(const struct explain *explain, uint32_t at, struct grid
         campaign->won     ? str("won after %s", str_span(campaign->ended_ns - campaign->at_ns))
         : campaign->ended ? translated_phrase(explain, campaign_failure_words(explain, at))
                           : "still in progress";
-    GRID_ROW(grid, str_at(campaign->at_ns),
-             str("%s", page_node(&explain->page, campaign->node).text),
+    GRID_ROW(grid, str_at(campaign->at_ns), name_of(explain, campaign->node),
              campaign->prevote ? "pre-vote" : translated(explain, "term %" PRIu64, campaign->term),
              str("%u of %u", raft_set_count(&votes), campaign->voters), result);
 }

@@ -1,7 +1,5 @@
-/* Explains a split vote among KRaft controllers whose fetch timeouts expired together. */
+/* Explains a split vote between two KRaft controllers that reached their fetch timeouts. */
 #include "sim/explain/campaign.h"
-
-enum { TOGETHER = 10 }; /* two timeouts are simultaneous if they expire within 1/10 of a timeout */
 
 /* Returns the node's first campaign in the outage if a fetch timeout started it, or else
  * NO_CAMPAIGN. */
@@ -34,6 +32,22 @@ static bool find_split_vote_campaigns(const struct explain *explain, const struc
            (rivals[0]->failure == FAILURE_SPLIT || rivals[1]->failure == FAILURE_SPLIT);
 }
 
+/* Returns true if the campaign's request reached the rival after the rival had voted for itself. */
+static bool found_rival_campaigning(const struct explain *explain, const struct campaign *campaign,
+                                    const struct campaign *rival)
+{
+    const struct watched_vote *ballot =
+        ballot_in(explain->watch, (uint32_t)(campaign - explain->page.campaigns), rival->node);
+    return ballot && vote_request_outcome(campaign, ballot) == ANSWER_VOTED &&
+           ballot->a == rival->node;
+}
+
+static const char *time_apart_text(uint64_t one_ns, uint64_t other_ns)
+{
+    uint64_t apart_ns = max_u64(one_ns, other_ns) - min_u64(one_ns, other_ns);
+    return apart_ns ? str("%s apart", str_span(apart_ns)) : "at the same time";
+}
+
 const char *split_vote_text(const struct explain *explain, uint32_t outage_index)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
@@ -43,17 +57,16 @@ const char *split_vote_text(const struct explain *explain, uint32_t outage_index
         return "";
     uint32_t one = fetch_timeout_campaign(explain, outage, rivals[0]->node);
     uint32_t other = fetch_timeout_campaign(explain, outage, rivals[1]->node);
-    if (one == NO_CAMPAIGN || other == NO_CAMPAIGN)
+    if (one == NO_CAMPAIGN || other == NO_CAMPAIGN ||
+        !found_rival_campaigning(explain, rivals[0], rivals[1]) ||
+        !found_rival_campaigning(explain, rivals[1], rivals[0]))
         return "";
-    uint64_t apart_ns = max_u64(campaigns[one].at_ns, campaigns[other].at_ns) -
-                        min_u64(campaigns[one].at_ns, campaigns[other].at_ns);
-    if (apart_ns > explain->watch->starts[one].drawn / TOGETHER)
-        return "";
-    return str("The fetch timeout is not randomized, and the leader answers all pending fetches at "
-               "once. As a result, %s and %s timed out %s. %s voted for itself before the other's "
-               "request arrived.",
+    return str("The fetch timeout is not randomized, and the timers of %s and %s had started %s. "
+               "As a result, they timed out %s. %s voted for itself before the other's request "
+               "arrived.",
                name_of(explain, rivals[0]->node), name_of(explain, rivals[1]->node),
-               apart_ns < NS_PER_MS / 10 ? "at the same time"
-                                         : str("only %s apart", str_span(apart_ns)),
+               time_apart_text(explain->watch->starts[one].restart.at_ns,
+                               explain->watch->starts[other].restart.at_ns),
+               time_apart_text(campaigns[one].at_ns, campaigns[other].at_ns),
                campaigns[one].prevote ? "Both won their pre-votes, and each" : "Each");
 }

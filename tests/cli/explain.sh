@@ -225,7 +225,7 @@ tells "a leader that stepped down entered no new term" "had stepped down as lead
 cluster apart etcd-3.5 3 '{"at": "10s", "do": "crash", "node": "n2"},
  {"at": "15s", "do": "isolate", "node": "n3", "for": "9s"}'
 explain "$folder/apart.json"
-tells "so is one that was cut off" "n1 lost its quorum when n3 was cut off. The likely cause was the network isolation of n3 (line 5)."
+tells "so is one that was cut off" "n1 lost its quorum when n3 was cut off." "the time of the network isolation of n3 (line 5, from 15.000 s"
 cluster unborn etcd-3.5 3 '{"at": "5s", "do": "campaign", "node": "n1"}'
 sed -i 's/"raft"/"overrides": {"n2": {"start": "never"}, "n3": {"start": "never"}}, &/' "$folder/unborn.json"
 explain "$folder/unborn.json"
@@ -248,9 +248,9 @@ explain "$folder/removed.json" --at 50s
 tells "at an instant too" "Only n3 could respond. A quorum needs 2 of the voters (n1 and n3)."
 explain scenarios/live-voter-removed.json
 tells "a removal that took the quorum is the cause, not an older crash" \
-    "n5 lost its quorum when the membership changed. The likely cause was the removal of n1 (line 13)."
+    "n5 lost its quorum when the membership changed." "the time of the removal of n1 (line 13,"
 explain scenarios/second-member-unreachable.json
-tells "so is a new voter that cannot be reached" "n1 lost its quorum when the membership changed. The likely cause was the membership change for n2"
+tells "so is a new voter that cannot be reached" "n1 lost its quorum when the membership changed." "the time of the membership change for n2"
 cluster silent tikv 3 '{"at": "20s", "do": "pause", "node": "n2", "for": "20s"},
  {"at": "20.1s", "do": "transfer", "to": "n2"}'
 explain "$folder/silent.json"
@@ -262,7 +262,7 @@ tells "at an instant, too" "n1 is the leader, but accepts no commands while it t
 cluster slow etcd-3.5 3 '{"at": "10s", "do": "disk-slow", "node": "n1", "fsync": "3s", "for": "200ms"}'
 explain "$folder/slow.json"
 tells "the write that held the leader is named" "a disk write on n1 took 3 s (normally 2.5 ms) and blocked the node" \
-    "The likely cause was the disk slowdown on n1 (line 4)."
+    "the time of the disk slowdown on n1 (line 4, from 10.000 s"
 sed -i 's/"disk": .*/"disk": {"blocks": "node", "fsync": {"mixture": [[0.97, "8ms"], [0.03, {"uniform": ["300ms", "2s"]}]]}},/
     s/, *$/&/; s/"timeline".*/"seed": 1, "timeline": []}/; /disk-slow/d; s/60s/300s/' "$folder/slow.json"
 explain "$folder/slow.json"
@@ -292,11 +292,11 @@ cluster hasty etcd-3.4 3 '{"at": "8s", "do": "crash", "node": "n2", "for": "4s"}
 explain "$folder/hasty.json" --seeds 1
 tells "a leader that kept its quorum was deposed, by a follower that skipped ticks" \
     "n1 was deposed although it was healthy" "since it started at 12.000 s. After starting up, n2 had shortened that timeout by 8 ticks" \
-    "Traffic between n2 and n1 was affected by the stalled traffic from n1 to n2 (line 5)."
+    "the stalled traffic from n1 to n2 (line 5, from 12.000 s"
 cluster wakes hashicorp-1.6 3 '{"at": "8s", "do": "pause", "node": "n2", "for": "5s"}'
 explain "$folder/wakes.json" --seeds 1 --format json
 holds "the summary names the pause of the follower that deposed the leader" grep -q \
-    '"gist":.*n2 started term 2 at 13.000 s.*n2 had been blocked from 8.000 s to 13.000 s because of a process pause (line 4)' "$folder/out"
+    '"gist":.*n2 started term 2 at 13.000 s.*n2 had been blocked from 8.000 s to 13.000 s\.' "$folder/out"
 cluster deaf etcd-3.5 5 '{"at": "4s", "do": "cut", "to": "n5"}, {"at": "12s", "do": "crash", "node": "n1"}'
 explain "$folder/deaf.json" --seeds 1
 holds "a pre-vote that was refused is no trigger, begins no term and detects no loss" \
@@ -307,7 +307,7 @@ holds "the time in which voters wait for their disks is no detection" "$program"
 cluster held rabbitmq-silent 3 '{"at": "8s", "do": "hold", "for": "7s"}'
 explain "$folder/held.json" --seeds 1
 tells "the summary names the fault that stalled the leader" "n1 stopped getting answers from a quorum." \
-    "without an election. The likely cause was the stalled traffic between all nodes (line 4)."
+    "without an election." "Cause: the stalled traffic between all nodes (line 4)."
 cluster ticks chronik-2.2.3 3 '{"at": "5s", "do": "disk-stall", "node": "follower", "for": "20s"}'
 explain "$folder/ticks.json" --seeds 1
 tells "a blocked node campaigns when it wakes" "caught up on timer ticks that it had missed while it was blocked"
@@ -349,7 +349,7 @@ plan healed-cut '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": 
  "timeline": [{"at": "10ms", "do": "campaign", "node": "n1"},
   {"at": "2s", "do": "cut", "from": "n1", "to": "n2", "for": "7s"}, {"at": "4s", "do": "heal"}]}'
 explain "$folder/healed-cut.json" --seeds 1
-holds "a cut is still blamed for what it did before a heal ended it" says "n2 and n1 was affected by the link failure from n1 to n2"
+holds "a cut is still blamed for what it did before a heal ended it" says "Cause: a combination of the link failure from n1 to n2"
 holds "and it is told with its real end" says "link failure from n1 to n2 (line 4, from 2.000 s to 4.000 s"
 
 led() # name, timeline: five nodes of etcd, of which n1 leads
