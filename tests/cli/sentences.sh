@@ -1,11 +1,9 @@
-# Tests that explain's sentences about random runs are true, by checking them against the runs' traces.
+# Tests that explain's sentences about random Raft runs are true, by checking them against the runs' traces.
 . tests/cli/lib/claims.sh
 
-# At most this many sentences may match no check. Lower the number when you add checks.
-max_unchecked=211
-holds "the sentences about random runs are true, and no more than $max_unchecked of them are unchecked" \
-    python3 -B tests/sentences/check.py "$program" "$folder" 1 45 "$max_unchecked"
-
-max_unchecked=21
-holds "so are those about partition outages, with faults on clients' links and on single kinds of message" \
-    python3 -B tests/sentences/check.py --partitions "$program" "$folder" 1 11 "$max_unchecked"
+# Raise the share and lower the count when you add checks. The count is of sentences in JSON, which has the wording of -v.
+least_percent=80
+seeds=$(few_or_all 16 60)
+max_unchecked=$((4 * seeds))
+holds "the sentences about random runs are true, and at least $least_percent % of those in the default text are checked" \
+    python3 -B tests/sentences/check.py "$program" "$folder" 1 "$seeds" "$least_percent" "$max_unchecked"

@@ -1,57 +1,70 @@
 """Checks the sentences of `raftsim explain` against the traces of random scenarios.
 
-usage: check.py [--partitions] PROGRAM FOLDER FIRST_SEED LAST_SEED [MOST_UNCHECKED]
-claims.py and partitions.py define checkers: functions that verify the sentences that match a pattern. The output calls
-each such check a claim.
+usage: check.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LEAST_PERCENT [MOST_UNCHECKED]]
+Each seed gives two scenarios: an ordinary one, and one with any of the actions. The default text of both is checked.
+So is the JSON of the second, which holds the wording of -v, and its state at one instant (--at). Of a scenario
+with topics, only the controller's outages and that instant are checked here.
+claims.py and summary_claims.py define checkers: functions that verify the sentences that match a pattern. The output
+calls each such check a claim.
 
 Fails if a sentence is false, and prints how often each kind was false, with examples. The scenarios with false
-sentences stay in FOLDER. Also fails if more than MOST_UNCHECKED sentences could not be checked."""
+sentences stay in FOLDER. Also fails if less than LEAST_PERCENT of the default text's sentences could be checked, or if
+more than MOST_UNCHECKED sentences of the JSON could not."""
 import json
 import re
 import subprocess
 import sys
 from collections import Counter, defaultdict
-from functools import partial
+from contextlib import suppress
+from dataclasses import dataclass, field
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).parent.parent / "drawn"))
 
-import partitions
+import summary_claims  # noqa: F401 (importing it registers its checkers)
 from claims import CHECKERS, Context, Instant
-from draw import MS, random_scenario
+from default_text import paragraphs_about_the_run
+from draw import MS, ordinary_scenario, random_scenario
 from facts import Facts, Unknown
 from generator import Generator
 
+FLAGS = ["--runs", "1", "--jobs", "1"]
 
-def paragraphs_by_outage(explained):
-    """Yields (period, paragraphs about it) for each period without a leader: the startup and each outage. The summary
-    paragraph goes with the outage that it names, or else with the startup."""
-    periods = explained["episodes"]
-    longest = re.search(r"(?:once:|outage began) at (\d+\.\d+) s", explained["gist"])
+
+def period_named_in(summary, periods):
+    """Returns the outage that the summary describes, or else the startup."""
+    longest = re.search(r"(?:once:|outage began) at (\d+\.\d+) s", summary)
     about = [one for one in periods[1:] if longest and 0 <= one["at_ms"] + 1e-6 - float(longest[1]) * 1000 < 1]
-    yield about[-1] if about else periods[0], [{"what": "gist", "text": explained["gist"]}]
+    return about[-1] if about else periods[0]
+
+
+def paragraphs_by_outage(explained, with_summary):
+    """Yields (period, paragraphs about it) for each period without a leader: the startup and each outage."""
+    periods = explained["episodes"]
+    if with_summary:
+        yield period_named_in(explained["gist"], periods), [{"what": "gist", "text": explained["gist"]}]
     for period in periods:
         yield period, period["words"]
     yield periods[-1], explained["while_a_leader_served"] + explained["recovery"]
 
 
 def check_sentences(ctx, paragraphs, checkers=CHECKERS):
-    """Yields (sentence, pattern, whether it is true). The pattern is None if no checker can verify the sentence."""
+    """Yields (sentence, claims) for each sentence. The claims map each pattern that could be checked to whether the
+    sentence is true."""
     for paragraph in paragraphs:
         ctx.label, ctx.paragraph = paragraph["what"], paragraph["text"]
-        for sentence in re.split(r"(?<=\.) ", ctx.paragraph):
+        for sentence in filter(None, re.split(r"(?<=\.) ", ctx.paragraph)):
             ctx.sentences.append(sentence)
             matches = [(found, checker) for checker in checkers if (found := checker[1].search(sentence))]
+            claims = {}
             for found, (pattern, _, readers, holds) in sorted(matches, key=lambda match: match[0].start()):
                 groups = [text and read(text) for read, text in zip(readers, found.groups())]
-                try:
-                    yield sentence, pattern, bool(holds(ctx, *groups))
-                except Unknown:
-                    yield sentence, None, True
+                with suppress(Unknown):
+                    claims[pattern] = bool(holds(ctx, *groups))
                 if ctx.node and not ctx.campaign:  # The rest describes a campaign that never happened.
+                    yield sentence, claims
                     return
-            if not matches:
-                yield sentence, None, True
+            yield sentence, claims
 
 
 def explain(program, path, *flags):
@@ -68,65 +81,86 @@ def run_and_read_trace(program, path, scenario, setting=None):
     """Writes the scenario to `path`, runs it, and returns the Facts of its trace."""
     path.write_text(re.sub(r'(?={"at": "\d)', "\n", json.dumps(scenario)))
     trace = path.with_name("trace.jsonl")
-    ran = subprocess.run([program, "run", path, "--trace", trace], stdout=subprocess.DEVNULL, check=False)
+    ran = subprocess.run([program, "run", path, "--trace", trace, "--format", "json"], stdout=subprocess.PIPE, check=False)
     assert ran.returncode != 2 and ran.returncode >= 0, f"{path} did not run"
-    return Facts(scenario, setting, trace.read_text().splitlines())
+    splits = {round(one["at_ms"] * MS) for one in json.loads(ran.stdout)["episodes"]}
+    return Facts(scenario, setting, trace.read_text().splitlines(), splits)
 
 
-def check_partition_sentences(program, path, seed):
-    """Explains the seed's random Kafka scenario, and yields the results of check_sentences() for its partition
-    outages."""
-    facts = run_and_read_trace(program, path, partitions.random_scenario(seed))
-    explained = explain(program, path, "--seeds", "1", "--jobs", "1")
-    for outage in explained["partition_outages"]:
-        yield from check_sentences(partitions.Outage(facts, outage["title"]), outage["words"], partitions.CHECKERS)
+def check_default_text(program, path, facts):
+    """Yields the results of check_sentences() for the text that `explain` prints by default."""
+    text = subprocess.check_output([program, "explain", path, *FLAGS], text=True)
+    # paragraphs_about_the_run() skips the paragraph "Cause: ..." and the advice, which only reruns can check.
+    paragraphs = in_raft_terms(paragraphs_about_the_run(text))
+    periods = [{"at_ms": one.begin / MS, "end_ms": one.end / MS} for one in facts.outages]
+    summary = " ".join(one["text"] for one in paragraphs if one["what"] == "gist")
+    yield from check_sentences(Context(facts, period_named_in(summary, periods)), paragraphs)
 
 
-def check_raft_sentences(generator, program, path, seed):
-    """Explains the seed's random Raft scenario, and yields the results of check_sentences() for its outages and for one
-    instant (--at). Skips a run in which two leaders have the same term."""
-    facts = run_and_read_trace(program, path, *random_scenario(generator, seed))
-    if facts.reuses_a_term():
-        yield "(a run in which two leaders have one term)", None, True
-        return
-    explained = explain(program, path, "--seeds", "1", "--jobs", "1")
-    for period, paragraphs in paragraphs_by_outage(in_raft_terms(explained)):
+def check_json(program, path, facts):
+    """Yields the results of check_sentences() for each outage in the JSON, and for one instant (--at)."""
+    explained = explain(program, path, *FLAGS)
+    for period, paragraphs in paragraphs_by_outage(in_raft_terms(explained), with_summary="topics" not in facts.scenario):
         yield from check_sentences(Context(facts, period), paragraphs)
-    at = round(explained["episodes"][-1]["at_ms"] + seed * 97 % 3000) * MS + MS // 2
+    at = round(explained["episodes"][-1]["at_ms"] + facts.scenario["seed"] * 97 % 3000) * MS + MS // 2
     if at < facts.end:
         yield from check_sentences(Instant(facts, at), in_raft_terms(explain(program, path, "--at", f"{at}ns"))["state"])
 
 
-def main(program, folder, first, last, most_unchecked=None, *, of_partitions=False):
-    check = partial(check_partition_sentences) if of_partitions else partial(check_raft_sentences, Generator(program))
-    checkers = partitions.CHECKERS if of_partitions else CHECKERS
-    unchecked: Counter = Counter()
-    checked: Counter = Counter()
-    false = defaultdict(list)
-    for seed in range(int(first), int(last) + 1):
-        path = Path(folder, f"{seed}.json")
+@dataclass
+class Tally:
+    """Counts the sentences and claims of one kind of output."""
+    sentences: int = 0
+    claims: Counter = field(default_factory=Counter)
+    unchecked: Counter = field(default_factory=Counter)
+    false: defaultdict = field(default_factory=lambda: defaultdict(list))
+
+    def add(self, path, results):
+        """Counts the results of check_sentences(), and returns whether all sentences were true."""
         wrong = False
-        for sentence, pattern, holds in check(program, path, seed):
-            checked[pattern] += 1
-            if not pattern:
-                unchecked[re.sub(r"\d[\d.,]*", "#", sentence)] += 1
-            if not holds:
-                false[pattern].append(f"{path}: {sentence}")
+        for sentence, claims in results:
+            self.sentences += 1
+            self.claims.update(claims.keys())
+            if not claims:
+                self.unchecked[re.sub(r"\d[\d.,]*", "#", sentence)] += 1
+            for pattern in (pattern for pattern, holds in claims.items() if not holds):
+                self.false[pattern].append(f"{path}: {sentence}")
                 wrong = True
-        if not wrong:
-            path.unlink()
-    for pattern, examples in false.items():
-        print(f"{len(examples)} of {checked[pattern]} false: {pattern}", *examples[:2], sep="\n    ")
-    unknown = checked.pop(None, 0)
-    too_many = most_unchecked is not None and unknown > int(most_unchecked)
-    if too_many:
-        print(f"{unknown} sentences match no claim, and at most {most_unchecked} may. A new or reworded one needs a "
-              "pattern in claims.py or partitions.py. They are:")
-        print(*(f"{count:5} {sentence}" for sentence, count in unchecked.most_common()), sep="\n")
-    print(f"{checked.total()} claims of {len(checked)} kinds, {sum(map(len, false.values()))} false; "
-          f"{unknown} sentences without a claim")
-    return 1 if false or too_many or len(checked) < len(checkers) // 2 else 0
+        return not wrong
+
+    def percent_checked(self):
+        return 100 * (self.sentences - self.unchecked.total()) / max(self.sentences, 1)
+
+    def report(self, name, checks_too_few):
+        """Prints the counts and the false sentences, and returns whether the output passes."""
+        for pattern, examples in self.false.items():
+            print(f"{len(examples)} of {self.claims[pattern]} false: {pattern}", *examples[:2], sep="\n    ")
+        print(f"{name}: {self.percent_checked():.1f} % of {self.sentences} sentences checked ({self.unchecked.total()} unchecked), "
+              f"by {self.claims.total()} claims of {len(self.claims)} kinds; {sum(map(len, self.false.values()))} false")
+        if checks_too_few:
+            print("Too many sentences are unchecked. A new or reworded one needs a pattern in claims.py. They are:")
+            print(*(f"{count:5} {sentence}" for sentence, count in self.unchecked.most_common()), sep="\n")
+        return not self.false and not checks_too_few
+
+
+def main(program, folder, first, last, least_percent=0, most_unchecked=sys.maxsize):
+    generator, text, details = Generator(program), Tally(), Tally()
+    for seed in range(int(first), int(last) + 1):
+        for name, (scenario, setting) in (("ordinary", ordinary_scenario(seed)), ("any", random_scenario(generator, seed))):
+            path = Path(folder, f"{name}-{seed}.json")
+            facts = run_and_read_trace(program, path, scenario, setting)
+            true = True
+            if not facts.reuses_a_term():  # The checkers identify a leader by its term.
+                if "topics" not in scenario:
+                    true &= text.add(path, check_default_text(program, path, facts))
+                if name == "any":
+                    true &= details.add(path, check_json(program, path, facts))
+            if true:
+                path.unlink()
+    passed = [text.report("default text", text.percent_checked() < float(least_percent)),
+              details.report("JSON", not details.claims or details.unchecked.total() > int(most_unchecked))]
+    return 0 if all(passed) else 1
 
 
 if __name__ == "__main__":
-    sys.exit(main(*(word for word in sys.argv[1:] if word != "--partitions"), of_partitions="--partitions" in sys.argv))
+    sys.exit(main(*sys.argv[1:]))

@@ -5,17 +5,19 @@ returns a true value if the trace confirms the sentence. Some checkers also stor
 Context, because later sentences refer to it; those named select_... always do.
 
 In patterns, {n} is a node, {ns} a list of nodes, {t} an instant, {d} a duration, {i} a number, {x} a number of times
-and {w} any words."""
+and {w} any words. summary_claims.py has more checkers."""
 import re
 from dataclasses import dataclass
 
+from ballots import Ballots
 from draw import MS
 from facts import FROM_FOLLOWER, NEVER, Unknown
 
 CHECKERS: list = []
 TAKES_DOWN = ("crash", "restart", "wipe", "stop", "disk-full", "new-address", "destroy")
+# The restart of a node that is down is a repair.
 NOUNS = {
-    "crash": "crash", "stop": "shutdown", "restart": "restart", "wipe": "disk wipe", "destroy": "machine failure",
+    "crash": "crash", "stop": "shutdown", "restart": ("restart", "repair"), "wipe": "disk wipe", "destroy": "machine failure",
     "new-address": "address change", "pause": "process pause", "slow": "slow processing",
     "apply-stall": "state machine stall", "disk-stall": "disk stall", "disk-slow": "disk slowdown",
     "disk-full": "full disk", "disk-lie": "unreliable fsync", "disk-lose": "damage to", "disk-tear": "damage to",
@@ -94,7 +96,9 @@ class Context:
             served.pop()
         self.lost = served[-1]["node"] if served else None
         self.term = served[-1]["term"] if served else 0
-        self.node = self.campaign = self.timeout = self.waited = None
+        self.node = self.campaign = self.timeout = self.waited = self.timer_start = None
+        self.rivals: list = []
+        self.rows = 0  # This many rows of the table of campaigns have been read.
         self.label, self.paragraph, self.sentences = "", "", []
         self.during = Range(self.begin, self.end - 1)
 
@@ -117,9 +121,49 @@ class Context:
 
 # ---- faults ----
 
-def fault_on_line(ctx, line):
-    """Returns the fault on this line of the scenario file, where timeline entry 0 is on line 2."""
-    return ctx.facts.faults[line - 2]
+def faults_on_line(ctx, line):
+    """Returns each firing of the fault on this line of the scenario file, where timeline entry 0 is on line 2."""
+    return [fault for fault in ctx.facts.faults.values() if fault.item == line - 2]
+
+
+def action_on_line(ctx, line):
+    return ctx.facts.scenario["timeline"][line - 2]["do"]
+
+
+def delayed_a_write(ctx, fault, node, begin, end):
+    """Returns whether a write of the node was pending during the fault and between `begin` and `end`, and took longer
+    than a write on a healthy disk."""
+    return any(first <= min(fault.end, end) and last >= max(fault.begin, begin) and last - first > 4 * MS
+               for first, last in ctx.facts.writes(node))
+
+
+def took_effect(ctx, fault, node, begin, end):
+    """Returns whether the trace shows what the fault did to the node, at some time from `begin` to `end`."""
+    facts, action = ctx.facts, fault.entry["do"]
+    states = [state for state, _ in facts.state_spans(max(begin, fault.begin), end)]
+    if fault.begin > end:
+        return False
+    if fault.links:
+        links = {link for link in fault.links if node in link}
+        if action in ("cut", "isolate", "partition", "flap"):
+            return fault.end >= begin and any(links & state.cut for state in states) or hindered_a_message(ctx, fault, links, begin)
+        return hindered_a_message(ctx, fault, links, begin)
+    if action in TAKES_DOWN:
+        return node in fault.nodes and any(node not in state.up for state in states)
+    if action in ("pause", "slow"):
+        return node in fault.nodes and any(blocked == node and first <= min(fault.end, end) and last >= max(fault.begin, begin)
+                                           for blocked, first, last in facts.blocked_periods())
+    if action in ("disk-stall", "disk-slow"):
+        return node in fault.nodes and delayed_a_write(ctx, fault, node, begin, end)
+    raise Unknown
+
+
+def hindered_a_message(ctx, fault, links, since):
+    """Returns whether a message that was sent on one of the links during the fault was lost or late, and had not
+    arrived by `since`."""
+    arrivals = {one["message"]: one["at_ns"] for one in reversed(ctx.facts.find("delivered", fault.begin))}
+    return any(arrivals.get(one["message"], NEVER) > max(one["at_ns"] + 5 * MS, since)
+               for one in ctx.facts.find("sent", fault.begin - 5 * MS, fault.end) if (one["node"], one["to"]) in links)
 
 
 def describes_fault(fault, words):
@@ -135,13 +179,13 @@ def describes_fault(fault, words):
     return fits and words.startswith("power loss" if entry.get("power") else NOUNS[entry["do"]])
 
 
-@checks_sentence(r"(?:likely cause was|coincided with|the time of|affected by|because of) .*\(line")
+@checks_sentence(r"(?:likely cause was|coincided with|the time of|been affected by|because of) .*\(line")
 def faults_are_named(ctx):
     """Checks that each fault that the sentence cites by line number is described correctly."""
     named = re.findall(r"(?:(?:was|with|time of|by|and|;) the|because of(?: an?| the)?) ([^(]+) \(line (\d+)"
                        r"(?:, (?:from|at) ([\d.]+ s))?", ctx.sentences[-1])
-    return named and all(describes_fault(fault := fault_on_line(ctx, int(line)), words)
-                         and (not at or parse_instant(at).contains(fault.begin))
+    return named and all(any(describes_fault(fault, words) and (not at or parse_instant(at).contains(fault.begin))
+                             for fault in faults_on_line(ctx, int(line)))
                          for words, line, at in named)
 
 
@@ -181,8 +225,9 @@ def exited(ctx, at, node):
 
 @checks_sentence("[Aa]t {t}:? {n} was removed by an operator")
 def was_removed(ctx, at, node):
-    """Checks that an action had begun to remove or replace the node by the time `at`."""
-    return any(node in fault.nodes for fault in ctx.facts.faults_between(0, at.high, "remove-node", "replace-node"))
+    """Checks that the membership changed by the time `at`, after an action had begun to remove or replace the node."""
+    return any(node in fault.nodes and ctx.facts.find("members", fault.begin, at.high)
+               for fault in ctx.facts.faults_between(0, at.high, "remove-node", "replace-node"))
 
 
 @checks_sentence("^A quorum is {i} of the {i} voters")
@@ -203,19 +248,25 @@ def started_without_leader(ctx):
 
 @checks_sentence("[Aa]t {t}:? {n} was shut down and ")
 def was_shut_down(ctx, at, node):
-    return was_taken_down_by(ctx, node, "was shut down", *at)
+    """Checks that the node's process ended after `at`, and that a shutdown had begun in that process by then."""
+    return ctx.facts.find("crashed", at.low, node=node) and was_taken_down_by(ctx, node, "was shut down", *at)
 
 
 @checks_sentence("^The disks of {ns} were wiped")
 def were_wiped(ctx, nodes):
-    return all(was_taken_down_by(ctx, node, "was wiped", ctx.begin, ctx.end) for node in nodes)
+    """Checks that each node's next start after the wipe, if there was one, was without a term."""
+    wipes = ctx.facts.faults_between(ctx.begin, ctx.end, "wipe")
+    return all(any(node in wipe.nodes and not any(one["term"] for one in ctx.facts.find("started", wipe.begin, node=node)[:1])
+                   for wipe in wipes) for node in nodes)
 
 
 @checks_sentence("^{n} stopped being a voter at {t}, when an operator (?:removed it|made it a learner) .line {i}")
 def stopped_being_voter(ctx, node, since, line):
-    """Checks that the fault on this scenario line is a membership change of the node, and began by the time `since`."""
-    fault = fault_on_line(ctx, line)
-    return node in fault.nodes and fault.begin <= since.high and fault.entry["do"].endswith("-node")
+    """Checks that this line's action changes the node's membership, and that a change was logged or committed at
+    `since`."""
+    return (ctx.facts.find("members", *since) or ctx.facts.find("committed", *since)) and any(
+        node in fault.nodes and fault.begin <= since.high and fault.entry["do"].endswith("-node")
+        for fault in faults_on_line(ctx, line))
 
 
 @checks_sentence("^Client 1 completed no commands between {t} and {t}")
@@ -235,28 +286,17 @@ def client_waited(ctx, begin, end):
     return ctx.facts.find("proposed", *begin) and later - committed <= elections
 
 
-@checks_sentence("^Partition leaders are elected .* no controller after {t}")
-def had_no_controller_since(ctx, since):
-    """Checks that no leader, which in Kafka is the active controller, began to serve after `since`."""
-    return not any(one["node"] for one in ctx.facts.find("serving", since.high + 1))
-
-
 @checks_sentence("[Aa]t {t}:? {n} was paused")
 def was_paused(ctx, at, node):
-    return any(node in fault.nodes and at.contains(fault.begin) for fault in ctx.facts.faults_between(*at, "pause"))
+    return any(at.contains(fault.begin) and took_effect(ctx, fault, node, *at) for fault in ctx.facts.faults_between(*at, "pause"))
 
 
 @checks_sentence("[Aa]t {t}:? {n} was blocked by slow processing")
 def was_blocked_by_slow_fault(ctx, at, node):
-    """Checks that a "slow" fault hit the node in the 5 s up to `at`. When the outage was noticed, the node must also
-    have been blocked, or silent for half an election timeout."""
-    return (any(node in fault.nodes for fault in ctx.facts.faults_between(at.low - 5000 * MS, at.high, "slow"))
-            and (node in ctx.states_at_loss()[-1].blocked or sent_nothing_lately(ctx, node)))
-
-
-def sent_nothing_lately(ctx, node):
-    """Returns whether the node sent nothing for half an election timeout before the outage was noticed."""
-    return not ctx.facts.find("sent", ctx.noticed - ctx.facts.setting.shortest // 2, ctx.noticed - 1, node=node)
+    """Checks that a "slow" fault was in effect on the node at `at`, and that it then sent nothing until the outage was
+    noticed."""
+    return (any(node in fault.nodes for fault in ctx.facts.faults_between(*at, "slow"))
+            and not ctx.facts.find("sent", at.high + 1, ctx.noticed - 1, node=node))
 
 
 @checks_sentence("[Aa]t {t}:? {n} was cut off")
@@ -307,10 +347,7 @@ def lacks_replies_from_quorum(ctx, node):
 
 @checks_sentence("[Aa]t {t}:? {n} stepped down")
 def stepped_down(ctx, at, node):
-    """Checks that the node stepped down at the time `at`. In a paragraph about the partition orders/0, a
-    "partition_left" event counts too."""
-    left = "partition_left" if "orders/0" in ctx.paragraph else "stepped_down"
-    return ctx.facts.find("stepped_down", *at, node=node) or ctx.facts.find(left, *at, node=node)
+    return ctx.facts.find("stepped_down", *at, node=node)
 
 
 @checks_sentence(r"^The cluster lost its .* in a run of {d}\.$")
@@ -355,10 +392,15 @@ def follower_became_unavailable(ctx, node, how):
     return any(tests[how](state) for state in ctx.states_at_loss())
 
 
-@checks_sentence("stopped (?:committing|getting answers from a quorum) when {n} ")
-def follower_was_target_of_fault(ctx, node):
-    """Checks that a fault had hit the node by the time the outage was noticed."""
-    return any(node in fault.nodes and fault.begin <= ctx.noticed for fault in ctx.facts.faults.values())
+@checks_sentence(r"stopped (?:committing|getting answers from a quorum) when {n} {w}(?:[;,.]| \()")
+def follower_stalled_leader(ctx, node, how):
+    """Checks that what `how` says happened to the follower between the start of the outage and its detection."""
+    actions = {"was cut off": ("isolate",), "stopped responding": ("pause", "slow"), **{words: (ENDINGS[words],) for words in ENDINGS},
+               **dict.fromkeys(["waited for its disk", "could not write to its disk"], ("disk-stall", "disk-slow", "disk-full"))}
+    if how == "exited":
+        return exited(ctx, Range(0, ctx.noticed), node)
+    return any(took_effect(ctx, fault, node, ctx.begin, ctx.noticed)
+               for fault in ctx.facts.faults_between(0, ctx.noticed, *actions[how]))
 
 
 @checks_sentence("[Aa]t {t}:? {n} was deposed")
@@ -407,16 +449,16 @@ def stepped_down_without_quorum(ctx, waited):
         len(answered) < ctx.facts.quorum or "by its own clock" in ctx.sentences[-1])
 
 
-@checks_sentence("^The likely cause was .*line {i}", r"^At .* \(line {i}\)\.$")
+@checks_sentence(r"^At .* \(line {i}\)\.$")
 def cited_fault_fits(ctx, line):
-    """Checks the fault that the sentence cites by its line in the scenario. A sentence that begins with "At" must name
-    a node that the fault hit. A fault blamed for the loss of a leader must have begun by the time that loss was
-    noticed. If a slow disk write is blamed, the fault must instead begin at most 10 ms into the outage: any later, a
-    normal write would already have finished."""
-    fault, sentence = fault_on_line(ctx, line), ctx.sentences[-1]
-    return (sentence.startswith("The") or any(node in sentence for node in fault.nodes or [fault.entry["to"]])) and (
-        not ctx.paragraph.count("had been the leader since") or
-        fault.begin <= (ctx.begin + 10 * MS if "a disk write on" in ctx.paragraph else ctx.noticed))
+    """Checks that the cited action began by the time the outage was noticed, on a node that the sentence names."""
+    return any(fault.begin <= ctx.noticed and any(node in ctx.sentences[-1] for node in fault.nodes or [fault.entry["to"]])
+               for fault in faults_on_line(ctx, line))
+
+
+@checks_sentence("^The likely cause was .*line {i}", "could not take over because of .*line {i}")
+def blamed_fault_took_effect(ctx, line):
+    return any(took_effect(ctx, fault, node, ctx.begin, ctx.end) for fault in faults_on_line(ctx, line) for node in ctx.facts.names)
 
 
 @checks_sentence("^n. saw the higher term {i}")
@@ -557,14 +599,15 @@ def were_cut_off(ctx, nodes, other):
 @checks_sentence("^{ns} (?:was|were) (?:down|paused|blocked by|cut off).*line {i}")
 def cited_fault_explains_absence(ctx, nodes, line):
     """Checks that the action on this scenario line can cause the state that the sentence names, such as "paused", and
-    that such an action had hit each of the nodes."""
-    action = fault_on_line(ctx, line).entry["do"]
+    that the trace shows its effect on each node. Nodes that cannot dial each other send nothing that could show it."""
+    action = action_on_line(ctx, line)
     kinds = {"down": TAKES_DOWN, "paused": ("pause",), "disk writes": ("disk-stall", "disk-slow"),
              "slow processing": ("slow",), "cut off": ("cut", "isolate", "partition", "hold", "flap", "block-dial", "new-address")}
     how = next(how for how in kinds if how in ctx.sentences[-1].partition(" because")[0])
-    return action in kinds[how] and all(
-        any(node in fault.nodes or any(node in link for link in fault.links)
-            for fault in ctx.facts.faults_between(0, ctx.during.high, action)) for node in nodes)
+    if action in ("block-dial", "new-address") and how == "cut off":
+        return all(any(node in link for link in ctx.facts.links_without_connection(ctx.during.low)) for node in nodes)
+    return action in kinds[how] and all(any(took_effect(ctx, fault, node, *ctx.during) for fault in faults_on_line(ctx, line))
+                                        for node in nodes)
 
 
 @checks_sentence("^{ns} (?:was|were) down after a panic, because committed entries were missing")
@@ -572,7 +615,7 @@ def panicked(ctx, nodes):
     return all(any("panic" in one["why"] for one in ctx.facts.find("crashed", node=node)) for node in nodes)
 
 
-@checks_sentence("^(?:Start|Reconnect|Bring back) (?:at least . of )?{ns}(?: or {n})?")
+@checks_sentence(r"^(?:Start|Reconnect|Bring back) (?:at least \w+ of )?{ns}(?: or {n})?")
 def recovery_advice_fits(ctx, nodes, other):
     """Checks advice to start, reconnect or bring back nodes. At the end of the run, no quorum may be connected, nodes
     to start must be down, and nodes to reconnect must be running. If the run ends with a working leader, its final
@@ -619,9 +662,10 @@ def randomized_timeout_matches(ctx, timeout, low, high):
             and (not setting.tick or low.contains(setting.shortest)))
 
 
-def scenario_overrode_timeout(ctx):
-    """Returns whether a "set-timeout" action had changed the timeout of the current node before its campaign."""
-    return any(ctx.node in fault.nodes for fault in ctx.facts.faults_between(0, ctx.campaign["at_ns"], "set-timeout"))
+def scenario_overrode_timeout(ctx, timeout):
+    """Returns whether a "set-timeout" action had set the node's timeout to this value, give or take a tick."""
+    return any(ctx.node in fault.nodes and timeout.low - ctx.facts.setting.tick <= int(fault.entry["to"].removesuffix("ms")) * MS
+               <= timeout.high + ctx.facts.setting.tick for fault in ctx.facts.faults_between(0, ctx.campaign["at_ns"], "set-timeout"))
 
 
 @checks_sentence("^That timeout was {d}[.]", "after a fetch timeout of {d}")
@@ -630,7 +674,7 @@ def fetch_timeout_matches(ctx, timeout):
     if "fetch timeout" not in ctx.paragraph:
         raise Unknown
     ctx.timeout = timeout
-    return timeout.contains(ctx.facts.setting.shortest) or scenario_overrode_timeout(ctx)
+    return timeout.contains(ctx.facts.setting.shortest) or scenario_overrode_timeout(ctx, timeout)
 
 
 @checks_sentence("after a timeout of {d}")
@@ -638,12 +682,13 @@ def timeout_in_range(ctx, timeout):
     """Checks that the timeout is within range. KRaft's election timeout can be as short as half its fetch timeout."""
     setting = ctx.facts.setting
     least = setting.shortest // (2 if setting.raft["preset"].startswith("kraft") else 1)
-    return (least <= timeout.high and timeout.low <= setting.longest) or scenario_overrode_timeout(ctx)
+    return (least <= timeout.high and timeout.low <= setting.longest) or scenario_overrode_timeout(ctx, timeout)
 
 
 def campaign_matches_timeout(ctx, since):
     """Returns whether the campaign began at `since` plus the timeout that an earlier sentence stated. Also returns True
     if no timeout was stated, or if the explanation gives a reason for another time, such as a wrong clock."""
+    ctx.timer_start = since
     if not ctx.timeout or any(words in ctx.paragraph for words in
                               ("had been blocked", "shortened that timeout", "clock was wrong", "fires periodically")):
         return True
@@ -717,17 +762,11 @@ def skipped_ticks_match(ctx, ticks):
 
 
 @checks_sentence("^n.'s clock was wrong")
-def clock_fault_hit_node(ctx):
-    return any(ctx.node in fault.nodes
-               for fault in ctx.facts.faults_between(0, ctx.campaign["at_ns"], "clock-jump", "clock-drift"))
-
-
-@checks_sentence("^Traffic between {n} and {n} was affected by .*line {i}")
-def fault_affected_link(ctx, node, leader, line):
-    """Checks that `node` is the campaigning node, and that the fault on this scenario line had hit its link with the
-    leader, in either direction, by the time of the campaign."""
-    fault = fault_on_line(ctx, line)
-    return node == ctx.node and fault.begin <= ctx.campaign["at_ns"] and {(node, leader), (leader, node)} & fault.links
+def clock_changed_timer(ctx):
+    """Checks that a clock fault was in effect while the timer ran, and that it did not run for the stated timeout."""
+    ran = ctx.campaign["at_ns"] - ctx.timer_start.low
+    faults = ctx.facts.faults_between(ctx.timer_start.low, ctx.campaign["at_ns"], "clock-jump", "clock-drift")
+    return any(ctx.node in fault.nodes for fault in faults) and not (ctx.timeout and ctx.timeout.contains(ran))
 
 
 @checks_sentence("^It began its campaign at {t}, and so far has votes from")
@@ -788,8 +827,8 @@ def select_campaign_asking_for_votes(ctx, at, node, what):
 @checks_sentence(r" and got only {i} of {i} \((?:{ns}|its own)\)")
 def got_too_few_votes(ctx, got, size, voters):
     """Checks that the stated vote count `got` equals the number of named voters and is below the quorum of a cluster of
-    `size`, and that the paragraph claims no win. Does not check the votes against the trace."""
-    return len(voters or {ctx.node}) == got < size // 2 + 1 == ctx.facts.quorum and " became " not in ctx.paragraph
+    `size`, and that the campaign was not won. got_votes checks the named voters."""
+    return len(voters or {ctx.node}) == got < size // 2 + 1 == ctx.facts.quorum and not Ballots(ctx.facts, ctx.campaign).won
 
 
 @checks_sentence(r" and won with {i} of {i} \({ns}\)")
@@ -815,12 +854,6 @@ def got_votes(ctx, voters):
 @checks_sentence("^{n} became leader at {t}")
 def becomes_leader(ctx, node, at):
     return node == ctx.node and ctx.facts.find("became_leader", *at, node=ctx.node, term=ctx.campaign["term"])
-
-
-@checks_sentence("^As a result, {n} and {n} timed out")
-def both_campaigned(ctx, one, other):
-    """Checks only that both nodes campaigned before the outage ended, not that they did so together."""
-    return all(ctx.facts.find("campaign", 0, ctx.end, node=node) for node in (one, other))
 
 
 @checks_sentence("^n. became a candidate")
@@ -866,7 +899,7 @@ def voter_was_leader(ctx, voter):
     """Checks that the voter refused the candidate because there was a leader, and had itself won the term that it was
     in."""
     return any(ctx.facts.find("became_leader", node=voter, term=ctx.facts.term(voter, one["at_ns"] - 1))
-               for one in vote_refusals(ctx, voter, "leader lease", "follows a leader"))
+               for one in vote_refusals(ctx, voter, "leader lease", "knows a leader"))
 
 
 @checks_sentence("^{ns} had already entered a higher term")
@@ -928,39 +961,6 @@ def did_not_reply(ctx, voters):
     return all(campaign_messages(ctx, "delivered", "vote", node=voter, **{"from": ctx.node})
                and not ctx.facts.find("sent", kind="vote_reply", node=voter, to=ctx.node, term=ctx.campaign["term"])
                for voter in voters)
-
-
-@checks_sentence("^The campaign failed at {t}")
-def campaign_failed(ctx, at):
-    """Checks that the candidate did not become leader between the start of its campaign and the time `at`."""
-    return not ctx.facts.find("became_leader", ctx.campaign["at_ns"], at.low - 1, node=ctx.node)
-
-
-@checks_sentence("campaign failed at .* because another node had won that term")
-def another_node_won(ctx):
-    return any(one["node"] != ctx.node for one in ctx.facts.find("became_leader", term=ctx.campaign["term"]))
-
-
-@checks_sentence("campaign failed at .* because the vote was split")
-def vote_was_split(ctx):
-    candidates = ctx.facts.find("campaign", term=ctx.campaign["term"], prevote=False)
-    return len(candidates) > 1 and not ctx.facts.find("became_leader", term=ctx.campaign["term"])
-
-
-@checks_sentence("campaign failed at {t} because the candidate (?=went|was){w}[.]")
-def candidate_stopped(ctx, at, how):
-    """Checks that the candidate was down or blocked, as `how` says, at some time between its campaign and `at`."""
-    stopped = {"went down": lambda state: ctx.node not in state.up,
-               "was paused": lambda state: ctx.node in state.blocked,
-               "was blocked": lambda state: ctx.node in state.blocked,
-               "was blocked by its disk": lambda state: ctx.node in state.blocked & state.hung}[how]
-    return any(stopped(state) for state, _ in ctx.facts.state_spans(ctx.campaign["at_ns"], at.high))
-
-
-@checks_sentence("campaign failed at {t} because a newer term had already begun")
-def newer_term_had_begun(ctx, at):
-    asked = ctx.campaign["term"] - ctx.campaign["prevote"]
-    return any(ctx.facts.term(node, at.high) > asked for node in ctx.facts.names)
 
 
 @checks_sentence("up to term {i}", r"without success, .* in terms? (?:\d+ to )?{i}\.")
@@ -1027,12 +1027,14 @@ def commit_duration_matches(ctx, took):
 
 
 @checks_sentence("{n} resumed as leader")
-def lost_leader_resumed(ctx, node):
-    """Checks that `node` is the leader that was lost, and that it ended the outage by serving again in its old term."""
-    return ctx.facts.find("serving", ctx.end, ctx.end, node=node, term=ctx.term) and node == ctx.lost
+def earlier_leader_resumed(ctx, node):
+    """Checks that the node ended the outage by working again in a term in which it had worked before. That need not be
+    the leader that was lost last: without check-quorum, an older one can outlast its successor."""
+    return any(ctx.facts.find("serving", 0, ctx.begin, node=node, term=one["term"])
+               for one in ctx.facts.find("serving", ctx.end, ctx.end, node=node))
 
 
-@checks_sentence("^{n} (?:took over|became leader again) {d} later")
+@checks_sentence("^{n} (?:took over|became leader again|resumed as leader) {d} later")
 def took_over(ctx, node, later):
     """Checks that the outage lasted the duration `later`, and ended when the node began to serve as leader."""
     return later.contains(ctx.end - ctx.begin) and ctx.facts.find("serving", ctx.end, ctx.end, node=node)
@@ -1083,8 +1085,9 @@ def no_quorum_time_matches(ctx, part):
 @checks_sentence("^Failure detection took {d} because of the (?:election|fetch) timeout[.]")
 def detection_fits_timeout(ctx, took):
     """Checks that `took`, the time to detect the loss of the leader, is at most the longest election timeout plus a
-    tick."""
-    return took.low <= ctx.facts.setting.longest + ctx.facts.setting.tick
+    tick, and that a timeout started a campaign in the outage."""
+    return took.low <= ctx.facts.setting.longest + ctx.facts.setting.tick and ctx.facts.find(
+        "campaign", ctx.begin + took.low, ctx.end, why="timeout")
 
 
 @checks_sentence("^Failure detection took .* because {n}'s .* timeout did not start until {t}")
@@ -1130,6 +1133,41 @@ def delayed_message_never_arrived(ctx):
     return any(not ctx.facts.find("delivered", one["at_ns"], node=one["to"], message=one["message"]) for one in ctx.waited)
 
 
+STALL_REASONS = {"a TCP packet was lost": "packet lost", "acknowledgements were lost": "acknowledgement lost",
+                 "got no answer": "dial lost", "of limited bandwidth": "no bandwidth",
+                 "still unanswered": "earlier call unanswered", "not yet due": "back-off"}
+
+
+@checks_sentence("^The .* that {n} sent to {n} at {t} was held up for {d}")
+def delay_matches_stall(ctx, sender, receiver, at, waited):
+    """Checks the length and reason of the delay, and the number of lost packets, against the `stalled` event."""
+    reason = next(STALL_REASONS[words] for words in STALL_REASONS if words in ctx.sentences[-1])
+    losses = re.search(r"packet was lost (\d+) times", ctx.sentences[-1])
+    return any(at.contains(one["at_ns"] - one["waited_ns"]) and waited.contains(one["waited_ns"])
+               and (not losses or int(losses[1]) == one["losses"])
+               for one in ctx.facts.find("stalled", at.low, node=sender, to=receiver, why=reason))
+
+
+@checks_sentence("^The .* that n. sent to n. at {t} was held up for at least {d}")
+def message_was_still_undelivered(ctx, at, waited):
+    return any(not ctx.facts.find("delivered", at.low, at.low + waited.low - 1, message=one["message"]) for one in ctx.waited)
+
+
+@checks_sentence(r"^The .* at {t} was held up .*\({n} was down when it was sent\)")
+def receiver_was_down(ctx, at, node):
+    return any(node not in state.up for state, _ in ctx.facts.state_spans(*at))
+
+
+@checks_sentence("^The .* that {n} sent to {n} was lost at {t}")
+def message_was_lost(ctx, sender, receiver, at):
+    return ctx.facts.find("lost", *at, node=sender, to=receiver)
+
+
+@checks_sentence(r"^{n} (?:could not dial|lost (?:a connection|connections) to) {ns} \({w}\)")
+def connections_failed(ctx, node, peers, why):
+    return all(ctx.facts.find("disconnected", node=node, peer=peer, why=why) for peer in peers)
+
+
 # ---- the state at one instant (`explain --at`) ----
 
 class Instant(Context):
@@ -1173,10 +1211,10 @@ def blocked_since(ctx, since):
 
 
 @checks_sentence("^n. has been (?:down|blocked) since .*line {i}")
-def cited_fault_can_stop_node(ctx, line):
-    action = fault_on_line(ctx, line).entry["do"]
-    return action in (TAKES_DOWN if "been down" in ctx.sentences[-1] else
-                      ("pause", "slow", "disk-stall", "disk-slow"))
+def cited_fault_stopped_node(ctx, line):
+    actions = TAKES_DOWN if "been down" in ctx.sentences[-1] else ("pause", "slow", "disk-stall", "disk-slow")
+    return action_on_line(ctx, line) in actions and any(took_effect(ctx, fault, ctx.label, ctx.end, ctx.end)
+                                                        for fault in faults_on_line(ctx, line))
 
 
 @checks_sentence("^{n} is a working leader[.]")

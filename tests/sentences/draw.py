@@ -112,3 +112,38 @@ def random_scenario(generator, seed):
     scenario["timeline"] = [random_timeline_entry(chance, generator, action, random_parameters(chance, names, kraft))
                             for action in actions]
     return scenario, setting
+
+
+# Each preset of a real system has its shortest and longest election timeout and its tick, in ms.
+SYSTEMS = {**dict.fromkeys(["etcd-3.4", "etcd-3.5", "etcd-3.6"], (1000, 1900, 100)), "k3s": (5000, 9500, 500),
+           "tikv": (10000, 19000, 1000), "nomad": (1000, 2000, 0), **dict.fromkeys(["consul", "vault"], (5000, 10000, 0))}
+
+
+def ordinary_fault(chance, names):
+    """Returns a timeline entry of a kind that users write: a node, a zone or a link fails for some seconds."""
+    one, *others = chance.sample(names, len(names))
+    node = {"node": chance.choice(["leader", "leader", "follower", [one]])}
+    fault = chance.choice([
+        {"do": "crash", **node, "power": chance.random() < 0.5}, {"do": "stop", **node}, {"do": "pause", **node},
+        {"do": "isolate", **node}, {"do": "disk-stall", **node},
+        {"do": "stop", "node": "each:node", "every": random_ms(chance, 5000, 8000), "for": random_ms(chance, 2000, 5000)},
+        {"do": chance.choice(["crash", "isolate"]), "node": "zone:" + chance.choice("ab")},
+        {"do": "cut", "from": [one], "to": sorted(others[:chance.choice([1, len(others)])]), "both": chance.random() < 0.7},
+        {"do": "loss", "from": names, "to": names, "both": False, "probability": chance.choice([0.2, 0.4])}])
+    return {"at": random_ms(chance, 22000, 35000), "for": random_ms(chance, 3000, 25000), **fault, "optional": True}
+
+
+def ordinary_scenario(seed):
+    """Returns a scenario like those that users write, and its Setting: a real system over TCP, mostly with several
+    faults."""
+    chance = random.Random(f"ordinary {seed}")
+    preset = chance.choice(list(SYSTEMS))
+    names = [f"n{number + 1}" for number in range(chance.choice([3, 3, 5]))]
+    timeline = [ordinary_fault(chance, names) for _ in range(chance.choice([1, 2, 2, 3]))]
+    cluster: dict = {"nodes": len(names), "raft": {"preset": preset}}
+    if "zone:" in str(timeline):
+        cluster["zones"] = {"a": names[:len(names) // 2 + 1], "b": names[len(names) // 2 + 1:]}
+    return {"seed": seed, "duration": "70s", "cluster": cluster,
+            "network": {"transport": "tcp", "latency": {"lognormal": ["1ms", 0.2]}},
+            "disk": {"fsync": {"uniform": ["1ms", "4ms"]}}, "clients": [{"propose": {"every": "250ms"}}],
+            "timeline": timeline}, Setting(cluster["raft"], *(ms * MS for ms in SYSTEMS[preset]))

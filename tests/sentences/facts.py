@@ -3,6 +3,7 @@ import json
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from dataclasses import dataclass, replace
+from functools import cached_property
 from operator import itemgetter
 
 from draw import MS
@@ -34,6 +35,7 @@ class State:
 
 @dataclass
 class Fault:
+    item: int  # This is the index of the entry, which may act several times.
     entry: dict  # This is the fault's entry in the scenario's timeline.
     nodes: set
     links: set
@@ -52,18 +54,27 @@ class Fault:
                 if down and at < self.end and not set(link) <= self.healed and not set(link) & self.reconnected}
 
 
+@dataclass
+class Outage:
+    begin: int
+    end: int = NEVER
+    leader: str = ""  # This node ended the outage. It is empty if the run ended first.
+    term: int = 0
+
+
 class Unknown(Exception):
     """Signals that the trace does not show enough to verify a sentence, which therefore stays unchecked."""
 
 
 class Facts:
-    def __init__(self, scenario, setting, trace):
-        self.scenario, self.setting = scenario, setting
+    def __init__(self, scenario, setting, trace, splits=()):
+        self.scenario, self.setting, self.splits = scenario, setting, splits
         self.names = [f"n{number + 1}" for number in range(scenario["cluster"]["nodes"])]
         self.records = defaultdict(list)
         self.faults = {}
         self.states = [State()]
-        for record in json.loads("[" + ",".join(trace) + "]"):
+        for position, record in enumerate(json.loads("[" + ",".join(trace) + "]")):
+            record["position"] = position
             self.records[record["record"]].append(record)
             if record["record"] in CHANGES:
                 self.apply_record(record)
@@ -81,6 +92,27 @@ class Facts:
     def quorum(self):
         return len(self.voters) // 2 + 1
 
+    @cached_property
+    def outages(self):
+        """Returns the periods without a working leader, beginning with the startup election. If the lost leader resumes
+        for only an instant, one outage and two both fit the trace. They count as two if that instant is in `splits`."""
+        outages = [Outage(0)]
+        for record in self.records["serving"]:
+            last, at = outages[-1], record["at_ns"] - record["ago_ns"]
+            resumed = len(outages) > 1 and last.term == outages[-2].term
+            if record["node"] and last.end == NEVER:
+                last.end, last.leader, last.term = at, record["node"], record["term"]
+                if last.begin == last.end and len(outages) > 1 and last.term == outages[-2].term:
+                    outages.pop()
+            elif record["node"]:  # One working leader directly followed another.
+                outages.append(Outage(at, at, record["node"], record["term"]))
+            elif resumed and at <= last.end and at not in self.splits:
+                outages[-1] = Outage(last.begin)
+            else:
+                outages.append(Outage(at))
+        outages[-1].end = min(outages[-1].end, self.end)
+        return outages
+
     def reuses_a_term(self):
         """Returns whether two leaders were elected in one term, which happens only if a quorum has lost its disks."""
         terms = [one["term"] for one in self.records["became_leader"]]
@@ -91,6 +123,8 @@ class Facts:
         A heal or reconnect also marks its nodes as repaired in all earlier faults."""
         entry = self.scenario["timeline"][record["item"]]
         nodes = set(entry["node"]) if isinstance(entry.get("node"), list) else {record["node"]}
+        if str(entry.get("node")).startswith("zone:"):
+            nodes = set(self.scenario["cluster"]["zones"][entry["node"].removeprefix("zone:")])
         if entry["do"] in ("isolate", "partition"):
             side = set(entry["sides"][0]) if "sides" in entry else nodes
             links = {(a, b) for a in self.names for b in self.names if (a in side) != (b in side)}
@@ -105,7 +139,7 @@ class Facts:
         if entry["do"] == "reconnect":
             for fault in self.faults.values():
                 fault.reconnected |= nodes & fault.nodes if fault.nodes else nodes
-        self.faults[record["item"]] = Fault(entry, nodes if "node" in entry else set(), links, record["at_ns"])
+        self.faults[record["deed"]] = Fault(record["item"], entry, nodes if "node" in entry else set(), links, record["at_ns"])
 
     def links_without_connection(self, at):
         """Returns the links on which neither node can dial the other, and a restart has closed the older connections."""
@@ -119,7 +153,7 @@ class Facts:
         if kind == "action_begin":
             self.begin_fault(record)
         elif kind == "action_end":
-            self.faults[record["item"]].end = record["at_ns"]
+            self.faults[record["deed"]].end = record["at_ns"]
         elif kind == "started":
             state = replace(state, up=state.up | node)
         elif kind == "crashed":
@@ -173,6 +207,14 @@ class Facts:
             early = {node for node, first, last in blocks if first <= at < last}
             total += 0 if self.has_connected_quorum(replace(state, blocked=state.blocked | early)) else until - at
         return total
+
+    def writes(self, node):
+        """Returns (from, to) for each disk write of the node. A write ends when it is durable or the node goes down."""
+        ends = sorted(self.find("durable", node=node) + self.find("crashed", node=node), key=itemgetter("position"))
+        positions = [one["position"] for one in ends]
+        return [(write["at_ns"], next((one["at_ns"] for one in ends[bisect_left(positions, write["position"]):]
+                                       if one.get("write", NEVER) >= write["write"]), NEVER))
+                for write in self.find("write", node=node)]
 
     def term(self, node, at):
         """Returns the node's term at time `at`."""

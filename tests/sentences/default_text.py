@@ -1,0 +1,49 @@
+"""Splits the default text of `raftsim explain` into paragraphs, which have the same form as those of its JSON."""
+import re
+
+TABLE_ROW = re.compile(r" +\d+\.\d{3} s ")
+
+
+def paragraph(label, lines):
+    return {"what": label, "text": " ".join(" ".join(lines).split())}
+
+
+def group_lines(lines, starts_group):
+    """Returns the lines in groups. A new group begins at each line for which `starts_group` is true."""
+    groups: list = []
+    for line in lines:
+        if not groups or starts_group(line):
+            groups.append([])
+        groups[-1].append(line)
+    return groups
+
+
+def head_paragraphs(lines):
+    """Yields the verdict's clauses, the title's headline and the notes below it."""
+    verdict, title, *notes = group_lines(lines, re.compile(r"\S+, seed \d| +Note:").match)
+    for clause in paragraph("verdict", verdict)["text"].split(" ", 1)[1].split("; "):
+        yield {"what": "verdict", "text": clause}
+    for clause in filter(None, paragraph("title", title)["text"].partition(": ")[2].split("; ")):
+        yield {"what": "title", "text": clause}
+    for note in notes:
+        yield paragraph("note", note)
+
+
+def block_paragraphs(lines):
+    """Yields the paragraphs of one block of lines: a table's rows, a section's labelled lines, or plain prose."""
+    if lines[0].startswith("CAMPAIGNS"):
+        for row in group_lines(lines[1:], lambda line: TABLE_ROW.match(line) or "The table omits" in line):
+            yield paragraph("table", row)
+    elif lines[0].startswith(" "):
+        yield paragraph("gist", lines)
+    else:
+        for first, *rest in group_lines(lines[1:], lambda line: line[:3].strip()):
+            label, text = re.split(r"\s{2,}", first.strip(), maxsplit=1) if "  " in first.strip() else ("", first)
+            yield paragraph(label, [text, *rest])
+
+
+def paragraphs_about_the_run(text):
+    """Returns the paragraphs that say what happened. Omits the cause, the advice and the commands at the end."""
+    head, *blocks = re.split(r"^(?:WHAT WOULD HAVE HELPED|instant )", text, flags=re.MULTILINE)[0].strip().split("\n\n")
+    return [*head_paragraphs(head.splitlines()),
+            *(one for block in blocks if "Cause:" not in block for one in block_paragraphs(block.splitlines()))]
