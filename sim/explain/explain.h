@@ -11,10 +11,11 @@ struct watch;
 
 struct explain_options {
     bool at_given;
-    uint64_t at_ns; /* explain this instant, and nothing else */
-    uint64_t seeds; /* on how many other seeds advice is checked, at most */
-    uint64_t jobs;  /* workers; 0: one for each processor */
-    bool verbose;   /* print every section in full */
+    uint64_t at_ns;     /* explain this instant, and nothing else */
+    uint64_t seeds;     /* on how many other seeds advice is checked */
+    bool may_add_seeds; /* the user gave no number, so a rare harm may get more seeds */
+    uint64_t jobs;      /* workers; 0: one for each processor */
+    bool verbose;       /* print every section in full */
 };
 
 /* Begins the run that is to be explained. `more` (or NULL): others that observe it. */

@@ -52,4 +52,4 @@ explain_timeline nomad '{"at": "8s", "do": "disk-stall", "node": "leader"}'
 "$program" explain "$folder/case.json" --seeds 2 --set 'expect={"terms.begun": "<= 1"}' >"$folder/out"
 holds "a fix that breaks a passed check says so without -v" says "breaks terms.begun <= 1"
 "$program" explain scenarios/incidents/i3-no-loop.json --seeds 2 >"$folder/out"
-holds "a wait is not compared with that of a run which a violation stopped" eval 'says "1 -> 0; wait" && lacks RISES'
+holds "a wait is not compared with that of a run which a violation stopped" eval 'says "Broken rules: 1 to 0" && lacks "instead of"'

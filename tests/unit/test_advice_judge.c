@@ -325,6 +325,29 @@ static const struct row figures[] = {
      .forces_leader = true},
 };
 
+/* The first run of a row is the explained one, which the sign test leaves out. */
+static const struct row evidences[] = {
+    {"six wins of six", COUNT_OF(data_lost), "confirmed", {{7, RUN(9), RUN(0)}}},
+    {"five of five", COUNT_OF(data_lost), "too few", {{6, RUN(9), RUN(0)}, {50, RUN(0), RUN(0)}}},
+    {"five of six", COUNT_OF(data_lost), "chance", {{6, RUN(9), RUN(0)}, {1, RUN(9), RUN(9)}}},
+    {"the harm only moves to other seeds",
+     COUNT_OF(data_lost),
+     "chance",
+     {{13, RUN(1), RUN(0)}, {7, RUN(0), RUN(1)}}},
+    {"15 wins and 5 losses",
+     HARMLESS,
+     "confirmed",
+     {{16, RUN(90), RUN(50)}, {5, RUN(50), RUN(90)}}},
+    {"14 wins and 6 losses", HARMLESS, "chance", {{15, RUN(90), RUN(50)}, {6, RUN(50), RUN(90)}}},
+    {"a tenth is a win", HARMLESS, "confirmed", {{9, RUN(100), RUN(90)}}},
+    {"less is a tie", HARMLESS, "chance", {{9, RUN(100), RUN(91)}}},
+    {"fewer changes break it", HARMLESS, "confirmed", {{9, RUN(100, .changes = 2), RUN(100)}}},
+    {"noise in runs without the harm is left out",
+     OUTAGE,
+     "confirmed",
+     {{7, RUN(900, .harms = LONG), RUN(5)}, {9, RUN(5), RUN(9)}}},
+};
+
 static struct fix_result judge_row(const struct row *row)
 {
     static struct score without[TRIALS_MAX], with[TRIALS_MAX];
@@ -363,19 +386,46 @@ TEST_EACH(medians_are_over_the_other_seeds_that_show_the_problem, 0, countof(fig
 }
 END_TEST
 
+TEST_EACH(a_sign_test_tells_a_gain_from_chance_if_enough_seeds_have_the_harm, 0, countof(evidences))
+{
+    static const char *const names[] = {"too few", "chance", "confirmed"};
+    const struct fix_result got = judge_row(&evidences[_i]);
+    const char *name = names[evidence_of(&got)];
+    ck_assert_msg(strcmp(name, evidences[_i].result) == 0, "%s: got %s", evidences[_i].claim, name);
+}
+END_TEST
+
+TEST(a_routine_gains_a_harm_that_most_runs_have_with_the_fix_and_none_without)
+{
+    const struct score calm[] = {
+        {.client_wait_ns = 1}, {.client_wait_ns = 9}, {.client_wait_ns = 2}};
+    const struct score once[] = {{.harms = LOSS}, {0}, {0}};
+    const struct score twice[] = {{.harms = LOSS}, {0}, {.harms = LOSS}};
+    ck_assert_uint_eq(compare_routine_runs(calm, twice, 3).harms, LOSS);
+    ck_assert_uint_eq(compare_routine_runs(calm, once, 3).harms, 0);
+    ck_assert_uint_eq(compare_routine_runs(once, twice, 3).harms, 0);
+    ck_assert_uint_eq(compare_routine_runs(calm, once, 3).wait_before_ns, 2);
+}
+END_TEST
+
 static const struct fix_kind any_kind = {.does = ""};
 /* clang-format off */
 #define FIX(how_hard, ...) {.effort = EFFORT_##how_hard, __VA_ARGS__}
 #define RATED(level, left) .helps = true, .judgement = {LEVEL_##level, HARM_##left}
 /* clang-format on */
 
-TEST(confirmed_fixes_come_first_and_risky_ones_last_then_gain_beats_effort)
+TEST(confirmed_fixes_come_first_and_risky_ones_last_then_objectives_gain_and_effort_decide)
 {
     static const struct fix ranked[] = {
-        FIX(SETTING, RATED(GONE, COUNT)),    FIX(SETTING, RATED(GONE, COUNT), .second = &any_kind),
-        FIX(SERVERS, RATED(GONE, COUNT)),    FIX(SETTING, RATED(GONE, term_churn)),
-        FIX(REPAIR, RATED(GONE, no_leader)), FIX(REPAIR, RATED(LOWER, COUNT)),
-        FIX(RISKY, RATED(GONE, COUNT)),      FIX(REPAIR, .judgement = {LEVEL_GONE, HARM_COUNT}),
+        FIX(SETTING, RATED(GONE, COUNT)),
+        FIX(SETTING, RATED(GONE, COUNT), .second = &any_kind),
+        FIX(SERVERS, RATED(GONE, COUNT)),
+        FIX(SETTING, RATED(GONE, term_churn)),
+        FIX(REPAIR, RATED(GONE, no_leader)),
+        FIX(REPAIR, RATED(LOWER, COUNT)),
+        FIX(REPAIR, RATED(GONE, COUNT), .still_misses.count = 1),
+        FIX(RISKY, RATED(GONE, COUNT)),
+        FIX(REPAIR, .judgement = {LEVEL_GONE, HARM_COUNT}),
     };
     for (size_t a = 0; a < countof(ranked); a++)
         for (size_t b = 0; b < countof(ranked); b++) {
@@ -389,7 +439,8 @@ static const struct {
     struct fix fix;
     enum fix_group group;
 } groups[] = {
-    {FIX(RESCUE, .traits = LOSES_SERVER), GROUP_END_NOW},
+    {FIX(RESCUE, .ends_now = true), GROUP_END_NOW},
+    {FIX(RESCUE, .ends_now = false), GROUP_SURVIVE},
     {FIX(SETTING, .traits = KEEPS_DATA), GROUP_SURVIVE},
     {FIX(RISKY, .traits = 0), GROUP_SURVIVE},
     {FIX(SETTING, .traits = REMOVES_FAULTS), GROUP_REMOVE_CAUSE},

@@ -21,7 +21,8 @@ struct row {
 /* A confirmed fix is "+overrides", and one that was only tried is "-overrides". */
 static const struct row searches[] = {
     {"a calm run", SECONDS(5) ETCD, "!+ ... !cause"},
-    {"an ordinary failover", FAILOVER, "ordinary ... !+cluster.nodes ... !added a client"},
+    {"an ordinary failover", FAILOVER,
+     "ordinary ... !+cluster.nodes ... !added a client ... !cause"},
     {"a missed check is not ordinary", FAILOVER ", 'expect': {'failover.total_ms': '<= 10ms'}",
      "cause: the crash ... !ordinary"},
     {"nor is a missed objective, which a fix may still miss",
@@ -63,8 +64,10 @@ static const struct row searches[] = {
      "+cluster.raft.election_ticks=40 ... -cluster.raft.election_ticks=50 ... !cause: the pause"},
     {"no timeout is tried on a stall", SECONDS(15) ETCD THEN(FOR("2s", "apply-stall", "n1", "10s")),
      "+timeline[1].for=0s ... !election_ticks"},
-    {"no shorter timeout after a deposed leader", PAUSE,
+    {"no shorter timeout after a deposed leader",
+     PAUSE ", 'expect': {'outage.total_ms': '<= 10ms'}",
      "+timeline[1].for=0s ... !election_ticks=5;"},
+    {"a fault that does no harm need not be removed", PAUSE, "ordinary ... !for=0s ... !cause"},
     {"no protection is given up without a harm",
      SECONDS(10) OPTIONS("'check_quorum': true, 'pre_vote': true") THEN(AT("5s", "isolate", "n1")),
      "ordinary ... !check_quorum=false"},
@@ -89,6 +92,20 @@ static const struct row searches[] = {
      SECONDS(20) KAFKA(6, REPLICAS(3, 2)) PRODUCER(", 'acks': 1")
          TIMELINE(FOR("5s", "isolate", "partition-leader:t/0", "12s")),
      "cause: producers that wait only ... +clients[0].produce.acks=all ... !elector.timeout"},
+    {"an unclean election is a cause, although its fix is a trade-off",
+     SECONDS(70) KAFKA(5, REPLICAS(2, 1) ", 'unclean_leader_election': true") PRODUCER("")
+         TIMELINE(FOR("4s", "crash", "partition-follower:t/0", "18s")
+                      AND FOR("20s", "crash", "partition-leader:t/0", "40s")),
+     "cause: unclean leader election ... -topics[0].unclean_leader_election=false ... !(now)"},
+    {"a reassignment that is a cause can be left out",
+     SECONDS(20) KAFKA(6, REPLICAS(1, 1)) PRODUCER("")
+         TIMELINE(DO("4s", "reassign", "'topic': 't', 'partition': 0, 'to': ['n3']")
+                      AND AT("8s", "crash", "n3")),
+     "cause: the reassignment ... +timeline[0]=null"},
+    {"stopping a hung leader ends an outage that has begun",
+     SECONDS(30) PRESET("nomad", "") ", 'clients': [{'propose': {'every': '500ms'}, 'timeout': "
+                                     "'1s'}]" THEN(FOR("2s", "disk-stall", "n1", "25s")),
+     "'do': 'crash', 'node': 'n1'} (now)"},
 };
 
 #define QUORUM "HOW TO GET A QUORUM AGAIN"
@@ -109,7 +126,7 @@ static const struct row recoveries[] = {
      "Start n1, n2 and n3 again"},
     {"voters that are cut off still have their data",
      ETCD THEN(AT("5s", "isolate", "n1") AND AT("5s", "isolate", "n2")),
-     "Reconnect at least one ... ![force]"},
+     "Reconnect at least one of n1 and n2 ... ![force]"},
     {"voters that are down and cut off",
      ETCD THEN(AT("4s", "isolate", "n1") AND AT("4s", "isolate", "n2") AND CRASH("'n1', 'n2'")),
      "Start and reconnect at least one of n1 and n2 ... !need repair"},
@@ -159,12 +176,13 @@ static const char *outcome_of(const struct advice *advice)
         strs_add(&parts, str("cause: %s", advice->necessary.items[i]));
     for (size_t i = 0; i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
-        strs_add(&parts, JOIN(" ", str("%c%s", fix->helps ? '+' : '-', advised_changes(fix)),
-                              IF(fix->second, "(pair)"), IF(fix->loss, "(worse)"),
-                              IF(fix->fatal_zone, "(fatal: %s)", fix->fatal_zone),
-                              IF(fix->misses, "(misses %s)", fix->misses),
-                              IF(fix->still_misses.count, "(still misses)"),
-                              IF(fix->breaks.count, "(breaks a check)")));
+        strs_add(&parts,
+                 JOIN(" ", str("%c%s", fix->helps ? '+' : '-', advised_changes(fix)),
+                      IF(fix->second, "(pair)"), IF(fix->helps && fix->ends_now, "(now)"),
+                      IF(fix->loss, "(worse)"), IF(fix->fatal_zone, "(fatal: %s)", fix->fatal_zone),
+                      IF(fix->misses, "(misses %s)", fix->misses),
+                      IF(fix->still_misses.count, "(still misses)"),
+                      IF(fix->breaks.count, "(breaks a check)")));
         longer += fix->helps && fix->lengthens;
     }
     ck_assert_uint_le(longer, 1);
@@ -178,6 +196,46 @@ TEST_EACH(the_search_names_the_necessary_faults_and_confirms_the_cure, 0, counto
     advice_find(&it->explain, &advice);
     assert_says(searches[_i].claim, outcome_of(&advice), searches[_i].says);
     advice_close(&advice);
+    advised_free(it);
+}
+END_TEST
+
+static const struct {
+    const char *claim, *scenario, *change;
+    bool harms;
+    bool doubles[ROUTINE_COUNT];
+} routines[] = {
+    {"two of two replicas stop the writes",
+     ON_N1_AND_N2,
+     "topics[0].min_insync_replicas=2",
+     true,
+     {true, true}},
+    {"two of three do not",
+     KAFKA(6, REPLICAS(3, 1)) PRODUCER(""),
+     "topics[0].min_insync_replicas=2",
+     false,
+     {false, false}},
+    {"a longer timeout slows only the failover after a crash",
+     ETCD,
+     "cluster.raft.election_ticks=50",
+     false,
+     {false, true}},
+};
+
+TEST_EACH(a_setting_is_run_through_a_rolling_restart_and_a_crash, 0, countof(routines))
+{
+    struct advised *it = advised_run(routines[_i].scenario);
+    struct advice advice = {.scenario = it->scenario, .trials = {.seed = 1, .jobs = 1}};
+    struct fix fix = {.is_setting = true};
+    fix_set(&fix, "%s", routines[_i].change);
+    ck_assert_msg(harms_routines(&advice, &fix) == routines[_i].harms, "%s", routines[_i].claim);
+    for (enum routine routine = 0; routine < ROUTINE_COUNT; routine++) {
+        const struct routine_cost *cost = &fix.routines[routine];
+        ck_assert_msg(cost->wait_ns && wait_doubles(cost->wait_before_ns, cost->wait_ns) ==
+                                           routines[_i].doubles[routine],
+                      "%s: %s to %s", routines[_i].claim, str_span(cost->wait_before_ns),
+                      str_span(cost->wait_ns));
+    }
     advised_free(it);
 }
 END_TEST

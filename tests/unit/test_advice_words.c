@@ -22,10 +22,10 @@
 #define GOAL(harm, gauge)                                                                          \
     .trials = {.goal = {HARM_##harm, GAUGE_##gauge}, .count = 9, .moved_ns = S}
 #define OUTAGE                                                                                     \
-    GOAL(long_outage, LEADERLESS), .before = OUTAGE_OF(20, .wait_ns = 30 * S, .changes = 2)
+    GOAL(long_outage, LEADERLESS), .before = OUTAGE_OF(20, .client_wait_ns = 30 * S, .changes = 2)
 #define LOSS GOAL(data_lost, COUNT), .before = RUNS(.amount = 184)
 #define UNSAFE                                                                                     \
-    GOAL(safety, COUNT), .before = RUNS(.amount = 1, .harms = HARM_BIT(safety), .wait_ns = 30 * S)
+    GOAL(safety, COUNT), .before = RUNS(.amount = 1, .harms = HARM_BIT(safety), .client_wait_ns = 30 * S)
 #define ENDLESS GOAL(no_leader, COUNT), .before = OUTAGE_OF(20, .harms = HARM_BIT(no_leader))
 #define ORDINARY(lost)                                                                             \
     GOAL(COUNT, LEADERLESS), .before = OUTAGE_OF(20, .losses = (lost)), .is_ordinary_failover = true
@@ -40,8 +40,9 @@ static const struct fix_kind a = {.does = "Do A: it works", .price = "money"}, b
 #define RATED(level, left, added, ...)                                                             \
     .judgement = {LEVEL_##level, HARM_##left, HARM_##added, __VA_ARGS__}
 #define ON(count, improved)                                                                        \
-    .seeds = (count), .better = (improved), .median_before = 21 * S, .median = 3 * S
-#define SHORTER .variant = OUTAGE_OF(2, .wait_ns = 4 * S, .changes = 1)
+    .seeds = (count), .harmed = (count), .pairs = (count), .better = (improved), .wins = (improved), \
+    .median_before = 21 * S, .median = 3 * S
+#define SHORTER .variant = OUTAGE_OF(2, .client_wait_ns = 4 * S, .changes = 1)
 #define CURES RATED(GONE, COUNT, COUNT, ON(8, 8))
 #define HELPS .helps = true, CURES, SHORTER
 #define HELPS_BY(override) .helps = true, CURES, .variant = {ONE(override), SCORES(.amount = 0)}
@@ -63,7 +64,7 @@ static const struct {
     {{OUTAGE, CAUSES("x"), .subject = SUBJECT_CLIENT_ADDED}, "added a client ... Cause: x."},
     {{ORDINARY(1), .subject = SUBJECT_FAULT_FREE}, "Even without faults ... !could not trace"},
     {{ORDINARY(1), .subject = SUBJECT_BEGINNING}, "!."},
-    {{ORDINARY(1), CAUSES("x")}, "Cause: x."},
+    {{ORDINARY(1), CAUSES("x")}, "!."},
     {{CAUSES("x")}, "!."},
 };
 
@@ -78,9 +79,10 @@ static const struct {
     {"one fix",
      BRIEF,
      {OUTAGE},
-     "Survive it next time: [1] Do A: ... 20 s ... 2 s ... wait ... 30 s ... 4 s ... [command] ... "
-     "9 runs"
-     " ... !RISES ... !Cost ... !leaves ... !only ... !>= ... !No setting ... !no change ... !End "
+     "Survive it next time: [1] Do A. Time without a leader: 20 s to 2 s. Clients' longest wait: "
+     "30 s to 4 s. Better in 8 of 8 other runs. [command]"
+     " ... !longer ... !Cost ... !still ... !only ... !at least ... !No setting ... !no change ... "
+     "!End "
      "it now ... !objectives ... !not tried",
      {FIX(a, SETTING, HELPS)}},
     {"in full",
@@ -89,14 +91,47 @@ static const struct {
      "Do A. It works. In this run, the time without a leader goes from 20 s to 2 s. ... confirmed "
      "on 8 other seeds ... 21 s to 3 s"
      " ... Clients' ... Cost: money. ... !tune ... !did not help ... !Even with ... !update ... "
-     "!trade-off ... ![figures]",
+     "!trade-off",
      {FIX(a, SETTING, HELPS)}},
     {"headings come in their order",
      BRIEF,
      {OUTAGE},
-     "End it now: [1] Do B ... Remove the cause: [2] Do A ... [command] [figures] ... !. [command] "
+     "End it now: [1] Do B ... Remove the cause: [2] Do A ... [command] ... !. [command] "
      "[group] ... !No setting",
-     {FIX(a, DISKS, HELPS, .traits = REMOVES_FAULTS), FIX(b, RESCUE, HELPS)}},
+     {FIX(a, DISKS, HELPS, .traits = REMOVES_FAULTS), FIX(b, RESCUE, HELPS, .ends_now = true)}},
+    {"the heading of the best fix is first",
+     BRIEF,
+     {OUTAGE},
+     "Survive it next time: [1] Do A ... End it now: [2] Do B",
+     {FIX(a, SETTING, HELPS), FIX(b, RESCUE, HELPS, .ends_now = true)}},
+    {"a small change of the wait is left out",
+     BRIEF,
+     {LOSS},
+     "Lost acknowledged writes: 184 to 0. Better ... !wait",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = RUNS(.client_wait_ns = S))}},
+    {"a gain that only other runs show",
+     BRIEF,
+     {OUTAGE},
+     "in a typical other run: 21 s to 3 s ... !20 s",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(20, .client_wait_ns = 30 * S))}},
+    {"a wait that doubles in a routine",
+     BRIEF,
+     {OUTAGE},
+     "[1] Do A ... In a single crash, clients then wait 5 s instead of 2 s. ... !rolling",
+     {FIX(a, SETTING, HELPS, .routines = {{0, S / 100, S}, {0, 2 * S, 5 * S}})}},
+    {"a harm in a routine is always shown",
+     BRIEF,
+     {OUTAGE},
+     "[trade-off] ... Do B ... did not survive the fault in a rolling restart ... 13 s instead of "
+     "1 s",
+     {FIX(a, SETTING, HELPS),
+      FIX(b, SETTING, CURES, SHORTER, .routines = {{HARM_BIT(not_survived), S, 13 * S}})}},
+    {"so is the undoing of a cause",
+     BRIEF,
+     {OUTAGE},
+     "[trade-off] ... Do B ... more runs then had term churn. [command]",
+     {FIX(a, SETTING, HELPS),
+      FIX(b, SETTING, RATED(GONE, COUNT, term_churn, ON(8, 8)), SHORTER, .undoes_cause = true)}},
     {"one heading for two",
      FULL,
      {OUTAGE},
@@ -110,9 +145,9 @@ static const struct {
     {"the command is for a fix that does not raise the wait",
      BRIEF,
      {OUTAGE},
-     "[1] Do A ... RISES ... [2] Do B ... [command]",
-     {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .wait_ns = 31 * S)),
-      FIX(b, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .wait_ns = 30 * S))}},
+     "[1] Do A ... Clients wait longer: 40 s instead of 30 s ... [2] Do B ... [command]",
+     {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .client_wait_ns = 40 * S)),
+      FIX(b, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .client_wait_ns = 30 * S))}},
     {"a risky fix shows its cost", BRIEF, {OUTAGE}, "Cost: money.", {FIX(a, RISKY, HELPS)}},
     {"a timer can be tuned",
      FULL,
@@ -133,17 +168,17 @@ static const struct {
     {"no override of the timeline",
      BRIEF,
      {OUTAGE},
-     "Do A:",
+     "Do A. ",
      {FIX(a, STEP, HELPS_BY("timeline[0].at=1s"))}},
     {"nor of a removal",
      BRIEF,
      {OUTAGE},
-     "Do A:",
+     "Do A. ",
      {FIX(a, DISKS, HELPS_BY("x=1"), .traits = REMOVES_FAULTS)}},
     {"what remains",
      BRIEF,
      {OUTAGE, .objective_seeds = 7},
-     "leaves term-churn ... still misses p99 ... breaks c ... objectives on 7 seeds ... ![checked]",
+     "Most runs still had term churn ... still misses p99 ... breaks c ... ![checked]",
      {FIX(a, SETTING, .helps = true, RATED(GONE, term_churn, COUNT, ON(8, 8)), SHORTER,
           .still_misses = ONE("p99"), .breaks = ONE("c"))}},
     {"what remains, in full",
@@ -161,28 +196,28 @@ static const struct {
     {"one other seed",
      FULL,
      {OUTAGE},
-     "one other seed",
+     "one other seed ... rests on only 2 runs",
      {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(1, 1)), SHORTER)}},
     {"no other seed",
      FULL,
      {OUTAGE},
-     "did not occur with 8 other seeds",
+     "did not occur with 2 other seeds",
      {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(0, 0)), SHORTER)}},
     {"no other seed, in brief",
      BRIEF,
      {OUTAGE},
-     "this seed only",
+     "rests on only 1 run ... !Better",
      {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(0, 0)), SHORTER)}},
     {"this run does not count",
      FULL,
      {OUTAGE},
-     "misses the leader ... On 8 other seeds ... median wait",
+     "misses the leader ... On 8 other seeds ... !Clients",
      {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(8, 8), .other_roles = true),
           SHORTER)}},
     {"so the figure is a median",
      BRIEF,
      {OUTAGE},
-     "median ... 21 s ... 3 s ... !20 s",
+     "typical other run: 21 s to 3 s ... !20 s",
      {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(8, 8), .other_roles = true),
           SHORTER)}},
     {"other terms, and a check that now fails",
@@ -202,8 +237,9 @@ static const struct {
      {FIX(a, SETTING, HELPS)}},
     {"so has an endless wait",
      FULL,
-     {GOAL(data_lost, COUNT), .before = RUNS(.amount = 1, .wait_ns = 30 * S, .unended_ns = 30 * S)},
-     "wait >= 30 s ... !>= 4 s",
+     {GOAL(data_lost, COUNT),
+      .before = RUNS(.amount = 1, .client_wait_ns = 30 * S, .harms = HARM_BIT(clients_unserved))},
+     "wait: at least 30 s to 4 s",
      {FIX(a, SETTING, HELPS)}},
     {"an earlier outage hides the gain",
      FULL,
@@ -213,13 +249,13 @@ static const struct {
     {"a violation",
      FULL,
      {UNSAFE},
-     "no longer violates ... 8 more runs ... in all of them ... wait 4 s ... !30 s",
-     {FIX(a, SETTING, HELPS)}},
+     "no longer violates ... 2 more runs ... in all of them ... wait is then 4 s ... !30 s",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(2, 2)), SHORTER)}},
     {"in some runs",
      FULL,
      {UNSAFE},
-     "in 6 of them",
-     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(6, 6)), SHORTER)}},
+     "in 1 of them",
+     {FIX(a, SETTING, .helps = true, RATED(GONE, COUNT, COUNT, ON(1, 1)), SHORTER)}},
     {"a step lowers the risk in most runs",
      FULL,
      {UNSAFE},
@@ -280,7 +316,7 @@ static const struct {
     {"a lesser harm",
      BRIEF,
      {OUTAGE},
-     "less serious problem: more runs had term churn",
+     "But more runs then had term churn",
      {FIX(a, STEP, RATED(GONE, COUNT, term_churn, ON(8, 8)), SHORTER)}},
     {"a worse harm is no trade-off",
      BRIEF,
@@ -333,7 +369,7 @@ static const struct {
     {"two of them, with a fix",
      BRIEF,
      {ORDINARY(2)},
-     "lost its leader 2 times ... would shorten ... Do A ... !tune",
+     "lost its leader 2 times ... smaller still ... Do A ... !tune",
      {FIX(a, SETTING, HELPS)}},
     {"nothing was run", BRIEF, {.subject = SUBJECT_ORIGINAL}, "!["},
     {"the user's code has a bug",

@@ -23,6 +23,13 @@ static bool take_at(void *field, const char *argument, struct error *error)
     return duration_read(argument, &options->at_ns, error);
 }
 
+static bool take_seed_count(void *field, const char *argument, struct error *error)
+{
+    struct explain_options *options = field;
+    options->may_add_seeds = false;
+    return take_count(&options->seeds, argument, error);
+}
+
 #define AT(member) offsetof(struct explain_flags, member)
 
 static const struct flag flags[] = {
@@ -33,9 +40,10 @@ static const struct flag flags[] = {
     FLAGS_SCENARIO(AT(settings)),
     FLAG_STRICT(AT(settings)),
     {"runs", "N",
-     "test each recommendation on N other seeds (default: 20, or fewer if runs are long)",
-     take_count, .offset = AT(options.seeds)},
-    {"seeds", "N", "same as --runs", take_count, .offset = AT(options.seeds)},
+     "test each recommendation on N other seeds (default: 20, fewer if runs are long, "
+     "and up to 100 if the harm is rare)",
+     take_seed_count, .offset = AT(options)},
+    {"seeds", "N", "same as --runs", take_seed_count, .offset = AT(options)},
     FLAG_JOBS(AT(options.jobs)),
     FLAG_JSON(AT(json)),
     FLAG_VERBOSE(AT(options.verbose)),
@@ -64,7 +72,7 @@ static int explain_scenario(const char *program, const struct scenario *scenario
 
 static int command(int argc, char **argv)
 {
-    struct explain_flags given = {.options = {.seeds = SEEDS}};
+    struct explain_flags given = {.options = {.seeds = SEEDS, .may_add_seeds = true}};
     const struct scenario_command about = {&command_explain, &given, &given.settings.settings,
                                            explain_scenario};
     return scenario_command(&about, argc, argv);

@@ -21,7 +21,7 @@ enum subject {
     SUBJECT_FAULT_FREE
 };
 
-/* The headings under which fixes are printed, in that order. */
+/* The headings under which fixes are printed. */
 enum fix_group { GROUP_END_NOW, GROUP_SURVIVE, GROUP_REMOVE_CAUSE, FIX_GROUP_COUNT };
 enum fix_group fix_group_of(const struct fix *fix);
 
@@ -45,7 +45,9 @@ struct advice {
      * are removed. `needs_no_fault`: the harm occurs even then. Both are false if that is
      * unknown. */
     bool needs_faults, needs_no_fault;
-    struct fixes fixes; /* all fixes that were run, best first */
+    struct fixes undoings; /* a candidate fix for each operator's step among the causes */
+    struct trial_variant routines[ROUTINE_COUNT]; /* the latest runs of each without a fix */
+    struct fixes fixes;                           /* all fixes that were run, best first */
     /* the number of fixes left untested, because the reruns hit their limit on simulated events */
     uint32_t untried;
     uint64_t objective_seeds;    /* on how many seeds the fixes were checked against objectives */
@@ -74,6 +76,20 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
 /* Rates a fix by comparing runs of the same seeds with and without it (judge.c). */
 struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
                             const struct fix *fix);
+/* Says whether luck could explain the gain of a fix, by a paired sign test at 2.5 %. */
+enum gain_evidence { EVIDENCE_TOO_FEW_RUNS, EVIDENCE_CHANCE, EVIDENCE_CONFIRMED };
+enum gain_evidence evidence_of(const struct fix_result *judgement);
+/* Returns true if `after` is at least a tenth below `before`. */
+static inline bool falls_by_a_tenth(uint64_t before, uint64_t after)
+{
+    return after < before && before - after >= before / 10;
+}
+/* Runs a change of settings through each routine, and fills in fix->routines. Returns true if the
+ * change adds a harm there (routine.c). */
+bool harms_routines(struct advice *advice, struct fix *fix);
+/* Compares up to three runs of a routine without and with a fix. */
+struct routine_cost compare_routine_runs(const struct score *before, const struct score *after,
+                                         uint32_t count);
 /* Returns the harms that a fix is not blamed for, if the run without it had `harms`. */
 uint32_t harms_not_new_after(uint32_t harms);
 /* Returns true if clearly more of the runs have a harm with a fix than without it. */

@@ -27,6 +27,7 @@ enum effort {
     EFFORT_LONGER,   /* longer timeouts, which hide a fault and slow down every failover */
     EFFORT_RESCUE,   /* an operator acts during the incident */
     EFFORT_SERVERS,  /* add servers or relocate them */
+    EFFORT_FORGO,    /* do without an operation that the operator wanted */
     EFFORT_SHORTER,  /* shorter timeouts, which shorten the outage but leave its cause */
     EFFORT_RISKY     /* gives up a protection, so it comes last whatever it gains */
 };
@@ -79,9 +80,21 @@ struct fix_result {
      * out the repeat of the original run, and reruns that skip forcing the first leader (see
      * judge_fix). `better` counts those of the `seeds` reruns in which the fix helped. */
     uint32_t seeds, better;
+    /* For the sign test: how many of those reruns had the harm itself without the fix, and how many
+     * had it on either side. Of the latter, the fix changed `wins` and `losses` by a tenth. */
+    uint32_t harmed, pairs, wins, losses;
     /* the median over those reruns of the quantity to reduce, with the fix and without it */
     uint64_t median, median_before;
     uint64_t changes, changes_before; /* leader changes, summed over all trials */
+};
+
+/* The everyday operations that a change of settings must also get through. */
+enum routine { ROUTINE_ROLLING_RESTART, ROUTINE_CRASH, ROUTINE_COUNT };
+
+/* What a fix costs in such an operation. It is zero if the operation was not run. */
+struct routine_cost {
+    uint32_t harms;                   /* a bit per harm that occurs only with the fix */
+    uint64_t wait_before_ns, wait_ns; /* the median of the clients' longest wait */
 };
 
 /* A candidate fix. It belongs to the string scope. */
@@ -105,10 +118,14 @@ struct fix {
      * example that no network partition happens again. Or it only changes a timer to hide or
      * shorten the harm. */
     bool only_mitigates;
-    bool shortens;   /* the fix shortens a timeout after which a leader counts as lost */
-    bool lengthens;  /* the fix lengthens the election timeout */
-    bool is_setting; /* the fix changes the configuration and gives up no protection */
-    bool helps;      /* the fix is confirmed and will be advised */
+    bool shortens;     /* the fix shortens a timeout after which a leader counts as lost */
+    bool lengthens;    /* the fix lengthens the election timeout */
+    bool is_setting;   /* the fix changes the configuration and gives up no protection */
+    bool ends_now;     /* an operator applies the fix after the harm has begun */
+    bool works;        /* the reruns show that the fix reduces the harm, whatever it costs */
+    bool helps;        /* the fix works, and will be advised */
+    bool undoes_cause; /* `condition` is named as a cause */
+    struct routine_cost routines[ROUTINE_COUNT];
     /* why the fix makes the scenario worse across seeds, or NULL */
     const char *loss;
     const char *fatal_zone;   /* a zone whose failure the fix's layout does not survive, or NULL */
@@ -123,6 +140,17 @@ struct fix {
 static inline bool is_same_kind_of_fix(const struct fix *a, const struct fix *b)
 {
     return a->kind == b->kind && a->undone == b->undone;
+}
+
+static inline bool adds_harm_to_routine(const struct fix *fix)
+{
+    return fix->routines[ROUTINE_ROLLING_RESTART].harms || fix->routines[ROUTINE_CRASH].harms;
+}
+
+/* Returns true if a wait at least doubles, and then exceeds a second. */
+static inline bool wait_doubles(uint64_t before_ns, uint64_t after_ns)
+{
+    return after_ns > NS_PER_S && after_ns >= 2 * before_ns;
 }
 
 /* An object of the scenario that holds settings, such as cluster.raft or an action's "set". */

@@ -1,6 +1,7 @@
 /* Decides whether a fix helps: it must reduce the most serious harm and add no other harm.
  * sim/study/change later rechecks the fixes that pass. */
 
+#include "sim/base/statistics.h"
 #include "sim/explain/advice/advice.h"
 #include "sim/study/change/harms.h"
 
@@ -133,6 +134,38 @@ static bool faults_miss_leader(const struct score *const scores[2], const struct
            (fix->traits & TIMERS || !scores[1]->seen.on_leader);
 }
 
+static bool shows_problem(const struct goal *goal, const struct score *score)
+{
+    return goal->harm == HARM_COUNT || goal->gauge == GAUGE_COUNT
+               ? score->amount > 0
+               : harms_have(score->harms, goal->harm);
+}
+
+/* Counts one seed for the sign test. A seed on which only the fix has the problem counts too, or a
+ * useless fix would seem to cure every rare harm. Without a harm, leader changes break a tie. */
+static void add_pair_to_sign_test(struct fix_result *judgement, const struct goal *goal,
+                                  const struct score *before, const struct score *after)
+{
+    if (!shows_problem(goal, before) && !shows_problem(goal, after))
+        return;
+    bool wins = falls_by_a_tenth(before->amount, after->amount);
+    bool loses = falls_by_a_tenth(after->amount, before->amount);
+    bool ties = !wins && !loses && goal->harm == HARM_COUNT;
+    judgement->pairs++;
+    judgement->harmed += shows_problem(goal, before);
+    judgement->wins += wins || (ties && after->changes < before->changes);
+    judgement->losses += loses || (ties && after->changes > before->changes);
+}
+
+enum gain_evidence evidence_of(const struct fix_result *judgement)
+{
+    const double tail = 0.025;
+    if (sign_test_rejects(judgement->losses, judgement->wins, tail))
+        return EVIDENCE_CONFIRMED;
+    /* The seeds are enough if they would have confirmed a fix that won on each of them. */
+    return sign_test_rejects(0, judgement->harmed, tail) ? EVIDENCE_CHANCE : EVIDENCE_TOO_FEW_RUNS;
+}
+
 struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
                             const struct fix *fix)
 {
@@ -166,6 +199,7 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
         judgement.changes += scores[1]->changes;
         if (i == 0 || !counts || (!scores[0]->amount && !scores[1]->amount))
             continue;
+        add_pair_to_sign_test(&judgement, goal, scores[0], scores[1]);
         judgement.better += scores[1]->amount < scores[0]->amount;
         sums.amounts[0][judgement.seeds] = problem_size_to_show(goal, scores[0]);
         sums.amounts[1][judgement.seeds++] = problem_size_to_show(goal, scores[1]);
@@ -200,7 +234,7 @@ enum fix_group fix_group_of(const struct fix *fix)
 {
     if (fix->traits & REMOVES_FAULTS || fix->effort == EFFORT_REPAIR)
         return GROUP_REMOVE_CAUSE;
-    return fix->effort == EFFORT_RESCUE ? GROUP_END_NOW : GROUP_SURVIVE;
+    return fix->ends_now ? GROUP_END_NOW : GROUP_SURVIVE;
 }
 
 int compare_fixes_by_rank(const void *one, const void *other)
@@ -210,6 +244,8 @@ int compare_fixes_by_rank(const void *one, const void *other)
         return b->helps - a->helps;
     if ((a->effort == EFFORT_RISKY) != (b->effort == EFFORT_RISKY))
         return a->effort == EFFORT_RISKY ? 1 : -1;
+    if (!a->still_misses.count != !b->still_misses.count)
+        return a->still_misses.count ? 1 : -1;
     if (a->judgement.level != b->judgement.level)
         return (int)a->judgement.level - (int)b->judgement.level;
     if (a->judgement.left != b->judgement.left)

@@ -6,6 +6,7 @@
 #include "sim/cluster/sets.h"
 #include "sim/explain/advice/fix.h"
 #include "sim/explain/summary.h"
+#include "sim/study/batch/batch.h"
 
 /* The members that a fix gives the cluster. The nodes have the ids 1 to `count`, with added nodes
  * last. */
@@ -266,7 +267,7 @@ const char *find_fatal_zone(struct trials *trials, struct run *run, const struct
         !has_same_layout(trials->scenario, &changed)) {
         run_execute(run, trials->scenario, trials->seed,
                     &(struct run_options){.event_limit = trials->event_limit});
-        trials->spent += run->cluster->events;
+        trials->spent += run_cost(run);
         for (uint32_t zone = 0; zone < changed.zone_count && !fatal; zone++)
             if (!survives_zone_loss(trials, run, fix, &changed, zone))
                 fatal = str("zone %s", changed.zones[zone].name);

@@ -2,6 +2,7 @@
  * For an entry that hit several nodes, also reruns it with each node spared. */
 #include <stdlib.h>
 
+#include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
 
 enum { NODES_MAX = 8 };
@@ -44,6 +45,22 @@ static struct raft_set necessary_nodes(struct advice *advice, const struct deed 
     return necessary;
 }
 
+/* Proposes to leave out a timeline entry that is named as a `cause`, if it is an operator's request
+ * that the cluster can do without. Other faults have their fixes in faults.c and steps.c. */
+static void propose_leaving_out(struct advice *advice, const struct item *entry, const char *cause)
+{
+    static const struct fix_kind kind = {EFFORT_FORGO, REMOVES_FAULTS | MOVES_LEADER,
+                                         .does = "Leave out an operation",
+                                         .price = "you lose what the operation was meant for"};
+    if (!action_does(entry->action,
+                     EFFECTS_ON_MEMBERS | EFFECT(TRANSFERS) | EFFECT(REASSIGNS) | EFFECT(ELECTS)))
+        return;
+    struct fix *fix = fix_add(&advice->undoings, &kind);
+    fix_set(fix, "%s=null", timeline_entry_path(&advice->scenario, entry));
+    fix->does = str("Leave out %s", cause);
+    fix->undone = name_hash(entry->id);
+}
+
 /* Lists the fault as a cause of the harm, and says which of its target nodes matter most. */
 static void add_necessary_fault(const struct explain *explain, struct advice *advice,
                                 const struct deed *fault, uint64_t budget)
@@ -63,6 +80,7 @@ static void add_necessary_fault(const struct explain *explain, struct advice *ad
                                     : "the %s of one node after another (%s%s)",
                        fault_noun(fault), entry_place(explain, fault->item), note)
                  : fault_with_note_text(explain, fault, note));
+    propose_leaving_out(advice, entry, advice->necessary.items[advice->necessary.count - 1]);
 }
 
 void find_necessary_faults(const struct explain *explain, struct advice *advice,

@@ -1,6 +1,6 @@
 /* Searches for fixes worth advising. Every candidate is rerun on a few seeds, and those that help
- * on all seeds. The search budget counts simulated events, not time, so the result is the same on
- * every machine. */
+ * on all seeds. The search budget counts simulated events and packets, not time, so the result is
+ * the same on every machine. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +9,7 @@
 #include "sim/explain/advice/advice.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
+#include "sim/study/batch/batch.h"
 #include "sim/study/batch/checks.h"
 #include "sim/study/change/change.h"
 #include "sim/study/needless/shorter.h"
@@ -52,10 +53,10 @@ static bool try_basing_advice_on(struct search *search, struct trial_variant cha
             duration_write(round_up(2 * original->duration_ns + NS_PER_S, 2)).text);
     bool ok = apply_variant(&changes, original->scenario, &advice->scenario);
     if (ok)
-        run_execute(search->run, &advice->scenario, original->seed,
-                    &(struct run_options){.event_limit =
-                                              search->budget / 4 + 2 * original->cluster->events});
-    search->staging_events += ok ? search->run->cluster->events : 0;
+        run_execute(
+            search->run, &advice->scenario, original->seed,
+            &(struct run_options){.event_limit = search->budget / 4 + 2 * run_cost(original)});
+    search->staging_events += ok ? run_cost(search->run) : 0;
     if (ok && (!accepts || accepts(search->run, &search->goal))) {
         advice->staging = changes;
         return true;
@@ -97,8 +98,9 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
     bool fixable = false;
     for (size_t i = 0; i < fixes.count; i++)
         fixable |= fixes.items[i].traits & REMOVES_FAULTS && fixes.items[i].condition;
-    uint64_t length_ns = min_u64(
-        original->duration_ns / (original->events + 1) * (search->budget / SHARE), 3600 * NS_PER_S);
+    uint64_t length_ns =
+        min_u64(original->duration_ns / (run_cost(original) + 1) * (search->budget / SHARE),
+                3600 * NS_PER_S);
     if (!fixable || length_ns < 2 * original->duration_ns)
         return false;
     for (size_t i = 0; i < countof(keys); i++)
@@ -132,7 +134,7 @@ static bool make_shortened_variant(const struct search *search, struct trial_var
             end_ns = max_u64(end_ns,
                              fault_end_ns(fault) < NS_MAX ? fault_end_ns(fault) : fault->began_ns);
     end_ns = round_up(end_ns + TIMEOUTS * longest_timeout_ns(original->scenario), 2);
-    if (original->events < search->budget / SHARE || end_ns * 2 > original->duration_ns)
+    if (run_cost(original) < search->budget / SHARE || end_ns * 2 > original->duration_ns)
         return false;
     variant_add_override(shorter, "duration=%s", duration_write(end_ns).text);
     return true;
@@ -161,7 +163,7 @@ static bool choose_run_to_advise_on(struct search *search)
         try_basing_advice_on(search, shorter, reproduces_original_problem))
         *subject = SUBJECT_BEGINNING;
     else if (goal.harm == HARM_COUNT && original->scenario->duration_given &&
-             original->cluster->events < search->budget / RUNS_LEAST &&
+             run_cost(original) < search->budget / RUNS_LEAST &&
              add_waiting_client(original->scenario, &probe) &&
              try_basing_advice_on(search, probe, shows_worse_problem))
         *subject = SUBJECT_CLIENT_ADDED;
@@ -184,15 +186,15 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
     const struct episode *outages; /* outages[0] is the startup election */
     struct trials *trials = &advice->trials;
     measures_episodes(run->measures, &outages);
-    *trials = (struct trials){
-        &advice->scenario,
-        goal,
-        run->seed,
-        .jobs = (uint32_t)search->explain->options->jobs,
-        .explained = search->explain->cluster,
-        .event_limit = max_u64(run->cluster->events * EVENTS_TIMES, search->budget / 10)};
+    *trials =
+        (struct trials){&advice->scenario,
+                        goal,
+                        run->seed,
+                        .jobs = (uint32_t)search->explain->options->jobs,
+                        .explained = search->explain->cluster,
+                        .event_limit = max_u64(run_cost(run) * EVENTS_TIMES, search->budget / 10)};
     bool broken = trials->goal.harm == HARM_safety;
-    uint64_t events = run->cluster->events + 1;
+    uint64_t events = run_cost(run) + 1;
     search->budget = max_u64(search->budget, RUNS_LEAST * events);
     uint64_t wanted = 1 + min_u64(search->explain->options->seeds, TRIALS_MAX) * (broken ? 2 : 1);
     trials->count = (uint32_t)min_u64(wanted, TRIALS_MAX);
@@ -230,11 +232,12 @@ static bool shortens_timeout_too_much(struct advice *advice, const struct fix *f
 }
 
 /* Returns true if the fix is not worth a rerun. Only a harm justifies giving up a
- * protection. Shorter timeouts are skipped if they are risky, or if a running leader was already
- * deposed with the current ones. */
+ * protection, and an ordinary failover is no reason to remove its fault. Shorter timeouts are
+ * skipped if they are risky, or if a running leader was already deposed with the current ones. */
 static bool should_skip_fix(struct advice *advice, const struct fix *fix)
 {
     return (advice->trials.goal.harm == HARM_COUNT && fix->effort == EFFORT_RISKY) ||
+           (advice->is_ordinary_failover && fix->traits & REMOVES_FAULTS && !fix->condition) ||
            shortens_timeout_too_much(advice, fix, true) ||
            (fix->shortens && advice->before.scores[0].deposed);
 }
@@ -305,7 +308,7 @@ static void list_fix_combinations(struct search *search, const struct fix *first
     if (apply_variant(&first->variant, &advice->scenario, &changed)) {
         run_execute(search->run, &changed, advice->trials.seed,
                     &(struct run_options){.event_limit = advice->trials.event_limit});
-        advice->trials.spent += search->run->cluster->events;
+        advice->trials.spent += run_cost(search->run);
         const struct goal left = goal_of(search->run, advice->trials.goal.gauge);
         seconds = list_candidate_fixes(search->run, &left);
     }
@@ -380,27 +383,67 @@ static bool adds_more_serious_harm(const struct score *after, const struct score
            harms_most_serious(before->harms, before->outweighed);
 }
 
-/* Returns true if the reruns show that the fix helps. If the run's problem occurs only on the
- * original seed, the fix must end that problem completely and restore service. The fix must then
- * also not be a timer change, which could succeed by luck. */
-static bool is_fix_confirmed(struct advice *advice, const struct fix *fix)
+/* Returns true if the reruns show that the fix reduces the harm, even if it adds a lesser one. If
+ * the run's problem occurs only on the original seed, the fix must end that problem completely and
+ * restore service. The fix must then also not be a timer change, which could succeed by luck. */
+static bool reduces_harm(const struct advice *advice, const struct fix *fix)
 {
     const struct fix_result *judgement = &fix->judgement;
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     bool gone = judgement->level == LEVEL_GONE;
-    if (!is_safe_improvement(judgement) || adds_more_serious_harm(after, before) ||
-        after->amount > before->amount)
+    if (judgement->level == LEVEL_SAME || judgement->single_voter || judgement->other_faults ||
+        adds_more_serious_harm(after, before) || after->amount > before->amount)
         return false;
     if (advice->trials.goal.harm == HARM_safety)
         return judgement->better >= min_u64(BROKEN_LEAST, advice->trials.count / 2);
     if (fix->traits & LOSES_SERVER && !gone && judgement->left == advice->trials.goal.harm)
         return false;
-    if (!judgement->seeds && (!gone || after->unended_ns || fix->traits & TIMERS))
-        return false;
+    return judgement->seeds || (gone && !after->unended_ns && !(fix->traits & TIMERS));
+}
+
+/* Returns true if the fix shortens a timeout so that more running leaders are, or may be,
+ * deposed. */
+static bool deposes_leaders(struct advice *advice, const struct fix *fix)
+{
     struct deposals deposals = {0};
+    if (advice->trials.goal.harm == HARM_safety)
+        return false;
     for (uint32_t i = 0; fix->shortens && i < fix->variant.tried; i++)
-        deposals_add(&deposals, before[i].deposed, after[i].deposed);
-    return deposals.more == 0 && !shortens_timeout_too_much(advice, fix, false);
+        deposals_add(&deposals, advice->before.scores[i].deposed, fix->variant.scores[i].deposed);
+    return deposals.more > 0 || shortens_timeout_too_much(advice, fix, false);
+}
+
+static void rerun_and_judge(struct advice *advice, struct fix *fix, uint32_t count)
+{
+    trials_run(&advice->trials, &advice->before, count);
+    trials_run(&advice->trials, &fix->variant, count);
+    fix->judgement = judge_fix(&advice->trials, &advice->before, fix);
+}
+
+/* Reruns the fix on all seeds, and returns true if it reduces the harm and chance does not explain
+ * that. A rare harm gets more seeds, until twice as many show it as the sign test needs at least.
+ * Only the runs without the fix decide when to stop, so that stopping favours no fix. */
+static bool test_whether_fix_works(struct search *search, struct fix *fix)
+{
+    enum { HARMED_WANTED = 12, MORE_SEEDS = 20 };
+    struct advice *advice = search->advice;
+    struct trials *trials = &advice->trials;
+    const struct fix_result *judgement = &fix->judgement;
+    rerun_and_judge(advice, fix, trials->count);
+    if (!reduces_harm(advice, fix))
+        return false;
+    bool adds_seeds =
+        search->explain->options->may_add_seeds && evidence_of(judgement) != EVIDENCE_CONFIRMED;
+    while (adds_seeds && judgement->harmed < HARMED_WANTED && fix->variant.tried < TRIALS_MAX) {
+        uint64_t left = search->budget - min_u64(search->budget, trials->spent);
+        uint64_t more = left / (advice->before.scores->events + fix->variant.scores->events + 1);
+        /* Seeds that an earlier fix has added count for this one too, even beyond the budget. */
+        more = max_u64(min_u64(more, MORE_SEEDS), advice->before.tried - fix->variant.tried);
+        if (!more)
+            break;
+        rerun_and_judge(advice, fix, (uint32_t)min_u64(fix->variant.tried + more, TRIALS_MAX));
+    }
+    return reduces_harm(advice, fix) && evidence_of(judgement) != EVIDENCE_CHANCE;
 }
 
 /* Returns a harm that clearly more runs have after the change, or HARM_COUNT. As in judge_fix, the
@@ -455,7 +498,7 @@ static struct objective_answers sample_objectives(const struct search *search,
     advice->objective_seeds = min_u64(advice->objective_seeds, runs->last - runs->first + 1);
     runs->last = runs->first + advice->objective_seeds - 1;
     runs_execute(runs, advice->trials.jobs, "seeds for the objectives");
-    advice->trials.spent += advice->objective_seeds * search->explain->run->cluster->events;
+    advice->trials.spent += advice->objective_seeds * run_cost(search->explain->run);
     const struct objective_answers answers = runs_objectives(runs, 0);
     runs_free(runs);
     return answers;
@@ -524,10 +567,9 @@ static bool worsens_check(struct search *search, struct fix *fix)
     struct scenario changed = {0};
     uint32_t count = 0;
     if (own->finding_count && apply_variant(&fix->variant, own->scenario, &changed)) {
-        run_execute(
-            search->run, &changed, own->seed,
-            &(struct run_options){.event_limit = trials->event_limit + own->cluster->events});
-        trials->spent += search->run->cluster->events;
+        run_execute(search->run, &changed, own->seed,
+                    &(struct run_options){.event_limit = trials->event_limit + run_cost(own)});
+        trials->spent += run_cost(search->run);
         count = (uint32_t)min_u64(own->finding_count, search->run->finding_count);
     }
     for (uint32_t i = 0; i < count && !fix->misses; i++) {
@@ -566,7 +608,7 @@ static void share_remaining_budget(struct search *search)
                         (RUNS_PER_SEED + (own->scenario->objectives.count ? 1U : 0U));
     trials->count = (uint32_t)min_u64(
         trials->count, max_u64(per_side / events, max_u64(TRIALS_LEAST, advice->before.tried)));
-    advice->objective_seeds = max_u64(per_side / (own->cluster->events + 1), TRIALS_LEAST);
+    advice->objective_seeds = max_u64(per_side / (run_cost(own) + 1), TRIALS_LEAST);
 }
 
 /* Reruns the promising fixes on all seeds, and sets fix->helps for those that are confirmed. Once
@@ -586,14 +628,13 @@ static void confirm_fixes(struct search *search)
             advice->untried++;
             continue;
         }
-        trials_run(trials, &advice->before, trials->count);
-        trials_run(trials, &fix->variant, trials->count);
-        fix->judgement = judge_fix(trials, &advice->before, fix);
-        if (!is_fix_confirmed(advice, fix))
+        fix->works = test_whether_fix_works(search, fix);
+        if (!fix->works || fix->judgement.added != HARM_COUNT || deposes_leaders(advice, fix))
             continue;
         fix->fatal_zone = find_fatal_zone(trials, search->run, fix);
-        fix->helps = !fix->fatal_zone && !is_worse_across_seeds(advice, fix) &&
-                     !worsens_objective(search, fix) && !worsens_check(search, fix);
+        fix->helps = !fix->fatal_zone && !harms_routines(advice, fix) &&
+                     !is_worse_across_seeds(advice, fix) && !worsens_objective(search, fix) &&
+                     !worsens_check(search, fix);
         has_fix[fix_group_of(fix)] |= fix->helps;
     }
     advice->objective_seeds = max_u64(search->objectives[0].runs, search->objectives[1].runs);
@@ -601,14 +642,18 @@ static void confirm_fixes(struct search *search)
                 compare_fixes_by_rank);
 }
 
-/* Lists a permanent condition, such as slow disks, as a cause if removing it alone ends the
- * harm. */
+/* Lists a permanent condition, such as slow disks, as a cause if removing it alone ends the harm,
+ * whatever that costs. A different procedure or layout counts only if it is the best fix, because
+ * there are many ways around one problem. */
 static void add_conditions_as_causes(struct advice *advice)
 {
-    for (size_t i = 0; i < advice->fixes.count; i++) {
-        const struct fix *fix = &advice->fixes.items[i];
-        if (!(fix->helps || fix->misses) || fix->judgement.level != LEVEL_GONE || !fix->condition ||
-            fix->second || (i > 0 && !(fix->traits & REMOVES_FAULTS)))
+    for (size_t i = 0; i < advice->fixes.count && !advice->is_ordinary_failover; i++) {
+        struct fix *fix = &advice->fixes.items[i];
+        bool is_best = i == 0 && (fix->helps || fix->misses);
+        fix->undoes_cause =
+            fix->works && fix->judgement.level == LEVEL_GONE && fix->condition && !fix->second &&
+            (is_best || fix->traits & REMOVES_FAULTS || fix->effort == EFFORT_SETTING);
+        if (!fix->undoes_cause)
             continue;
         if (advice->needs_faults && !advice->necessary.count)
             strs_add(&advice->necessary, "the faults");
@@ -624,7 +669,7 @@ static uint64_t event_budget(const struct explain *explain)
 {
     const struct run *run = explain->run;
     const struct partition_episode *failovers;
-    uint64_t events = run->cluster->events + 1;
+    uint64_t events = run_cost(run) + 1;
     uint64_t records = (uint64_t)run->scenario->layout.partition_count +
                        measures_partitions(run->measures, &failovers);
     uint64_t budget =
@@ -671,12 +716,15 @@ void advice_find(const struct explain *explain, struct advice *advice)
         advice->is_ordinary_failover = search.goal.harm == HARM_COUNT && before->ordinary &&
                                        before->decided && !before->missed &&
                                        !exceeds_objective_limit(run);
-        find_necessary_faults(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
+        if (!advice->is_ordinary_failover)
+            find_necessary_faults(explain, advice, search.run,
+                                  search.budget / 100 * NECESSARY_SHARE);
     }
     if (advice->before.tried && !advice->buggy) {
         struct fixes singles = list_candidate_fixes(search.run, &advice->trials.goal);
         try_fixes_on_few_seeds(&search, &singles, SINGLES_SHARE);
         try_fix_combinations(&search);
+        try_fixes_on_few_seeds(&search, &advice->undoings, 100);
         confirm_fixes(&search);
         add_conditions_as_causes(advice);
     }

@@ -6,6 +6,7 @@
 #include "sim/base/quantity.h"
 #include "sim/cluster/sets.h"
 #include "sim/explain/advice/fix.h"
+#include "sim/observe/measure/outage.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/scenario/system_tools.h"
 #include "sim/show/ending.h"
@@ -434,7 +435,7 @@ static void propose_one_server_at_a_time(struct fixes *fixes)
 /* ---- membership changes ---- */
 
 /* Proposes to add new servers as learners. An unreachable voter counts towards the quorum size, but
- * a learner does not. */
+ * a learner does not. A server that began as a learner is not new. */
 static void propose_joining_as_learner(struct fixes *fixes)
 {
     static const struct fix_kind learner = {
@@ -446,6 +447,7 @@ static void propose_joining_as_learner(struct fixes *fixes)
     for (const struct deed *operation = NULL;
          (operation = next_timeline_action(fixes, EFFECT(ADDS_MEMBER), operation));)
         if (field_find(operation->action->fields, "as") &&
+            !count_common(&fixes->scenario->members.learners, &operation->hit) &&
             is_voter(fixes->run->cluster, raft_set_next(&operation->hit, 0)))
             fix_set(fix, "%s.as=learner", entry_path_of(fixes, operation));
 }
@@ -647,6 +649,17 @@ static void propose_other_transfer_target(struct fixes *fixes)
 
 /* ---- during the incident ---- */
 
+/* Returns true if another fault or shutdown begins while this one lasts. */
+static bool is_joined_by_another_fault(const struct fixes *fixes, const struct deed *fault)
+{
+    for (const struct deed *next = fault; (next = next_timeline_action(fixes, 0, next));)
+        if (next->began_ns < fault_end_ns(fault) &&
+            (action_is_lasting_fault(next->action) ||
+             action_does(next->action, EFFECTS_ENDING_PROCESS)))
+            return true;
+    return false;
+}
+
 /* Proposes to restart failed servers before the next fault. The alternative of removing a failed
  * server (propose_removing_dead_voters) may not be enough: a cluster that shrinks from three voters
  * to two still needs two votes. */
@@ -662,7 +675,8 @@ static void propose_early_restarts(struct fixes *fixes)
     for (const struct deed *fault = NULL;
          (fault = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), fault));) {
         uint64_t at_ns = reaction_time_ns(fixes, fault->began_ns);
-        if (at_ns && at_ns < fault_end_ns(fault) && !action_destroys(fault->action))
+        if (at_ns && at_ns < fault_end_ns(fault) && !action_destroys(fault->action) &&
+            is_joined_by_another_fault(fixes, fault))
             fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault),
                     duration_write(round_up(at_ns - fault->began_ns, 2)).text);
     }
@@ -695,6 +709,15 @@ static void propose_replacing_lost_machines(struct fixes *fixes)
     }
 }
 
+/* Returns true if the cluster or a client had an outage between the fault's start and `at_ns`. */
+static bool has_outage_begun(const struct fixes *fixes, const struct deed *fault, uint64_t at_ns)
+{
+    for (struct outage one = {0}; outage_next(fixes->run->measures, OUTAGES_OF_ALL, &one);)
+        if (!one.cold_start && one.from_ns <= at_ns && one.to_ns > fault->began_ns)
+            return true;
+    return false;
+}
+
 /* Proposes to stop a faulty node, because a node that hangs may keep sending heartbeats and so
  * remain the leader. */
 static void propose_stopping_faulty_node(struct fixes *fixes)
@@ -715,6 +738,7 @@ static void propose_stopping_faulty_node(struct fixes *fixes)
         struct fix *fix = fix_add(fixes, &stopped);
         pin_fault_to_nodes_hit(fixes, fix, fault);
         append_node_action_to_timeline(fixes, fix, fault->began_ns + alert_ns, "crash", id);
+        fix->ends_now = has_outage_begun(fixes, fault, fault->began_ns + alert_ns);
         fix->does =
             str("Stop the faulty node, %s, with SIGKILL within %s of its fault: the rest of the "
                 "cluster then carries on",

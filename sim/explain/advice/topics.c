@@ -154,14 +154,13 @@ static const struct topic_row {
       .price = "acknowledged records are lost if that replica does not have them"}},
 };
 
-/* Returns the topic's setting plus `step`, or -1 if that is out of range. With three or more
- * replicas, the minimum ISR size must still allow one broker to fail. */
+/* Returns the topic's setting plus `step`, or -1 if that is out of range. The minimum ISR size must
+ * still allow one broker to fail. */
 static int adjusted_setting(const struct metadata_topic *topic, enum topic_key key, int step)
 {
     int replicas = (int)topic->replication_factor;
     const int values[] = {replicas, (int)topic->min_insync, topic->unclean, topic->flushes};
-    const int most[] = {step > 1 ? 3 : METADATA_REPLICAS_MAX,
-                        replicas > 2 ? replicas - 1 : replicas, 1, 1};
+    const int most[] = {step > 1 ? 3 : METADATA_REPLICAS_MAX, replicas - 1, 1, 1};
     int value = values[key] + step;
     return value >= (key <= IN_SYNC) && value <= most[key] ? value : -1;
 }
@@ -191,6 +190,23 @@ static void propose_more_offsets_replicas(struct fixes *fixes)
     fix_set(fix, "topics[%u].replication_factor=%u",
             (uint32_t)(scenario->offsets - scenario->topics), replicas);
     fix->own = str("offsets.topic.replication.factor = %u", replicas);
+}
+
+/* Makes the fix also drop the operator's requests for unclean elections, which ignore the topic's
+ * setting. Goes backwards, because removing an entry shifts the later ones. */
+static void drop_unclean_requests(const struct fixes *fixes, struct fix *fix)
+{
+    for (uint32_t i = fixes->scenario->item_count; i-- > 0;) {
+        const struct item *entry = &fixes->scenario->items[i];
+        const cJSON *type = json_member(timeline_entry_json(fixes, entry), "type");
+        if (!action_does(entry->action, EFFECT(ELECTS)) ||
+            (cJSON_IsString(type) && strcmp(type->valuestring, "unclean") != 0))
+            continue;
+        fix_set(fix, type ? "%s=null" : "%s.type=preferred",
+                timeline_entry_path(fixes->scenario, entry));
+        fix->does = str("Turn unclean elections off, and do not request one%s",
+                        strchr(fix->kind->does, ':'));
+    }
 }
 
 /* Proposes one fix that adds `step` to the setting row->key of each topic that allows it. The fix
@@ -228,6 +244,8 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
         }
         most = value > most ? value : most;
     }
+    if (row->key == UNCLEAN && step < 0 && own.count)
+        drop_unclean_requests(fixes, fix);
     if (row->key == REPLICAS && most > brokers &&
         !add_brokers(fixes, fix, (uint32_t)(most - brokers)))
         fix->variant.sets = (struct strs){0};
@@ -238,9 +256,11 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
             "Give each partition more replicas: this helps only if no more brokers fail than "
             "in this run";
     }
-    if (row->key == REPLICAS && most > brokers)
+    if (row->key == REPLICAS && most > brokers) {
+        fix->effort = EFFORT_SERVERS;
         fix->does = str("%s, on %d brokers%s", fix_instruction(fix), most,
                         fix->does + strcspn(fix->does, ":"));
+    }
     if (is_kafka(scenario))
         fix->own = strs_join(own, ", ");
 }

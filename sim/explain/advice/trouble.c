@@ -124,6 +124,33 @@ static struct raft_set absent_voters(const struct no_quorum *missing)
     return absent;
 }
 
+/* Returns true if a fault isolates the node when the period without a quorum begins. */
+static bool is_isolated(const struct explain *explain, const struct no_quorum *missing, uint32_t id)
+{
+    const struct fixes context = {.scenario = explain->run->scenario, .run = explain->run};
+    const struct fault_query query = {.during = timespan_at(missing->since_ns)};
+    for (const struct deed *fault = NULL; (fault = fault_next(explain->cluster, &query, fault));)
+        if (isolated_node(&context, fault) == id)
+            return true;
+    return false;
+}
+
+/* If no two voters reach each other, each is a largest group. Then the others must be reconnected
+ * to a voter that no fault isolates. */
+static struct no_quorum seen_from_healthy_voter(const struct explain *explain,
+                                                struct no_quorum missing)
+{
+    for (uint32_t id = 0; raft_set_count(&missing.most) == 1 &&
+                          is_isolated(explain, &missing, missing.hub) &&
+                          (id = raft_set_next(&missing.running, id));)
+        if (!is_isolated(explain, &missing, id)) {
+            missing.most = (struct raft_set){0};
+            raft_set_add(&missing.most, id);
+            missing.hub = id;
+        }
+    return missing;
+}
+
 /* Advises the operator to fix the disks, if the worst outage was a leader that stayed in place
  * while disk writes hung on several voters. */
 static void add_hung_disk_advice(const struct explain *explain, struct recovery_steps *advice)
@@ -280,6 +307,7 @@ static void add_quorum_recovery_advice(const struct explain *explain, struct rec
     add_hung_disk_advice(explain, advice);
     if (!missing)
         return;
+    const struct no_quorum view = seen_from_healthy_voter(explain, *missing);
     if (quorum_slowest_write_ns(explain, missing))
         steps_add(
             advice, RECOVERY_START, "disks",
@@ -290,7 +318,7 @@ static void add_quorum_recovery_advice(const struct explain *explain, struct rec
                   "Until the membership change is complete, a majority of both the old and the new "
                   "voters must be up and able to reach each other (not simulated).");
     else
-        add_absent_voter_advice(explain, missing, advice);
+        add_absent_voter_advice(explain, &view, advice);
 }
 
 /* ---- partitions ---- */

@@ -32,7 +32,7 @@ static const char *causes_text(const struct advice *advice)
                "time.";
     if (advice->needs_faults)
         return "Cause: the combination of faults. Removing any single fault is not enough.";
-    if (advice->subject == SUBJECT_FAULT_FREE)
+    if (advice->subject == SUBJECT_FAULT_FREE || advice->is_ordinary_failover)
         return "";
     return advice->needs_no_fault
                ? "The faults in the timeline are not the cause: the problem also occurs without "
@@ -43,8 +43,9 @@ static const char *causes_text(const struct advice *advice)
 const char *necessary_causes_text(const struct advice *advice)
 {
     if (!advice->before.tried || !advice->before.scores[0].decided ||
-        (!advice->necessary.count && advice->subject <= SUBJECT_BEGINNING &&
-         (advice->is_ordinary_failover || !advice->scenario.item_count)))
+        (advice->subject <= SUBJECT_BEGINNING &&
+         (advice->is_ordinary_failover ||
+          (!advice->necessary.count && !advice->scenario.item_count))))
         return "";
     return SENTENCES(IF(advice->subject == SUBJECT_CLIENT_ADDED,
                         "raftsim added a client that waits for its writes, and found a problem "
@@ -61,20 +62,31 @@ static const char *format_quantity_to_reduce(const struct goal *goal, uint64_t a
     return amount_is_time(goal) ? str_span(amount) : str_count(amount);
 }
 
+/* Names that quantity in the system's own terms. */
+static const char *quantity_name(const struct advice *advice)
+{
+    return str(
+        "%s",
+        translate_raft_terms(&advice->scenario, goal_quantity_name(&advice->trials.goal)).text);
+}
+
 /* Returns the words that refer to the fix in a sentence. */
 static const char *changes_phrase(const struct fix *fix)
 {
     return fix->second ? "both changes" : "this change";
 }
 
-/* Returns the run's value of the quantity that advice tries to reduce: a duration or a count. Puts
- * `at_least` before the duration of an outage that had not ended. */
-static const char *quantity_to_reduce_text(const struct goal *goal, const struct score *score,
-                                           const char *at_least)
+/* Returns true if the quantity that advice tries to reduce is an outage that had not ended. */
+static bool ends_in_outage(const struct goal *goal, const struct score *score)
 {
-    bool open = goal->harm != HARM_COUNT && harm_at(goal->harm)->kind == HARM_STATE &&
-                harms_have(score->harms, goal->harm);
-    return str("%s%s", open && amount_is_time(goal) ? at_least : "",
+    return goal->harm != HARM_COUNT && harm_at(goal->harm)->kind == HARM_STATE &&
+           harms_have(score->harms, goal->harm) && amount_is_time(goal);
+}
+
+/* Returns the run's value of the quantity that advice tries to reduce: a duration or a count. */
+static const char *quantity_to_reduce_text(const struct goal *goal, const struct score *score)
+{
+    return str("%s%s", IF(ends_in_outage(goal, score), "at least "),
                format_quantity_to_reduce(goal, problem_size_to_show(goal, score)));
 }
 
@@ -107,10 +119,10 @@ static const char *fix_effect_text(const struct advice *advice, const struct fix
         return "On this seed a fault then misses the leader, so the run does not count.";
     if (is_gain_hidden_by_earlier_outage(advice, fix))
         return str("With %s, the run no longer ends in an outage.", changes_phrase(fix));
-    return str("In this run, %s goes from %s to %s%s.",
-               translate_raft_terms(&advice->scenario, goal_quantity_name(goal)).text,
-               quantity_to_reduce_text(goal, before, "at least "),
-               quantity_to_reduce_text(goal, after, "at least "),
+    if (ends_in_outage(goal, after))
+        return "This run still ends in an outage.";
+    return str("In this run, %s goes from %s to %s%s.", quantity_name(advice),
+               quantity_to_reduce_text(goal, before), quantity_to_reduce_text(goal, after),
                IF(after->terms != before->terms && goal->gauge != GAUGE_TERMS,
                   ", with %s instead of %u",
                   str_counted(after->terms, translate_raft_terms(&advice->scenario, "term").text),
@@ -128,24 +140,23 @@ static const char *other_reruns_text(const struct advice *advice, const struct f
     if (trials->goal.harm == HARM_safety)
         return str("raftsim tried %u more runs with the faults shifted by up to %s. The problem "
                    "occurred in %s of them before the fix, and in none after it.",
-                   trials->count - 1, str_span(trials->moved_ns),
-                   judgement->better == trials->count - 1 ? "all"
-                   : judgement->better                    ? str_count(judgement->better)
-                                                          : "none");
+                   fix->variant.tried - 1, str_span(trials->moved_ns),
+                   judgement->better == fix->variant.tried - 1 ? "all"
+                   : judgement->better                         ? str_count(judgement->better)
+                                                               : "none");
     if (!judgement->seeds)
         return str("The problem did not occur with %s, so the improvement may be luck.",
-                   str_counted(trials->count - 1, "other seed"));
+                   str_counted(fix->variant.tried - 1, "other seed"));
     if (is_gain_hidden_by_earlier_outage(advice, fix))
         return str("The fix also helps on %u of %s.", judgement->better,
                    str_counted(judgement->seeds, "other seed"));
     if (judgement->other_roles)
         return str("On %s, %s goes from %s to %s (median).",
-                   str_counted(judgement->seeds, "other seed"),
-                   translate_raft_terms(&advice->scenario, goal_quantity_name(&trials->goal)).text,
-                   before, after);
+                   str_counted(judgement->seeds, "other seed"), quantity_name(advice), before,
+                   after);
     if (judgement->seeds == 1)
         return str("With one other seed, it goes from %s to %s.", before, after);
-    if (judgement->better == judgement->seeds)
+    if (judgement->better == judgement->seeds && evidence_of(judgement) == EVIDENCE_CONFIRMED)
         return str("The fix was confirmed on %u other seeds, where the median goes from %s to %s.",
                    judgement->seeds, before, after);
     return str("The fix helps on %u of %u other seeds: the median goes from %s to %s.",
@@ -192,83 +203,187 @@ static const char *describe_fix(const struct advice *advice, const struct fix *f
     return JOIN(". ", instruction_text(advice, fix), fix_reason(fix), fix_effect_text(advice, fix));
 }
 
-/* Returns the median of the clients' longest wait on the other seeds. */
-static uint64_t median_wait_ns(const struct trial_variant *variant)
+/* ---- figures ---- */
+
+/* Returns the median of the clients' longest wait on the first `count` seeds, except this one. */
+static uint64_t median_wait_ns(const struct trial_variant *variant, uint32_t count)
 {
     uint64_t waits[TRIALS_MAX];
-    for (uint32_t i = 1; i < variant->tried; i++)
-        waits[i - 1] = variant->scores[i].wait_ns;
-    return lower_median(waits, variant->tried - 1);
+    for (uint32_t i = 1; i < count; i++)
+        waits[i - 1] = variant->scores[i].client_wait_ns;
+    return lower_median(waits, count - 1);
 }
 
-/* Returns ">= " if `wait_ns` is a wait that never ended in one of the variant's runs. */
-static const char *lower_bound_sign(const struct trial_variant *variant, uint64_t wait_ns)
+static const char *client_wait_text(const struct score *score)
 {
-    for (uint32_t i = 0; i < variant->tried; i++)
-        if (variant->scores[i].wait_ns == wait_ns && variant->scores[i].unended_ns)
-            return ">= ";
-    return "";
+    bool open = score->harms &
+                (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
+    return str("%s%s", IF(open, "at least "), str_span(score->client_wait_ns));
 }
 
-/* Compares the clients' wait without and with the fix. Uses the other seeds, which add a client,
- * if this run has none, or if the wait rises only there. */
+/* Returns true if the fix makes this run's clients wait noticeably longer. */
+static bool lengthens_wait(const struct advice *advice, const struct fix *fix)
+{
+    uint64_t wait_ns = fix->variant.scores->client_wait_ns;
+    return wait_ns > NS_PER_S && falls_by_a_tenth(wait_ns, advice->before.scores->client_wait_ns);
+}
+
+/* Returns true if the clients' wait in this run is the best measure of the fix's gain. */
+static bool is_gain_a_shorter_wait(const struct advice *advice, const struct fix *fix)
+{
+    const uint32_t of_service = HARM_BIT(partitions_down) | HARM_BIT(clients_unserved) |
+                                HARM_BIT(client_outage) | HARM_BIT(not_survived);
+    const struct goal *goal = &advice->trials.goal;
+    return (goal->gauge == GAUGE_WAIT || goal->gauge == GAUGE_PARTITION ||
+            harms_have(of_service, goal->harm)) &&
+           !ends_in_outage(goal, fix->variant.scores) &&
+           falls_by_a_tenth(advice->before.scores->client_wait_ns,
+                            fix->variant.scores->client_wait_ns);
+}
+
+/* Compares the clients' wait without and with the fix, if the difference matters. The other seeds
+ * always have a client, so they can show a longer wait that this run does not. */
 static const char *wait_change_text(const struct advice *advice, const struct fix *fix)
 {
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
-    uint64_t from_ns = median_wait_ns(&advice->before), to_ns = median_wait_ns(&fix->variant);
-    bool of_run = advice->scenario.client_count && !fix->judgement.other_roles &&
-                  (to_ns <= from_ns || after->wait_ns > before->wait_ns);
-    from_ns = of_run ? before->wait_ns : from_ns;
-    to_ns = of_run ? after->wait_ns : to_ns;
-    const char *from = str_span(from_ns), *to = str_span(to_ns);
+    uint64_t from_ns = median_wait_ns(&advice->before, fix->variant.tried);
+    uint64_t to_ns = median_wait_ns(&fix->variant, fix->variant.tried);
+    bool counts = !fix->judgement.other_roles;
     if (broke_safety_rule(before)) /* that run stopped early, so its wait is no baseline */
-        return IF(to_ns, "%swait %s%s", IF(!of_run, "median "),
-                  lower_bound_sign(&fix->variant, to_ns), to);
-    return IF(from_ns || to_ns, "%swait %s%s%s -> %s%s", IF(!of_run, "median "),
-              IF(to_ns > from_ns && strcmp(from, to) != 0, "RISES "),
-              lower_bound_sign(&advice->before, from_ns), from,
-              lower_bound_sign(&fix->variant, to_ns), to);
+        return IF(after->client_wait_ns > NS_PER_S, "Clients' longest wait is then %s.",
+                  client_wait_text(after));
+    if (counts && lengthens_wait(advice, fix))
+        return str("Clients wait longer: %s instead of %s.", client_wait_text(after),
+                   client_wait_text(before));
+    bool falls = falls_by_a_tenth(before->client_wait_ns, after->client_wait_ns) &&
+                 before->client_wait_ns > NS_PER_S && !ends_in_outage(&advice->trials.goal, after);
+    return SENTENCES(
+        IF(counts && (falls || is_gain_a_shorter_wait(advice, fix)),
+           "Clients' longest wait: %s to %s.", client_wait_text(before), client_wait_text(after)),
+        IF(wait_doubles(from_ns, to_ns), "In a typical other run, clients wait %s instead of %s.",
+           str_span(to_ns), str_span(from_ns)));
 }
 
-/* Returns the fix's instruction and figures, and any warning that must not wait for -v. */
-static const char *brief_fix_text(const struct advice *advice, const struct fix *fix)
+/* Names the quantity that advice tries to reduce, as in "Lost records". */
+static const char *quantity_label(const struct advice *advice)
 {
+    static const char *const articles[] = {"the number of ", "the "};
+    const char *name = quantity_name(advice);
+    for (size_t i = 0; i < countof(articles); i++)
+        if (strstr(name, articles[i]) == name)
+            name += strlen(articles[i]);
+    return str_capital(name);
+}
+
+/* Returns the fix's gain in this run, or the median gain if only the other runs show one. */
+static const char *gain_text(const struct advice *advice, const struct fix *fix)
+{
+    const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct goal *goal = &advice->trials.goal;
     const struct fix_result *judgement = &fix->judgement;
-    const char *harm =
-        judgement->other_roles
-            ? str("median %s -> %s", format_quantity_to_reduce(goal, judgement->median_before),
-                  format_quantity_to_reduce(goal, judgement->median))
-        : is_gain_hidden_by_earlier_outage(advice, fix)
-            ? "the run no longer ends in an outage"
-            : str("%s -> %s", quantity_to_reduce_text(goal, advice->before.scores, ">= "),
-                  quantity_to_reduce_text(goal, fix->variant.scores, ">= "));
-    const char *wait = wait_change_text(advice, fix);
+    if (!judgement->other_roles) {
+        if (is_gain_a_shorter_wait(advice, fix))
+            return "";
+        if (is_gain_hidden_by_earlier_outage(advice, fix))
+            return "The run no longer ends in an outage.";
+        if (ends_in_outage(goal, after))
+            return "This run still ends in an outage.";
+    }
+    if (judgement->other_roles ||
+        (!falls_by_a_tenth(problem_size_to_show(goal, before), problem_size_to_show(goal, after)) &&
+         falls_by_a_tenth(judgement->median_before, judgement->median)))
+        return str("%s in a typical other run: %s to %s.", quantity_label(advice),
+                   format_quantity_to_reduce(goal, judgement->median_before),
+                   format_quantity_to_reduce(goal, judgement->median));
+    return str("%s%s: %s to %s.", quantity_label(advice),
+               IF(after->hides_outage && amount_is_time(goal), ", judged by the old timeout"),
+               quantity_to_reduce_text(goal, before), quantity_to_reduce_text(goal, after));
+}
+
+/* Says on how few runs the fix rests, or "" if the sign test has confirmed it. */
+static const char *few_runs_text(const struct fix *fix)
+{
+    uint32_t runs = fix->judgement.harmed + !fix->judgement.other_roles;
+    if (evidence_of(&fix->judgement) == EVIDENCE_CONFIRMED)
+        return "";
+    return runs ? str("This rests on only %s with the problem.", str_counted(runs, "run"))
+                : "No comparable run had the harm.";
+}
+
+static const char *evidence_text(const struct fix *fix)
+{
+    const struct fix_result *judgement = &fix->judgement;
+    if (evidence_of(judgement) != EVIDENCE_CONFIRMED)
+        return few_runs_text(fix);
+    return str("Better in %u of %u other runs%s.", judgement->wins, judgement->pairs,
+               IF(judgement->pairs * 2 < fix->variant.tried, " with the problem"));
+}
+
+/* Says what the fix costs in a rolling restart and in one crash, if that matters. */
+static const char *routine_costs_text(const struct fix *fix)
+{
+    static const char *const names[ROUTINE_COUNT] = {"a rolling restart", "a single crash"};
+    struct strs sentences = {0};
+    for (enum routine routine = 0; routine < ROUTINE_COUNT; routine++) {
+        const struct routine_cost *cost = &fix->routines[routine];
+        if (cost->harms)
+            strs_add(&sentences,
+                     str("But with %s, the cluster %s in %s.", changes_phrase(fix),
+                         harm_at(harms_first_in_table(cost->harms))->predicate, names[routine]));
+        if (wait_doubles(cost->wait_before_ns, cost->wait_ns) ||
+            (cost->harms && falls_by_a_tenth(cost->wait_ns, cost->wait_before_ns)))
+            strs_add(&sentences, str("In %s, clients then wait %s instead of %s.", names[routine],
+                                     str_span(cost->wait_ns), str_span(cost->wait_before_ns)));
+    }
+    return strs_join(sentences, " ");
+}
+
+/* ---- the list of fixes ---- */
+
+/* Returns the fix's instruction and figures. */
+static const char *brief_effect_text(const struct advice *advice, const struct fix *fix)
+{
     return SENTENCES(
-        str("%s: %s.", fix->second ? fix->both_instructions : instruction_text(advice, fix),
-            JOIN("; ", strcmp(wait, str("wait %s", harm)) != 0 ? harm : "", wait,
-                 IF(!judgement->seeds, "on this seed only"),
-                 IF(judgement->left != HARM_COUNT, "leaves %s", harm_at(judgement->left)->name),
-                 IF(fix->still_misses.count, "still misses %s", strs_and(fix->still_misses)),
-                 IF(fix->breaks.count, "breaks %s", strs_and(strs_first(fix->breaks, 1))))),
-        IF(fix->effort == EFFORT_RISKY, "Cost: %s.", fix_price(fix)));
+        str("%s.", fix->second ? fix->both_instructions : instruction_text(advice, fix)),
+        gain_text(advice, fix), wait_change_text(advice, fix));
+}
+
+/* Adds the evidence, and any warning that must not wait for -v. */
+static const char *brief_fix_text(const struct advice *advice, const struct fix *fix)
+{
+    return SENTENCES(
+        brief_effect_text(advice, fix), evidence_text(fix),
+        IF(fix->judgement.left != HARM_COUNT, "Most runs still %s.",
+           harm_at(fix->judgement.left)->predicate),
+        IF(fix->still_misses.count, "It still misses %s.", strs_and(fix->still_misses)),
+        IF(fix->breaks.count, "It breaks %s.", strs_and(strs_first(fix->breaks, 1))),
+        routine_costs_text(fix), IF(fix->effort == EFFORT_RISKY, "Cost: %s.", fix_price(fix)));
 }
 
 static const char *full_fix_text(const struct advice *advice, const struct fix *fix)
 {
-    const char *wait = wait_change_text(advice, fix);
     return SENTENCES(describe_fix(advice, fix), other_reruns_text(advice, fix),
-                     IF(*wait, "Clients' %s.", wait), drawbacks_text(fix));
+                     fix->judgement.seeds ? few_runs_text(fix) : "", wait_change_text(advice, fix),
+                     routine_costs_text(fix), drawbacks_text(fix));
 }
 
-/* Returns the first confirmed fix that does not raise the clients' wait, or else the first. */
+/* Returns the first confirmed fix that does not lengthen the clients' wait, or else the first. */
 static const struct fix *fix_to_try(const struct advice *advice)
 {
     const struct fix *fixes = advice->fixes.items;
     for (size_t i = 0; i < advice->fixes.count && fixes[i].helps; i++)
-        if (fixes[i].variant.scores->wait_ns <= advice->before.scores->wait_ns)
+        if (!lengthens_wait(advice, &fixes[i]))
             return &fixes[i];
     return fixes;
+}
+
+/* Returns the heading of the best fix that keeps the fault. */
+static enum fix_group first_group(const struct advice *advice)
+{
+    for (size_t i = 0; i < advice->fixes.count; i++)
+        if (fix_group_of(&advice->fixes.items[i]) != GROUP_REMOVE_CAUSE)
+            return fix_group_of(&advice->fixes.items[i]);
+    return GROUP_SURVIVE;
 }
 
 /* Lists every confirmed fix under its heading. Without -v, only one has a command. */
@@ -277,15 +392,18 @@ static void list_confirmed_fixes(const struct explain *explain, const struct adv
 {
     static const char *const headings[FIX_GROUP_COUNT] = {
         "End it now:", "Survive it next time:", "Remove the cause:"};
+    const enum fix_group first = first_group(advice);
+    const enum fix_group groups[] = {first, first == GROUP_SURVIVE ? GROUP_END_NOW : GROUP_SURVIVE,
+                                     GROUP_REMOVE_CAUSE};
     bool brief = is_brief(explain), only_removals = true, missed = false;
     uint32_t number = 0;
-    for (enum fix_group group = 0; group < FIX_GROUP_COUNT; group++)
+    for (const enum fix_group *group = groups; group < groups + countof(groups); group++)
         for (size_t i = 0, listed = 0; i < advice->fixes.count; i++) {
             const struct fix *fix = &advice->fixes.items[i];
-            if (!fix->helps || fix_group_of(fix) != group)
+            if (!fix->helps || fix_group_of(fix) != *group)
                 continue;
             if (!listed++)
-                lines_add(lines, "group", headings[group])->heading = true;
+                lines_add(lines, "group", headings[*group])->heading = true;
             lines_add(lines, str_count(++number),
                       (brief ? brief_fix_text : full_fix_text)(advice, fix));
             if (!brief && fix->traits & TUNABLE)
@@ -297,87 +415,111 @@ static void list_confirmed_fixes(const struct explain *explain, const struct adv
         }
     if (only_removals)
         lines_add(lines, "settings", "No setting that raftsim tried helped without a drawback.");
-    if (brief)
-        lines_add(lines, "figures",
-                  str("%s, and the clients' wait. Checked on %s%s.",
-                      str_capital(translate_raft_terms(&advice->scenario,
-                                                       goal_quantity_name(&advice->trials.goal))
-                                      .text),
-                      str_counted(advice->trials.count, "run"),
-                      IF(advice->objective_seeds, ", and objectives on %s",
-                         str_counted(advice->objective_seeds, "seed"))));
-    else if (missed && !advice->before.scores->missed)
+    if (!brief && missed && !advice->before.scores->missed)
         lines_add(lines, "expected",
                   "If you apply a fix, you may need to update the scenario's checks.");
 }
 
+/* ---- trade-offs ---- */
+
 /* Says why a tempting fix is not advised. */
-static const char *objection_text(const struct fix *fix, bool trades_harms)
+static const char *objection_text(const struct fix *fix)
 {
+    if (fix->misses)
+        return str("But it misses the %s %s.", fix->misses_check ? "check" : "objective",
+                   fix->misses);
     if (fix->loss)
         return str("But across all seeds the result is worse: %s.", fix->loss);
+    if (adds_harm_to_routine(fix))
+        return routine_costs_text(fix);
     if (fix->fatal_zone)
         return str("But the cluster would not survive the loss of %s.", fix->fatal_zone);
     if (fix->judgement.single_voter)
         return "But the cluster then has a single voter and cannot survive any failure.";
-    if (trades_harms)
-        return str("But the change caused a less serious problem: more runs %s.",
-                   harm_at(fix->judgement.added)->predicate);
-    return "The change prevents the elections, but clients wait for the old leader instead.";
+    if (fix->judgement.level != LEVEL_SAME && fix->judgement.added != HARM_COUNT)
+        return str("But more runs then %s.", harm_at(fix->judgement.added)->predicate);
+    return fix->lengthens
+               ? "The change prevents the elections, but clients wait for the old leader instead."
+               : "But its shorter timeout may depose a healthy leader.";
 }
 
-/* Appends a line about a tempting fix, and why it is not advised. For example, longer timeouts can
- * stop elections without helping clients. Returns that fix's kind, so that the caller does not list
- * the fix again, or NULL if there is no such fix. Settings that would have saved lost data each get
- * a line, and are not returned. */
-static const struct fix_kind *add_trade_off_lines(const struct advice *advice, struct lines *lines)
+static bool saves_data(const struct advice *advice, const struct fix *fix)
+{
+    return advice->trials.goal.harm == HARM_data_lost && fix->effort == EFFORT_SETTING &&
+           !fix->second;
+}
+
+static void add_trade_off_line(const struct explain *explain, const struct advice *advice,
+                               const struct fix *fix, struct lines *lines)
+{
+    lines_add(lines, "trade-off",
+              SENTENCES(saves_data(advice, fix)
+                            ? "Consider this only if data matters more than availability."
+                            : "raftsim does not advise the following change.",
+                        is_brief(explain)
+                            ? brief_effect_text(advice, fix)
+                            : SENTENCES(describe_fix(advice, fix), wait_change_text(advice, fix)),
+                        fix->works ? few_runs_text(fix) : "", objection_text(fix)));
+    if (fix->undoes_cause)
+        add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
+}
+
+/* Returns true if the fix is not advised, but must be shown in any case: it undoes a named cause,
+ * or only a routine speaks against it. Of each kind, only the best fix is shown. */
+static bool is_essential_trade_off(const struct advice *advice, const struct fix *fix)
+{
+    for (const struct fix *other = advice->fixes.items; other < fix; other++)
+        if (is_same_kind_of_fix(other, fix) &&
+            (other->helps || other->undoes_cause || adds_harm_to_routine(other)))
+            return false;
+    return !fix->helps && (fix->undoes_cause || adds_harm_to_routine(fix));
+}
+
+/* Appends a line about one more tempting fix, and why it is not advised. For example, longer
+ * timeouts can stop elections without helping clients. Returns that fix's kind, so that the caller
+ * does not list the fix again, or NULL if there is no such fix. Settings that would have saved lost
+ * data each get a line, and are not returned. */
+static const struct fix_kind *add_tempting_fixes(const struct explain *explain,
+                                                 const struct advice *advice, struct lines *lines)
 {
     const struct score *before = advice->before.scores;
     const struct fix *best = advice->fixes.items;
     for (size_t i = 0; i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
         const struct fix_result *judgement = &fix->judgement;
-        bool saves_data = advice->trials.goal.harm == HARM_data_lost &&
-                          fix->effort == EFFORT_SETTING && !fix->second;
-        bool gains = judgement->level == LEVEL_GONE &&
+        bool saves = saves_data(advice, fix);
+        bool gains = judgement->level == LEVEL_GONE && evidence_of(judgement) != EVIDENCE_CHANCE &&
                      (!best->helps || best->judgement.level != LEVEL_GONE ||
-                      ((judgement->single_voter || saves_data) && fix->effort < best->effort));
+                      ((judgement->single_voter || saves) && fix->effort < best->effort));
         bool trades = judgement->added != HARM_COUNT && judgement->added > advice->trials.goal.harm;
         bool steadies = fix->lengthens && before->changes >= 2 && !fix->variant.scores->changes;
         if (fix->helps && fix->lengthens)
             return NULL;
-        if (fix->helps ||
+        if (fix->helps || is_essential_trade_off(advice, fix) ||
             !(fix->loss || fix->fatal_zone || (gains && (trades || judgement->single_voter)) ||
               (steadies && judgement->level == LEVEL_SAME)))
             continue;
-        lines_add(lines, "trade-off",
-                  SENTENCES(saves_data
-                                ? "Consider this only if data matters more than availability."
-                                : "raftsim does not advise the following change.",
-                            describe_fix(advice, fix), objection_text(fix, gains && trades)));
+        add_trade_off_line(explain, advice, fix, lines);
         /* for lost data, keep looping to list every setting that would have saved it */
-        if (!saves_data)
+        if (!saves)
             return fix->kind;
     }
     return NULL;
 }
 
-/* Appends a line about the best fix that is rejected only because it misses an objective. Returns
- * false if there is none. */
-static bool add_objective_conflict_line(const struct advice *advice, struct lines *lines)
+/* Appends the trade-offs that are always shown. With `conflict`, also appends the best fix that is
+ * rejected only because it misses an objective. Returns false if there is no such line. */
+static bool add_essential_trade_offs(const struct explain *explain, const struct advice *advice,
+                                     bool conflict, struct lines *lines)
 {
+    uint32_t count = lines->count;
     for (size_t i = 0; i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
-        if (!fix->misses)
-            continue;
-        lines_add(lines, "trade-off",
-                  str("The following change helps, but is not advised because it misses the "
-                      "%s %s. %s",
-                      fix->misses_check ? "check" : "objective", fix->misses,
-                      describe_fix(advice, fix)));
-        return true;
+        if (is_essential_trade_off(advice, fix) || (conflict && fix->misses))
+            add_trade_off_line(explain, advice, fix, lines);
+        conflict &= !fix->misses;
     }
-    return false;
+    return lines->count > count;
 }
 
 /* Suggests an operator action that prevents the safety violation in most runs. Used when no fix
@@ -458,7 +600,7 @@ static const char *no_harm_text(const struct advice *advice, bool any)
     uint32_t losses = advice->before.scores[0].losses;
     return str("This run had no harm%s. %s",
                IF(losses > 1, ", but the cluster lost its leader %s", str_counted(losses, "time")),
-               any ? "These changes would shorten the wait."
+               any ? "These changes would make its impact smaller still."
                    : "raftsim found no change to advise.");
 }
 
@@ -543,7 +685,7 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
     }
     if (any)
         list_confirmed_fixes(explain, advice, &lines);
-    bool conflicts = !(any && brief) && add_objective_conflict_line(advice, &lines);
+    bool conflicts = add_essential_trade_offs(explain, advice, !(any && brief), &lines);
     if (!any && !safer && !conflicts && !advice->is_ordinary_failover)
         lines_add(&lines, "none", why_no_fix_text(advice));
     if (!(any && brief) && advice->objective_seeds)
@@ -553,9 +695,10 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
     if (advice->is_ordinary_failover)
         add_simulation_limits_line(explain, &lines);
     if (!brief)
-        list_unhelpful_fixes(advice, safer ? safer : add_trade_off_lines(advice, &lines), &lines);
+        list_unhelpful_fixes(advice, safer ? safer : add_tempting_fixes(explain, advice, &lines),
+                             &lines);
     else if (advice->trials.goal.harm == HARM_data_lost)
-        add_trade_off_lines(advice, &lines);
+        add_tempting_fixes(explain, advice, &lines);
     if (advice->why_not_shorter)
         lines_add(&lines, "not tried",
                   str("Shorter server timeouts are not advised. %s",

@@ -6,6 +6,7 @@
 #include "sim/explain/trials/trial.h"
 #include "sim/observe/harms/churn.h"
 #include "sim/observe/harms/outages.h"
+#include "sim/study/batch/batch.h"
 #include "sim/study/sides/deposed.h"
 
 /* How advice measures each harm. A harm that lasts to the end of the run is counted, because its
@@ -81,23 +82,14 @@ static uint64_t longest_wait_with_unended_ns(const struct run *run, const struct
     return longest_ns;
 }
 
-/* Returns the longest client wait in a run with Kafka consumers. Also checks the harm
- * client-outage, because no metric includes the time in which a group cannot commit offsets. */
-static uint64_t consumer_wait_ns(const struct run *run)
-{
-    const struct harm_sign *ended = &run->account.signs[HARM_client_outage];
-    return max_u64(metric_ns(run, "client.wait_ms"), ended->count == 1 ? ended->length_ns : 0);
-}
-
-/* Returns the longest time that a client waited, or that a Kafka partition accepted no writes.
+/* Returns the clients' longest wait, or the longest outage of a partition if there is no client.
  * Without topics, leaves out the wait for the first leader if that election took no longer than a
  * normal failover. */
 static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *view)
 {
     if (measures_of_topics(run->measures))
-        return max_u64(max_u64(metric_ns(run, "produce.stall_ms"),
-                               run->scenario->consumer_count ? consumer_wait_ns(run) : 0),
-                       metric_ns(run, "partition.longest_outage_ms"));
+        return metric_ns(run, run->scenario->client_count ? "client.wait_ms"
+                                                          : "partition.longest_outage_ms");
     const struct episode *start;
     measures_episodes(run->measures, &start);
     bool ordinary =
@@ -235,6 +227,12 @@ static uint64_t longest_partition_downtime_ns(const struct run *run, const struc
     return longest_ns;
 }
 
+/* Returns the wait that `run` reports, unless there is none or an outage never ended. */
+static uint64_t reported_wait_ns(const struct score *score)
+{
+    return score->client_wait_ns && !score->unended_ns ? score->client_wait_ns : score->wait_ns;
+}
+
 /* Returns the run's value of the quantity that advice tries to reduce: a count, or a time in ns. */
 static uint64_t measure_quantity_to_reduce(const struct run *run, const struct goal *goal,
                                            const struct score *score)
@@ -260,7 +258,7 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
     case GAUGE_LEADERLESS:
         return score->leaderless_ns;
     case GAUGE_WAIT:
-        return score->wait_ns;
+        return reported_wait_ns(score);
     case GAUGE_TERMS:
         return count_unnecessary_terms(run);
     case GAUGE_CATCH_UP:
@@ -285,6 +283,8 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .unended_ns = ends_waiting ? unended_wait_ns(run, goal) : 0,
         .wait_ns =
             ends_waiting ? longest_wait_with_unended_ns(run, goal) : longest_wait_ns(run, &view),
+        .client_wait_ns = metric_ns(run, "client.wait_ms"),
+        .hides_outage = run->yardstick.hidden.count > 0,
         .catch_up_ns = longest_catch_up_ns(run, goal),
         .failover_ns = ordinary_failover_max_ns(&view, measures_of_topics(run->measures)),
         .terms = count_scored_terms(run),
@@ -292,7 +292,7 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .missed = run->missed_count > 0,
         .library_failed = judge_library_failed(&run->cluster->stream->judge),
         .hash = run->trace_hash,
-        .events = run->cluster->events,
+        .events = run_cost(run),
     };
     score.ordinary = !score.harms && score.wait_ns <= score.failover_ns;
     score_raft_leader_losses(run, goal, &score);
@@ -321,7 +321,6 @@ struct goal goal_of(const struct run *run, enum gauge harmless)
         count == 1 ? outages[0].terms > 1 || outages[0].outcome == OUTCOME_OPEN ||
                          goal.harm == HARM_long_outage
                    : outage_duration_ns(run, &outages[0]) > ordinary_failover_max_ns(&view, false);
-    goal.with_consumers = run->scenario->consumer_count > 0;
     goal.shows_catch_up = goal.harm == HARM_followers_behind && longest_catch_up_ns(run, &goal);
     goal.of_partitions = measures_of_topics(run->measures);
     goal.gauge = goal.harm == HARM_COUNT ? harmless : harm_gauges[goal.harm].gauge;
@@ -346,14 +345,14 @@ const char *goal_quantity_name(const struct goal *goal)
 {
     static const char *const names[] = {[GAUGE_LEADERLESS] = "the time without a leader",
                                         [GAUGE_PARTITION] = "the longest partition outage",
-                                        [GAUGE_WAIT] = "the longest client outage",
+                                        [GAUGE_WAIT] = "the longest time without service",
                                         [GAUGE_TERMS] = "the number of unnecessary terms",
                                         [GAUGE_CATCH_UP] =
                                             "the time spent catching up from snapshots",
                                         [GAUGE_LATENCY] = "the measured latency"};
     enum gauge shown = shown_gauge(goal);
-    if (shown == GAUGE_WAIT && goal->of_partitions && !goal->with_consumers)
-        return "the longest write stall";
+    if (goal->harm == HARM_data_lost && goal->of_partitions)
+        return "the number of lost records";
     return names[shown] ? names[shown] : harm_gauges[goal->harm].name;
 }
 
@@ -368,5 +367,5 @@ uint64_t problem_size_to_show(const struct goal *goal, const struct score *score
         return score->leaderless_ns;
     if (goal->shows_catch_up)
         return score->catch_up_ns;
-    return shown_gauge(goal) == GAUGE_WAIT ? score->wait_ns : score->amount;
+    return shown_gauge(goal) == GAUGE_WAIT ? reported_wait_ns(score) : score->amount;
 }

@@ -13,9 +13,8 @@
 struct goal {
     enum harm_id harm; /* the most serious harm, or the sentinel HARM_COUNT for none */
     enum gauge gauge;
-    bool with_start;    /* the startup election counts as time without a leader */
-    bool of_partitions; /* the scenario has topics */
-    bool with_consumers;
+    bool with_start;     /* the startup election counts as time without a leader */
+    bool of_partitions;  /* the scenario has topics */
     bool shows_catch_up; /* lagging followers are shown as the time spent on snapshots */
     uint32_t finding;    /* GAUGE_LATENCY: position in the run's findings */
     /* The extra time of the explained run. Every score counts an outage that never ends until this
@@ -43,8 +42,10 @@ struct score {
     uint32_t outweighed;
     /* the value of the quantity that advice tries to reduce; times are in ns */
     uint64_t amount;
-    uint64_t leaderless_ns, wait_ns, catch_up_ns;
-    uint64_t unended_ns;  /* the longest wait that never ended, or 0 */
+    uint64_t leaderless_ns, catch_up_ns;
+    uint64_t client_wait_ns; /* the metric client.wait_ms, or 0 without a client */
+    uint64_t wait_ns;    /* the longest time without service, even if no client was there to wait */
+    uint64_t unended_ns; /* the longest wait that never ended, or 0 */
     uint64_t failover_ns; /* the time allowed for an ordinary failover */
     uint32_t terms, losses;
     uint32_t changes; /* leaders elected after the first */
@@ -54,7 +55,9 @@ struct score {
     /* `decided`: the run gave a result. `missed`: the run failed an expectation. */
     bool decided, missed;
     bool library_failed; /* HARM_safety is due to a failed library, not a broken rule */
-    uint64_t hash, events;
+    bool hides_outage;   /* the times include outages that only the fix's longer timeout hides */
+    uint64_t hash;
+    uint64_t events; /* the run's cost, which includes its packets */
 };
 
 /* Returns true if the run broke a safety rule. Such a run stops early, which may hide other

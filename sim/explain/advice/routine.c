@@ -1,0 +1,120 @@
+/* Tests what a change of settings costs in everyday operation. A setting that helps against the
+ * scenario's faults stays in place, so it must also get through a rolling restart and one crash. */
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/explain/advice/advice.h"
+
+/* A cost is reported if most of these seeds show it. The first seed decides whether to run them. */
+enum { SEEDS = 3 };
+/* A server stays down for at least this long, so that waiting for it counts as a harm. */
+#define DOWN_LEAST_NS (3 * NS_PER_S)
+
+/* Returns true if the fix concerns the brokers, rather than the nodes that run Raft. */
+static bool concerns_brokers(const struct scenario *scenario, const struct fix *fix)
+{
+    return scenario->layout.topic_count &&
+           !strstr(strs_join(fix->variant.sets, " "), "cluster.raft.");
+}
+
+/* Returns the changes that replace the scenario's faults and checks with the routine. `pause_ns` is
+ * the time that the cluster gets to recover from each step. */
+static struct trial_variant plan_routine(const struct scenario *scenario, enum routine routine,
+                                         bool of_brokers, uint64_t pause_ns)
+{
+    static const char *const keys[] = {"chaos",   "until",        "expect",
+                                       "windows", OBJECTIVES_KEY, "expected_harms"};
+    struct trial_variant plan = {0};
+    uint64_t start_ns = pause_ns, down_ns = max_u64(pause_ns, DOWN_LEAST_NS);
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        start_ns = max_u64(start_ns, scenario->clients[i].from_ns + pause_ns / 2);
+    for (size_t i = 0; i < countof(keys); i++)
+        if (strstr(scenario->text, str("\"%s\"", keys[i])))
+            variant_add_override(&plan, "%s=null", keys[i]);
+    uint64_t turn_ns = distribution_high(&scenario->startup) + pause_ns, turns = 1;
+    const char *step;
+    if (routine == ROUTINE_ROLLING_RESTART) {
+        down_ns = DOWN_LEAST_NS;
+        turn_ns += down_ns;
+        turns = raft_set_count(of_brokers ? &scenario->brokers : &scenario->members.voters);
+        step = str("\"do\": \"stop\", \"node\": \"each:%s\", \"every\": \"%s\"",
+                   of_brokers ? "broker" : "controller", duration_write(turn_ns).text);
+    } else {
+        turn_ns += down_ns;
+        step = str("\"do\": \"crash\", \"node\": \"%s\"",
+                   of_brokers ? str("partition-leader:%s/0", scenario->topic_names[0]) : "leader");
+    }
+    variant_add_override(&plan, "timeline=[{\"at\": \"%s\", %s, \"for\": \"%s\"}]",
+                         duration_write(start_ns).text, step, duration_write(down_ns).text);
+    variant_add_override(&plan, "duration=%s", duration_write(start_ns + turns * turn_ns).text);
+    return plan;
+}
+
+/* Runs the routine on `count` seeds, after the unused trial 0, which would add no client. The
+ * scenario's own timeouts decide what counts as a harm. Returns false if a run has no result. */
+static bool run_routine(struct trials *search, const struct scenario *scenario,
+                        struct trial_variant *plan, uint32_t count)
+{
+    struct trials trials = {scenario, .goal.harm = HARM_COUNT, .seed = search->seed,
+                            .jobs = search->jobs, .event_limit = search->event_limit};
+    plan->tried += !plan->tried;
+    trials_run(&trials, plan, 1 + count);
+    search->spent += trials.spent;
+    for (uint32_t i = 1; i <= count; i++)
+        if (!plan->scores[i].decided)
+            return false;
+    return true;
+}
+
+struct routine_cost compare_routine_runs(const struct score *before, const struct score *after,
+                                         uint32_t count)
+{
+    uint64_t waits[2][SEEDS];
+    uint32_t old_harms = 0;
+    must(count <= SEEDS);
+    for (uint32_t i = 0; i < count; i++) {
+        old_harms |= harms_not_new_after(before[i].harms);
+        waits[0][i] = before[i].client_wait_ns;
+        waits[1][i] = after[i].client_wait_ns;
+    }
+    struct routine_cost cost = {.wait_before_ns = lower_median(waits[0], count),
+                                .wait_ns = lower_median(waits[1], count)};
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        uint32_t runs = 0;
+        for (uint32_t i = 0; i < count; i++)
+            runs += harms_have(after[i].harms & ~old_harms, id);
+        cost.harms |= (uint32_t)(runs * 2 > count) << id;
+    }
+    return cost;
+}
+
+bool harms_routines(struct advice *advice, struct fix *fix)
+{
+    const struct scenario *scenario = &advice->scenario;
+    struct scenario changed;
+    if (!fix->is_setting && fix->effort != EFFORT_RISKY)
+        return false;
+    bool valid = apply_variant(&fix->variant, scenario, &changed);
+    must(valid);
+    uint64_t pause_ns = round_up(max_u64(scenario_ordinary_failover_max_ns(scenario),
+                                         scenario_ordinary_failover_max_ns(&changed)),
+                                 2);
+    for (enum routine routine = 0; routine < ROUTINE_COUNT; routine++) {
+        struct trial_variant after =
+            plan_routine(scenario, routine, concerns_brokers(scenario, fix), pause_ns);
+        struct trial_variant *before = &advice->routines[routine];
+        struct routine_cost *cost = &fix->routines[routine];
+        if (!variant_equals(before, &after))
+            *before = after;
+        for (uint32_t count = 1; count <= SEEDS; count += SEEDS - 1) {
+            bool ran = run_routine(&advice->trials, scenario, before, count) &&
+                       run_routine(&advice->trials, &changed, &after, count);
+            *cost = ran ? compare_routine_runs(before->scores + 1, after.scores + 1, count)
+                        : (struct routine_cost){0};
+            if (!cost->harms && !wait_doubles(cost->wait_before_ns, cost->wait_ns))
+                break;
+        }
+    }
+    scenario_close(&changed);
+    return adds_harm_to_routine(fix);
+}
