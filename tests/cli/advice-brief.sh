@@ -14,7 +14,7 @@ for scenario in majority-lost kraft-zone-lost i6-persist-after-send half-link-tc
     run_explain "$scenario"
     holds "the advice for $scenario has at most 20 lines" advice_has_at_most_20_lines
 done
-holds "the best fix has its evidence and its command" advised Survive "Turn pre-vote on" "Time without a leader: " "--set"
+holds "the best fix has its evidence and its command" advised Survive "Turn pre-vote on" "Unnecessary terms: 15 to 0." "--set"
 holds "removing the fault is listed as the cause" advised Remove "Fix the network"
 holds "changes that did not help are left out" lacks "did not help"
 run_explain half-link-tcp -v

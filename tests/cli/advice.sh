@@ -61,7 +61,7 @@ explain_raft_scenario etcd-3.5 3 '{"at": "9s", "do": "disk-slow", "node": "leade
 holds "faster disks count although the second fault then never comes" advised 1 "faster, healthy disks"
 holds "and no shorter timeout is tried on a leader that ran" lacks -E "[Hh]alve"
 holds "the page of cures fits 80 columns" fits
-explain_raft_scenario nomad 3 '{"at": "20s", "do": "slow", "node": "n1", "add": "800ms", "for": "20s"}'
+explain_raft_scenario nomad 3 '{"at": "20s", "do": "slow", "node": "n1", "add": "800ms", "for": "20s"}' --set 'expect={"client.wait_ms": "<= 1s"}'
 holds "a starved server gets more CPU" advised Remove "enough CPU"
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "pause", "node": "leader", "for": "4s"}, {"at": "40s", "do": "pause", "node": "leader", "for": "4s"}'
 holds "a timeout that outlasts pauses is named, but not advised" says "does not advise the following change. Lengthen" "prevents the elections, but clients wait"
@@ -126,7 +126,7 @@ tells "a restart that was an accident gets none" "had no harm"
 explain_raft_scenario etcd-3.5 5 '{"at": "9s", "do": "pause", "node": "n5", "for": "1s"}, {"at": "20s", "do": "crash", "node": ["n2", "n3"]},
  {"at": "30s", "do": "crash", "node": "n4"}'
 tells "the cause is the faults without which there is no harm" "Cause: a combination of the crash of n2 and n3 (line 4), the crash of n4 (line 5) and dead servers"
-explain_raft_scenario etcd-3.5 5 '{"at": "20s", "do": "pause", "node": ["n1", "n4"], "for": "9s"}'
+explain_raft_scenario etcd-3.5 5 '{"at": "20s", "do": "pause", "node": ["n1", "n4"], "for": "9s"}' "${hurry[@]}"
 tells "and of their nodes those that matter" "Cause: the process pause on n1 and n4 (line 4; n1 matters most)."
 zones='cluster.zones={"eu.a": ["n1", "n2"], "eu.b": ["n3"]}'
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "crash", "node": "n1", "for": "20s"}, {"at": "20s", "do": "crash", "node": "n2", "for": "20s"}' --set "$zones"

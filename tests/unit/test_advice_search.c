@@ -240,6 +240,17 @@ TEST_EACH(a_setting_is_run_through_a_rolling_restart_and_a_crash, 0, countof(rou
 }
 END_TEST
 
+TEST(the_budget_counts_the_packets_of_large_commands)
+{
+    struct advised *it = advised_run(
+        SECONDS(5) ETCD ", 'network': {'transport': 'tcp', 'latency': '1ms', 'bandwidth': "
+                        "'100Mbit/s'}" THEN(DO("2s", "propose", "'count': 9, 'size': '900kB'")));
+    const struct goal goal = goal_of(it->run, GAUGE_WAIT);
+    ck_assert_uint_gt(score_of(it->run, &goal).events, 5 * it->run->cluster->events);
+    advised_free(it);
+}
+END_TEST
+
 TEST_EACH(recovery_steps_name_the_servers_that_must_return, 0, countof(recoveries))
 {
     struct advised *it = advised_run(recoveries[_i].scenario);

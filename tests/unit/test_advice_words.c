@@ -25,7 +25,8 @@
     GOAL(long_outage, LEADERLESS), .before = OUTAGE_OF(20, .client_wait_ns = 30 * S, .changes = 2)
 #define LOSS GOAL(data_lost, COUNT), .before = RUNS(.amount = 184)
 #define UNSAFE                                                                                     \
-    GOAL(safety, COUNT), .before = RUNS(.amount = 1, .harms = HARM_BIT(safety), .client_wait_ns = 30 * S)
+    GOAL(safety, COUNT),                                                                           \
+        .before = RUNS(.amount = 1, .harms = HARM_BIT(safety), .client_wait_ns = 30 * S)
 #define ENDLESS GOAL(no_leader, COUNT), .before = OUTAGE_OF(20, .harms = HARM_BIT(no_leader))
 #define ORDINARY(lost)                                                                             \
     GOAL(COUNT, LEADERLESS), .before = OUTAGE_OF(20, .losses = (lost)), .is_ordinary_failover = true
@@ -40,8 +41,8 @@ static const struct fix_kind a = {.does = "Do A: it works", .price = "money"}, b
 #define RATED(level, left, added, ...)                                                             \
     .judgement = {LEVEL_##level, HARM_##left, HARM_##added, __VA_ARGS__}
 #define ON(count, improved)                                                                        \
-    .seeds = (count), .harmed = (count), .pairs = (count), .better = (improved), .wins = (improved), \
-    .median_before = 21 * S, .median = 3 * S
+    .seeds = (count), .harmed = (count), .pairs = (count), .better = (improved),                \
+    .wins = (improved), .median_before = 21 * S, .median = 3 * S
 #define SHORTER .variant = OUTAGE_OF(2, .client_wait_ns = 4 * S, .changes = 1)
 #define CURES RATED(GONE, COUNT, COUNT, ON(8, 8))
 #define HELPS .helps = true, CURES, SHORTER

@@ -208,6 +208,8 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
         search->budget * (SINGLES_SHARE - NECESSARY_SHARE) / 100 / FIXES_EXPECTED / events;
     trials_run(trials, &advice->before,
                (uint32_t)min_u64(min_u64(trials->count, SCREENING_TRIALS), max_u64(affordable, 1)));
+    /* A trial's actions are optional, so it may stop waiting for an endless outage sooner. */
+    advice->before.scores->client_wait_ns = score_of(run, &goal).client_wait_ns;
 }
 
 /* ---- screening ---- */
@@ -232,12 +234,14 @@ static bool shortens_timeout_too_much(struct advice *advice, const struct fix *f
 }
 
 /* Returns true if the fix is not worth a rerun. Only a harm justifies giving up a
- * protection, and an ordinary failover is no reason to remove its fault. Shorter timeouts are
- * skipped if they are risky, or if a running leader was already deposed with the current ones. */
+ * protection, and an ordinary failover is no reason to remove its fault or a server. Shorter
+ * timeouts are skipped if they are risky, or if a running leader was already deposed with the
+ * current ones. */
 static bool should_skip_fix(struct advice *advice, const struct fix *fix)
 {
     return (advice->trials.goal.harm == HARM_COUNT && fix->effort == EFFORT_RISKY) ||
-           (advice->is_ordinary_failover && fix->traits & REMOVES_FAULTS && !fix->condition) ||
+           (advice->is_ordinary_failover && fix->traits & (REMOVES_FAULTS | LOSES_SERVER) &&
+            !fix->condition) ||
            shortens_timeout_too_much(advice, fix, true) ||
            (fix->shortens && advice->before.scores[0].deposed);
 }

@@ -738,7 +738,8 @@ static void propose_stopping_faulty_node(struct fixes *fixes)
         struct fix *fix = fix_add(fixes, &stopped);
         pin_fault_to_nodes_hit(fixes, fix, fault);
         append_node_action_to_timeline(fixes, fix, fault->began_ns + alert_ns, "crash", id);
-        fix->ends_now = has_outage_begun(fixes, fault, fault->began_ns + alert_ns);
+        fix->ends_now = fixes->goal->harm != HARM_COUNT &&
+                        has_outage_begun(fixes, fault, fault->began_ns + alert_ns);
         fix->does =
             str("Stop the faulty node, %s, with SIGKILL within %s of its fault: the rest of the "
                 "cluster then carries on",

@@ -214,11 +214,16 @@ static uint64_t median_wait_ns(const struct trial_variant *variant, uint32_t cou
     return lower_median(waits, count - 1);
 }
 
+static bool ends_without_service(const struct score *score)
+{
+    return score->harms &
+           (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
+}
+
 static const char *client_wait_text(const struct score *score)
 {
-    bool open = score->harms &
-                (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
-    return str("%s%s", IF(open, "at least "), str_span(score->client_wait_ns));
+    return str("%s%s", IF(ends_without_service(score), "at least "),
+               str_span(score->client_wait_ns));
 }
 
 /* Returns true if the fix makes this run's clients wait noticeably longer. */
@@ -228,7 +233,8 @@ static bool lengthens_wait(const struct advice *advice, const struct fix *fix)
     return wait_ns > NS_PER_S && falls_by_a_tenth(wait_ns, advice->before.scores->client_wait_ns);
 }
 
-/* Returns true if the clients' wait in this run is the best measure of the fix's gain. */
+/* Returns true if the clients' wait in this run is the best measure of the fix's gain. It is not
+ * if the outage hit something that no client used. */
 static bool is_gain_a_shorter_wait(const struct advice *advice, const struct fix *fix)
 {
     const uint32_t of_service = HARM_BIT(partitions_down) | HARM_BIT(clients_unserved) |
@@ -236,7 +242,9 @@ static bool is_gain_a_shorter_wait(const struct advice *advice, const struct fix
     const struct goal *goal = &advice->trials.goal;
     return (goal->gauge == GAUGE_WAIT || goal->gauge == GAUGE_PARTITION ||
             harms_have(of_service, goal->harm)) &&
-           !ends_in_outage(goal, fix->variant.scores) &&
+           !ends_without_service(fix->variant.scores) &&
+           !falls_by_a_tenth(problem_size_to_show(goal, advice->before.scores),
+                             advice->before.scores->client_wait_ns) &&
            falls_by_a_tenth(advice->before.scores->client_wait_ns,
                             fix->variant.scores->client_wait_ns);
 }
@@ -256,7 +264,7 @@ static const char *wait_change_text(const struct advice *advice, const struct fi
         return str("Clients wait longer: %s instead of %s.", client_wait_text(after),
                    client_wait_text(before));
     bool falls = falls_by_a_tenth(before->client_wait_ns, after->client_wait_ns) &&
-                 before->client_wait_ns > NS_PER_S && !ends_in_outage(&advice->trials.goal, after);
+                 before->client_wait_ns > NS_PER_S && !ends_without_service(after);
     return SENTENCES(
         IF(counts && (falls || is_gain_a_shorter_wait(advice, fix)),
            "Clients' longest wait: %s to %s.", client_wait_text(before), client_wait_text(after)),

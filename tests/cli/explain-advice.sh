@@ -1,0 +1,40 @@
+# Tests that `explain` gives a rare harm more seeds, and that the checker of its sentences finds a wrong one.
+. tests/cli/lib/claims.sh
+
+# Writes a scenario with three controllers and a topic of two replicas. Arguments: name, brokers, producer keys, more keys.
+two_replicas()
+{
+    plan "$1" '{"cluster": {"nodes": ['"$2"', "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"], "raft": {"preset": "kraft-3.9"}},
+ "network": {"latency": {"lognormal": ["1ms", 0.2]}}, "topics": [{"name": "t", "partitions": 1, "replication_factor": 2}],
+ "clients": [{"produce": {"topic": "t", "from": "5s", '"$3"'}}], '"$4"'}'
+}
+claim() { holds "$1" jq -e 'def fixes: [.advice[] | select(.helps)]; '"$2" "$folder/out"; }
+
+two_replicas rare '"b1", "b2"' '"every": "2ms", "acks": 1' '"duration": "6500ms",
+ "timeline": [{"at": {"uniform": ["5200ms", "5400ms"]}, "do": "stop", "node": "partition-leader:t/0", "for": "1s"}]'
+for seed in {1..30}; do
+    if "$program" run "$folder/rare.json" --seed "$seed" --format json | jq -e '.metrics["data.lost"] > 0' >/dev/null; then break; fi
+done
+"$program" explain "$folder/rare.json" --seed "$seed" --jobs 1 --format json >"$folder/out"
+claim "a rare loss confirms acks=all, and no useless replica" \
+    'fixes | length == 1 and .[0].set == ["clients[0].produce.acks=all"] and .[0].confirmed'
+"$program" explain "$folder/rare.json" --seed "$seed" --jobs 1 --runs 4 --format json >"$folder/out"
+claim "--runs adds no seeds, so nothing is confirmed" 'fixes | length > 0 and all(.seeds <= 4 and (.confirmed | not))'
+
+two_replicas last '"b1", "b2", "b3"' '"every": "500ms"' '"duration": "60s", "timeline": [
+ {"at": "6s", "do": "cut", "from": "partition-leader:t/0", "to": "partition-followers:t/0", "both": true},
+ {"at": "55s", "do": "crash", "node": "partition-leader:t/0"}]'
+"$program" explain "$folder/last.json" --runs 1 --jobs 1 >"$folder/out"
+holds "a minimum of two in-sync replicas comes with a third replica" advised 1 "replication factor 3" "min.insync.replicas = 2"
+
+# Prints how many false and unchecked sentences the last output has after this sed script.
+count_flaws()
+{
+    sed "$1" "$folder/out" | PYTHONPATH=tests/sentences python3 -B -c '
+import pathlib, sys, advice_claims
+false, unchecked, checked = advice_claims.check(sys.argv[1], pathlib.Path(sys.argv[2]), sys.stdin.read(), ["--runs", "1"])
+print(len(false), len(unchecked), checked > 3)' "$program" "$folder/last.json"
+}
+holds "the checker accepts the cause and the advice" test "$(count_flaws '')" = "0 0 True"
+holds "it rejects another fault, setting and figure" \
+    test "$(count_flaws 's/crash of/restart of/; s/factor 3)/factor 4)/; s/ to 0\./ to 1./')" = "3 0 True"

@@ -1,0 +1,494 @@
+"""Checks the cause, the recovery steps and the advice in the default text of `raftsim explain`.
+
+The facts come from the scenario file and from `raftsim run`, with and without each change. The JSON of `explain` only
+supplies the --set values of fixes whose command the text leaves out. A sentence about other seeds is checked on a few
+seeds of the checker's own, and only for its direction.
+
+usage: advice_claims.py PROGRAM RUNS SCENARIO..."""
+import json
+import math
+import re
+import shlex
+import subprocess
+import sys
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from typing import Any, Callable, Iterator
+
+Json = dict[str, Any]
+Sets = tuple[str, ...]
+
+FIGURE = r"((?:at least )?[\d.,]+(?: (?:ms|s|min|h))?)"
+UNITS = {"": 1, "ms": 1, "s": 1000, "min": 60_000, "h": 3_600_000}
+OTHER_SEEDS = 4
+HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader": "no-leader",
+         "ended with leaderless partitions": "partitions-down", "had term churn": "term-churn",
+         "ended with clients still waiting for service": "clients-unserved",
+         "went a long time without a leader": "long-outage", "did not survive the fault": "not-survived",
+         "left clients without service for a long time": "client-outage", "had a backlog of requests": "backlog",
+         "had many failed requests": "requests-failed", "had records that a producer gave up on": "records-dropped",
+         "ended with a replica that did not rejoin the ISR": "replica-out-of-sync",
+         "had an operator action that never completed": "step-unfinished",
+         "had a fault that never fired": "fault-not-fired"}
+HARM = f"({'|'.join(HARMS)})"
+ENDLESS = {"no-leader", "partitions-down", "clients-unserved"}
+# The metrics that grow with a problem.
+SIZES = ["data.lost", "client.wait_ms", "partition.longest_outage_ms", "outage.total_ms", "terms.begun"]
+# The actions that a noun of the cause may stand for.
+ACTIONS = {"crash": "crash", "power loss": "crash", "shutdown": "stop", "restart": "restart", "process pause": "pause",
+           "network isolation": "isolate partition", "network partition": "partition", "link failure": "cut",
+           "reassignment": "reassign", "election": "elect", "disk stall": "disk-stall", "packet loss": "loss",
+           "membership change": "add-node remove-node"}
+# The start of an instruction, and what its --set values must contain.
+INSTRUCTIONS = {
+    "turn unclean elections off": r"unclean_leader_election=false", "turn unclean elections on": r"election=true",
+    "give each partition more replicas": r"replication_factor=", "give the offsets topic more": r"replication_factor=",
+    "require one (more|fewer) in-sync": r"min_insync_replicas=", "flush each record": r"flush_each_record=true",
+    "make producers wait for all": r"acks=all", "turn eligible leader replicas on": r"elr=true",
+    "turn automatic preferred": r"rebalance=0s", "(halve|lengthen) the session": r"elector\.timeout=",
+    "send broker heartbeats": r"elector\.heartbeat=", "(remove|keep) a lagging follower": r"replica_lag=",
+    "(shorten|lengthen) the clients' request|give the clients a request": r"clients\[\d+\]\S*timeout=",
+    "start a failed server": r"\.for=|\.start=", "stop the faulty node": r'"do": "crash"', "leave out": r"\]=null",
+    "fix the network|give the servers enough|use faster": r"for=0s|=null|network\.|disk\.|step=",
+    "take one step at a time": r"\.(at|every)=", "stop servers with SIGTERM": r"\.do=stop",
+    "transfer leadership": r"transfer|hands_over|\.to=", "turn pre-vote on": r"pre_vote=true",
+    "turn check-quorum on": r"check_quorum=true", "upgrade to": r"cluster\.raft\.", r"run \d+ ": r"cluster\.nodes=",
+    "(halve|lengthen|shorten) the election timeout": r"cluster\.raft\.", "promote the non-voting": r"cluster\.voters=",
+    "move a voter": r"cluster\.zones",
+    "if the brokers that failed together": r"zones\.rack", "remove each voter|retire servers": r"remove-node"}
+# A real setting in an instruction, and the scenario key that must get the same value.
+SETTINGS = {r"replication factor (\d+)": "replication_factor", r"min\.insync\.replicas = (\d+)": "min_insync_replicas",
+            r"unclean\.leader\.election\.enable = (\w+)": "unclean_leader_election", r"acks = (\w+)": "acks",
+            r"pre-vote = (\w+)": "pre_vote"}
+# A standing condition among the causes: what the scenario file must contain, and the instruction that undoes it.
+CONDITIONS = {
+    r"unclean leader election": (r'"unclean_leader_election": true', "unclean elections off"),
+    r"a replication factor of (\d+)": (r'"replication_factor": {}\b', "more replicas"),
+    r"a minimum ISR size of (\d+)": (r'"min_insync_replicas": {}\b', "one fewer in-sync"),
+    r"a minimum ISR size that is too low": (r'"topics"', "one more in-sync"),
+    r"producers that wait only for the leader": (r'"acks": "?[01]', "wait for all in-sync"),
+    r"the clients' long request timeout": (r'"clients"', "Shorten the clients'"),
+    r"too little time between steps": (r'"timeline"', "one step at a time"),
+    r"servers being killed without a graceful shutdown": (r'"(crash|restart)"', "SIGTERM"),
+    r"dead servers that are still voters": (r'"(crash|stop|isolate)"', "permanently down"),
+    r"the lack of pre-vote": (r'^(?!.*"pre_vote": true)', "pre-vote on")}
+# Sentences that say nothing about this run.
+REMARKS = re.compile(
+    r"Run `raftsim tune`|raftsim does not (simulate|advise the)|With many partitions|Consider this only if|Use -v|"
+    r"Raise --runs|Cost: |Shorter server timeouts are not advised|raftsim skipped \d+ change|The objectives were "
+    r"checked|Avoiding (either one|any one of them) would")  # the last is checked with each cause
+
+
+def agrees(figure: str, value: float | None) -> bool:
+    """Returns whether a printed figure is `value`, a count or milliseconds, after rounding."""
+    number, _, unit = figure.removeprefix("at least ").replace(",", "").partition(" ")
+    slack = 0.501 * 10 ** -len(number.partition(".")[2]) * UNITS[unit] if unit else 0
+    printed = float(number) * UNITS[unit]
+    return abs(printed - (value or 0)) <= min(slack, max(printed * 0.006, 0.006)) or (
+        figure.startswith("at least") and printed < (value or 0))
+
+
+def harms_of(run: Json) -> set[str]:
+    return {harm["name"] for harm in run["harms"]}
+
+
+def metric(run: Json, name: str) -> float:
+    return float(run["metrics"].get(name) or 0)
+
+
+def is_smaller(before: Json, after: Json) -> bool:
+    """Returns whether the worst harm is gone, or some measure of the problem fell by a tenth."""
+    worst = before["harms"][0]["name"] if before["harms"] else None
+    sizes = SIZES[:1] if worst == "data-lost" else SIZES
+    return (worst is not None and worst not in harms_of(after)) or any(
+        metric(after, name) < 0.9 * metric(before, name) for name in sizes)
+
+
+@dataclass
+class Entry:
+    """One labelled paragraph of the output, with the --set values of the command below it."""
+    label: str
+    text: str
+    heading: str = ""
+    sets: Sets | None = None
+
+
+def values_of(words: list[str], *flags: str) -> Sets:
+    return tuple(value for flag, value in zip(words, words[1:]) if flag in flags)
+
+
+def read_section(text: str, title: str) -> list[Entry]:
+    found = re.search(rf"^{title}.*\n((?: .*\n?)*)", text.replace("\\\n", " "), re.M)
+    entries: list[Entry] = []
+    heading = ""
+    for line in found[1].splitlines() if found else []:
+        if re.match(r" +\S*raftsim\S* +run ", line):
+            entries[-1].sets = values_of(shlex.split(line), "--set")
+        elif line.startswith("   "):
+            entries[-1].text += " " + line.strip()
+        elif line.endswith(":") and "  " not in line.strip():
+            heading = line.strip()
+        else:
+            numbered = re.match(r"  (\d+) +(.*)", line)
+            label, words = numbered.groups() if numbered else (line[:13].strip(), line[13:])
+            entries.append(Entry(label, words, heading))
+    return entries
+
+
+class Case:
+    """A scenario, its explanation, and the runs that have been made of it."""
+
+    def __init__(self, program: str, scenario: Path, text: str, flags: list[str]) -> None:
+        self.program, self.scenario, self.text, self.flags = program, scenario, text, flags
+        self.source = scenario.read_text(encoding="utf-8")
+        self.tree: Json = json.loads(self.source)
+        self.advice = read_section(text, "WHAT WOULD HAVE HELPED")
+        self.fixes = [entry for entry in self.advice if entry.label.isdigit()]
+        self.seed = int((values_of(flags, "--seed") or [self.tree.get("seed", 1)])[-1])
+        self.other_runs = int((values_of(flags, "--runs", "--seeds") or ["100"])[-1])
+        self.runs: dict[tuple[Sets, int], Json] = {}
+
+    def output(self, command: str, *words: str) -> Json:
+        printed = subprocess.run([self.program, command, str(self.scenario), "--format", "json", *words],
+                                 capture_output=True, check=False, timeout=600).stdout
+        tree: Json = json.loads(printed)
+        return tree
+
+    @cached_property
+    def explained(self) -> Json:
+        return self.output("explain", *self.flags)
+
+    @cached_property
+    def base(self) -> Sets:
+        """The --set values of the run that the advice is about."""
+        staged = re.search(r"added\s+a\s+client|advice\s+is\s+based\s+on", self.text)
+        return values_of(self.flags, "--set") + tuple(self.explained["advice_about"] if staged else ())
+
+    def run(self, sets: Sets, offset: int = 0) -> Json:
+        if (sets, offset) not in self.runs:
+            words = [word for one in sets for word in ("--set", one)]
+            self.runs[sets, offset] = self.output("run", "--seed", str(self.seed + offset), *words)
+        return self.runs[sets, offset]
+
+    def sets_of(self, entry: Entry) -> Sets:
+        if entry.sets is None and entry.label.isdigit():
+            lines = self.explained["advice_words"]
+            command = next(after for line, after in zip(lines, lines[1:]) if line["what"] == entry.label)
+            entry.sets = values_of(shlex.split(command["text"]), "--set")
+        if entry.sets is None:
+            named = [fix for fix in self.explained["advice"] if not fix["helps"] and all(
+                re.split(r": |\. | \(", part)[0][1:] in entry.text for part in fix["does"].split("In addition, "))]
+            entry.sets = self.base + tuple(max(named, key=lambda fix: "In addition" in fix["does"])["set"])
+        return entry.sets
+
+    def pairs(self, entry: Entry, first: int = 0) -> Iterator[tuple[Json, Json]]:
+        """Yields the runs without and with the entry's change, on this seed and on a few others."""
+        for offset in range(first, OTHER_SEEDS + 1):
+            yield self.run(self.base, offset), self.run(self.sets_of(entry), offset)
+
+    def path_at_line(self, line: int) -> str | None:
+        """Returns the path of the timeline or chaos entry that begins on this line."""
+        for key in ("timeline", "chaos"):
+            found = re.search(rf'"{key}"\s*:\s*\[', self.source)
+            at = found.end() if found else 0
+            for index in range(len(self.tree.get(key, []))):
+                at = self.source.index("{", at)
+                if self.source.count("\n", 0, at) + 1 == line:
+                    return f"{key}[{index}]"
+                at = json.JSONDecoder().raw_decode(self.source, at)[1]
+        return None
+
+
+# A checker gets the case, the paragraph and the groups of its pattern. It returns None if it cannot decide.
+Checker = Callable[..., bool | None]
+CHECKERS: list[tuple[re.Pattern[str], Checker]] = []
+
+
+def claim(pattern: str) -> Callable[[Checker], Checker]:
+    def register(checker: Checker) -> Checker:
+        CHECKERS.append((re.compile(pattern), checker))
+        return checker
+    return register
+
+
+def all_known(results: list[bool | None]) -> bool | None:
+    return False if False in results else None if None in results or not results else True
+
+
+# ---- the cause ----
+
+def is_necessary_fault(case: Case, phrase: str, line: int) -> bool | None:
+    path = case.path_at_line(line)
+    before = case.run(case.base)
+    actions = [action for action in before["actions"] if action["id"] == path]
+    nouns = [noun for noun in ACTIONS if noun in phrase]
+    if not actions or not nouns:
+        return None
+    nodes = {node for action in actions for node in action.get("nodes") or []}
+    all_nodes = case.tree["cluster"]["nodes"]
+    named = {word for word in re.findall(r"[\w-]+", phrase)
+             if (word in all_nodes if isinstance(all_nodes, list) else re.fullmatch(r"n\d+", word))}
+    return (any(actions[0]["do"] in ACTIONS[noun].split() for noun in nouns) and (not nodes or named <= nodes)
+            and is_smaller(before, case.run(case.base + (f"{path}=null",))))
+
+
+def is_necessary_condition(case: Case, found: re.Match[str], fact: str, undoing: str) -> bool:
+    entries = [entry for entry in case.advice if undoing in entry.text and entry.label != "no help"]
+    return bool(re.search(fact.format(*found.groups()), json.dumps(case.tree))) and any(
+        is_smaller(*pair) for entry in entries for pair in case.pairs(entry))
+
+
+@claim(r"^Cause: (?!the combination of faults)(?:a combination of )?(.*)\.$")
+def causes(case: Case, _: Entry, listed: str) -> bool | None:
+    results = []
+    for pattern, (fact, undoing) in CONDITIONS.items():
+        if found := re.search(pattern, listed):
+            results.append(is_necessary_condition(case, found, fact, undoing))
+            listed = listed.replace(found[0], "")
+    fault = r"the ([^()]*) \(line (\d+)[^()]*\)"
+    faults = [is_necessary_fault(case, phrase, int(line)) for phrase, line in re.findall(fault, listed)]
+    return all_known([*results, *faults, *([None] if re.sub(rf"{fault}|,|\band\b| ", "", listed) else [])])
+
+
+@claim(r"^Cause: the combination of faults\.$")
+def needs_faults(case: Case, _: Entry) -> bool:
+    return is_smaller(case.run(case.base), case.run(case.base + ("timeline=[]", "chaos=[]")))
+
+
+@claim(r"^Removing any single fault is not enough\.$")
+def no_single_fault(case: Case, _: Entry) -> bool:
+    def remains(run: Json) -> bool:
+        return bool(run["harms"]) or any(metric(run, name) for name in SIZES[1:4])
+    return all(remains(case.run(case.base + (f"timeline[{index}]=null",)))
+               for index in range(len(case.tree.get("timeline", []))))
+
+
+# ---- a fix ----
+
+@claim(rf"(?i)^(?:If the downtime was planned, )?((?:{'|'.join(INSTRUCTIONS)}).*)\.$")
+def instruction(case: Case, entry: Entry, words: str, *_: str) -> bool | None:
+    if not entry.label.isdigit() and entry.label != "trade-off":
+        return None
+    sets = " ".join(case.sets_of(entry))
+    left_out = re.match(r"Leave out .*\(line (\d+)", words)
+    return (all(re.search(change, sets) for start, change in INSTRUCTIONS.items()
+                if re.search(rf"(?i)(^|, and )({start})", words))
+            and all(f"{key}={value}" in sets for name, key in SETTINGS.items() for value in re.findall(name, words))
+            and (not left_out or f"{case.path_at_line(int(left_out[1]))}=null" in sets)
+            and (entry.heading != "End it now:" or not entry.label.isdigit() or acts_after_an_outage(case, sets)))
+
+
+def acts_after_an_outage(case: Case, sets: str) -> bool:
+    at = re.search(r'"at": "([\d.]+)(m?s)"', sets)
+    return at is not None and any(0 < outage["start_ms"] <= float(at[1]) * UNITS[at[2]]
+                                  for outage in case.run(case.base)["outages"])
+
+
+def has_figure(run: Json, label: str, figure: str) -> bool | None:
+    if label.startswith("Lost"):
+        return agrees(figure, metric(run, "data.lost"))
+    if label.startswith("Clients'"):
+        return agrees(figure, metric(run, "client.wait_ms"))
+    if label.startswith("Unnecessary"):
+        return int(figure.replace(",", "")) <= metric(run, "terms.begun")
+    spans = [(one["subject"], one["start_ms"], (one["end_ms"] or run["simulated_ms"]) - one["start_ms"])
+             for one in run["outages"]]
+    if label.startswith("Time without a leader") and "," not in label:
+        lengths = [length for subject, _, length in spans if subject == "leader"]
+        return figure.startswith("at least") == ("no-leader" in harms_of(run)) and (
+            figure.startswith("at least") or agrees(figure, sum(lengths)) or agrees(figure, sum(lengths[1:])))
+    if label in ("Longest partition outage", "Longest time without service", "Time without service",
+                 "Wait for the fault to end"):
+        return agrees(figure, 0) or agrees(figure, metric(run, "client.wait_ms")) or any(
+            agrees(figure, length) for *_, length in spans)
+    return None
+
+
+@claim(rf"^(?!.*typical)([A-Z][^:(]*): {FIGURE} to {FIGURE}\.$")
+def figures(case: Case, entry: Entry, label: str, old: str, new: str) -> bool | None:
+    before, after = next(case.pairs(entry))
+    return all_known([has_figure(before, label, old), has_figure(after, label, new)])
+
+
+@claim(rf"^Clients wait longer: {FIGURE} instead of {FIGURE}\.$")
+def longer_wait(case: Case, entry: Entry, new: str, old: str) -> bool | None:
+    return figures(case, entry, "Clients'", old, new)
+
+
+@claim(r"^[A-Z][^:]* in a typical other run: ")
+def typical_gain(case: Case, entry: Entry) -> bool:
+    return any(is_smaller(*pair) for pair in case.pairs(entry, 1))
+
+
+@claim(r"^In a typical other run, clients wait ")
+def typical_longer_wait(case: Case, entry: Entry) -> bool | None:
+    return any(metric(after, "client.wait_ms") > metric(before, "client.wait_ms")
+               for before, after in case.pairs(entry, 1)) if case.tree.get("clients") else None
+
+
+@claim(r"^Th(?:e|is) run (no longer|still) ends in an outage\.$")
+def ending(case: Case, entry: Entry, word: str) -> bool:
+    before, after = (harms_of(run) & ENDLESS for run in next(case.pairs(entry)))
+    return bool(before) and bool(before & after if word == "still" else before - after)
+
+
+@claim(r"^Better in (\d+) of (\d+) other runs")
+def better(case: Case, entry: Entry, wins: str, runs: str) -> bool:
+    """Even without a loss, a sign test at 2.5 % needs this many wins."""
+    return math.ceil(-math.log2(0.025)) <= int(wins) <= int(runs) <= case.other_runs and any(
+        is_smaller(*pair) for pair in case.pairs(entry))
+
+
+@claim(r"^This rests on only (\d+) runs? with the problem\.$")
+def few_runs(case: Case, _: Entry, runs: str) -> bool:
+    return 0 < int(runs) <= 1 + min(case.other_runs, 5)
+
+
+@claim(rf"^Most runs still {HARM}\.$")
+def remaining_harm(case: Case, entry: Entry, harm: str) -> bool:
+    return any(HARMS[harm] in harms_of(after) for _, after in case.pairs(entry))
+
+
+@claim(rf"^But more runs then {HARM}\.$")
+def added_harm(case: Case, entry: Entry, harm: str) -> bool:
+    return any(HARMS[harm] in harms_of(after) - harms_of(before) for before, after in case.pairs(entry))
+
+
+@claim(r"^But across all seeds the result is worse: ")
+def worse(case: Case, entry: Entry) -> bool:
+    return any(is_smaller(after, before) for before, after in case.pairs(entry))
+
+
+@claim(r"^It still misses (.*)\.$")
+def still_misses(case: Case, entry: Entry, listed: str) -> bool:
+    return any(objective["beyond_limit"] and objective["name"] in listed
+               for _, after in case.pairs(entry) for objective in after["objectives"])
+
+
+def routine_pairs(case: Case, entry: Entry, routine: str) -> Iterator[tuple[Json, Json]]:
+    """Yields the runs of a rolling restart or a crash, on a schedule of the checker's own."""
+    sets = case.sets_of(entry)
+    brokers = "topics" in case.tree and "cluster.raft." not in " ".join(sets)
+    leader = f"partition-leader:{case.tree['topics'][0]['name']}/0" if brokers else "leader"
+    step = {"do": "crash", "node": leader, "for": "60s"} if "crash" in routine else {
+        "do": "stop", "node": "each:broker" if brokers else "each:controller", "every": "25s", "for": "5s"}
+    plan = ("chaos=[]", f"timeline={json.dumps([{'at': '40s', **step}])}", "duration=220s")
+    for offset in range(OTHER_SEEDS):
+        yield case.run(case.base + plan, offset), case.run(sets + plan, offset)
+
+
+@claim(rf"^But with (?:this change|both changes), the cluster {HARM} in (a rolling restart|a single crash)\.$")
+def routine_harm(case: Case, entry: Entry, harm: str, routine: str) -> bool:
+    return any(HARMS[harm] in harms_of(after) - harms_of(before) for before, after in routine_pairs(case, entry, routine))
+
+
+@claim(r"^In (a rolling restart|a single crash), clients then wait ")
+def routine_wait(case: Case, entry: Entry, routine: str) -> bool | None:
+    return any(metric(after, "client.wait_ms") > 1.1 * metric(before, "client.wait_ms")
+               for before, after in routine_pairs(case, entry, routine)) if case.tree.get("clients") else None
+
+
+# ---- the advice as a whole ----
+
+@claim(r"^This run had no harm(?:, but the cluster lost its leader (\d+) times)?\.$")
+def no_harm(case: Case, _: Entry, losses: str | None) -> bool:
+    run = case.run(case.base)
+    return not run["harms"] and (losses is None or int(losses) == len(run["episodes"]) - 1)
+
+
+@claim(rf"^Correct the scenario first: this run {HARM}\.$")
+def flawed_scenario(case: Case, _: Entry, harm: str) -> bool:
+    return HARMS[harm] in harms_of(case.run(case.base))
+
+
+@claim(r"^These changes would make its impact smaller")
+def smaller_impact(case: Case, _: Entry) -> bool:
+    return bool(case.fixes) and all(any(is_smaller(*pair) for pair in case.pairs(fix)) for fix in case.fixes)
+
+
+@claim(r"^raftsim found no change ")
+def no_fix(case: Case, _: Entry) -> bool:
+    return not case.fixes
+
+
+@claim(r"^No setting that raftsim tried helped without a drawback\.$")
+def no_setting(case: Case, _: Entry) -> bool:
+    return all(fix.heading == "Remove the cause:" for fix in case.fixes)
+
+
+@claim(r"^Th(?:ese changes|is change) did not help: (.*)\.$")
+def no_help(case: Case, _: Entry, listed: str) -> bool:
+    """Such a change leaves the worst harm on some seed."""
+    def leaves_harm(entry: Entry) -> bool:
+        return any(not before["harms"] or before["harms"][0]["name"] in harms_of(after)
+                   for before, after in case.pairs(entry))
+    return all(leaves_harm(Entry("no help", words)) for words in listed.split("; "))
+
+
+# ---- recovery steps ----
+
+def faulty_nodes(case: Case, kinds: set[str]) -> set[str]:
+    return {node for action in case.run(case.base)["actions"] if action["do"] in kinds
+            for node in action.get("nodes") or []}
+
+
+@claim(r"^(?:For .*, first )?([Ss]tart|Reconnect) (?:at least \w+ of )?(\S+(?:, \S+)*(?: and \S+)?)"
+       r"(?: again| with (?:its|their) disks? intact)?\.$")
+def nodes_to_bring_back(case: Case, _: Entry, verb: str, names: str) -> bool | None:
+    kinds = {"isolate"} if verb == "Reconnect" else {"crash", "stop", "destroy"}
+    faulty = faulty_nodes(case, kinds)
+    return set(re.split(r", | and ", names)) <= faulty if faulty else None
+
+
+@claim(r"^(?:If that is not possible,|Then) (?:use|start) (.*), which (?:was|were) not in sync.* --topic (\S+) "
+       r"--partition (\d+)")
+def unclean_step(case: Case, _: Entry, names: str, topic: str, partition: str) -> bool:
+    """The partition never got a leader again, and the replicas to use are not the leader that it lost."""
+    run = case.run(case.base)
+    failovers = [one for one in run["partitions"]["episodes"]
+                 if (one["topic"], one["partition"]) == (topic, int(partition))]
+    return bool(failovers) and not failovers[-1]["leader"] and failovers[-1]["lost"] not in re.split(r", | and ", names)
+
+
+@claim(r"^A quorum is (\d+) of the (\d+) voters\.$")
+def quorum(_case: Case, _: Entry, needed: str, voters: str) -> bool:
+    return int(needed) == int(voters) // 2 + 1
+
+
+def check(program: str, scenario: Path, text: str, flags: list[str]) -> tuple[list[str], list[str], int]:
+    """Returns the false sentences, the unchecked ones, and the number of claims that were checked."""
+    case = Case(program, scenario, text, flags)
+    cause = re.search(r"^  ((?:Cause:|Likely cause|raftsim added a client|Even without faults).*(?:\n .*)*)", text, re.M)
+    steps = read_section(text, "HOW TO GET")
+    false, unchecked, checked = [], [], 0
+    for entry in ([Entry("cause", " ".join(cause[1].split()))] if cause else []) + steps + case.advice:
+        for sentence in re.split(r"(?<=\.) (?=[A-Z]|raftsim )", entry.text):
+            result = all_known([checker(case, entry, *found.groups())
+                                for pattern, checker in CHECKERS if (found := pattern.search(sentence))])
+            # A step that names no node or number, other than a port, is the same procedure for every run.
+            is_procedure = entry in steps and not re.search(r"(?<![:\d])\d", sentence)
+            checked += result is not None
+            if result is False:
+                false.append(sentence)
+            elif result is None and not is_procedure and not REMARKS.match(sentence):
+                unchecked.append(sentence)
+    return false, unchecked, checked
+
+
+def main() -> None:
+    program, flags = sys.argv[1], ["--runs", sys.argv[2], "--jobs", "1"]
+    counts = [0, 0, 0]
+    for path in map(Path, sys.argv[3:]):
+        text = subprocess.check_output([program, "explain", path, *flags], text=True, timeout=600)
+        false, unchecked, checked = check(program, path, text, flags)
+        for kind, sentences in (("false", false), ("unchecked", unchecked)):
+            for sentence in sentences:
+                print(f"{path}: {kind}: {sentence}", flush=True)
+        counts = [counts[0] + checked, counts[1] + len(false), counts[2] + len(unchecked)]
+    print("{} claims checked, {} false, {} unchecked".format(*counts))
+    sys.exit(counts[1] > 0)
+
+
+if __name__ == "__main__":
+    main()
