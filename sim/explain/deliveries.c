@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "sim/base/map.h"
 #include "sim/cluster/brokers/producer.h"
 
 #define RESOLUTION_NS (20 * NS_PER_MS)
@@ -278,31 +277,4 @@ const struct metadata_request *find_timed_out_metadata_request(const struct deli
             return one;
     }
     return NULL;
-}
-
-struct delivery find_where_records_stuck_longest(const struct deliveries *all, uint32_t partition,
-                                                 uint64_t from_ns, uint64_t to_ns,
-                                                 uint64_t *total_ns)
-{
-    struct map totals = {0}, firsts = {0};
-    struct delivery longest = {.from_ns = from_ns, .to_ns = to_ns};
-    *total_ns = 0;
-    for (size_t i = 0; i < all->count; i++) {
-        struct delivery one = all->items[i];
-        one.from_ns = max_u64(one.from_ns, from_ns);
-        one.to_ns = min_u64(one.to_ns, to_ns);
-        if (one.partition != partition || one.from_ns >= one.to_ns)
-            continue;
-        uint64_t brokers = (uint64_t)one.broker << 16 | one.behind;
-        uint64_t *sum_ns = map_put(&totals, one.stage, brokers, 0);
-        *sum_ns += one.to_ns - one.from_ns;
-        one.from_ns = *map_put(&firsts, one.stage, brokers, one.from_ns);
-        if (*sum_ns > *total_ns) {
-            *total_ns = *sum_ns;
-            longest = one;
-        }
-    }
-    map_close(&totals);
-    map_close(&firsts);
-    return longest;
 }

@@ -69,13 +69,6 @@ struct deliveries {
 void deliveries_open(struct deliveries *all, const struct cluster_state *cluster);
 void deliveries_close(struct deliveries *all);
 
-/* Returns where the partition's Kafka records were stuck longest in [from_ns, to_ns], such as at
- * the broker's disk. The result runs from the start of the first wait there to the end of the last,
- * so it may contain gaps. *total_ns gets the time without those gaps. */
-struct delivery find_where_records_stuck_longest(const struct deliveries *all, uint32_t partition,
-                                                 uint64_t from_ns, uint64_t to_ns,
-                                                 uint64_t *total_ns);
-
 /* Returns the first metadata request that timed out while the record was stuck, or NULL. */
 const struct metadata_request *find_timed_out_metadata_request(const struct deliveries *all,
                                                                const struct delivery *stuck);

@@ -294,9 +294,6 @@ static const char *episode_text(const struct explain *explain, uint32_t at)
         strs_add(&sentences, quorum_text(explain, missing, at));
         if (quorum_explains(explain, at))
             return strs_join(sentences, " ");
-    } else if (episode->awaited) {
-        const struct deed *fault = fault_causing_outage(explain, episode);
-        strs_add(&sentences, fault ? likely_cause_text(explain, fault, NULL) : "");
     }
     strs_add(&sentences, challenger_text(explain, at));
     strs_add(&sentences, blocked_heartbeats_text(explain, at));

@@ -252,36 +252,12 @@ bool is_fault_already_named(const struct explain *explain, const struct deed *fa
            map_find(explain->named, fault->began_ns, fault->item + 1);
 }
 
-const char *likely_cause_text(const struct explain *explain, const struct deed *fault,
-                              const struct fault_query *query)
-{
-    return IF(!is_fault_already_named(explain, fault), "The likely cause was %s.",
-              query ? fault_with_times_text(explain, fault, query)
-                    : fault_phrase_text(explain, fault));
-}
-
 const char *because_of_fault_text(const struct explain *explain, const struct deed *fault)
 {
     if (!fault || (is_brief(explain) && is_fault_already_named(explain, fault)))
         return "";
     return str(" because of %s%s%s", fault_name_of(fault).article, fault_noun(fault),
                scenario_line_text(explain, fault));
-}
-
-const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
-                                 uint64_t least_ns)
-{
-    const struct cluster_state *cluster = explain->cluster;
-    const struct deed *found = NULL;
-    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));) {
-        uint64_t begin_ns = max_u64(fault->began_ns, query.during.from_ns);
-        uint64_t end_ns = min_u64(fault_end_for_ns(cluster, fault, &query), query.during.to_ns);
-        if (end_ns < begin_ns + least_ns)
-            continue;
-        found = fault;
-        least_ns = end_ns - begin_ns;
-    }
-    return found;
 }
 
 bool is_permanently_down(const struct explain *explain, uint32_t node)

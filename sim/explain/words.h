@@ -69,17 +69,9 @@ const char *fault_with_times_text(const struct explain *explain, const struct de
                                   const struct fault_query *query);
 /* Returns true if the explanation has already named the fault and should not name it again. */
 bool is_fault_already_named(const struct explain *explain, const struct deed *fault);
-/* Returns a sentence that blames the fault, unless the explanation has already named it. If `query`
- * is not NULL, the sentence includes the fault's times. */
-const char *likely_cause_text(const struct explain *explain, const struct deed *fault,
-                              const struct fault_query *query);
 /* Returns a clause such as " because of a crash (line 24)" for a sentence that already names the
  * node. Returns "" if `fault` is NULL, or if the short explanation has already named the fault. */
 const char *because_of_fault_text(const struct explain *explain, const struct deed *fault);
-/* Among the faults that match the filter `query`, returns the one that was in effect longest in the
- * period `query.during`. Returns NULL if none lasted `least_ns`. */
-const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
-                                 uint64_t least_ns);
 /* Returns true if the node is down and nothing in the scenario brings it back: a fault that never
  * ends keeps it down or fails its writes. */
 bool is_permanently_down(const struct explain *explain, uint32_t node);

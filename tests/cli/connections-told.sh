@@ -26,7 +26,7 @@ tells "a campaign is not explained by a request of an earlier term" \
 
 "$program" explain scenarios/kraft-stretch-cluster.json --seed 4 --runs 1 >"$folder/out"
 tells "a producer that asks a dead broker for the leader waits for a second timeout" \
-    "At 50.100 s it asked e2 and got no reply, so it waited another 30 s (request.timeout.ms)."
+    "50.100 s The producer asked e2 for the leader, and got no reply within 30 s (request.timeout.ms)."
 
 write_scenario etcd "$tcp" "$out_of_leader"
 run_on_scenario explain -v

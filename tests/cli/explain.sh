@@ -87,7 +87,7 @@ cat >"$folder/replaced.json" <<'END'
 END
 explain "$folder/replaced.json"
 tells "servers that are replaced one by one must be removed one by one" "The quorum grew from 2 to 4" \
-    " Survive it next time: 2 Remove each voter that is permanently down" "raft/peers.json"
+    " Survive it next time: 1 Remove each voter that is permanently down" "raft/peers.json"
 explain scenarios/migration-pauses.json
 tells "how often random faults hit the leader is luck: all seeds count" "other seeds" "the median goes from"
 cat >"$folder/stale.json" <<'END'
@@ -378,7 +378,7 @@ plan joins '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": "pape
  "topics": [{"name": "t", "partitions": 1}], "elector": {"rules": "kraft"}, "clients": [{"produce": {"topic": "t", "every": "100ms"}}],
  "timeline": [{"at": "2s", "do": "disk-slow", "node": "n2", "fsync": "80ms"}, {"at": "5s", "do": "add-node", "node": "n2"}]}'
 explain "$folder/joins.json" --seeds 1
-tells "a slow replica is blamed on its disk, not on a later request to add it" "The likely cause was the disk slowdown on n2 (line 3, from 2.000 s)."
+tells "a slow replica is blamed on its disk, not on a later request to add it" "Cause: the disk slowdown on n2 (line 3)."
 plan unserved '{"duration": "15s", "cluster": {"nodes": 4},
  "clients": [{"propose": {"every": "227ms", "ask": "any"}, "at": "n2"}],
  "timeline": [{"at": "100ms", "do": "crash", "node": "n2"}, {"at": "3s", "do": "pause", "node": "n1", "for": "10ms"}]}'
@@ -397,7 +397,7 @@ plan starved '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": "et
   {"at": "2s", "do": "drop", "kinds": ["append"], "to": "n3"},
   {"when": {"record": "became_leader", "count": 5}, "do": "crash", "node": "leader"}]}'
 explain "$folder/starved.json" --seeds 1
-tells "a follower that lags is named with its fault" "WARN n3 has been lagging" "The problem coincided with the message loss"
+tells "a follower that lags is named with its fault" "WARN n3 has been lagging" "Cause: the message loss"
 tells "and a lesser harm follows" "Also, the crash in" 'The action "crash" (line 4) had not started'
 plan stranded '{"duration": "5s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "1s", "do": "isolate", "node": "n3"}, {"at": "3s", "do": "crash", "node": ["n1", "n2"]}]}'
@@ -468,19 +468,18 @@ plan brokers '{"duration": "35s", "network": {"transport": "tcp", "latency": "1m
 brokers() { explain "$folder/brokers.json" --seeds 1 --set "timeline=[$1]" "${@:2}"; } # items, flags ...
 stop='{"at": "20s", "do": "stop", "node": "b1", "for": "5s"}'
 brokers "$stop"
-tells "a broker whose leadership moved is said to have moved it" "got SIGTERM and handed over the partitions that it led"
+tells "a broker whose leadership moved is said to have moved it" "The controller approved b1's shutdown. b2 was elected."
 brokers "$stop" --set 'topics[0].replication_factor=1'
-tells "the only replica moves nothing, and is not called all replicas" \
-    "could not hand over any partition. t/0 has no other replica (replication factor 1)" "b1 was the only replica"
+tells "the only replica moves nothing" "No replica could be elected (the replication factor is 1)"
 brokers '{"at": "5s", "do": "crash", "node": ["b2", "b3"]}, '"$stop"
-tells "nor does the last replica in sync" "could not hand over any partition. No other replica of t/0 was in sync"
+tells "nor does the last replica in sync" "No replica could be elected (unclean.leader.election.enable is false)"
 brokers '{"at": "5s", "do": "crash", "node": "c1"}, {"at": "20s", "do": "restart", "node": "b1"}'
 tells "a partition stays without a leader for want of a controller" \
     "b1 was restarted" "Partition leaders are elected by the controller, and there was no controller after 5.000 s."
 brokers '{"at": "10s", "do": "isolate", "node": "c1", "for": "12s"}'
-tells "brokers that lose their sessions together point to the controller" "although they were up"
+tells "brokers that lose their sessions together are listed" "b1's session expired" "b2's session expired" "b3's session expired"
 brokers '{"at": "10s", "do": "crash", "node": ["b1", "b2", "b3"], "for": "1s"}'
-holds "but not if they had crashed for a moment" eval 'says "last received a heartbeat" && ! says "although they were up"'
+tells "brokers that crashed for a moment wait for their old sessions" "refused to register b1 until its old session had expired"
 brokers '{"at": "10s", "do": "wipe", "node": ["b1", "b2", "b3"]}'
 tells "records on disks that were all wiped" "The disks of all replicas were wiped: b1, b2 and b3."
 brokers '{"at": "10s", "do": "crash", "node": ["b1", "b2", "b3"], "power": true}'
@@ -491,17 +490,16 @@ holds "the steps to a leader begin with the one that loses least" says_like \
 brokers '{"at": "10s", "do": "isolate", "node": "b1"}, {"at": "11s", "do": "heal", "node": ["b1", "c1"]},
     {"at": "15s", "do": "heartbeat-stop", "node": "b1"}'
 tells "an isolation that was healed towards the controller does not end a session" \
-    "At 15.000 s b1 was still up, but its heartbeats no longer reached the controller. The likely cause was the loss of broker heartbeats from b1"
+    "15.000 s The loss of broker heartbeats from b1" "b1's session expired"
 tells "  but leaves the leader stuck" \
-    "At 10.000 s b1 was the leader, but it was cut off from its followers. The likely cause was the network isolation of b1"
+    "The network isolation of b1" "b1 waited for b2 and b3 to replicate a write"
 hang='{"at": "10s", "do": "disk-stall", "node": "b1", "for": "20s"}'
 brokers "$hang" --set 'clients=[]'
-tells "a stuck leader is explained without a producer" "t/0 had no working leader for 20 s (" "could not store records" \
-    "until b1 is stopped" "b1 recovered at 30.000 s"
+tells "a stuck leader is explained without a producer" "t/0 had no working leader for 20 s" "The disk stall on b1" "30.000 s The disk stall"
 brokers "$hang, $stop"
-tells "and so is the stop that replaces it" "could not store records" "b1 remained the leader until the shutdown of b1"
+tells "and so is the stop that replaces it" "writes waited for b1's disk" "20.000 s b1 got SIGTERM"
 brokers '{"at": "10s", "do": "crash", "node": "b1"}, {"at": "12s", "do": "cut", "from": "b2", "to": "b3", "for": "18s"}'
-tells "and a successor that is stuck" "b2 was the leader, but it was cut off from its followers" "b2 recovered at 30.000 s"
+tells "and a successor that is stuck" "t/0 had no working leader for 20 s" "b2 was elected" "b2 waited for b3"
 brokers '{"at": "10s", "do": "disk-stall", "node": "b1"}' --format json
 holds "a shorter timeout does not shorten an outage that never ends" python3 -c "
 import json

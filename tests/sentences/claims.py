@@ -179,7 +179,7 @@ def describes_fault(fault, words):
     return fits and words.startswith("power loss" if entry.get("power") else NOUNS[entry["do"]])
 
 
-@checks_sentence(r"(?:likely cause was|coincided with|the time of|been affected by|because of) .*\(line")
+@checks_sentence(r"(?:coincided with|the time of|been affected by|because of) .*\(line")
 def faults_are_named(ctx):
     """Checks that each fault that the sentence cites by line number is described correctly."""
     named = re.findall(r"(?:(?:was|with|time of|by|and|;) the|because of(?: an?| the)?) ([^(]+) \(line (\d+)"
@@ -456,7 +456,7 @@ def cited_fault_fits(ctx, line):
                for fault in faults_on_line(ctx, line))
 
 
-@checks_sentence("^The likely cause was .*line {i}", "could not take over because of .*line {i}")
+@checks_sentence("could not take over because of .*line {i}")
 def blamed_fault_took_effect(ctx, line):
     return any(took_effect(ctx, fault, node, ctx.begin, ctx.end) for fault in faults_on_line(ctx, line) for node in ctx.facts.names)
 

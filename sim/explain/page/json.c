@@ -104,6 +104,16 @@ static cJSON *amount_keys(const char *name, const struct goal *goal, uint64_t am
                   KEY_OR_NULL(!amount_is_time(goal), str("%s_count", name), (double)amount));
 }
 
+static cJSON *routine_json(const struct routine_cost *cost)
+{
+    if (!cost->harms && !cost->wait_ns)
+        return cJSON_CreateNull();
+    return OBJECT(
+        KEY("adds", cost->harms ? harm_at(harms_first_in_table(cost->harms))->name : NULL),
+        KEY("wait_ms", tree_of_ms(cost->wait_ns)),
+        KEY("wait_before_ms", tree_of_ms(cost->wait_before_ns)));
+}
+
 static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
 {
     static const char *const groups[FIX_GROUP_COUNT] = {"end-now", "survive", "remove-cause"};
@@ -122,12 +132,15 @@ static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
                KEYS_OF(amount_keys("without", goal, problem_size_to_show(goal, after))),
                KEYS_OF(amount_keys("without_before", goal, problem_size_to_show(goal, before))),
                KEY("terms", after->terms), KEY("terms_before", before->terms),
-               KEY("group", groups[fix_group_of(fix)]));
+               KEY("group", groups[fix_group_of(fix)]),
+               KEY("rolling_restart", routine_json(&fix->routines[ROUTINE_ROLLING_RESTART])),
+               KEY("one_crash", routine_json(&fix->routines[ROUTINE_CRASH])));
     if (!fix->helps)
         return tree;
     return ADD_KEYS(tree, KEY("seeds", judgement->seeds), KEY("seeds_better", judgement->better),
                     KEYS_OF(amount_keys("median", goal, judgement->median)),
-                    KEYS_OF(amount_keys("median_before", goal, judgement->median_before)));
+                    KEYS_OF(amount_keys("median_before", goal, judgement->median_before)),
+                    KEY("confirmed", (bool)(evidence_of(judgement) == EVIDENCE_CONFIRMED)));
 }
 
 static void add_advice(const struct explain *explain, const struct advice *advice, cJSON *tree)
