@@ -12,6 +12,10 @@ struct row {
 #define FAILOVER SECONDS(10) ETCD THEN(AT("5s", "crash", "n1"))
 #define PAUSE SECONDS(10) ETCD THEN(FOR("2s", "pause", "n1", "3s"))
 #define SLOW_DISKS SECONDS(10) ETCD ", 'disk': {'fsync': '3s'}"
+/* Syncs that are rarely slow enough to cost a leader. */
+#define SPIKY_DISKS                                                                                \
+    ETCD ", 'disk': {'fsync': {'histogram': {'4ms': 980, '2s': 981, '4s': 1000}}}, "               \
+         "'clients': [{'propose': {'every': '500ms'}}]"
 #define TWO_CRASHES SECONDS(10) ETCD THEN(AT("1s", "crash", "n1") AND AT("6s", "crash", "leader"))
 #define OBJECTIVE(metric, limit)                                                                   \
     ", 'sweep': {'seeds': '1..10'}, 'objectives': {'" metric "': '" limit "'}"
@@ -62,6 +66,12 @@ static const struct row searches[] = {
     {"the disks are the cause, not the fault", SLOW_DISKS THEN(FOR("8s", "pause", "n3", "1ms")),
      "needs no fault ... cause: disk writes ... +disk.fsync=10ms ... "
      "+cluster.raft.election_ticks=40 ... -cluster.raft.election_ticks=50 ... !cause: the pause"},
+    {"disks that cost leaders in a long run matter more than an ordinary failover",
+     SECONDS(5) SPIKY_DISKS THEN(AT("1s", "crash", "n1")),
+     "fault-free ... cause: disk writes ... !cause: the crash"},
+    {"but not more than a lost quorum",
+     SECONDS(5) SPIKY_DISKS THEN(DO("1s", "crash", "'node': ['n1', 'n2']")),
+     "cause: the crash ... !fault-free"},
     {"no timeout is tried on a stall", SECONDS(15) ETCD THEN(FOR("2s", "apply-stall", "n1", "10s")),
      "+timeline[1].for=0s ... !election_ticks"},
     {"no shorter timeout after a deposed leader",
@@ -183,6 +193,8 @@ static const char *outcome_of(const struct advice *advice)
                       IF(fix->misses, "(misses %s)", fix->misses),
                       IF(fix->still_misses.count, "(still misses)"),
                       IF(fix->breaks.count, "(breaks a check)")));
+        ck_assert_msg(fix->second != fix->kind || fix->second_undone != fix->undone,
+                      "a fix is paired with itself: %s", advised_changes(fix));
         longer += fix->helps && fix->lengthens;
     }
     ck_assert_uint_le(longer, 1);

@@ -295,6 +295,30 @@ TEST_EACH(a_verdict_is_what_an_operator_would_say, 0, countof(verdicts))
     runs_free(runs);
 }
 
+/* In a few of 400 seeds, a fast failover takes 100 ms longer. No percentile moves. */
+TEST(a_rise_of_the_mean_that_may_be_chance_neither_passes_nor_fails)
+{
+    enum { SEEDS = 400 };
+    static const struct {
+        int slower;
+        enum rating verdict;
+    } rows[] = {{4, RATING_SAME}, {9, RATING_UNSURE}, {20, RATING_WORSE}};
+    for (size_t row = 0; row < countof(rows); row++) {
+        struct comparison c;
+        struct seed_values seeds[SEEDS];
+        for (int i = 0; i < SEEDS; i++)
+            seeds[i] = i < rows[row].slower ? (struct seed_values){.a = {100}, .b = {200}}
+                                            : (struct seed_values){.a = {500}, .b = {500}};
+        struct runs *runs = make(seeds, SEEDS, SEEDS);
+        compare_sides(&c, runs, 0, (const uint32_t[2]){0, 1}, (struct tolerance){0});
+        ck_assert_msg(c.verdict == rows[row].verdict, "%d slower seeds: verdict %d",
+                      rows[row].slower, c.verdict);
+        ck_assert(c.verdict != RATING_UNSURE || c.seeds_needed > SEEDS);
+        compare_close(&c);
+        runs_free(runs);
+    }
+}
+
 TEST(pairs_find_what_samples_of_their_own_would_not)
 {
     static const struct seed_values seeds[] = {{.a = {500}, .b = {501}}};

@@ -661,6 +661,26 @@ TEST(the_verdict_says_which_sizes_were_given_and_where_the_controllers_run)
     }
 }
 
+TEST(the_printed_timers_are_those_of_the_preset_unless_a_library_declares_its_own)
+{
+    static const struct {
+        uint64_t declared_heartbeat_ns;
+        const char *timers;
+    } rows[] = {{0, "the defaults of " ETCD}, {50 * NS_PER_MS, "as the library declares"}};
+    for (size_t i = 0; i < countof(rows); i++) {
+        struct opened *test = open_default(ETCD, NULL);
+        struct spec_value properties[SPEC_PROPERTIES];
+        const char *timers = "";
+        test->standard.rows->scenario.nodes[1].backend.declared.heartbeat_ns =
+            rows[i].declared_heartbeat_ns;
+        for (size_t at = list_tested_properties(&test->standard, properties); at-- > 0;)
+            if (properties[at].property == SPEC_TIMERS)
+                timers = properties[at].value;
+        ck_assert_str_eq(timers, rows[i].timers);
+        close_test(test);
+    }
+}
+
 TEST(a_setting_that_would_falsify_the_printed_cluster_or_the_verdicts_is_refused)
 {
     static const struct {
