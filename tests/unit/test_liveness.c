@@ -1,6 +1,7 @@
-/* Whether progress is owed, and made, where voters outside a working quorum matter. */
+/* Whether progress is required, and made, where nodes outside a working quorum matter. */
 #include <stdio.h>
 
+#include "tests/unit/decision.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
@@ -60,3 +61,18 @@ TEST_EACH(a_core_owes_progress_unless_others_can_keep_it_from_that, 0, countof(o
     ck_assert_str_eq(words, outsiders[_i].says);
     stage_close(&stage);
 }
+
+/* The elector never replaces n1, the leader of t/0. The controller n4 restarts into a new term. */
+#define AFTER_A_NEW_TERM(before)                                                                   \
+    KAFKA_WITH("120s", "'partitions': 1", "'rules': 'chronik-2.2.7', 'check': '0s'")               \
+    TIMELINE(before AT("7s", "restart", ON("n4")) THEN("15s", "crash", ON("n1")))
+
+static const struct decision terms[] = {
+    {"n2 has learned the controller's term", AFTER_A_NEW_TERM(""),
+     "stuck: * because n2 was in sync and healthy*"},
+    {"n2 was removed, and stays in the old term",
+     AFTER_A_NEW_TERM(AT("5s", "remove-node", ON("n2")) ", "),
+     "stuck: * because n3 was in sync and healthy*"},
+};
+
+DECISIONS(only_a_broker_in_the_term_of_the_controller_is_expected_to_lead, terms)

@@ -1,4 +1,6 @@
 /* What a run is judged to be, where nothing unsafe happened. */
+#include <string.h>
+
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
@@ -46,5 +48,41 @@ TEST_EACH(a_run_has_the_gravest_verdict_that_applies, 0, countof(verdicts))
     stage_run(&stage);
     ck_assert_str_eq(verdict_name(stage.run->verdict), verdict_name(verdicts[_i].verdict));
     ck_assert_int_eq(verdict_status(stage.run->verdict), verdicts[_i].status);
+    stage_close(&stage);
+}
+
+static uint32_t quiet_steps, noted_step;
+
+/* Steps like the built-in core, but adds a note to one of the steps that receive a message and send
+ * none. The two runs of --verify take turns, so the even steps are those of the second run. */
+static void step_with_one_note(void *self, const struct raft_input *input,
+                               struct raft_output *output)
+{
+    raft_core.step(self, input, output);
+    if (input->kind == RAFT_RECEIVE && !output->message_count && ++quiet_steps == noted_step)
+        raft_output_note(output, (struct raft_note){RAFT_NOTE_REFUSED_LOG, .peer = 2, .term = 1});
+}
+
+static const struct {
+    uint32_t noted_step;
+    enum verdict verdict;
+    const char *why;
+} extra_records[] = {
+    {0, VERDICT_PASS, ""},
+    {21, VERDICT_NONDETERMINISTIC, "; then nothing"},
+    {22, VERDICT_NONDETERMINISTIC, "differs: first nothing; then "},
+};
+
+TEST_EACH(verify_finds_a_record_that_only_one_of_its_runs_has, 0, countof(extra_records))
+{
+    struct stage stage;
+    struct raft_backend backend = raft_core;
+    backend.step = step_with_one_note;
+    quiet_steps = 0;
+    noted_step = extra_records[_i].noted_step;
+    stage_open_led(&stage, "", "");
+    run_verify(stage.run, &stage.scenario, 1, &(struct run_options){.backend = &backend});
+    ck_assert_str_eq(verdict_name(stage.run->verdict), verdict_name(extra_records[_i].verdict));
+    ck_assert_msg(strstr(stage.run->why, extra_records[_i].why), "%s", stage.run->why);
     stage_close(&stage);
 }
