@@ -111,14 +111,14 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
 }
 
 /* Checks where the partition's oldest unacknowledged Kafka record is waiting now, such as in the
- * producer or at the broker's disk. If that place has changed, stores the wait that just ended,
- * unless it was shorter than RESOLUTION_NS. */
+ * producer or at the broker's disk. If that place has changed, or a record has just been
+ * `acknowledged`, stores the wait that just ended, unless it was shorter than RESOLUTION_NS. */
 static void update_delivery_stage(struct deliveries *all, const struct cluster_state *cluster,
-                                  uint32_t partition)
+                                  uint32_t partition, bool acknowledged)
 {
     struct delivery *last = &all->pending[partition].now;
     struct delivery now = current_delivery(all, cluster, partition);
-    if (is_same_delivery_stage(last, &now)) {
+    if (!acknowledged && is_same_delivery_stage(last, &now)) {
         now.from_ns = last->from_ns;
     } else if (last->stage && cluster->now_ns - last->from_ns >= RESOLUTION_NS) {
         last->to_ns = cluster->now_ns;
@@ -191,7 +191,7 @@ static void observe_produce_event(void *state, const struct cluster_state *clust
         dequeue_finished_record(all, cluster, record);
     else if (produced_at(cluster->brokers, record->value)->acks != ACKS_NONE)
         enqueue_pending_record(all, &all->pending[record->index], (uint32_t)record->value);
-    update_delivery_stage(all, cluster, (uint32_t)record->index);
+    update_delivery_stage(all, cluster, (uint32_t)record->index, record->kind == RECORD_ACKED);
 }
 
 /* Tracks each producer's latest metadata request, and stores the requests that timed out. */
@@ -233,7 +233,7 @@ static void poll_partitions(void *state, const struct cluster_state *cluster,
         if (record->kind == RECORD_END)
             all->pending[partition].oldest = 0;
         if (all->pending[partition].now.stage)
-            update_delivery_stage(all, cluster, partition);
+            update_delivery_stage(all, cluster, partition, false);
     }
 }
 

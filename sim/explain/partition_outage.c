@@ -315,11 +315,14 @@ static const char *section_title(const struct explain *explain,
     const char *names =
         JOIN(" and ", partition_name_of(explain, outage->partition),
              outage->alike ? format_count_of_others(outage->alike, "partition") : "");
+    uint64_t from_ns = outage->from_ns;
+    if (outage->episode && !tells_whole_failover(explain, outage->episode, false))
+        from_ns = outage->to_ns - downtime_ns(outage->episode, outage->to_ns);
     return str("%s %s (%s to %s)", names,
                outage->episode
                    ? failover_phrase(explain, outage->episode, false, about)
                    : str("acknowledged no writes for %s%s", about, str_span(outage->length_ns)),
-               str_at(outage->from_ns), str_at(outage->to_ns));
+               str_at(from_ns), str_at(outage->to_ns));
 }
 
 struct outage_sections describe_partition_outages(const struct explain *explain)

@@ -158,15 +158,10 @@ static const char *session_timeout_text(const struct explain *explain)
                str_duration(explain->page.scenario->elector_options.timeout_ns));
 }
 
-/* With -v, adds the selected message that TCP delayed longest. */
-static void add_delayed_message(struct timeline *timeline, struct message_filter messages,
+static void add_delayed_message(struct timeline *timeline, const struct message_wait *delay,
                                 uint64_t at_ns)
 {
-    const struct explain *explain = timeline->explain;
-    if (is_brief(explain))
-        return;
-    const char *sentence =
-        delayed_message_text(explain, find_worst_message_delay(&explain->watch->waits, messages));
+    const char *sentence = delayed_message_text(timeline->explain, delay);
     add(timeline, at_ns, IF(*sentence, "%.*s", (int)strlen(sentence) - 1, sentence));
 }
 
@@ -196,10 +191,11 @@ static void add_fencing(struct timeline *timeline, const struct record *fenced)
         add(timeline, fenced->at_ns,
             str("%s's heartbeat was still waiting for the old controller %s", broker,
                 name_of(explain, fencing->old_controller)));
-    add_delayed_message(timeline,
-                        select_broker_heartbeats(fenced->peer, fencing->controller,
-                                                 timespan(renewed_ns, fencing->at_ns)),
-                        fenced->at_ns);
+    const struct message_filter heartbeats = select_broker_heartbeats(
+        fenced->peer, fencing->controller, timespan(renewed_ns, fencing->at_ns));
+    if (!is_brief(explain))
+        add_delayed_message(timeline, find_worst_message_delay(&explain->watch->waits, heartbeats),
+                            fenced->at_ns);
 }
 
 static bool is_without_controller(const struct explain *explain, uint64_t at_ns)
@@ -444,6 +440,28 @@ static const char *stuck_record_text(const struct timeline *timeline, const stru
     return "";
 }
 
+/* Adds the messages between the leader and its followers that TCP held up. One that arrived during
+ * the wait is listed at its arrival, which may be long after the fault ended. Without -v, only the
+ * last such message is listed. */
+static void add_delayed_replication(struct timeline *timeline, const struct delivery *stuck)
+{
+    const struct explain *explain = timeline->explain;
+    const struct raft_set behind = replicas_of(explain, timeline->partition, stuck->behind);
+    const struct message_wait *last = NULL;
+    for (uint32_t id = 0; (id = raft_set_next(&behind, id));) {
+        const struct message_wait *delay = find_worst_message_delay(
+            &explain->watch->waits,
+            select_replication_messages(id, stuck->broker, timespan(stuck->from_ns, stuck->to_ns)));
+        bool arrived = delay && delay->end == WAIT_ARRIVED && delay->stall.at_ns <= stuck->to_ns;
+        if (!is_brief(explain))
+            add_delayed_message(timeline, delay, arrived ? delay->stall.at_ns : stuck->from_ns);
+        else if (arrived && (!last || delay->stall.at_ns > last->stall.at_ns))
+            last = delay;
+    }
+    if (last)
+        add_delayed_message(timeline, last, last->stall.at_ns);
+}
+
 /* Leaves out waits for a broker that was down, which the broker's own rows explain. */
 static void add_stuck_record(struct timeline *timeline, const struct delivery *stuck)
 {
@@ -459,12 +477,7 @@ static void add_stuck_record(struct timeline *timeline, const struct delivery *s
             str("Heartbeats do not use that disk, so the controller does not notice until %s is "
                 "stopped",
                 name_of(explain, stuck->broker)));
-    const struct raft_set behind = replicas_of(explain, timeline->partition, stuck->behind);
-    for (uint32_t id = 0; (id = raft_set_next(&behind, id));)
-        add_delayed_message(
-            timeline,
-            select_replication_messages(id, stuck->broker, timespan(stuck->from_ns, stuck->to_ns)),
-            stuck->from_ns);
+    add_delayed_replication(timeline, stuck);
 }
 
 /* Returns true if the producer waited for an acknowledgement throughout the period. */

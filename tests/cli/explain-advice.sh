@@ -32,8 +32,8 @@ count_flaws()
 {
     sed "$1" "$folder/out" | PYTHONPATH=tests/sentences python3 -B -c '
 import pathlib, sys, advice_claims
-false, unchecked, checked = advice_claims.check(sys.argv[1], pathlib.Path(sys.argv[2]), sys.stdin.read(), ["--runs", "1"])
-print(len(false), len(unchecked), checked > 3)' "$program" "$folder/last.json"
+results = [holds for _, holds in advice_claims.check(sys.argv[1], pathlib.Path(sys.argv[2]), sys.stdin.read(), ["--runs", "1"])]
+print(results.count(False), results.count(None), len(results) - results.count(None) > 3)' "$program" "$folder/last.json"
 }
 holds "the checker accepts the cause and the advice" test "$(count_flaws '')" = "0 0 True"
 holds "it rejects another fault, setting and figure" \

@@ -20,7 +20,7 @@ for preset in etcd-3.6 kraft-4.3; do
 done
 
 explain_generated_scenario kraft-4.3 crash
-holds "a fault is named once, in words" says_once "the crash of b1"
+holds "a fault is named once, in words and with its line" eval 'says_once "b1 crashed (line 22)" && says_once "(line"'
 holds "the timeline runs from the crash to the first acknowledgement" \
     says_like "b1 crashed .* 40.8[0-9]* s b1's session expired.* was elected.* A write was acknowledged"
 tells "the suggested instant is in the partition's outage" "--at 36442ms"

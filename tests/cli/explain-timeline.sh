@@ -62,3 +62,33 @@ tells "a repeated event is folded" "began (5 times up to 23.000 s)"
 explain_kafka '"partitions": 1' '{"at": "10s", "do": "isolate", "node": "b1"}, {"at": "14s", "do": "crash", "node": "leader"},
     {"at": "15s", "do": "crash", "node": "b1"}'
 holds "a dead broker does not wait for the old controller" eval 'says "session expired" && lacks "still waiting"'
+
+explain_kafka '"partitions": 1' '{"at": "10s", "do": "cut", "from": "b1", "to": ["b2", "b3"], "both": true, "for": "20s"}'
+holds "TCP's retransmission explains the time from a link's return to the first write" \
+    says_like "link failure .line [0-9]*. ended. 3[67].[0-9]* s The fetch .* because a TCP packet was lost 8 times.* A write was acknowledged"
+
+explain_kafka '"partitions": 1, "replication_factor": 1' '{"at": "10s", "do": "stop", "node": "b1"}' --format json
+holds "a time without a leader begins at the same instant in the summary and in the list of outages" \
+    jq -e '(.gist | capture("From (?<at>[0-9.]+ s)").at) as $at | .partition_outages[0].title | contains("(\($at) to")' "$folder/out"
+
+explain_kafka '"partitions": 1, "replication_factor": 1' '{"at": "10s", "do": "isolate", "node": "b1", "for": "25s"}' \
+    --set 'clients[0].at=c1' --set cluster.raft.preset=kraft-4.0
+holds "a longer session is not advised if it only keeps a leader that no client reaches" \
+    eval 'says "had no working leader" "Fix the network" && lacks "Lengthen the session"'
+
+explain_kafka '"partitions": 1' '{"at": "10s", "do": "isolate", "node": ["c1", "b1"], "for": "30s"}, '"$(crash 10s c2 25s)"
+holds "steps for a quorum that has returned are for next time, and name only the absent voters" \
+    eval 'says "QUORUM BACK SOONER NEXT TIME" "at least one of c1 and c2" && lacks "QUORUM AGAIN"'
+
+explain_kafka '"partitions": 1' '{"at": "10s", "do": "drop", "kinds": ["produce_reply"], "to": "b1", "both": true, "for": "21s"}' \
+    --set 'clients[0].at=c1' --set network.transport=messages
+holds "a wait for replies ends with the first acknowledgement" \
+    says_like "For (2[0-9.]* s), b1's replies did not reach the producer.* acknowledged, after a wait of \1"
+
+plan wait '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "clients": [{"propose": {"every": "250ms"}}],
+    "timeline": [{"at": "3s", "do": "pause", "node": "follower", "for": "100ms"},
+    {"at": "8s", "do": "apply-stall", "node": "all", "for": "4s"},
+    {"at": "17s", "do": "isolate", "node": "follower", "for": "100ms"}]}'
+"$program" explain "$folder/wait.json" --runs 1 --jobs 1 >"$folder/out"
+holds "a client that waits for a working Raft leader gets a list of the faults during its wait, and of no others" \
+    says_like "FAULTS DURING THE WAIT 8.000 s The state machine stall [^.]* began. 12.000 s The state machine stall [^.]* ended. WHAT"

@@ -2,15 +2,12 @@
 
 The facts come from the scenario file and from `raftsim run`, with and without each change. The JSON of `explain` only
 supplies the --set values of fixes whose command the text leaves out. A sentence about other seeds is checked on a few
-seeds of the checker's own, and only for its direction.
-
-usage: advice_claims.py PROGRAM RUNS SCENARIO..."""
+seeds of the checker's own, and only for its direction."""
 import json
 import math
 import re
 import shlex
 import subprocess
-import sys
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -33,13 +30,17 @@ HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader"
          "had a fault that never fired": "fault-not-fired"}
 HARM = f"({'|'.join(HARMS)})"
 ENDLESS = {"no-leader", "partitions-down", "clients-unserved"}
+LENGTHS_OF_HARMS = {"Longest partition outage": "long-outage", "Time without service": "client-outage",
+                    "Wait for the fault to end": "not-survived", "Longest delay in a backlog": "backlog"}
 # The metrics that grow with a problem.
 SIZES = ["data.lost", "client.wait_ms", "partition.longest_outage_ms", "outage.total_ms", "terms.begun"]
 # The actions that a noun of the cause may stand for.
 ACTIONS = {"crash": "crash", "power loss": "crash", "shutdown": "stop", "restart": "restart", "process pause": "pause",
            "network isolation": "isolate partition", "network partition": "partition", "link failure": "cut",
            "reassignment": "reassign", "election": "elect", "disk stall": "disk-stall", "packet loss": "loss",
-           "membership change": "add-node remove-node"}
+           "membership change": "add-node remove-node", "message loss": "drop", "added latency": "delay",
+           "state machine stall": "apply-stall", "machine failure": "destroy", "disk slowdown": "disk-slow",
+           "slow processing": "slow", "stalled traffic": "hold", "disk wipe": "wipe", "full disk": "disk-full"}
 # The start of an instruction, and what its --set values must contain.
 INSTRUCTIONS = {
     "turn unclean elections off": r"unclean_leader_election=false", "turn unclean elections on": r"election=true",
@@ -50,7 +51,7 @@ INSTRUCTIONS = {
     "send broker heartbeats": r"elector\.heartbeat=", "(remove|keep) a lagging follower": r"replica_lag=",
     "(shorten|lengthen) the clients' request|give the clients a request": r"clients\[\d+\]\S*timeout=",
     "start a failed server": r"\.for=|\.start=", "stop the faulty node": r'"do": "crash"', "leave out": r"\]=null",
-    "fix the network|give the servers enough|use faster": r"for=0s|=null|network\.|disk\.|step=",
+    "fix the (network|path)|give the servers enough|use faster": r"for=0s|=null|network\.|disk\.|step=",
     "take one step at a time": r"\.(at|every)=", "stop servers with SIGTERM": r"\.do=stop",
     "transfer leadership": r"transfer|hands_over|\.to=", "turn pre-vote on": r"pre_vote=true",
     "turn check-quorum on": r"check_quorum=true", "upgrade to": r"cluster\.raft\.", r"run \d+ ": r"cluster\.nodes=",
@@ -240,8 +241,11 @@ def is_necessary_condition(case: Case, found: re.Match[str], fact: str, undoing:
 
 
 @claim(r"^Cause: (?!the combination of faults)(?:a combination of )?(.*)\.$")
-def causes(case: Case, _: Entry, listed: str) -> bool | None:
-    results = []
+def causes(case: Case, entry: Entry, listed: str) -> bool | None:
+    results: list[bool | None] = []
+    if listed.startswith("the faults"):
+        results.append(needs_faults(case, entry))
+        listed = listed.removeprefix("the faults")
     for pattern, (fact, undoing) in CONDITIONS.items():
         if found := re.search(pattern, listed):
             results.append(is_necessary_condition(case, found, fact, undoing))
@@ -298,11 +302,17 @@ def has_figure(run: Json, label: str, figure: str) -> bool | None:
         lengths = [length for subject, _, length in spans if subject == "leader"]
         return figure.startswith("at least") == ("no-leader" in harms_of(run)) and (
             figure.startswith("at least") or agrees(figure, sum(lengths)) or agrees(figure, sum(lengths[1:])))
-    if label in ("Longest partition outage", "Longest time without service", "Time without service",
-                 "Wait for the fault to end"):
-        return agrees(figure, 0) or agrees(figure, metric(run, "client.wait_ms")) or any(
-            agrees(figure, length) for *_, length in spans)
-    return None
+    lengths = [0, metric(run, "client.wait_ms"), *(length for *_, length in spans)]
+    if label == "Longest time without service":
+        return any(agrees(figure, length) for length in lengths)
+    if label not in LENGTHS_OF_HARMS:
+        return None
+    # A harm may be a part of an outage, or a series of outages. Without the harm, some outage must be that long.
+    stated = [harm["text"] for harm in run["harms"] if harm["name"] == LENGTHS_OF_HARMS[label]]
+    if stated:
+        return f" {figure}" in stated[0] or any(agrees(figure, length) for length in lengths if length)
+    number, unit = figure.split()
+    return any(agrees(figure, length) or float(number) * UNITS[unit] < length for length in lengths)
 
 
 @claim(rf"^(?!.*typical)([A-Z][^:(]*): {FIGURE} to {FIGURE}\.$")
@@ -419,9 +429,13 @@ def no_setting(case: Case, _: Entry) -> bool:
 
 @claim(r"^Th(?:ese changes|is change) did not help: (.*)\.$")
 def no_help(case: Case, _: Entry, listed: str) -> bool:
-    """Such a change leaves the worst harm on some seed."""
+    """On some seed, such a change leaves the worst harm, or leaves the clients' wait and only has it judged otherwise."""
+    def leaves_wait(before: Json, after: Json) -> bool:
+        return "data-lost" not in harms_of(before) and (
+            metric(after, "client.wait_ms") > max(0.85 * metric(before, "client.wait_ms"), UNITS["s"]))
+
     def leaves_harm(entry: Entry) -> bool:
-        return any(not before["harms"] or before["harms"][0]["name"] in harms_of(after)
+        return any(not before["harms"] or before["harms"][0]["name"] in harms_of(after) or leaves_wait(before, after)
                    for before, after in case.pairs(entry))
     return all(leaves_harm(Entry("no help", words)) for words in listed.split("; "))
 
@@ -433,10 +447,11 @@ def faulty_nodes(case: Case, kinds: set[str]) -> set[str]:
             for node in action.get("nodes") or []}
 
 
-@claim(r"^(?:For .*, first )?([Ss]tart|Reconnect) (?:at least \w+ of )?(\S+(?:, \S+)*(?: and \S+)?)"
+@claim(r"^(?:For .*, first )?([Ss]tart|Reconnect|Bring back) (?:at least \w+ of )?(\S+(?:, \S+)*(?: and \S+)?)"
        r"(?: again| with (?:its|their) disks? intact)?\.$")
 def nodes_to_bring_back(case: Case, _: Entry, verb: str, names: str) -> bool | None:
-    kinds = {"isolate"} if verb == "Reconnect" else {"crash", "stop", "destroy"}
+    down = {"crash", "stop", "destroy"}
+    kinds = {"Reconnect": {"isolate"}, "Bring back": {"isolate", "pause", *down}}.get(verb, down)
     faulty = faulty_nodes(case, kinds)
     return set(re.split(r", | and ", names)) <= faulty if faulty else None
 
@@ -456,39 +471,16 @@ def quorum(_case: Case, _: Entry, needed: str, voters: str) -> bool:
     return int(needed) == int(voters) // 2 + 1
 
 
-def check(program: str, scenario: Path, text: str, flags: list[str]) -> tuple[list[str], list[str], int]:
-    """Returns the false sentences, the unchecked ones, and the number of claims that were checked."""
+def check(program: str, scenario: Path, text: str, flags: list[str]) -> Iterator[tuple[str, bool | None]]:
+    """Yields each sentence about this run, and whether it is true. The result is None if no checker can decide."""
     case = Case(program, scenario, text, flags)
     cause = re.search(r"^  ((?:Cause:|Likely cause|raftsim added a client|Even without faults).*(?:\n .*)*)", text, re.M)
     steps = read_section(text, "HOW TO GET")
-    false, unchecked, checked = [], [], 0
     for entry in ([Entry("cause", " ".join(cause[1].split()))] if cause else []) + steps + case.advice:
         for sentence in re.split(r"(?<=\.) (?=[A-Z]|raftsim )", entry.text):
             result = all_known([checker(case, entry, *found.groups())
                                 for pattern, checker in CHECKERS if (found := pattern.search(sentence))])
             # A step that names no node or number, other than a port, is the same procedure for every run.
             is_procedure = entry in steps and not re.search(r"(?<![:\d])\d", sentence)
-            checked += result is not None
-            if result is False:
-                false.append(sentence)
-            elif result is None and not is_procedure and not REMARKS.match(sentence):
-                unchecked.append(sentence)
-    return false, unchecked, checked
-
-
-def main() -> None:
-    program, flags = sys.argv[1], ["--runs", sys.argv[2], "--jobs", "1"]
-    counts = [0, 0, 0]
-    for path in map(Path, sys.argv[3:]):
-        text = subprocess.check_output([program, "explain", path, *flags], text=True, timeout=600)
-        false, unchecked, checked = check(program, path, text, flags)
-        for kind, sentences in (("false", false), ("unchecked", unchecked)):
-            for sentence in sentences:
-                print(f"{path}: {kind}: {sentence}", flush=True)
-        counts = [counts[0] + checked, counts[1] + len(false), counts[2] + len(unchecked)]
-    print("{} claims checked, {} false, {} unchecked".format(*counts))
-    sys.exit(counts[1] > 0)
-
-
-if __name__ == "__main__":
-    main()
+            if result is not None or not (is_procedure or REMARKS.match(sentence)):
+                yield sentence, result

@@ -5,9 +5,9 @@ Each seed gives two scenarios: an ordinary one, and one with any of the actions.
 So is the JSON of the second, which holds the wording of -v, and its state at one instant (--at). Of a scenario
 with topics, only the controller's outages and that instant are checked here.
 claims.py and summary_claims.py define checkers: functions that verify the sentences that match a pattern. The output
-calls each such check a claim.
+calls each such check a claim. advice_claims.py checks the cause and the advice by running the scenario again.
 
-Fails if a sentence is false, and prints how often each kind was false, with examples. The scenarios with false
+Fails if a sentence is false, and prints how often each kind was false, with the sentences. The scenarios with false
 sentences stay in FOLDER. Also fails if less than LEAST_PERCENT of the default text's sentences could be checked, or if
 more than MOST_UNCHECKED sentences of the JSON could not."""
 import json
@@ -15,27 +15,19 @@ import re
 import subprocess
 import sys
 from collections import Counter, defaultdict
-from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).parent.parent / "drawn"))
 
-import summary_claims  # noqa: F401 (importing it registers its checkers)
-from claims import CHECKERS, Context, Instant
-from default_text import paragraphs_about_the_run
+import advice_claims
+from claims import Context, Instant
 from draw import MS, ordinary_scenario, random_scenario
-from facts import Facts, Unknown
+from facts import Facts
 from generator import Generator
+from raft_story import check_sentences, check_story, in_raft_terms, outage_starts, period_named_in
 
 FLAGS = ["--runs", "1", "--jobs", "1"]
-
-
-def period_named_in(summary, periods):
-    """Returns the outage that the summary describes, or else the startup."""
-    longest = re.search(r"(?:once:|outage began) at (\d+\.\d+) s", summary)
-    about = [one for one in periods[1:] if longest and 0 <= one["at_ms"] + 1e-6 - float(longest[1]) * 1000 < 1]
-    return about[-1] if about else periods[0]
 
 
 def paragraphs_by_outage(explained, with_summary):
@@ -48,33 +40,8 @@ def paragraphs_by_outage(explained, with_summary):
     yield periods[-1], explained["while_a_leader_served"] + explained["recovery"]
 
 
-def check_sentences(ctx, paragraphs, checkers=CHECKERS):
-    """Yields (sentence, claims) for each sentence. The claims map each pattern that could be checked to whether the
-    sentence is true."""
-    for paragraph in paragraphs:
-        ctx.label, ctx.paragraph = paragraph["what"], paragraph["text"]
-        for sentence in filter(None, re.split(r"(?<=\.) ", ctx.paragraph)):
-            ctx.sentences.append(sentence)
-            matches = [(found, checker) for checker in checkers if (found := checker[1].search(sentence))]
-            claims = {}
-            for found, (pattern, _, readers, holds) in sorted(matches, key=lambda match: match[0].start()):
-                groups = [text and read(text) for read, text in zip(readers, found.groups())]
-                with suppress(Unknown):
-                    claims[pattern] = bool(holds(ctx, *groups))
-                if ctx.node and not ctx.campaign:  # The rest describes a campaign that never happened.
-                    yield sentence, claims
-                    return
-            yield sentence, claims
-
-
 def explain(program, path, *flags):
     return json.loads(subprocess.check_output([program, "explain", path, "--format", "json", *flags]))
-
-
-def in_raft_terms(explained):
-    """Replaces KRaft's "epoch" with "term" in an explanation, because the patterns that match its sentences say only
-    "term"."""
-    return json.loads(re.sub(r"\bepoch(s?)\b", r"term\1", json.dumps(explained).replace("an epoch", "a term")))
 
 
 def run_and_read_trace(program, path, scenario, setting=None):
@@ -83,18 +50,15 @@ def run_and_read_trace(program, path, scenario, setting=None):
     trace = path.with_name("trace.jsonl")
     ran = subprocess.run([program, "run", path, "--trace", trace, "--format", "json"], stdout=subprocess.PIPE, check=False)
     assert ran.returncode != 2 and ran.returncode >= 0, f"{path} did not run"
-    splits = {round(one["at_ms"] * MS) for one in json.loads(ran.stdout)["episodes"]}
-    return Facts(scenario, setting, trace.read_text().splitlines(), splits)
+    return Facts(scenario, setting, trace.read_text().splitlines(), outage_starts(json.loads(ran.stdout)))
 
 
 def check_default_text(program, path, facts):
     """Yields the results of check_sentences() for the text that `explain` prints by default."""
     text = subprocess.check_output([program, "explain", path, *FLAGS], text=True)
-    # paragraphs_about_the_run() skips the paragraph "Cause: ..." and the advice, which only reruns can check.
-    paragraphs = in_raft_terms(paragraphs_about_the_run(text))
-    periods = [{"at_ms": one.begin / MS, "end_ms": one.end / MS} for one in facts.outages]
-    summary = " ".join(one["text"] for one in paragraphs if one["what"] == "gist")
-    yield from check_sentences(Context(facts, period_named_in(summary, periods)), paragraphs)
+    yield from check_story(facts, text)
+    for sentence, holds in advice_claims.check(program, path, text, FLAGS):
+        yield sentence, {} if holds is None else {"the cause or the advice": holds}
 
 
 def check_json(program, path, facts):
@@ -134,7 +98,7 @@ class Tally:
     def report(self, name, checks_too_few):
         """Prints the counts and the false sentences, and returns whether the output passes."""
         for pattern, examples in self.false.items():
-            print(f"{len(examples)} of {self.claims[pattern]} false: {pattern}", *examples[:2], sep="\n    ")
+            print(f"{len(examples)} of {self.claims[pattern]} false: {pattern}", *examples, sep="\n    ")
         print(f"{name}: {self.percent_checked():.1f} % of {self.sentences} sentences checked ({self.unchecked.total()} unchecked), "
               f"by {self.claims.total()} claims of {len(self.claims)} kinds; {sum(map(len, self.false.values()))} false")
         if checks_too_few:

@@ -43,7 +43,7 @@ def block_paragraphs(lines):
 
 
 def paragraphs_about_the_run(text):
-    """Returns the paragraphs that say what happened. Omits the cause, the advice and the commands at the end."""
-    head, *blocks = re.split(r"^(?:WHAT WOULD HAVE HELPED|instant )", text, flags=re.MULTILINE)[0].strip().split("\n\n")
+    """Returns the paragraphs that say what happened. Omits the cause, the steps, the advice and the last commands."""
+    head, *blocks = re.split(r"^(?:HOW TO GET |WHAT WOULD HAVE HELPED|instant )", text, flags=re.M)[0].strip().split("\n\n")
     return [*head_paragraphs(head.splitlines()),
             *(one for block in blocks if "Cause:" not in block for one in block_paragraphs(block.splitlines()))]

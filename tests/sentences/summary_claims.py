@@ -5,7 +5,7 @@ import re
 from bisect import bisect_left, bisect_right
 
 from ballots import Ballots
-from claims import Range, checks_sentence, parse_duration
+from claims import Range, checks_sentence, describes_fault, faults_on_line, parse_duration, parse_instant
 from facts import NEVER, Unknown
 
 
@@ -165,6 +165,24 @@ def election_duration_matches(ctx, took):
     starts = [max(ctx.begin, one["at_ns"]) for one in ctx.facts.find("campaign", 0, elected)]
     return any(took.contains(elected - start) for start in starts) or (
         ctx.facts.time_without_quorum(ctx.begin, elected, hindsight=True) and took.low <= elected - ctx.begin)
+
+
+# ---- the faults during a client's wait ----
+
+@checks_sentence(r"^The {w} \(line {i}\) (?=began|ended|took place|was requested){w}\.$")
+def fault_row_matches(ctx, words, line, verb):
+    at = parse_instant(ctx.label)
+    return any(describes_fault(fault, words) and at.contains(fault.end if verb == "ended" else fault.begin)
+               for fault in faults_on_line(ctx, line))
+
+
+@checks_sentence(r"^{ns} (?=crashed|lost power|got SIGTERM){w} \(line {i}\)\.$")
+def ended_process_row_matches(ctx, nodes, verb, line):
+    at = parse_instant(ctx.label)
+    faults = [fault for fault in faults_on_line(ctx, line) if at.contains(fault.begin)]
+    return nodes == {node for fault in faults for node in fault.nodes} and all(
+        verb == ("got SIGTERM" if fault.entry["do"] == "stop" else "lost power" if fault.entry.get("power") else "crashed")
+        for fault in faults)
 
 
 # ---- campaigns ----

@@ -1,15 +1,21 @@
 """Checks the default text of `raftsim explain` against the traces of random scenarios with topics.
 
 usage: topics.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Fails if a sentence is false or matches no check of topics_claims.py. The scenarios of such sentences stay in FOLDER."""
+Fails if a sentence is false or matches no check: of topics_claims.py, of advice_claims.py, or, for the controllers'
+elections, of raft_story.py. The scenarios of such sentences stay in FOLDER."""
 import json
 import re
 import subprocess
 import sys
 from pathlib import Path
 
+import advice_claims
+from default_text import block_paragraphs
+from draw import MS, Setting
+from facts import Facts
+from raft_story import check_story, in_raft_terms, outage_starts
 from topics_claims import Context, judge
-from topics_draw import random_scenario, scenario_text
+from topics_draw import CONTROLLERS, random_scenario, scenario_text
 from topics_trace import Trace, instant
 
 FLAGS = ["--runs", "1", "--jobs", "1"]
@@ -37,6 +43,9 @@ def judge_text(trace, text):
         yield clause, judge(title, clause)
     summary = Context(trace)
     for paragraph in paragraphs:
+        if paragraph.startswith("CAMPAIGNS"):
+            yield from ((row["text"], None) for row in block_paragraphs(paragraph.splitlines()))
+            continue
         heading = re.match(r"TIMELINE OF (\S+)\n", paragraph)
         if not heading:
             for sentence in sentences(paragraph + ("" if paragraph.endswith(".") else ".")):
@@ -51,14 +60,36 @@ def judge_text(trace, text):
                 yield f"{label}: {sentence}", judge(Context(trace, heading[1], None if label == ".." else instant(label)), sentence)
 
 
+def with_raft_names(text):
+    """Renames the controllers to n1, n2 and n3, and the brokers to n4 and up."""
+    return re.sub(r"\b([bc])(\d)\b", lambda name: f"n{int(name[2]) + 3 * (name[1] == 'b')}", text)
+
+
+def judge_controller_elections(scenario, lines, result, text, judged):
+    """Yields `judged`, after checking its unchecked sentences as those of a Raft cluster of the controllers."""
+    renamed = json.loads(with_raft_names(json.dumps(scenario)))
+    renamed["cluster"]["nodes"] = len(CONTROLLERS)
+    kept = [line for line in lines if '"node":"b' not in line or '"record":"action_' in line]
+    facts = Facts(renamed, Setting(scenario["cluster"]["raft"], 2000 * MS, 2000 * MS),
+                  with_raft_names("\n".join(kept)).splitlines(), outage_starts(result))
+    story = with_raft_names(re.sub(r", elector \S+,", ",", text))
+    known = {sentence.removesuffix("."): all(claims.values()) for sentence, claims in check_story(facts, story) if claims}
+    for sentence, holds in judged:
+        yield sentence, known.get(in_raft_terms(with_raft_names(sentence)).removesuffix(".")) if holds is None else holds
+
+
 def check_scenario(program, path, scenario):
     """Returns the false sentences, the unchecked sentences, and the number of claims checked."""
     path.write_text(scenario_text(scenario))
     trace_path = path.with_name("trace.jsonl")
     result = subprocess.run([program, "run", path, "--format", "json", "--trace", trace_path], stdout=subprocess.PIPE, check=False)
-    trace = Trace(scenario, trace_path.read_text().splitlines(), json.loads(result.stdout))
+    lines = trace_path.read_text().splitlines()
+    trace = Trace(scenario, lines, json.loads(result.stdout))
     text = subprocess.run([program, "explain", path, *FLAGS], stdout=subprocess.PIPE, text=True, check=False).stdout
     results = list(judge_text(trace, without_advice(text)))
+    if any(holds is None for _, holds in results):
+        results = list(judge_controller_elections(scenario, lines, trace.result, text, results))
+    results += advice_claims.check(program, path, text, FLAGS)
     false = [sentence for sentence, holds in results if holds is False]
     unchecked = [sentence for sentence, holds in results if holds is None]
     return false, unchecked, len(results) - len(unchecked)
@@ -71,7 +102,7 @@ def main(program, folder, first, last):
         false, unchecked, claims = check_scenario(program, path, random_scenario(seed))
         for label, found in (("false", false), ("unchecked", unchecked)):
             for sentence in found:
-                print(f"{path}: {label}: {sentence}")
+                print(f"{path}: {label}: {sentence}", flush=True)
         checked += claims
         failures += len(false) + len(unchecked)
         if not false and not unchecked:

@@ -344,6 +344,20 @@ def waited_for_followers(ctx, leader, followers):
             and all(was_silent(node) or has_other_metadata(node) for node in followers))
 
 
+STALLS = {"a TCP packet was lost": "packet lost", "a connection attempt got no answer": "dial lost",
+          "the receiver's TCP acknowledgements were lost": "acknowledgement lost",
+          "an earlier RPC was still unanswered": "earlier call unanswered",
+          "the next connection attempt was not yet due": "back-off"}
+
+
+@checks(r"The <w> that <n> sent to <n> at <t> was held up for <d>(?:, partly)? because <w>(?: <i>)?"
+        r"(?: \(<n> was down when it was sent\))?")
+def message_was_held_up(ctx, kind, sender, receiver, sent, wait, reason, losses, down):
+    return (not down or ctx.trace.is_down(down, sent.high)) and any(
+        sent.has(one["at_ns"] - one["waited_ns"]) and wait.has(one["waited_ns"]) and losses in (None, one["losses"])
+        for one in ctx.now("stalled", kind=kind.replace(" ", "_"), node=sender, to=receiver, why=STALLS[reason]))
+
+
 @checks(r"The producer asked <n> for the leader, and got no reply within <d> \(request.timeout.ms\)")
 def lookup_timed_out(ctx, broker, timeout):
     return any(not ctx.trace.find("delivered", ctx.at.low, ctx.at.low + timeout.low, "metadata_reply", index=one["index"])
@@ -480,6 +494,16 @@ def group_received_nothing(ctx, total, outages):
                for periods in lists for i in range(len(periods)))
 
 
+@checks(r"group billing lagged behind <p> for <d> \(records arrived up to <d> late\)")
+def group_lagged(ctx, name, total, delay):
+    """Checks that records took at least that long from the producer to the group, over at least that period."""
+    ctx.told, partition = name, ctx.trace.number(name)
+    produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", partition=partition)}
+    late = [(produced[one["produced"]], one["at_ns"]) for one in ctx.trace.find("consumed")
+            if one["at_ns"] - produced.get(one["produced"], one["at_ns"]) >= SECOND]
+    return late and delay.low <= max(until - since for since, until in late) and total.low <= late[-1][1] - late[0][0]
+
+
 @checks("the cluster did not survive the fault: <p> (?:had too few replicas to accept writes|was stalled, without a failover,) for <d>")
 def not_survived(ctx, name, wait):
     ctx.told = name
@@ -575,7 +599,7 @@ def controller_took_over(ctx, node, wait):
 
 @checks("From <t> to <t>, only <n> could respond")
 def had_no_quorum(ctx, since, until, node):
-    ctx.at = Range(since.high + SETTLE, until.low)
+    ctx.at = Range(since.high + SETTLE, until.low - 1)
     return not any(ctx.now("sent", kind=kind, node=other) for kind in ("vote", "vote_reply", "prevote", "prevote_reply")
                    for other in ctx.trace.scenario["cluster"]["controllers"] if other != node)
 
@@ -588,6 +612,15 @@ def quorum_size(ctx, size, voters):
 @checks("<ns> (?:was|were) down")
 def voters_were_down(ctx, nodes):
     return ctx.at and all(ctx.trace.is_down(node, ctx.at.low) for node in nodes)
+
+
+@checks(r"<ns> (?:was|were) paused \(line <i>\)")
+def voters_were_paused(ctx, nodes, line):
+    def is_paused(node):
+        began = ctx.trace.find("action_begin", 0, ctx.at.low, item=line - 2, node=node)
+        return began and not ctx.trace.find("resumed", began[-1]["at_ns"], ctx.at.high, node=node)
+
+    return ctx.at and ctx.trace.scenario["timeline"][line - 2]["do"] == "pause" and all(map(is_paused, nodes))
 
 
 @checks("<n> became the controller <d> after the start and was never replaced")

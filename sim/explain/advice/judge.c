@@ -217,8 +217,10 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     if ((sums.runs - unlike) * 2 < count ||
         (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
         judgement.level = LEVEL_SAME;
-    /* A partition with a leader may still refuse writes, so a partial gain must reach clients. */
-    if (goal->gauge == GAUGE_PARTITION && judgement.level == LEVEL_LOWER &&
+    /* A partition with a leader may still refuse writes, and a longer timeout keeps a leader that
+     * nobody reaches. So the gain of a partial fix or of a longer timeout must reach clients. */
+    if (goal->gauge == GAUGE_PARTITION &&
+        (judgement.level == LEVEL_LOWER || fix->effort == EFFORT_LONGER) &&
         !is_at_most_percent(sums.wait_ns, 85))
         judgement.level = LEVEL_SAME;
     /* If a cluster keeps losing its leader, other timers only change which runs end without one. */

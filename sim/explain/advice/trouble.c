@@ -13,6 +13,7 @@
 #include "sim/explain/summary.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/outage.h"
+#include "sim/study/needless/fault_effect.h"
 
 /* Returns how many of the leader outages that were in progress at `at_ns` had not ended before
  * `by_ns`. */
@@ -124,14 +125,21 @@ static struct raft_set absent_voters(const struct no_quorum *missing)
     return absent;
 }
 
-/* Returns true if a fault isolates the node when the period without a quorum begins. */
+/* Returns true if one fault cuts the node off from all other voters when the period without a
+ * quorum begins. The node may still reach brokers, as it does if its zone is isolated. */
 static bool is_isolated(const struct explain *explain, const struct no_quorum *missing, uint32_t id)
 {
-    const struct fixes context = {.scenario = explain->run->scenario, .run = explain->run};
     const struct fault_query query = {.during = timespan_at(missing->since_ns)};
-    for (const struct deed *fault = NULL; (fault = fault_next(explain->cluster, &query, fault));)
-        if (isolated_node(&context, fault) == id)
+    for (const struct deed *fault = NULL; (fault = fault_next(explain->cluster, &query, fault));) {
+        bool cuts_all =
+            fault_has_effect(&explain->run->scenario->items[fault->item], EFFECT(CUTS_LINKS));
+        for (uint32_t other = 0; (other = raft_set_next(&missing->members.voters, other));) {
+            const struct fault_query link = {.from = id, .to = other, .both = true};
+            cuts_all &= other == id || fault_matches(explain->cluster, fault, &link);
+        }
+        if (cuts_all)
             return true;
+    }
     return false;
 }
 
@@ -460,21 +468,27 @@ static void add_offline_partition_advice(const struct explain *explain,
         add_partition_recovery_steps(advice, &evidence);
 }
 
+static bool ends_without_leader(const struct explain *explain)
+{
+    return explain->page.episodes[explain->page.episode_count - 1].outcome == OUTCOME_OPEN;
+}
+
 struct recovery_steps list_recovery_steps(const struct explain *explain)
 {
     struct recovery_steps steps = {0};
     /* Steps for a past quorum loss would read as steps for the partitions that are offline now. */
-    if (explain->page.episodes[explain->page.episode_count - 1].outcome == OUTCOME_OPEN ||
-        !find_offline_partitions(explain).count)
+    if (ends_without_leader(explain) || !find_offline_partitions(explain).count)
         add_quorum_recovery_advice(explain, &steps);
     add_offline_partition_advice(explain, &steps);
     return steps;
 }
 
 /* Returns the heading for the recovery steps: about leaders if a partition is offline, or else
- * about the quorum. */
+ * about the quorum, which may have returned by itself. */
 const char *recovery_title(const struct explain *explain)
 {
-    return find_offline_partitions(explain).count ? "HOW TO GET LEADERS AGAIN"
-                                                  : "HOW TO GET A QUORUM AGAIN";
+    if (find_offline_partitions(explain).count)
+        return "HOW TO GET LEADERS AGAIN";
+    return ends_without_leader(explain) ? "HOW TO GET A QUORUM AGAIN"
+                                        : "HOW TO GET THE QUORUM BACK SOONER NEXT TIME";
 }
