@@ -73,7 +73,8 @@ CONDITIONS = {
     r"too little time between steps": (r'"timeline"', "one step at a time"),
     r"servers being killed without a graceful shutdown": (r'"(crash|restart)"', "SIGTERM"),
     r"dead servers that are still voters": (r'"(crash|stop|isolate)"', "permanently down"),
-    r"the lack of pre-vote": (r'^(?!.*"pre_vote": true)', "pre-vote on")}
+    r"the lack of pre-vote": (r'^(?!.*"pre_vote": true)', "pre-vote on"),
+    r"a version without pre-vote": (r'"kraft-3\.9"', "version with pre-vote")}
 # Sentences that say nothing about this run.
 REMARKS = re.compile(
     r"Run `raftsim tune`|raftsim does not (simulate|advise the)|With many partitions|Consider this only if|Use -v|"

@@ -353,6 +353,8 @@ STALLS = {"a TCP packet was lost": "packet lost", "a connection attempt got no a
 @checks(r"The <w> that <n> sent to <n> at <t> was held up for <d>(?:, partly)? because <w>(?: <i>)?"
         r"(?: \(<n> was down when it was sent\))?")
 def message_was_held_up(ctx, kind, sender, receiver, sent, wait, reason, losses, down):
+    if not ctx.name:  # The summary says this of the controllers' messages.
+        return NotImplemented
     return (not down or ctx.trace.is_down(down, sent.high)) and any(
         sent.has(one["at_ns"] - one["waited_ns"]) and wait.has(one["waited_ns"]) and losses in (None, one["losses"])
         for one in ctx.now("stalled", kind=kind.replace(" ", "_"), node=sender, to=receiver, why=STALLS[reason]))
