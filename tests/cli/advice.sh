@@ -176,13 +176,15 @@ explain_kafka_scenario "$four" '"partitions": 1, "unclean_leader_election": true
 holds "turning unclean elections off keeps the data next time" advised Survive "Turn unclean elections off"
 explain_kafka_scenario "$four" '"partitions": 1' '{"at": "25s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true, "for": "12s"}' \
     --set 'clients[0].produce.acks="1"' --set 'expect={"produce.lost": "> 9999"}'
-holds "replicated records are not said to be on one broker only" eval 'says "lost the records from its page cache" && lacks "only on"'
+holds "replicated records are not said to be on one broker only" eval 'says "n1 lost records from its page cache" && lacks "only on"'
 holds "with acks=1 a flush does not wait for followers" eval 'advised 1 "Flush each record" "waits for a disk write." && lacks "disks of all"'
 holds "advice is not blamed for an expectation that is already missed" lacks "update the scenario's checks"
 explain_kafka_scenario "$four" '"partitions": 1' '{"at": "12s", "do": "disk-slow", "node": "n2", "fsync": "1500ms"}'
 holds "stopping a slow broker is not dismissed by the longest wait alone" eval 'says "no help" && lacks "stop the faulty node"'
 explain_kafka_scenario "$four" '"partitions": 1' '{"at": "12s", "do": "isolate", "node": "n1"}' --set 'clients[0].produce.acks="1"'
-tells "an isolated leader is not said to step down" "kept working as leader until at least"
+holds "an isolated leader is not said to step down" \
+    eval 'says_like "isolation of n1 .* n1.s session expired.* n2 was elected" && says "a leader acknowledges a record before any follower" &&
+        lacks -E "step(ped|s) down"'
 plan empty '{"duration": "80s", "cluster": {"nodes": 3, "raft": {"preset": "nats"}}, "clients": [{"propose": {"every": "1s"}}],
  "timeline": [{"at": "20s", "do": "destroy", "node": ["n2", "n3"], "for": "10s"}, {"at": "22s", "do": "crash", "node": "n1", "for": "35s"}]}'
 "$program" explain -v "$folder/empty.json" --seeds 5 >"$folder/out"

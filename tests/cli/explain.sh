@@ -280,7 +280,7 @@ explain "$folder/full.json"
 tells "a disk that is full stops the leader" "n1 stopped when a disk write failed (line 4)."
 cluster busy etcd-3.5 3 '{"at": "10s", "do": "slow", "node": "n1", "add": "5s", "for": "5s"}'
 explain "$folder/busy.json"
-tells "a leader that is too slow was not paused" "n1 was blocked by slow processing" "the slow processing on n1 (line 4)."
+tells "a leader that is too slow was not paused" "n1 was blocked by slow processing" "the slow processing on n1 (line 4, from 10.000 s to 15.000 s)."
 cluster back etcd-3.5 3 '{"at": "8s", "do": "crash", "node": "all", "for": "20s"},
  {"at": "27s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]]}'
 explain "$folder/back.json" --seeds 1

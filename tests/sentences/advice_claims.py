@@ -36,7 +36,7 @@ LENGTHS_OF_HARMS = {"Longest partition outage": "long-outage", "Time without ser
 SIZES = ["data.lost", "client.wait_ms", "partition.longest_outage_ms", "outage.total_ms", "terms.begun"]
 # The actions that a noun of the cause may stand for.
 ACTIONS = {"crash": "crash", "power loss": "crash", "shutdown": "stop", "restart": "restart", "process pause": "pause",
-           "network isolation": "isolate partition", "network partition": "partition", "link failure": "cut",
+           "network isolation": "isolate partition", "network partition": "partition", "link failure": "cut flap",
            "reassignment": "reassign", "election": "elect", "disk stall": "disk-stall", "packet loss": "loss",
            "membership change": "add-node remove-node", "message loss": "drop", "added latency": "delay",
            "state machine stall": "apply-stall", "machine failure": "destroy", "disk slowdown": "disk-slow",
@@ -52,10 +52,10 @@ INSTRUCTIONS = {
     "(shorten|lengthen) the clients' request|give the clients a request": r"clients\[\d+\]\S*timeout=",
     "start a failed server": r"\.for=|\.start=", "stop the faulty node": r'"do": "crash"', "leave out": r"\]=null",
     "fix the (network|path)|give the servers enough|use faster": r"for=0s|=null|network\.|disk\.|step=",
-    "take one step at a time": r"\.(at|every)=", "stop servers with SIGTERM": r"\.do=stop",
+    "take one step at a time": r'\.(at|every)=|"at"', "stop servers with SIGTERM": r"\.do=stop",
     "transfer leadership": r"transfer|hands_over|\.to=", "turn pre-vote on": r"pre_vote=true",
     "turn check-quorum on": r"check_quorum=true", "upgrade to": r"cluster\.raft\.", r"run \d+ ": r"cluster\.nodes=",
-    "(halve|lengthen|shorten) the election timeout": r"cluster\.raft\.", "promote the non-voting": r"cluster\.voters=",
+    "(halve|lengthen|shorten) the election timeout": r"cluster\.raft\.", "promote the non-voting": r"cluster\.voters=|\.as=voter",
     "move a voter": r"cluster\.zones",
     "if the brokers that failed together": r"zones\.rack", "remove each voter|retire servers": r"remove-node"}
 # A real setting in an instruction, and the scenario key that must get the same value.
@@ -189,6 +189,11 @@ class Case:
         for offset in range(first, OTHER_SEEDS + 1):
             yield self.run(self.base, offset), self.run(self.sets_of(entry), offset)
 
+    def entry_at(self, path: str) -> Json:
+        key, _, index = path.removesuffix("]").partition("[")
+        entry: Json = self.tree[key][int(index)]
+        return entry
+
     def path_at_line(self, line: int) -> str | None:
         """Returns the path of the timeline or chaos entry that begins on this line."""
         for key in ("timeline", "chaos"):
@@ -231,8 +236,10 @@ def is_necessary_fault(case: Case, phrase: str, line: int) -> bool | None:
     all_nodes = case.tree["cluster"]["nodes"]
     named = {word for word in re.findall(r"[\w-]+", phrase)
              if (word in all_nodes if isinstance(all_nodes, list) else re.fullmatch(r"n\d+", word))}
+    # Deleting an entry changes the random choices of later entries, which a fault of no length does not.
+    removals = [f"{path}=null", *([f"{path}.for=0s"] if "for" in case.entry_at(actions[0]["id"]) else [])]
     return (any(actions[0]["do"] in ACTIONS[noun].split() for noun in nouns) and (not nodes or named <= nodes)
-            and is_smaller(before, case.run(case.base + (f"{path}=null",))))
+            and any(is_smaller(before, case.run(case.base + (removal,))) for removal in removals))
 
 
 def is_necessary_condition(case: Case, found: re.Match[str], fact: str, undoing: str) -> bool:
@@ -444,15 +451,18 @@ def no_help(case: Case, _: Entry, listed: str) -> bool:
 # ---- recovery steps ----
 
 def faulty_nodes(case: Case, kinds: set[str]) -> set[str]:
-    return {node for action in case.run(case.base)["actions"] if action["do"] in kinds
-            for node in action.get("nodes") or []}
+    """Returns the nodes that such faults hit, or whose links they hit."""
+    ends = [one.get(key) for one in case.tree.get("timeline", []) if one["do"] in kinds for key in ("from", "to", "sides")]
+    return {*re.findall(r"[\w-]+", json.dumps(ends))} - {"null"} | {
+        node for action in case.run(case.base)["actions"] if action["do"] in kinds for node in action.get("nodes") or []}
 
 
 @claim(r"^(?:For .*, first )?([Ss]tart|Reconnect|Bring back) (?:at least \w+ of )?(\S+(?:, \S+)*(?: and \S+)?)"
        r"(?: again| with (?:its|their) disks? intact)?\.$")
 def nodes_to_bring_back(case: Case, _: Entry, verb: str, names: str) -> bool | None:
-    down = {"crash", "stop", "destroy"}
-    kinds = {"Reconnect": {"isolate"}, "Bring back": {"isolate", "pause", *down}}.get(verb, down)
+    down = {"crash", "stop", "destroy", "disk-full"}
+    apart = {"isolate", "cut", "flap", "partition", "new-address", "block-dial"}
+    kinds = {"Reconnect": apart, "Bring back": {"pause", "slow", *apart, *down}}.get(verb, down)
     faulty = faulty_nodes(case, kinds)
     return set(re.split(r", | and ", names)) <= faulty if faulty else None
 

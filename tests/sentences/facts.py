@@ -142,10 +142,11 @@ class Facts:
         self.faults[record["deed"]] = Fault(record["item"], entry, nodes if "node" in entry else set(), links, record["at_ns"])
 
     def links_without_connection(self, at):
-        """Returns the links on which neither node can dial the other, and a restart has closed the older connections."""
+        """Returns the links that cannot be dialed, and whose older connections a restart has closed. In KRaft, a node
+        that can dial still gets its replies, so both directions must be blocked."""
         blocked = {link for fault in self.faults_between(at + 1, at, "block-dial", "new-address") for link in fault.links
                    if any(self.find("started", fault.begin, node=node) for node in link)}
-        return {(a, b) for a, b in blocked if (b, a) in blocked}
+        return {(a, b) for a, b in blocked if (b, a) in blocked or not self.setting.raft["preset"].startswith("kraft")}
 
     def apply_record(self, record):
         """Updates the faults and the state of nodes and links from one trace event."""

@@ -7,6 +7,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
+#include "sim/explain/partitions.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
 #include "sim/study/batch/batch.h"
@@ -719,7 +720,7 @@ void advice_find(const struct explain *explain, struct advice *advice)
         const struct score *before = advice->before.scores;
         advice->is_ordinary_failover = search.goal.harm == HARM_COUNT && before->ordinary &&
                                        before->decided && !before->missed &&
-                                       !exceeds_objective_limit(run);
+                                       !exceeds_objective_limit(run) && !slow_replica(explain);
         if (!advice->is_ordinary_failover)
             find_necessary_faults(explain, advice, search.run,
                                   search.budget / 100 * NECESSARY_SHARE);
