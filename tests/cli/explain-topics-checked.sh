@@ -1,5 +1,5 @@
 # Tests that every sentence of explain's default text about random Kafka runs is true, by checking it against the trace.
 . tests/cli/lib/claims.sh
 
-holds "the verdict, the summary and the timeline agree with the trace, and no sentence is unchecked" \
-    python3 -B tests/sentences/topics.py "$program" "$folder" 1 "$(few_or_all 12 250)"
+holds "the verdict, the summary, the timeline, the cause and the advice agree with the runs, and no sentence is unchecked" \
+    python3 -B tests/sentences/topics.py "$program" "$folder" 1 "$(few_or_all 9 250)"

@@ -74,7 +74,7 @@ CONDITIONS = {
     r"servers being killed without a graceful shutdown": (r'"(crash|restart)"', "SIGTERM"),
     r"dead servers that are still voters": (r'"(crash|stop|isolate)"', "permanently down"),
     r"the lack of pre-vote": (r'^(?!.*"pre_vote": true)', "pre-vote on"),
-    r"a version without pre-vote": (r'"kraft-3\.9"', "version with pre-vote")}
+    r"a version without pre-vote": (r'"(kraft-3\.9|hashicorp-1\.6)"', "version with pre-vote")}
 # Sentences that say nothing about this run.
 REMARKS = re.compile(
     r"Run `raftsim tune`|raftsim does not (simulate|advise the)|With many partitions|Consider this only if|Use -v|"
@@ -268,11 +268,11 @@ def needs_faults(case: Case, _: Entry) -> bool:
     return is_smaller(case.run(case.base), case.run(case.base + ("timeline=[]", "chaos=[]")))
 
 
-@claim(r"^Removing any single fault is not enough\.$")
+@claim(r"^Removing one alone does not reliably help\.$")
 def no_single_fault(case: Case, _: Entry) -> bool:
     def remains(run: Json) -> bool:
         return bool(run["harms"]) or any(metric(run, name) for name in SIZES[1:4])
-    return all(remains(case.run(case.base + (f"timeline[{index}]=null",)))
+    return all(any(remains(case.run(case.base + (f"timeline[{index}]=null",), offset)) for offset in range(OTHER_SEEDS + 1))
                for index in range(len(case.tree.get("timeline", []))))
 
 

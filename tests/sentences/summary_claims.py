@@ -104,7 +104,8 @@ def campaigned_most_often(ctx, node, count):
 @checks_sentence("^Liveness was not checked at the end, because no healthy quorum is connected")
 def ends_without_healthy_quorum(ctx):
     state = ctx.facts.state(ctx.facts.end)
-    return all(len(state.reachable_from(node) - state.hung) < ctx.facts.quorum for node in ctx.facts.names)
+    slow = {node for fault in ctx.facts.faults_between(ctx.facts.end, ctx.facts.end, "disk-slow") for node in fault.nodes}
+    return all(len(state.reachable_from(node) - state.hung - slow) < ctx.facts.quorum for node in ctx.facts.names)
 
 
 # ---- outages ----

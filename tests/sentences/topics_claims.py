@@ -431,11 +431,12 @@ def old_leader_kept_working(ctx, gap=None):
 
 @checks("<p> had no (?:working )?leader for (?:the last )?<d>")
 def had_no_leader(ctx, name, wait):
-    """The outage may begin after the failover. The leader that the metadata names may commit nothing during it."""
+    """The outage may begin after the failover. The leader that the metadata names may commit no new record during it."""
     ctx.told, partition = name, ctx.trace.number(name)
 
     def was_served(since, until):
-        return any(ctx.trace.find("acked", one["at_ns"], until - SETTLE, node=one["node"], partition=partition) and
+        new = {one["produced"] for one in ctx.trace.find("produced", since, until, partition=partition)}
+        return any(new & {ack["produced"] for ack in ctx.trace.find("acked", one["at_ns"], until - SETTLE, node=one["node"])} and
                    ctx.trace.find("partition_changed", 0, one["at_ns"], partition=partition)[-1]["leader"] == one["node"]
                    for one in ctx.trace.find("appended", since + SETTLE, until, partition=partition))
 

@@ -31,7 +31,7 @@ static const char *causes_text(const struct advice *advice)
         return "The run is too long for raftsim to find the cause by removing faults one at a "
                "time.";
     if (advice->needs_faults)
-        return "Cause: the combination of faults. Removing any single fault is not enough.";
+        return "Cause: the combination of faults. Removing one alone does not reliably help.";
     if (advice->subject == SUBJECT_FAULT_FREE || advice->is_ordinary_failover)
         return "";
     return advice->needs_no_fault
