@@ -32,7 +32,8 @@ static const char *packet_delay_detail(const struct explain *explain,
     const struct record *stall = &wait->stall;
     const struct fault_query receiver_down = {
         .during = timespan_at(wait_sent_ns(wait)), .node = stall->peer, .effects = EFFECT(KILLS)};
-    if (fault_find(explain->cluster, receiver_down))
+    const struct deed *kill = fault_find(explain->cluster, receiver_down);
+    if (kill && action_does(kill->action, EFFECT(KEEPS_DOWN))) /* an address change does not */
         return str(" (%s was down when it was sent)", name_of(explain, stall->peer));
     return IF(bandwidth_is_limited(explain->cluster, stall->node, stall->peer),
               " on a link with limited bandwidth");
