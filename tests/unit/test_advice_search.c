@@ -127,7 +127,7 @@ static const struct row recoveries[] = {
      ETCD THEN(DO("5s", "crash", "'node': ['n1', 'n2'], 'for': '2s'")), "!["},
     {"a long one does, but nothing drastic",
      ETCD THEN(DO("5s", "crash", "'node': ['n1', 'n2'], 'for': '15s'")),
-     QUORUM " ... Start at least one of n1 and n2 ... ![force] ... ![remove]"},
+     "NEXT TIME ... Start at least one of n1 and n2 ... ![force] ... ![remove]"},
     {"either of two voters is enough", ETCD THEN(CRASH("'n1', 'n2'")),
      QUORUM " ... Start at least one of n1 and n2 ... [force] ... !need repair"},
     {"two of three are needed", NODES(3) THEN(CRASH("'n1', 'n2', 'n3'")),
