@@ -87,7 +87,7 @@ expect "a client that is never served still fails" 1 "$program" run "$stuck" --s
 
 if at_full_speed; then
     holds "idle topics, quiet time and percentiles remove no harm of a random scenario" \
-        python3 -B tests/drawn/unrelated_changes.py "$program" "$folder" 1 "$(few_or_all 15 40)"
+        python3 -B tests/drawn/unrelated_changes.py "$program" "$folder" 1 "$(few_or_all 17 40)"
 fi
 
 # ---- an expected harm hides neither another harm nor more of itself ----
