@@ -24,7 +24,8 @@ inputs:
   settings-before:
     description: >-
       The same settings before the change. The step then fails if the change is for the worse. With `preset`, the
-      default is their version before the pull request or push. Files that git does not track need this or `render`
+      default is their version before the pull request, the unprotected branch, or the push. Files that git does not
+      track need this or `render`
   render:
     description: >-
       A shell command that writes `settings` from tracked files, such as `helm template chart >out.yaml`. With
@@ -67,6 +68,7 @@ runs:
         FLAGS: ${{ inputs.flags }}
         RAFTSIM_PULL_BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
         RAFTSIM_PUSH_BASE: ${{ github.event.before }}
+        RAFTSIM_DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
         RAFTSIM_RENDER: ${{ inputs.render }}
         RAFTSIM_PRESET: ${{ inputs.preset }}
         RAFTSIM_SETTINGS: ${{ inputs.settings }}

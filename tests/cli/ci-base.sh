@@ -83,7 +83,7 @@ tests_alone()
     holds "  and the summary says why" summary_has "$2.*yaml was tested alone"
 }
 gone=${start//?/1}
-tests_alone "a new branch" "new branch" github push "${start//?/0}"
+GITHUB_REF=refs/heads/release GITHUB_REF_PROTECTED=true tests_alone "a new protected branch" "new protected branch" github push "${start//?/0}"
 tests_alone "a forced push whose base is gone" "cannot fetch the base commit $gone" github push "$gone"
 tests_alone "an untracked file on a push" "not tracked" gitlab CI_COMMIT_BEFORE_SHA="$start" RAFTSIM_SETTINGS=new.yaml
 tests_alone "a new chart" "cannot be rendered" github pull_request "$empty" 2
@@ -95,3 +95,57 @@ holds "  for that reason" summary_has "tracked files alone"
 expect "a render that would read the new files twice is refused" 2 gitlab "$request" RAFTSIM_SETTINGS=b.yaml \
     RAFTSIM_RENDER="cp '$(pwd -P)/deploy/etcd.yaml' b.yaml"
 holds "  with the remedy" summary_has "relative paths"
+
+# ---- pushes to other branches than the default ----
+
+cd ../origin && git checkout -q -B main "$harmless" && git checkout -q "$slow" || exit 1
+echo more >NOTES && edited=$(commit_all "an edit after the slow timeout") && git branch feature
+none=${start//?/0}
+
+# Runs the shipped job with only the variables of a branch pipeline. Arguments: the previous commit, further variables.
+gitlab_push()
+{
+    env -i PATH="$PATH" RAFTSIM="$RAFTSIM" JUNIT=$JUNIT RAFTSIM_{PRESET=$RAFTSIM_PRESET,SETTINGS=$RAFTSIM_SETTINGS} \
+        RAFTSIM_SOURCE=../action CI_PIPELINE_SOURCE=push CI_DEFAULT_BRANCH=main CI_COMMIT_BRANCH=feature \
+        CI_COMMIT_REF_PROTECTED=false CI_COMMIT_SHA="$(git rev-parse HEAD)" CI_COMMIT_BEFORE_SHA="$1" "${@:2}" \
+        sh -c "$(sed -n '/^  script:/{n;s/^ *- //p}' "$top/scripts/ci/gitlab.yml")"
+}
+# Arguments: the previous commit, further variables.
+github_push()
+(
+    export GITHUB_REF=refs/heads/feature GITHUB_REF_PROTECTED=false "${@:2}"
+    github push "$1"
+)
+# Checks a push on both systems, each in a new shallow clone. Arguments: claim, exit status, base, commit, previous commit.
+check_push()
+{
+    check_out "$4" && compares "$1 on GitLab" "$2" "$3" gitlab_push "$5"
+    check_out "$4" && compares "$1 on GitHub" "$2" "$3" github_push "$5"
+}
+check_push "a new branch with a tenfold timeout fails" 1 "$start" "$slow" "$none"
+check_push "so does the same push to an old branch" 1 "$start" "$slow" "$start"
+check_push "a later edit leaves the branch red" 1 "$start" "$edited" "$slow"
+
+compares "a protected branch has its previous commit on GitLab" 0 "$slow" gitlab_push "$slow" CI_COMMIT_REF_PROTECTED=true
+compares "  and on GitHub" 0 "$slow" github_push "$slow" GITHUB_REF_PROTECTED=true
+compares "so has an unprotected default branch" 0 "$slow" gitlab_push "$slow" CI_COMMIT_BRANCH=main
+compares "so has a moved tag" 0 "$slow" github_push "$slow" GITHUB_REF=refs/tags/v1
+compares "so has the branch of a merge queue" 0 "$slow" github_push "$slow" GITHUB_REF=refs/heads/gh-readonly-queue/main/pr-1
+tests_alone "a tag on GitLab" "no base commit" gitlab_push "$none" CI_COMMIT_BRANCH= CI_COMMIT_TAG=v1
+compares "RAFTSIM_BASE wins on a branch" 0 "$slow" gitlab_push "$none" RAFTSIM_BASE="$slow"
+
+git remote set-url origin "file://$PWD/../absent"
+compares "a full clone needs no fetch" 1 "$start" github_push "$slow"
+check_out "$edited" 2 && git remote set-url origin "file://$PWD/../absent"
+expect "a shallow clone that cannot fetch is refused" 2 github_push "$slow"
+holds "  with the remedy" summary_has "history of main.*fetch-depth: 0"
+git -C ../origin checkout -q --orphan unrelated && unrelated=$(cd ../origin && commit_all unrelated)
+check_out "$unrelated"
+expect "a branch without a merge base is refused" 2 gitlab_push "$none"
+holds "  for that reason" summary_has "shares no commit with main"
+
+merged_main=$(cd ../origin && git branch -f main "$slow" && merge "$harmless" main)
+check_push "a harmless branch may merge an accepted change" 0 "$slow" "$merged_main" "$harmless"
+# The clone's copy of main is stale, as on a runner that reuses its folder.
+git update-ref refs/remotes/origin/main "$start"
+compares "  also in a reused clone" 0 "$slow" gitlab_push "$harmless"

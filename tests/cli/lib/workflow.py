@@ -15,6 +15,12 @@ BASE_FIELDS = {"pull_request": "github.event.pull_request.base.sha", "push": "gi
                "merge_group": "github.event.merge_group.base_sha"}
 
 
+def event_value(expression):
+    """Evaluates an expression such as "github.event.a || github.event.b". The default branch is main."""
+    event = {BASE_FIELDS[sys.argv[2]]: os.environ.get("BASE_SHA", ""), "github.event.repository.default_branch": "main"}
+    return next((event[field] for field in expression.split(" || ") if field in event), "")
+
+
 def yaml_list_items(text, first_key):
     """Splits a YAML list into its items, each of which begins with first_key."""
     return re.split(rf"^ *- (?={first_key}:)", text, flags=re.M)[1:]
@@ -36,8 +42,7 @@ def run_action(given):
         env = {name: inputs[key] for name, key in re.findall(r"(\w+): \$\{\{ inputs\.([\w-]+) \}\}", step)}
         env |= {name: os.environ["RUNNER_TEMP"] + path
                 for name, path in re.findall(r"([A-Z_]+): \$\{\{ runner\.temp \}\}(\S+)", step)}
-        env |= {name: os.environ.get("BASE_SHA", "") if BASE_FIELDS[sys.argv[2]] in fields.split(" || ") else ""
-                for name, fields in re.findall(r"(\w+): \$\{\{ (github\.event\..*) \}\}", step)}
+        env |= {name: event_value(fields) for name, fields in re.findall(r"(\w+): \$\{\{ (github\.event\..*) \}\}", step)}
         shell = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", script]
         status = subprocess.run(shell, env=os.environ | env, check=False).returncode
         if status:
