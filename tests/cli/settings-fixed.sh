@@ -24,6 +24,15 @@ echo 'controller: {replicaCount: 3}' | tee a.yaml >b.yaml
 echo 'overrideConfiguration: {replica: {fetch: {backoff: {ms: 9}}}}' >>b.yaml
 expect "a chart may nest the parts of its name" 6 gate kraft a.yaml b.yaml
 
+write_broker b.properties replica.fetch.backoff.ms=
+refused "an empty number is refused" 'b.properties:7: invalid value for replica.fetch.backoff.ms: ""' \
+    new --preset kraft --settings b.properties
+expect "  by a comparison too" 2 gate kraft a.properties b.properties --brokers 3
+write_broker b.properties controller.quorum.auto.join.enable=
+expect "  but an empty switch is not" 0 "$program" new --preset kraft --settings b.properties
+printf '%s\n' 'election-timeout: 1000' 'backend-batch-interval:' >etcd.yaml
+refused "so is an empty time" "invalid value for backend-batch-interval" new --preset etcd --settings etcd.yaml
+
 for line in replica.socket.timeout.ms=499 replica.lag.time.max.ms=499 replica.fetch.wait.max.ms=30001; do
     write_broker b.properties "$line"
     refused "Kafka does not start with $line" "b.properties:7: kraft-4.3 refuses to start" new --preset kraft --settings b.properties

@@ -87,6 +87,14 @@ static uint32_t hash_of_quantity(const char *value)
     return (uint32_t)name_hash(value) | 1;
 }
 
+bool danger_lacks_number(const struct danger *danger, const struct occurrence *occurrence)
+{
+    double number;
+    bool is_time;
+    return danger->when == DANGER_FIXED && occurrence->value && !*occurrence->value &&
+           !occurrence->items && measure_parse(danger->if_unset, &number, &is_time);
+}
+
 /* Returns false for the default. An unknown value (NULL) counts as another value. */
 static bool add_fixed_value(struct danger_state *state, const char *value)
 {

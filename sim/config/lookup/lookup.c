@@ -454,6 +454,23 @@ static double largest_value(const struct resolver *resolver, const char *name, d
     return value;
 }
 
+/* Refuses an empty number, such as an unset template variable leaves. */
+static bool check_fixed_numbers(const struct resolver *resolver)
+{
+    const struct lookup *lookup = resolver->lookup;
+    for (size_t i = 0; i < resolver->walk->occurrence_count; i++)
+        for (uint32_t k = 0; k < lookup->danger_count; k++) {
+            struct occurrence occurrence = resolver->walk->occurrences[i];
+            const struct danger *row = lookup->dangers[k];
+            if (danger_lacks_number(row, &occurrence) && danger_matches(row, &occurrence) &&
+                is_danger_in_effect(resolver, row, &occurrence) &&
+                !why_setting_is_ignored(resolver, &occurrence, &(struct wanted){.name = row->name}))
+                return refuse(resolver->error, "%s: invalid value for %s: \"\"",
+                              outline_place(&lookup->outline, occurrence.line), row->name);
+        }
+    return true;
+}
+
 static bool check_start_limits(const struct resolver *resolver)
 {
     const struct lookup *lookup = resolver->lookup;
@@ -681,7 +698,8 @@ static bool resolve_settings_and_size(struct resolver *resolver)
                       "%s: with --%s, %s ignores all other flags and variables; use %s instead",
                       outline_place(&lookup->outline, flag->line), lookup->program->config_flag,
                       lookup->preset, text_shown(flag->value).text);
-    return check_start_limits(resolver) && check_nodes_agree(resolver);
+    return check_fixed_numbers(resolver) && check_start_limits(resolver) &&
+           check_nodes_agree(resolver);
 }
 
 /* Returns the line of DEFAULTS_MARK, or 0 if there is none. In JSON the mark is a key and a
