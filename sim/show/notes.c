@@ -220,6 +220,25 @@ static const char *describe_instant_startup(const struct scenario *scenario)
               "cluster.startup to simulate that.");
 }
 
+static bool consumes_sized_records(const struct scenario *scenario)
+{
+    const struct client_plan *clients = scenario->clients, *end = clients + scenario->client_count;
+    for (const struct client_plan *reader = clients; reader < end; reader++)
+        for (const struct client_plan *writer = clients;
+             reader->kind == CLIENT_CONSUMES && writer < end; writer++)
+            if (writer->kind == CLIENT_PRODUCES && writer->bytes && writer->topic == reader->topic)
+                return true;
+    return false;
+}
+
+static const char *describe_consumer_bandwidth(const struct scenario *scenario)
+{
+    return IF(scenario->any_bandwidth && scenario->consumer_count &&
+                  consumes_sized_records(scenario),
+              "Consumers use no bandwidth in this simulation. Real consumers can saturate a "
+              "broker's link, and delay its replication and heartbeats.");
+}
+
 static bool backends_start_together(const struct scenario *scenario)
 {
     const struct node_plan *first = NULL, *last = NULL;
@@ -298,6 +317,7 @@ static const struct note {
     {"behaviour-not-known", describe_unknown_behaviours},
     {"not-simulated", describe_preset_gap},
     {"instant-startup", describe_instant_startup},
+    {"consumer-bandwidth", describe_consumer_bandwidth},
     {"one-group", describe_multi_raft_caveat},
     {"sample-column", describe_sample_columns},
     {"samples-left-out", describe_sample_file_warnings},
@@ -310,7 +330,7 @@ static const struct note {
 static bool is_about_model(const struct note *note)
 {
     return note->write == describe_unknown_behaviours || note->write == describe_preset_gap ||
-           note->write == describe_instant_startup;
+           note->write == describe_instant_startup || note->write == describe_consumer_bandwidth;
 }
 
 /* Returns the note's colour: a warning, except for notes that are only informative. */

@@ -228,3 +228,20 @@ expect "  and a strict test" 1 "$program" test "${nats[@]}" --strict --quick
 expect "  but not a plain run" 0 "$program" run "${nats[@]}" --format json
 holds "  which is amber" assert_json "got['light'] == 'amber'"
 holds "TiKV without topics is said to be one group" has_notes "['not-simulated', 'one-group']" --set cluster.raft.preset=tikv --set topics=null
+
+plan thin '{"duration": "12s", "cluster": {"nodes": ["b1", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-3.9"}},
+    "network": {"latency": "1ms", "interfaces": [{"node": ["b1"], "bandwidth": "1Mbit/s"}]},
+    "topics": [{"name": "t", "partitions": 1, "replication_factor": 1},
+               {"name": "__consumer_offsets", "partitions": 1, "replication_factor": 1}],
+    "clients": [{"produce": {"topic": "t", "every": "1s", "size": "500kB", "from": "8s"}},
+                {"consume": {"topic": "t", "group": "g", "from": "5s"}}]}'
+# Arguments: true or false, flags.
+notes_consumers()
+{
+    "$program" run "$folder/thin.json" --format json "${@:2}" | jq -e "any(.notes[]; .name == \"consumer-bandwidth\") == $1"
+}
+holds "a consumer of sized records on a limited link gets a note" notes_consumers true
+holds "  but not without the limit" notes_consumers false --set network.interfaces=null
+holds "  or without the size" notes_consumers false --set 'clients[0].produce.size=null'
+holds "  or without the consumer" notes_consumers false \
+    --set 'clients=[{"produce": {"topic": "t", "every": "1s", "size": "500kB", "from": "8s"}}]'
