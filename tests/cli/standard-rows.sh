@@ -121,3 +121,16 @@ rows etcd rejoin,hung-disk --objective 'failover_ms<=9s' >all.json
 expect "  also if only a later row measures the objective" 0 rows etcd rejoin,hung-disk --objective 'failover_ms<=9s' --format jsonl
 holds "  so that the earlier row must wait" same_rows
 expect "--format jsonl needs --preset" 2 "$program" test --format jsonl
+
+# ---- a slower row that passes ----
+
+echo 'initial-cluster: a=http://a:2380,b=http://b:2380,c=http://c:2380' >"$folder/three.yaml"
+sed 's|$|,d=http://d:2380|' "$folder/three.yaml" >"$folder/four.yaml"
+# Arguments: two names of files, flags.
+compare_files() { "$program" compare --preset etcd --settings "$folder/$1.yaml" --settings "$folder/$2.yaml" "${@:3}"; }
+expect "a change of size passes on two runs" 0 compare_files four three --only crash --runs 2
+holds "  which cannot confirm that it is slower" judged WARN "B may be slower" "needed to confirm"
+echo 'pre-vote: false' >"$folder/off.yaml"
+echo 'pre-vote: true' >"$folder/on.yaml"
+expect "pre-vote passes, because it repairs a row" 0 compare_files off on --nodes 3 --rtt 200ms --runs 20 --only crash,rejoin
+holds "  and its extra round trip is confirmed" judged WARN "B is slower"

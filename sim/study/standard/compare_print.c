@@ -97,10 +97,20 @@ const char *describe_fault_result(const struct compared_fault *fault)
     return ends_with(reason, ".") ? reason : str("%s.", reason);
 }
 
-/* Returns the fault that a passing verdict names: the first whose difference calls for a warning,
- * or else the leading one. May return NULL. */
+/* A row can also be outweighed while its runs are too few to tell whether B is slower. */
+static bool has_confirmed_cost(const struct compared_fault *fault)
+{
+    return fault->result.outweighed &&
+           (fault->result.rating == RATING_WORSE || fault->result.rating == RATING_MIXED);
+}
+
+/* Returns the fault that a passing verdict names: the first with a confirmed cost, or else the
+ * first whose difference calls for a warning, or else the leading one. May return NULL. */
 static const struct compared_fault *fault_to_mention(const struct fault_comparison *all)
 {
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        if (has_confirmed_cost(fault))
+            return fault;
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
         if (fault->b->verdict >= STANDARD_WEAKNESS && calls_for_warning(fault))
             return fault;
@@ -128,7 +138,8 @@ static const char *describe_pass(const struct fault_comparison *all)
     const char *difference =
         str("B %s under %s.",
             count_faults_with_result(all, "cost")
-                ? str("is slower%s", IF(!is_newly_weak, ", but has no new harm"))
+                ? str("%s slower%s", fault && has_confirmed_cost(fault) ? "is" : "may be",
+                      IF(!is_newly_weak, ", but has no new harm"))
                 : "is not significantly worse",
             str_counted(count_tested_faults(all->b), "fault"));
     return SENTENCES(
