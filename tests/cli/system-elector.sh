@@ -57,6 +57,21 @@ expect "Chronik's elector does not survive a broker's crash" 1 \
 holds "  and the verdict names it" judged FAIL "(elector chronik-2.2.3)" "only after the repair"
 tells "  a fault that it cannot simulate is not tested" "Not tested broker's disk hangs: brokers without sessions"
 holds "  the table fits 80 columns" fits <(sed '/^Explain/,$d' "$folder/out")
+three_faults=(--only "crash,pause,partition" --runs 1)
+expect "a missed failover fails without --strict too" 1 "$program" test "${chronik[@]}" "${three_faults[@]}"
+holds "  after a crash, a pause and a cut" judged FAIL "failed under 3 of 3 faults" "was in sync and healthy"
+expect "an elector whose timeouts outlast the fault does not hide it" 1 \
+    "$program" test "${chronik[@]}" "${three_faults[@]}" --set elector.rules=chronik-head
+holds "  under any of them" judged FAIL "failed under 3 of 3 faults"
+expect "Kafka's leader with a hung disk still reaches the controller, so that is a weakness" 0 \
+    "$program" test --preset kraft --only hung-disk --runs 1
+holds "  which lasts until the repair" judged WARN "only after the repair"
+# This elector replaces the crashed leader at 90 s, over 10 s before the repair.
+sed 's/self.index >= self.role\["index"\]/& and not 20e9 < call["now"] < 90e9/' examples/own-elector/produce.py >"$folder/slow.py"
+chmod +x "$folder/slow.py"
+expect "a slow failover fails" 4 "$program" test "${chronik[@]}" --only crash --runs 1 --format json --elector "$folder/slow.py"
+holds "  and its reason omits the repair that only the clients waited for" jq -e \
+    '.rows[0] | .until_repaired and (.details | test("no working leader for 5") and (test("after the repair") | not))' "$folder/out"
 for rules in fixed kraft; do
     expect "the elector $rules survives that crash" 0 \
         "$program" test "${chronik[@]}" --only crash --runs 2 --strict --set "elector.rules=$rules"
@@ -73,3 +88,7 @@ echo 'election_tick = 10' >"$folder/a.toml"
 echo 'election_tick = 11' >"$folder/b.toml"
 "$program" compare "${chronik[@]}" --settings "$folder/a.toml" --settings "$folder/b.toml" --only crash --runs 2 >"$folder/out"
 tells "a comparison has the same rows" "broker crashes" "Elector chronik-2.2.3"
+echo 'election_tick = 10 # the same' >"$folder/b.toml"
+expect "a change that does not cause the missed failover passes" 0 \
+    "$program" compare "${chronik[@]}" --settings "$folder/a.toml" --settings "$folder/b.toml" --only crash --runs 2
+holds "  with a warning" judged WARN "B still fails under 1 fault"

@@ -73,7 +73,7 @@ struct made_outcome {
     uint32_t harms;
     uint32_t verdicts; /* see HAD */
     enum objective_state objective;
-    bool stopped, crashed, until_repaired;
+    bool stopped, crashed, until_repaired, missed_failover;
 };
 #define HAD(verdict) (1U << VERDICT_##verdict)
 #define OUTAGE HARM_BIT(long_outage)
@@ -88,6 +88,7 @@ static struct fault_outcome outcome_of(struct made_outcome made)
         .complete = !made.stopped,
         .crashes.runs = made.crashed,
         .recoveries.count = made.until_repaired ? RUNS : 0};
+    outcome.sweep.missed_failover = made.missed_failover;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         outcome.sweep.harms[id].unexpected = harms_have(made.harms, id) ? RUNS : 0;
     for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)
@@ -106,6 +107,7 @@ TEST(a_default_cluster_fails_on_lost_data_or_an_objective_and_only_warns_of_its_
     } rows[] = {
         {{0}, STANDARD_SURVIVED, STANDARD_SURVIVED},
         {{.harms = OUTAGE}, STANDARD_WEAKNESS, STANDARD_FAILED},
+        {{OUTAGE, .missed_failover = true}, STANDARD_FAILED, STANDARD_FAILED},
         {{HARM_BIT(no_leader), .verdicts = HAD(LIVENESS)}, STANDARD_WEAKNESS, STANDARD_FAILED},
         {{.verdicts = HAD(LIVENESS)}, STANDARD_FAILED, STANDARD_FAILED},
         {{.harms = HARM_BIT(safety)}, STANDARD_FAILED, STANDARD_FAILED},

@@ -262,6 +262,7 @@ void columns_pack(const struct columns *columns, const struct run *run, struct b
                             .verdict = run->only_unjudged ? VERDICT_PASS : run->verdict,
                             .broken = judge->broken,
                             .absent = run->liveness_absent,
+                            .missed_failover = run->partition_liveness.missed_failover,
                             .unjudged = run->only_unjudged,
                             .judged = run->liveness_holds || run->liveness_absent,
                             .harms_known = true,

@@ -66,6 +66,7 @@ struct result {
     bool settled;     /* false: stored by 0.6.0 or earlier, whose metrics stopped at the duration */
     uint32_t verdict; /* enum verdict, or VERDICT_DIED */
     bool broken, absent;
+    bool missed_failover; /* as in struct partition_liveness; results files do not store it */
     /* It ends without a leader and "liveness": "holds" could not be judged. Its verdict here is a
      * pass: that leaves a sweep undecided only if it is true of all runs. */
     bool unjudged;

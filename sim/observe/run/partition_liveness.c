@@ -42,6 +42,7 @@ void partition_liveness_open(struct partition_liveness *state, const struct clus
     size_t count = scenario->layout.partition_count;
     state->due_ns = NS_MAX;
     state->stuck[0] = '\0';
+    state->missed_failover = false;
     if (!count || !cluster_knows(cluster, KNOWS_REPLICAS))
         return;
     /* Skip the check if heartbeats are too rare for any broker to keep its session. */
@@ -180,6 +181,21 @@ static uint32_t find_stuck_partition(const struct partition_liveness *state,
     return UINT32_MAX;
 }
 
+/* Returns true if a partition is stuck since `before_ns`, and its old leader cannot reach the
+ * controller. An elector may overlook a leader whose disk hangs, but not one that is gone. */
+static bool has_missed_failover(const struct partition_liveness *state,
+                                const struct cluster_state *cluster,
+                                const struct measures *measures, uint64_t before_ns)
+{
+    const struct partition_episode *all;
+    for (uint32_t i = 0, count = measures_partitions(measures, &all); i < count; i++)
+        if (all[i].outcome == PARTITION_OPEN && all[i].lost && all[i].begin_ns <= before_ns &&
+            !reaches_controller(cluster, all[i].lost, health_of(cluster)->serving) &&
+            is_partition_stuck(state, cluster, all[i].partition))
+            return true;
+    return false;
+}
+
 void partition_liveness_check(struct partition_liveness *state, struct liveness *liveness,
                               const struct cluster_state *cluster, const struct measures *measures)
 {
@@ -197,8 +213,8 @@ void partition_liveness_check(struct partition_liveness *state, struct liveness 
     }
     if (!health->serving)
         return;
-    uint32_t stuck =
-        find_stuck_partition(state, cluster, measures, cluster->now_ns - election_limit_ns);
+    uint64_t before_ns = cluster->now_ns - election_limit_ns;
+    uint32_t stuck = find_stuck_partition(state, cluster, measures, before_ns);
     /* liveness_needs returns a reason if Raft cannot be expected to make progress now. The
      * controller may then be unable to commit, so do not report the partition. */
     if (stuck == UINT32_MAX || liveness_needs(liveness, cluster, &until_ns))
@@ -209,6 +225,7 @@ void partition_liveness_check(struct partition_liveness *state, struct liveness 
         str("%s should have had a leader by %s, because %s was in sync and healthy. However, %s",
             partition_name(cluster->scenario, stuck), str_at(cluster->now_ns),
             node_name(cluster, replica), why_leaderless(cluster, stuck, replica)));
+    state->missed_failover = has_missed_failover(state, cluster, measures, before_ns);
     state->due_ns = NS_MAX;
     if (cluster->brokers->rules->build && !liveness->absent) {
         liveness->absent = true;

@@ -13,6 +13,9 @@ struct partition_liveness {
     uint16_t *eligible; /* per partition: its latest non-empty set of ISR and ELR replicas */
     size_t room;
     char stuck[SENTENCE_SIZE]; /* describes the first partition that got no leader, or is empty */
+    /* A partition was stuck while its old leader was down, paused or cut off from the controller.
+     */
+    bool missed_failover;
 };
 
 /* Returns how long a partition may stay without a leader after the last change in the cluster. */

@@ -165,17 +165,30 @@ static struct fault_outcome run_on_cluster(const struct standard *standard,
     return outcome;
 }
 
+static bool lacked_partition_leader_until_repair(const struct fault_outcome *outcome)
+{
+    const struct leader_results *partitions = &outcome->sweep.results.partitions;
+    for (uint32_t i = 0; i < partitions->cause_count; i++)
+        if (partitions->failover[i].times.longest.until_repaired)
+            return true;
+    return false;
+}
+
 /* A harm is a weakness of the system, and not a failure, if a default cluster has it about as often
  * or more, and a larger cluster is not much faster. The user's code must not have much more churn
- * than the built-in Raft either. */
+ * than the built-in Raft either. A missed failover is a bug even if the default cluster has it. */
 static enum standard_verdict judge_harms(const struct standard *standard,
                                          const struct standard_row *row)
 {
     bool by_deployment = row->fault.variant_of && row->fault.loses_quorum;
-    if (standard->strict || by_deployment || !harms_of_cluster(&row->outcome))
+    if (standard->strict || by_deployment || !harms_of_cluster(&row->outcome) ||
+        row->outcome.sweep.missed_failover)
         return STANDARD_FAILED;
     const struct cluster_spec redundant = reference_cluster_for(standard->cluster);
     struct fault_outcome other = run_on_cluster(standard, row, &redundant);
+    /* With timeouts as long as chronik-head's, no failover is due before the fault ends. */
+    if (other.sweep.missed_failover && lacked_partition_leader_until_repair(&row->outcome))
+        return STANDARD_FAILED;
     struct fault_outcome avoidable = row->outcome;
     if (fault_must_cause_churn(standard->cluster, &row->fault))
         avoidable.sweep.unexpected_news &= ~HARM_BIT(term_churn);

@@ -15,14 +15,25 @@ static void add_to_reason(struct standard_row *row, const char *sentence)
     row->reason = SENTENCES(row->reason, sentence);
 }
 
-/* Runs row->seed again and adds a sentence on what happened in that run. The rerun is needed
- * because a sweep keeps only the names of harms. The row fails if the run does not repeat. Returns
- * true if an outage lasted until the repair.
- */
-static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
+/* Returns true if the harm's description names one outage, which a repair ended. */
+static bool lasted_until_repair(const struct run *run, enum harm_id id)
+{
+    if (!harms_have(run->account.harms, id) || run->account.open & run->account.harms)
+        return false;
+    const struct harm_sign *sign = &run->account.signs[id];
+    for (struct outage one = {0};
+         !sign->repeated && outage_next_until_repaired(run->measures, OUTAGES_OF_SERVICE, &one);)
+        if (one.from_ns <= sign->began_ns && one.to_ns == sign->ended_ns)
+            return true;
+    return false;
+}
+
+/* Runs row->seed again and adds sentences on what happened in that run. The rerun is needed
+ * because a sweep keeps only the names of harms. The row fails if the run does not repeat. */
+static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
 {
     if (interrupt_signal())
-        return false;
+        return;
     struct run *run = run_new();
     run_execute(run, &row->scenario, row->seed, NULL);
     struct sweep *sweep = &row->outcome.sweep;
@@ -36,7 +47,7 @@ static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
         row->cause = verdict_name(VERDICT_NONDETERMINISTIC);
         row->reason = str("Seed %" PRIu64 " gave two different runs: %s.", row->seed, run->why);
         run_free(run);
-        return false;
+        return;
     }
     const char *words = harms_have(run->account.harms, id)
                             ? account_harm_text(run, id)
@@ -50,11 +61,11 @@ static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
     if (*words)
         add_to_reason(
             row, str("On seed %" PRIu64 ", %s.", row->seed, rest ? rest + strlen(": ") : words));
-    bool repaired =
-        !(run->account.open & run->account.harms) &&
-        outage_next_until_repaired(run->measures, OUTAGES_OF_SERVICE, &(struct outage){0});
+    if (lasted_until_repair(run, id) && !row->fault.exceeds_redundancy)
+        add_to_reason(row, "It recovered only after the repair.");
+    if (id < HARM_COUNT && run->partition_liveness.missed_failover)
+        add_to_reason(row, str("Partition %s.", run_stuck_partition(run)));
     run_free(run);
-    return repaired;
 }
 
 /* Explains the fault's verdict by the most serious of `harms`. Runs a seed with that harm again, to
@@ -70,8 +81,7 @@ static void explain_worst_harm(struct standard_row *row, uint32_t harms)
                   str("In %s of %s, %s %s.", str_count(outcome->sweep.harms[id].unexpected),
                       str_counted(outcome->sweep.runs, "run"),
                       of_code ? "your code failed or" : "the cluster", harm_at(id)->predicate));
-    if (rerun_seed_and_describe(row, id) && !row->fault.exceeds_redundancy)
-        add_to_reason(row, "It recovered only after the repair.");
+    rerun_seed_and_describe(row, id);
 }
 
 /* Appends a sentence on the missed or undecided objective to row->reason. If the row has no cause

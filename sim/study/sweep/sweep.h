@@ -133,6 +133,7 @@ struct sweep {
     struct results results;
     struct run_hits unplanned;
     uint64_t partition_outages; /* runs in which a partition had no working leader */
+    bool missed_failover;       /* in any run: see struct result */
     struct terms_taken terms;
     struct summary *summaries; /* in the order of the table of metrics */
     size_t summary_count, summary_room;

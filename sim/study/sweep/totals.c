@@ -192,6 +192,7 @@ static bool has_lasting_harm(uint32_t harms)
 static void count_liveness_and_harms(struct sweep *sweep, const struct result *run)
 {
     sweep->judged += run->judged;
+    sweep->missed_failover |= run->missed_failover;
     sweep->cut_off += run->verdict == VERDICT_UNDECIDED && sweep->scenario->max_events &&
                       run->simulated_ns < sweep->scenario->duration_ns;
     sweep->live += !run->absent && run->verdict != VERDICT_UNDECIDED &&
