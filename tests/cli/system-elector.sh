@@ -66,8 +66,9 @@ holds "  under any of them" judged FAIL "failed under 3 of 3 faults"
 expect "Kafka's leader with a hung disk still reaches the controller, so that is a weakness" 0 \
     "$program" test --preset kraft --only hung-disk --runs 1
 holds "  which lasts until the repair" judged WARN "only after the repair"
-# This elector replaces the crashed leader at 90 s, over 10 s before the repair.
-sed 's/self.index >= self.role\["index"\]/& and not 20e9 < call["now"] < 90e9/' examples/own-elector/produce.py >"$folder/slow.py"
+# This elector waits 55 s before it replaces a leader, and the fault lasts 70 s.
+sed 's/self.index >= self.role\["index"\]/& and (not any(self.leaders.values()) or call["now"] - self.role["now"] > 55e9)/' \
+    examples/own-elector/produce.py >"$folder/slow.py"
 chmod +x "$folder/slow.py"
 expect "a slow failover fails" 4 "$program" test "${chronik[@]}" --only crash --runs 1 --format json --elector "$folder/slow.py"
 holds "  and its reason omits the repair that only the clients waited for" jq -e \
