@@ -279,9 +279,13 @@ static void add_cause_lines(const struct results *results, const struct leader_r
 
 static const char *failed_share(const struct results *results)
 {
-    return IF(results->failed_share.number > 0, "; %s of %s failed",
-              result_share_text(results->failed_share),
-              results->producers ? "records" : "requests");
+    const struct value cold = results->cold_failed_share;
+    const char *of_cold_start =
+        IF(cold.number > 0, " (%s in the cold start)",
+           cold.number < results->failed_share.number ? result_share_text(cold) : "all");
+    return IF(results->failed_share.number > 0, "; %s of %s failed%s",
+              result_share_text(results->failed_share), results->producers ? "records" : "requests",
+              of_cold_start);
 }
 
 static const char *client_wait_summary(const struct results *results)

@@ -100,6 +100,7 @@ struct results {
     struct result_times waits;      /* each run's longest wait of a client or producer */
     struct result_times cold_waits; /* each run's longest wait during the cold start */
     struct value failed_share;      /* the mean of client.failed_share over the runs */
+    struct value cold_failed_share; /* the part of it that is due to the cold start */
     struct change_rates rates;
 };
 

@@ -360,9 +360,9 @@ static void summarise_churn(const struct pool *pool, struct results *results)
 
 /* ---- all results ---- */
 
-static struct value mean_failed_share(const struct pool *pool)
+static struct value mean_share(const struct pool *pool, const char *metric)
 {
-    const struct metric_ref ref = metric_named("client.failed_share");
+    const struct metric_ref ref = metric_named(metric);
     struct pooled shares = pool_samples(pool, &ref);
     double sum = 0;
     statistics_sort(shares.items, shares.all); /* rounding must not depend on the order of runs */
@@ -402,7 +402,8 @@ struct results results_of_pool(const struct pool *pool, struct result_curves *cu
     results.run_convergence = summarise_runs(pool, "convergence_ms", "failover.convergence_ms",
                                              "partition.convergence_ms");
     results.waits = summarise_times(pool, metric_named(RESULTS_WAIT), true, NULL);
-    results.failed_share = mean_failed_share(pool);
+    results.failed_share = mean_share(pool, "client.failed_share");
+    results.cold_failed_share = mean_share(pool, "client.cold_start_failed_share");
     return results;
 }
 

@@ -1,7 +1,7 @@
 /* What can be compared between two scenarios: their load, the criteria, and changed settings. */
 #include <stdlib.h>
 
-#include "sim/study/change/clients.h"
+#include "sim/study/sides/clients.h"
 #include "tests/unit/made_runs.h"
 #include "tests/unit/unit.h"
 

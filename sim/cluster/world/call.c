@@ -268,6 +268,8 @@ static void end(struct world *world, uint64_t id, enum call_outcome outcome)
 {
     struct call *call = call_at(&world->state, id);
     const struct client_plan *plan = plan_of(world, call->client);
+    if (outcome != CALL_UNKNOWN && call->to)
+        client_note_answer(world, call);
     if (plan->listens)
         client_learns(world, call, outcome);
     if (outcome == CALL_REFUSED && retry(world, id))
@@ -295,7 +297,8 @@ static void look_for_late(struct world *world, uint32_t client)
             continue;
         if (call->expires_ns > world->state.now_ns)
             break;
-        if (call->kind == CALL_READ && !plan_of(world, client)->listens)
+        if (call->kind == CALL_READ && !plan_of(world, client)->listens &&
+            !client_ignores_timeout(world, call))
             world->clients[client - 1].believed = RAFT_NONE;
         end(world, id, CALL_UNKNOWN);
     }

@@ -4,12 +4,18 @@
 enum { BACKOFF_GROWTH_PERCENT = 160, BACKOFF_JITTER_PERCENT = 20 };
 #define BACKOFF_MAX_NS (120 * NS_PER_S)
 
-/* The connection of a client with "reconnect" to one node. It is updated only when the client
- * chooses a node, so dials cost no events. */
+/* What a client knows about one node. With "reconnect", the connection is updated only when the
+ * client chooses a node, so dials cost no events. */
 struct endpoint {
     uint64_t dial_ns; /* the next dial, or 0 while the connection is open */
     uint64_t backoff_ns;
+    uint32_t answered[2]; /* for each enum call_kind, 1 + the highest sequence that it answered */
 };
+
+static struct endpoint *endpoint_at(struct world *world, uint32_t number, uint32_t id)
+{
+    return &world->endpoints[(size_t)(number - 1) * world->state.node_count + id - 1];
+}
 
 void endpoints_open(struct world *world)
 {
@@ -37,14 +43,15 @@ static uint64_t next_dial_ns(struct world *world, uint32_t number, uint32_t id)
 {
     const struct client_plan *plan = &world->state.scenario->clients[number - 1];
     const struct node *node = &world->nodes[id];
-    struct endpoint *endpoint =
-        &world->endpoints[(size_t)(number - 1) * world->state.node_count + id - 1];
+    struct endpoint *endpoint = endpoint_at(world, number, id);
     uint64_t now_ns = world->state.now_ns;
     bool answers = machine_answers(world, plan, id), accepts = node_takes_clients(node);
     if (!plan->reconnect_ns)
         return answers && !accepts ? now_ns : 0;
-    if (!endpoint->dial_ns && answers && !accepts)
-        *endpoint = (struct endpoint){now_ns + plan->reconnect_ns, plan->reconnect_ns};
+    if (!endpoint->dial_ns && answers && !accepts) {
+        endpoint->dial_ns = now_ns + plan->reconnect_ns;
+        endpoint->backoff_ns = plan->reconnect_ns;
+    }
     while (endpoint->dial_ns && endpoint->dial_ns <= now_ns) {
         if (answers && accepts && node->started_ns <= endpoint->dial_ns)
             return endpoint->dial_ns = 0;
@@ -141,6 +148,20 @@ struct chosen_node client_asks(struct world *world, uint32_t number, enum call_k
     return plan->reconnects ? skip_closed(world, number, kind, id) : (struct chosen_node){id, 0};
 }
 
+void client_note_answer(struct world *world, const struct call *call)
+{
+    uint32_t *answered = &endpoint_at(world, call->client, call->to)->answered[call->kind];
+    *answered = (uint32_t)max_u64(*answered, call->sequence + 1U);
+}
+
+bool client_ignores_timeout(struct world *world, const struct call *call)
+{
+    const struct client_plan *plan = &world->state.scenario->clients[call->client - 1];
+    uint32_t id = world->clients[call->client - 1].believed;
+    return id && ask_of(plan, call->kind) != ASK_ANY &&
+           endpoint_at(world, call->client, id)->answered[call->kind] > call->sequence + 1U;
+}
+
 void client_learns(struct world *world, const struct call *call, enum call_outcome outcome)
 {
     const struct client_plan *plan = &world->state.scenario->clients[call->client - 1];
@@ -149,6 +170,9 @@ void client_learns(struct world *world, const struct call *call, enum call_outco
     bool ok = outcome == CALL_OK;
     /* An answer from a node that the client has already left says nothing about its present one. */
     if (ask == ASK_ANY || client->believed != call->to || (ok && ask == ASK_SAME))
+        return;
+    if (call->expires_ns <= world->state.now_ns && outcome == CALL_UNKNOWN &&
+        client_ignores_timeout(world, call))
         return;
     if (outcome != CALL_UNKNOWN && call->hint && is_endpoint(plan, call->hint))
         client->believed = call->hint;

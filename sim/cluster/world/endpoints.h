@@ -14,6 +14,11 @@ struct chosen_node {
     uint64_t dial_ns; /* if all connections are closed, the time of the next dial; otherwise 0 */
 };
 struct chosen_node client_asks(struct world *world, uint32_t number, enum call_kind kind);
+/* Notes that the node to which this call was sent has accepted or refused it. */
+void client_note_answer(struct world *world, const struct call *call);
+/* Returns true if the node that the client now asks has answered a later request of the same kind.
+ * The timeout of this call then says nothing about that node. */
+bool client_ignores_timeout(struct world *world, const struct call *call);
 /* Updates the node that a client asks next, after an attempt of this call had this outcome. */
 void client_learns(struct world *world, const struct call *call, enum call_outcome outcome);
 

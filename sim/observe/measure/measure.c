@@ -176,6 +176,8 @@ void measures_open(struct measures *measures, const struct cluster_state *cluste
             tally_open(measures->states[i], family->tally_width);
         if (family->open)
             family->open(measures->states[i], cluster);
+        if (family == &family_clients)
+            ((struct service *)measures->states[i])->measures = measures;
         if (family->observe)
             cluster_subscribe(cluster, family->kinds,
                               (struct subscription){.observe = family->observe,

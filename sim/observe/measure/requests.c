@@ -17,26 +17,22 @@ bool any_client_gets_replies(const struct scenario *scenario)
 }
 
 /* For a request sent before its client's first success: returns true if the cold start explains its
- * latency or failure. A client that began during the cold start has one retry to find the leader.
- */
+ * latency or failure. */
 static bool is_of_cold_start(struct requests *requests, struct flow_id id, uint64_t sent_ns,
                              uint64_t took_ns)
 {
     const struct client_flow *client = client_flow_at(requests->service, id);
-    const struct client_plan *plan = &requests->service->cluster->scenario->clients[id.number - 1];
     if (!requests->started_ns)
         requests->started_ns = cold_start_end_ns(requests->measures);
     uint64_t began_ns = client->flow.served ? client->first.from_ns : client->flow.since_ns;
     uint64_t at_ns = took_ns == NS_MAX ? sent_ns : sent_ns + took_ns;
     return !requests->started_ns ||
-           (began_ns < requests->started_ns &&
-            at_ns <= cold_start_limit_ns(requests->measures, requests->started_ns,
-                                         client_retry_ns(plan, id.kind)));
+           belongs_to_cold_start(requests->measures, id, (struct interval){began_ns, at_ns});
 }
 
-/* `took_ns` is NS_MAX for a failure. */
+/* `took_ns` is NS_MAX for a failure. `partition` is NULL unless a record has an outcome. */
 static inline void add_request(struct requests *requests, struct flow_id id, uint64_t sent_ns,
-                               uint64_t took_ns)
+                               uint64_t took_ns, const struct partition_flow *partition)
 {
     const struct cluster_state *cluster = requests->service->cluster;
     const struct client_flow *client = client_flow_at(requests->service, id);
@@ -53,6 +49,8 @@ static inline void add_request(struct requests *requests, struct flow_id id, uin
         if (sent_ns >= window->from_ns && sent_ns < window->to_ns)
             time_counts_add(&requests->latencies[i], took_ns, 1);
     }
+    if (partition && sent_ns < partition->cold_until_ns)
+        return;
     if ((!client->flow.served || sent_ns < client->first.to_ns) &&
         is_of_cold_start(requests, id, sent_ns, took_ns)) {
         requests->cold_failures += took_ns == NS_MAX;
@@ -64,27 +62,29 @@ static inline void add_request(struct requests *requests, struct flow_id id, uin
 }
 
 static void add_outcome(struct requests *requests, struct flow_id id, uint64_t sent_ns,
-                        bool succeeded)
+                        bool succeeded, const struct partition_flow *partition)
 {
     const struct cluster_state *cluster = requests->service->cluster;
     bool failed = !succeeded || request_needed_repair(cluster, sent_ns);
-    add_request(requests, id, sent_ns, failed ? NS_MAX : cluster->now_ns - sent_ns);
+    add_request(requests, id, sent_ns, failed ? NS_MAX : cluster->now_ns - sent_ns, partition);
 }
 
-static void observe_outcome(void *requests, const struct cluster_state *cluster,
+static void observe_outcome(void *state, const struct cluster_state *cluster,
                             const struct record *record)
 {
+    struct requests *requests = state;
     if (record->kind != RECORD_ANSWERED) {
         const struct produced *one = produced_at(cluster->brokers, record->value);
         if (one->acks != ACKS_NONE)
             add_outcome(requests, (struct flow_id){one->client, FLOW_COMMANDS}, one->first_ns,
-                        record->kind == RECORD_ACKED);
+                        record->kind == RECORD_ACKED,
+                        &requests->service->partitions[one->partition]);
         return;
     }
     const struct call *call = witness_call(cluster, record);
     if (call->client)
         add_outcome(requests, (struct flow_id){call->client, call->kind},
-                    call_sent_ns(cluster, call), record->detail == CALL_OK);
+                    call_sent_ns(cluster, call), record->detail == CALL_OK, NULL);
 }
 
 void requests_open(struct requests *requests, const struct measures *measures)
@@ -106,7 +106,7 @@ static void add_pending(struct requests *requests, struct flow_id id, uint64_t s
     uint64_t age_ns = requests->service->cluster->now_ns - sent_ns;
     if (age_ns >
         min_u64(requests->slowest_ns, healthy_request_limit_ns(requests->service->cluster)))
-        add_request(requests, id, sent_ns, age_ns > lost_ns ? NS_MAX : age_ns);
+        add_request(requests, id, sent_ns, age_ns > lost_ns ? NS_MAX : age_ns, NULL);
 }
 
 void requests_finish(struct requests *requests)

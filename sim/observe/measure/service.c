@@ -224,13 +224,21 @@ static void add_client_wait(struct service *service, struct flow_id id, struct i
                             uint64_t excused_ns)
 {
     struct client_flow *client = mutable_client_flow(service, id);
+    bool first = !client->flow.served || (client->awaits_new_partition &&
+                                          belongs_to_cold_start(service->measures, id, wait));
     update_longest_waits(service, id.kind, wait);
-    add_wait_to_statistics(service, (struct service_wait){wait.from_ns, wait.to_ns, id,
-                                                          .first = !client->flow.served,
-                                                          .excused_ns = excused_ns});
-    if (!client->flow.served)
-        client->first = wait;
+    add_wait_to_statistics(service,
+                           (struct service_wait){wait.from_ns, wait.to_ns, id, .first = first,
+                                                 .excused_ns = excused_ns});
+    if (client->flow.served)
+        return;
     client->flow.served = true;
+    client->first = wait;
+    if (belongs_to_cold_start(service->measures, id, wait)) {
+        client->cold_until_ns = wait.to_ns;
+        client->cold_failed = client->failed;
+        client->bursts.credit = client->all_bursts.credit = 0;
+    }
 }
 
 /* Counts a successful request. Ends the client's current wait, and adds it to the statistics. */
@@ -288,16 +296,15 @@ static void record_client_latency(struct service *service, struct flow_id id, ui
     update_backlog(service, &service->backlog, &client->flow.slow, id, took_ns);
 }
 
-/* Counts a successful reply and its latency, and notes whether it skipped a sequence number. */
+/* Counts a successful reply, and notes whether it skipped a sequence number. */
 static void on_client_reply(struct service *service, struct flow_id id, uint32_t sequence,
-                            uint64_t sent_ns, const struct call *call)
+                            uint64_t sent_ns)
 {
     struct client_flow *client = mutable_client_flow(service, id);
     if (sequence > client->next_sequence)
         client->bursts.skipped = client->all_bursts.skipped = true;
     client->next_sequence = (uint32_t)max_u64(client->next_sequence, sequence + 1u);
     on_client_success(service, id, sent_ns);
-    record_client_latency(service, id, sent_ns, call);
 }
 
 static void on_client_failure(struct service *service, struct flow_id id, uint64_t sent_ns)
@@ -305,6 +312,7 @@ static void on_client_failure(struct service *service, struct flow_id id, uint64
     struct client_flow *client = mutable_client_flow(service, id);
     client->flow.pending--;
     client->failed += is_counted(service, sent_ns);
+    client->cold_failed += is_counted(service, sent_ns) && sent_ns < client->cold_until_ns;
     client->failed_ns = service->cluster->now_ns;
     if (!client->first_failed_ns)
         client->first_failed_ns = client->failed_ns;
@@ -372,6 +380,9 @@ static void end_partition_wait(struct service *service, uint32_t partition_id, b
                                                           {partition_id, FLOW_PARTITION},
                                                           .open = !acked && partition->flow.pending,
                                                           .first = first});
+    if (first && belongs_to_cold_start(service->measures,
+                                       (struct flow_id){partition_id, FLOW_PARTITION}, wait))
+        partition->cold_until_ns = wait.to_ns;
     if (first)
         return;
     update_longest_waits(service, FLOW_PARTITION, wait);
@@ -410,6 +421,10 @@ static void track_single_copy_acks(struct service *service, const struct produce
  * risking data loss. */
 static void on_produced(struct service *service, const struct produced *produced)
 {
+    struct client_flow *producer = &service->clients[produced->client - 1][FLOW_COMMANDS];
+    if (producer->flow.since_ns == NS_MAX)
+        producer->awaits_new_partition =
+            produced->acks != ACKS_NONE && !service->partitions[produced->partition].flow.served;
     if (produced->acks != ACKS_NONE || cluster_knows(service->cluster, KNOWS_REPLICAS))
         on_client_request(service, (struct flow_id){produced->client, FLOW_COMMANDS});
     if (produced->acks != ACKS_NONE)
@@ -447,16 +462,20 @@ static void on_produce_outcome(struct service *service, const struct produced *p
     }
     if (!acked) {
         on_client_failure(service, client, produced->first_ns);
-        struct failure_bursts *bursts = &mutable_client_flow(service, client)->bursts;
-        track_failure_bursts(bursts, produced->first_ns, false);
-        list_trouble(service, &bursts->current, client, true);
+        struct client_flow *producer = mutable_client_flow(service, client);
+        if (produced->first_ns >= producer->cold_until_ns)
+            track_failure_bursts(&producer->bursts, produced->first_ns, false);
+        list_trouble(service, &producer->bursts.current, client, true);
         return;
     }
     requests->served = true;
+    on_client_reply(service, client, produced->sequence, produced->first_ns);
+    if (produced->first_ns < service->partitions[produced->partition].cold_until_ns)
+        return;
     update_backlog(service, &service->backlog, &requests->slow,
                    (struct flow_id){produced->partition, FLOW_PARTITION},
                    now_ns - produced->first_ns);
-    on_client_reply(service, client, produced->sequence, produced->first_ns, NULL);
+    record_client_latency(service, client, produced->first_ns, NULL);
 }
 
 /* ---- a consumer: it waits for each partition that has a record which it has not received ---- */
@@ -669,13 +688,16 @@ static void on_call_answered(struct service *service, const struct call *call, b
     if (!ok || client->flow.since_ns + LONG_WAIT_NS <= cluster->now_ns) /* else no harm reads it */
         update_excused_time(cluster, client);
     if (ok) {
-        on_client_reply(service, id, call->sequence, sent_ns, call);
+        on_client_reply(service, id, call->sequence, sent_ns);
+        record_client_latency(service, id, sent_ns, call);
         return;
     }
     on_client_failure(service, id, sent_ns);
     bool excused = call_went_to_faulty_node(cluster, call, &client->old_faults);
-    track_failed_call(&client->all_bursts, call, sent_ns, true);
-    track_failed_call(&client->bursts, call, sent_ns, !excused);
+    if (sent_ns >= client->cold_until_ns) {
+        track_failed_call(&client->all_bursts, call, sent_ns, true);
+        track_failed_call(&client->bursts, call, sent_ns, !excused);
+    }
     list_trouble(service, &client->bursts.current, id, true);
     /* A healthy node has failed under a working leader, so the choice of node was not the cause. */
     if (!excused && served_since(cluster, sent_ns).from_ns == sent_ns)
@@ -931,15 +953,51 @@ uint64_t cold_start_end_ns(const struct measures *measures)
     return end_ns;
 }
 
-uint64_t cold_start_limit_ns(const struct measures *measures, uint64_t end_ns, uint64_t retry_ns)
+/* Returns by when a flow that waited for the first leader has made its next attempt, or when that
+ * leader was lost if that is sooner. */
+static uint64_t next_attempt_limit_ns(const struct measures *measures, struct flow_id id,
+                                      uint64_t elected_ns)
 {
+    uint64_t limit_ns = elected_ns + LONG_WAIT_NS;
+    if (is_client_commands_or_reads(id)) {
+        const struct client_plan *plan =
+            &measures_cluster(measures)->scenario->clients[id.number - 1];
+        limit_ns += longest_request_interval_ns(plan, id.kind) +
+                    (plan->one_at_a_time ? plan->timeout_ns : 0);
+    }
     const struct episode *elections;
     bool lost = measures_episodes(measures, &elections) > 1 && !measures_of_topics(measures);
-    return min_u64(end_ns + retry_ns, lost ? elections[1].begin_ns : NS_MAX);
+    return min_u64(limit_ns, lost ? elections[1].begin_ns : NS_MAX);
 }
 
-uint64_t client_retry_ns(const struct client_plan *plan, enum flow_kind kind)
+bool belongs_to_cold_start(const struct measures *measures, struct flow_id id, struct interval wait)
 {
-    return LONG_WAIT_NS + longest_request_interval_ns(plan, kind) +
-           (plan->one_at_a_time ? plan->timeout_ns : 0);
+    const struct cluster_state *cluster = measures_cluster(measures);
+    uint64_t elected_ns = cold_start_end_ns(measures);
+    uint64_t fault_ns = cluster->deed_count ? cluster->deeds[0].began_ns : NS_MAX;
+    if (!elected_ns)
+        return false;
+    return (wait.to_ns <= elected_ns + COLD_START_GRACE_NS && wait.to_ns < fault_ns) ||
+           (wait.from_ns < elected_ns &&
+            wait.to_ns <= next_attempt_limit_ns(measures, id, elected_ns));
+}
+
+const struct client_flow *flow_with_most_failures(const struct service *service,
+                                                  const uint8_t *among)
+{
+    const struct scenario *scenario = service->cluster->scenario;
+    const struct client_flow *worst = NULL;
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        if (!service->cluster->calls && scenario->clients[i].kind != CLIENT_PRODUCES)
+            continue;
+        for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
+            const struct client_flow *client = &service->clients[i][kind];
+            if (!(client->failed + client->succeeded) || (among && !(among[i] >> kind & 1)))
+                continue;
+            if (!worst ||
+                share_of_requests(client, client->failed) > share_of_requests(worst, worst->failed))
+                worst = client;
+        }
+    }
+    return worst;
 }

@@ -17,6 +17,9 @@
  * Kafka's followers fetch at least every half second. */
 #define LONG_WAIT_NS NS_PER_S
 
+/* How long after the first election a first success may come, and still end the cold start. */
+#define COLD_START_GRACE_NS (3 * NS_PER_S)
+
 /* The harm `requests-failed` is reported only after this many separate bursts of consecutive
  * failures. Fewer bursts may come from a rolling restart, in which each failover causes one or two
  * bursts. */
@@ -81,7 +84,9 @@ struct flow {
 struct partition_flow {
     struct flow flow;
     struct interval longest; /* the longest wait, excluding the one for the first acknowledgement */
-    uint32_t consumers;      /* its first entry in service->consumers: 1 + an index, or 0 */
+    /* When its first acknowledgement came, if that wait belongs to the cold start. Otherwise 0. */
+    uint64_t cold_until_ns;
+    uint32_t consumers; /* its first entry in service->consumers: 1 + an index, or 0 */
 };
 
 /* The waits of one consumer for the records of one partition. */
@@ -129,7 +134,12 @@ struct client_flow {
     uint64_t asked_ns, failed_ns; /* times of the last request and the last failure */
     uint64_t first_failed_ns;     /* 0 until a request fails */
     uint64_t succeeded, failed;
-    struct interval first;        /* the wait for the first success */
+    struct interval first; /* the wait for the first success */
+    /* If that wait belongs to the cold start, its end. Otherwise 0. Requests that were sent earlier
+     * and fail count in `cold_failed` as well as in `failed`, and in no burst. */
+    uint64_t cold_until_ns, cold_failed;
+    bool awaits_new_partition;    /* the current wait began at a partition that had acknowledged
+                                     nothing */
     struct failure_bursts bursts; /* without requests to a faulty node */
     uint32_t next_sequence;       /* 1 + the highest sequence number that succeeded */
     /* Used if the scenario simulates no replies to commands. Latency is then sampled by timing one
@@ -160,6 +170,7 @@ struct backlog {
  * Zero-initialize it before the first service_reset_statistics. */
 struct service {
     const struct cluster_state *cluster;
+    const struct measures *measures;  /* that hold this state; set by measures_open */
     struct client_flow (*clients)[2]; /* [client - 1][FLOW_COMMANDS or FLOW_READS] */
     struct partition_flow *partitions;
     struct consumer_flow *consumers; /* ordered by client, then by partition */
@@ -220,11 +231,16 @@ uint64_t healthy_request_limit_ns(const struct cluster_state *cluster);
 uint64_t longest_request_interval_ns(const struct client_plan *plan, enum flow_kind kind);
 /* Returns when the cluster and all its partitions had their first working leaders, or 0. */
 uint64_t cold_start_end_ns(const struct measures *measures);
-/* Returns the time until which a first success still belongs to a cold start that ended at
- * `end_ns`: `retry_ns` later, or when the first leader was lost if that is sooner. */
-uint64_t cold_start_limit_ns(const struct measures *measures, uint64_t end_ns, uint64_t retry_ns);
-/* Returns how long after the cold start the client may need for its first success. */
-uint64_t client_retry_ns(const struct client_plan *plan, enum flow_kind kind);
+/* Returns true if a flow's wait for its first success, had it ended at `wait.to_ns`, belongs to the
+ * cold start. All metrics and harms use this boundary. The success must come within
+ * COLD_START_GRACE_NS of the first election and before any fault, or else be the next attempt of a
+ * flow that waited for the first leader. */
+bool belongs_to_cold_start(const struct measures *measures, struct flow_id id,
+                           struct interval wait);
+/* Returns the flow with the highest share of failed requests, or NULL if no client gets replies.
+ * `among` selects flows, with a bit per flow_kind for each client; NULL selects all. */
+const struct client_flow *flow_with_most_failures(const struct service *service,
+                                                  const uint8_t *among);
 /* Returns true if the client has stopped sending requests of this kind. */
 bool client_has_stopped_sending(const struct cluster_state *cluster, struct flow_id id);
 /* Returns when the client stops sending commands, records and reads, or NS_MAX if it never does. */
@@ -235,6 +251,11 @@ static inline const struct client_flow *client_flow_at(const struct service *ser
                                                        struct flow_id id)
 {
     return &service->clients[id.number - 1][id.kind];
+}
+
+static inline double share_of_requests(const struct client_flow *client, uint64_t count)
+{
+    return (double)count / (double)(client->failed + client->succeeded);
 }
 
 /* Returns true if the client has had any success: a command, read or produced record succeeded, or,

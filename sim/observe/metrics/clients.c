@@ -37,18 +37,16 @@ static const struct metric metrics[] = {
 };
 
 struct waits_by_phase {
-    uint64_t start_end_ns, limit_ns; /* see cold_start_end_ns and cold_start_limit_ns */
-    uint64_t cold_ns, later_ns;      /* the longest waits during and after the cold start */
+    uint64_t elected_ns;        /* see cold_start_end_ns */
+    uint64_t cold_ns, later_ns; /* the longest waits during and after the cold start */
 };
 
-/* Splits a client's wait for its first success into the parts before and after the end of the cold
- * start. If the client's first retry after the cold start succeeded, the whole wait counts as cold
- * start. */
-static void split_first_wait(struct waits_by_phase *split, struct interval wait, bool ended)
+/* Counts a wait for a first success. Unless the whole wait belongs to the cold start, it is split
+ * at the first election. */
+static void split_first_wait(struct waits_by_phase *split, struct interval wait, bool is_cold)
 {
-    uint64_t cut_ns = max_u64(wait.from_ns, min_u64(split->start_end_ns, wait.to_ns));
-    if (ended && wait.from_ns < cut_ns && wait.to_ns <= split->limit_ns)
-        cut_ns = wait.to_ns;
+    uint64_t cut_ns =
+        is_cold ? wait.to_ns : max_u64(wait.from_ns, min_u64(split->elected_ns, wait.to_ns));
     split->cold_ns = max_u64(split->cold_ns, cut_ns - wait.from_ns);
     split->later_ns = max_u64(split->later_ns, wait.to_ns - cut_ns);
 }
@@ -58,26 +56,24 @@ static struct waits_by_phase longest_waits_by_phase(const struct service *servic
                                                     const struct measures *measures)
 {
     const struct scenario *scenario = service->cluster->scenario;
-    struct waits_by_phase split = {.start_end_ns = cold_start_end_ns(measures),
+    struct waits_by_phase split = {.elected_ns = cold_start_end_ns(measures),
                                    .later_ns =
                                        max_u64(service->slowest_wait_ns, service->pending_ns)};
     for (enum flow_kind kind = 0; kind < FLOW_KINDS; kind++)
         split.later_ns =
             max_u64(split.later_ns, service->later[kind].to_ns - service->later[kind].from_ns);
     for (uint32_t i = 0; i < scenario->client_count; i++) {
-        const struct client_plan *plan = &scenario->clients[i];
         for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
             const struct client_flow *client = &service->clients[i][kind];
-            split.limit_ns =
-                cold_start_limit_ns(measures, split.start_end_ns, client_retry_ns(plan, kind));
-            split_first_wait(&split, client->first, client->flow.served);
+            split_first_wait(&split, client->first, client->cold_until_ns > 0);
         }
     }
-    split.limit_ns = cold_start_limit_ns(measures, split.start_end_ns, LONG_WAIT_NS);
     for (const struct service_wait *wait = service->waits;
-         wait < service->waits + service->wait_count; wait++)
+         wait < service->waits + service->wait_count; wait++) {
+        const struct interval time = {wait->from_ns, wait->to_ns};
         if (wait->first && !is_client_commands_or_reads(wait->flow))
-            split_first_wait(&split, (struct interval){wait->from_ns, wait->to_ns}, true);
+            split_first_wait(&split, time, belongs_to_cold_start(measures, wait->flow, time));
+    }
     return split;
 }
 
@@ -111,25 +107,6 @@ static uint64_t highest_total_wait_ns(const struct service *service,
     return most_ns;
 }
 
-/* Returns the highest share of failed requests of any client. Clients that get no replies are
- * skipped, because they never see a failure. */
-static struct value highest_failure_rate(const struct service *service)
-{
-    struct value highest = {0};
-    for (uint32_t i = 0; i < service->cluster->scenario->client_count; i++) {
-        if (!service->cluster->calls &&
-            service->cluster->scenario->clients[i].kind != CLIENT_PRODUCES)
-            continue;
-        for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
-            const struct client_flow *client = &service->clients[i][kind];
-            double all = (double)(client->failed + client->succeeded);
-            if (all > 0 && (double)client->failed / all >= highest.number)
-                highest = value_of((double)client->failed / all);
-        }
-    }
-    return highest;
-}
-
 static struct value client_metric_value(const void *state, const struct measures *measures,
                                         uint32_t row, const struct period *period)
 {
@@ -146,8 +123,10 @@ static struct value client_metric_value(const void *state, const struct measures
                                 max_u64(longest_ns[FLOW_PARTITION], longest_ns[FLOW_CONSUMER])));
     if (!any || period->window > 0)
         return none;
-    if (row == FAILED)
-        return highest_failure_rate(service);
+    if (row == FAILED) {
+        const struct client_flow *worst = flow_with_most_failures(service, NULL);
+        return worst ? value_of(share_of_requests(worst, worst->failed)) : none;
+    }
     if (row == SLOWEST)
         return service->slowest_ns ? value_ms(service->slowest_ns) : none;
     struct waits_by_phase split = longest_waits_by_phase(service, measures);
@@ -165,3 +144,21 @@ const struct family family_clients = {
     .value = client_metric_value,
     .close = service_close,
 };
+
+/* A family of its own, so that it follows the released metrics in all outputs. */
+static const struct metric cold_failures_metric = {
+    "client.cold_start_failed_share",
+    "the part of client.failed_share that is due to the cold start", UNIT_FRACTION, METRIC_RUN,
+    WORSE_NEITHER};
+
+static struct value cold_failures_value(const void *state, const struct measures *measures,
+                                        uint32_t row, const struct period *period)
+{
+    (void)state, (void)row;
+    const struct client_flow *worst = flow_with_most_failures(measures_service(measures), NULL);
+    return worst && period->window == 0 ? value_of(share_of_requests(worst, worst->cold_failed))
+                                        : (struct value){0};
+}
+
+const struct family family_cold_failures = {
+    .metrics = &cold_failures_metric, .count = 1, .value = cold_failures_value};

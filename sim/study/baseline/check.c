@@ -6,7 +6,7 @@
 
 #include "sim/base/json.h"
 #include "sim/study/baseline/baseline.h"
-#include "sim/study/change/clients.h"
+#include "sim/study/sides/clients.h"
 
 bool baseline_exists(const char *scenario)
 {

@@ -56,6 +56,12 @@ static void add_statistic_changes(cJSON *list, const struct comparison *c)
         add_change(list, c->runs->metrics[c->metric].name, &c->changes[row]);
 }
 
+static void add_rate(cJSON *list, const struct rate *rate)
+{
+    struct change change = frequency_change(rate->sides, rate->judged);
+    add_change(list, rate->name, &change);
+}
+
 /* Adds the significant changes of a supporting metric, such as one phase of a failover. A
  * supporting metric helps to explain the comparison `whole`, but does not affect the verdict. */
 static void add_supporting_metric(cJSON *list, const struct comparison *whole, uint32_t metric)
@@ -87,13 +93,13 @@ static void add_changes(cJSON *list, const struct change_verdict *verdict)
          * has no title. */
         if (!c->tolerance.title || c->tolerance.without_churn)
             continue;
-        for (const struct rate *rate = c->rates; rate < c->rates + RATES; rate++) {
-            struct change change = frequency_change(rate->sides, rate->judged);
-            add_change(list, rate->name, &change);
-        }
+        for (enum rate_row row = 0; row < RATE_SPURIOUS; row++)
+            add_rate(list, &c->rates[row]);
         for (enum phase phase = 0; c->has_phases && phase < PHASE_COUNT; phase++)
             add_supporting_metric(list, c, c->phases[phase]);
         add_supporting_metric(list, c, c->outages);
+        if (c->rates[RATE_SPURIOUS].sides[0].count)
+            add_rate(list, &c->rates[RATE_SPURIOUS]);
     }
 }
 

@@ -28,7 +28,7 @@ static bool has_other_seeds(const struct comparison *c)
 
 static uint32_t clusters_of(const struct comparison *c)
 {
-    return (uint32_t)runs_seeds(c->runs);
+    return (uint32_t)runs_reached(c->runs);
 }
 
 /* `way`: 1 if the metric rose, -1 if it fell, or 0. */
@@ -150,7 +150,7 @@ static double sum_of_squares(const double *items, size_t count)
 /* Of means of clusters, by linearisation; with one episode a seed it is the paired t interval. */
 static void find_mean(struct comparison *c)
 {
-    size_t clusters = (size_t)runs_seeds(c->runs);
+    size_t clusters = clusters_of(c);
     struct change *mean = &c->changes[CHANGE_MEAN];
     double a = sample_mean(&c->samples[0]), b = sample_mean(&c->samples[1]);
     *mean = (struct change){.name = "mean", .a = finite(a), .b = finite(b), .gap = finite(b - a)};
@@ -226,9 +226,9 @@ const char *rate_title(const char *name)
 
 void compare_rates(struct comparison *c)
 {
-    static const char *const names[RATES] = {"took more than one term", "terms kept rising",
-                                             "deposed a working leader", "safety broken",
-                                             UNENDED_NAME};
+    static const char *const names[RATES] = {
+        "took more than one term", "terms kept rising", "deposed a working leader",
+        "safety broken",           UNENDED_NAME,        "deposed a working partition leader"};
     for (int i = 0; i < RATES; i++) {
         struct rate *rate = &c->rates[i];
         rate->name = names[i];
@@ -260,6 +260,7 @@ static enum rating both(enum rating one, enum rating other)
 static enum rating verdict_of_values(const struct comparison *c)
 {
     enum rating verdict = both(c->rates[RATE_DISRUPTED].judged, c->rates[RATE_RISING].judged);
+    verdict = both(verdict, c->rates[RATE_SPURIOUS].judged);
     for (int i = CHANGE_P50; i <= CHANGE_MEAN; i++)
         verdict = both(verdict, c->changes[i].judged);
     if (verdict == RATING_SAME)
@@ -414,13 +415,16 @@ static void judge_outages(struct comparison *c)
     compare_close(&outages);
 }
 
-/* To weigh term churn against times: a needless election costs about an election timeout. */
-static double churn_ms(const struct comparison *c)
+/* To weigh term churn against times: a needless election costs about an election timeout. For a
+ * partition, that is the timeout of its elector. */
+static double churn_ms(const struct comparison *c, bool of_partitions)
 {
     uint64_t longer_ns = 0;
     for (int which = 0; which < 2; which++) {
         const struct scenario *plan = c->runs->sides[c->sides[which]].plan;
-        longer_ns = max_u64(longer_ns, plan ? shortest_election_ns(plan) : 0);
+        if (plan)
+            longer_ns = max_u64(longer_ns, of_partitions ? plan->elector_options.timeout_ns
+                                                         : shortest_election_ns(plan));
     }
     return value_ms(longer_ns).number;
 }
@@ -428,12 +432,12 @@ static double churn_ms(const struct comparison *c)
 static void judge_rates(struct comparison *c)
 {
     for (int i = 0; i < RATES; i++) {
-        bool is_churn = i == RATE_TERMS || i == RATE_RISING || i == RATE_DISRUPTED;
+        bool is_churn = i != RATE_BROKEN && i != RATE_UNENDED;
         bool counts = !(is_churn && c->tolerance.without_churn) &&
                       !rate_is_tolerated(c, i, c->tolerance.share);
         c->rates[i].judged = counts ? c->rates[i].sure : RATING_SAME;
         if (is_churn && i != RATE_TERMS)
-            note_size(c, c->rates[i].judged, churn_ms(c));
+            note_size(c, c->rates[i].judged, churn_ms(c, i == RATE_SPURIOUS));
     }
     note_size(c, c->rates[RATE_BROKEN].sure, INFINITY);
     note_size(c, c->rates[RATE_UNENDED].sure, INFINITY);

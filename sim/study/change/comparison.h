@@ -74,7 +74,15 @@ struct rate {
     enum rating sure;   /* by the sign test of these, at 99 % */
     enum rating judged; /* `sure`, unless the change is tolerated */
 };
-enum rate_row { RATE_TERMS, RATE_RISING, RATE_DISRUPTED, RATE_BROKEN, RATE_UNENDED, RATES };
+enum rate_row {
+    RATE_TERMS,
+    RATE_RISING,
+    RATE_DISRUPTED, /* a working Raft leader was replaced */
+    RATE_BROKEN,
+    RATE_UNENDED,
+    RATE_SPURIOUS, /* a working partition leader was; counted only if both sides measure that */
+    RATES
+};
 /* A run's terms keep rising if so many elect nobody: one or two are an ordinary split vote. */
 enum { RISING_TERMS = 3 };
 
@@ -88,6 +96,7 @@ struct comparison {
     uint32_t sides[2]; /* A and B */
     uint32_t metric;   /* these are positions in runs */
     uint32_t terms, phases[PHASE_COUNT], disrupted;
+    uint32_t spurious;          /* UINT32_MAX without topics */
     bool has_terms, has_phases; /* the metric is about episodes; it is the sum of their phases */
     struct sample samples[2];   /* ascending */
     double *seed_gaps;          /* the mean change of each seed that has a pair */
@@ -96,7 +105,8 @@ struct comparison {
     uint64_t seeds;           /* that ran under both */
     uint64_t pairs, unpaired; /* episodes of the same seed and the same place in it */
     enum worse worse;         /* of the metric */
-    bool until_failover; /* the runs stop there: no disrupted leaders, no unplanned elections */
+    bool until_failover;    /* the runs stop there: no disrupted leaders, no unplanned elections */
+    bool of_common_clients; /* its values are run_facts.common_failed_share */
     struct tolerance tolerance;
     struct change changes[CHANGES];
     struct movers all, gained, lost; /* gained: the metric became better */

@@ -6,7 +6,7 @@
 
 #include "sim/observe/measure/service.h"
 #include "sim/show/tally.h"
-#include "sim/study/change/clients.h"
+#include "sim/study/sides/clients.h"
 
 static const struct criterion table[] = {
 #define CRITERION(name, words, ...) {.metric = name, .title = words, __VA_ARGS__},
@@ -260,7 +260,7 @@ static double longest_failover_ms(const struct criteria *criteria, const struct 
         if (!row || !row->listed || row->episodes == OUTAGES_NONE ||
             row->episodes == OUTAGES_OF_START)
             continue;
-        for (uint64_t seed = runs->first; seed <= runs->last; seed++)
+        for (uint64_t seed = runs->first; seed < runs->first + runs_reached(runs); seed++)
             for (uint32_t at = 0; at < runs_rows(runs, side, metric, seed); at++)
                 longest = fmax(longest, runs_value(runs, side, metric, seed, at));
     }

@@ -9,7 +9,7 @@
 #include "sim/base/quantity.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/scenario/deployed.h"
-#include "sim/study/change/clients.h"
+#include "sim/study/sides/clients.h"
 
 /* ---- the runs with one setting undone ---- */
 

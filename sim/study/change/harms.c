@@ -9,8 +9,8 @@
 #include "sim/show/light.h"
 #include "sim/show/run_judgement.h"
 #include "sim/study/batch/checks.h"
-#include "sim/study/change/clients.h"
 #include "sim/study/change/criteria.h"
+#include "sim/study/sides/clients.h"
 
 /* Significance levels of the sign test. If A (the original scenario) and B (the changed one) use
  * the same seeds, B is rated WORSE when it is worse on 10 seeds and better on none, and UNSURE when
@@ -353,7 +353,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair_identical_checks(&pair);
         pair.clients = match_clients_across_scenarios(first->plan, second->plan);
     }
-    for (uint64_t job = 0; job < runs_seeds(runs); job++) {
+    for (uint64_t job = 0; job < runs_reached(runs); job++) {
         if (!runs_has(runs, runs->first + job))
             continue;
         pair.accounts[0] = &first->facts[job].account;

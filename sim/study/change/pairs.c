@@ -18,6 +18,14 @@ static bool has_phases(const struct metric_ref *ref)
     return ref->metric->kind == METRIC_EPISODE && strcmp(ref->metric->name, "total_ms") == 0;
 }
 
+static bool any_side_has_topics(const struct runs *runs)
+{
+    for (const struct side *side = runs->sides; side < runs->sides + runs->side_count; side++)
+        if (side->plan && side->plan->layout.partition_count)
+            return true;
+    return false;
+}
+
 uint32_t compare_ask(struct runs *runs, const char *metric)
 {
     uint32_t position = runs_ask(runs, metric);
@@ -28,6 +36,8 @@ uint32_t compare_ask(struct runs *runs, const char *metric)
         runs_ask(runs, name_beside(metric, "terms"));
     for (uint32_t i = 0; has_phases(ref) && i < PHASE_COUNT; i++)
         runs_ask(runs, name_beside(metric, str("%s_ms", phase_name(i))));
+    if (any_side_has_topics(runs))
+        runs_ask(runs, "partition.spurious");
     return position;
 }
 
@@ -49,6 +59,8 @@ static double value_at(const struct comparison *c, int which, uint32_t metric, u
                        uint32_t row)
 {
     const struct runs *runs = c->runs;
+    if (c->of_common_clients && metric == c->metric)
+        return runs->sides[c->sides[which]].facts[seed - runs->first].common_failed_share;
     const struct metric_ref *ref = &runs->metrics[metric].ref;
     double value = runs_value(runs, c->sides[which], metric, seed, row);
     const struct run_account *own = &runs->sides[c->sides[which]].facts[seed - runs->first].account;
@@ -163,6 +175,14 @@ static void count_run(struct rate *rate, bool a, bool b)
     count_rate(rate, (const uint64_t[]){a, b}, (const uint64_t[]){1, 1});
 }
 
+/* A side without topics has no value, nor has a baseline of raftsim 0.8.0 or earlier. */
+static void count_spurious(struct comparison *c, uint64_t seed)
+{
+    double a = value_at(c, 0, c->spurious, seed, 0), b = value_at(c, 1, c->spurious, seed, 0);
+    if (!isnan(a) && !isnan(b))
+        count_run(&c->rates[RATE_SPURIOUS], a > 0, b > 0);
+}
+
 static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_ns[2])
 {
     const struct run_facts *a = &c->runs->sides[c->sides[0]].facts[seed - c->runs->first];
@@ -174,6 +194,8 @@ static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_
     if (!c->until_failover)
         count_run(&c->rates[RATE_DISRUPTED], value_at(c, 0, c->disrupted, seed, 0) > 0,
                   value_at(c, 1, c->disrupted, seed, 0) > 0);
+    if (!c->until_failover && c->spurious != UINT32_MAX)
+        count_spurious(c, seed);
     count_run(&c->rates[RATE_BROKEN], a->broken, b->broken);
     count_run(&c->rates[RATE_UNENDED], a->leaderless, b->leaderless);
     count_run(&c->rates[RATE_RISING], a->failed_terms >= RISING_TERMS,
@@ -201,28 +223,29 @@ static void find_metrics(struct comparison *c)
     for (uint32_t i = 0; i < PHASE_COUNT; i++)
         c->phases[i] = find_beside(c->runs, c->metric, str("%s_ms", phase_name(i)));
     str_scope_end(scope);
-    c->outages = UINT32_MAX;
+    c->outages = c->spurious = UINT32_MAX;
     for (uint32_t i = 0; i < c->runs->metric_count; i++) {
         if (strcmp(c->runs->metrics[i].name, "leaders.disrupted") == 0)
             c->disrupted = i;
+        else if (strcmp(c->runs->metrics[i].name, "partition.spurious") == 0)
+            c->spurious = i;
         else if (strcmp(c->runs->metrics[i].name, "outage.total_ms") == 0)
             c->outages = i;
     }
 }
 
-void compare_pairs(struct comparison *c, const struct runs *runs, uint32_t metric, uint32_t a,
-                   uint32_t b)
+/* Fills a comparison that so far has only its runs, sides, metric and tolerance. */
+static void collect_pairs(struct comparison *c)
 {
-    *c = (struct comparison){.runs = runs,
-                             .sides = {a, b},
-                             .metric = metric,
-                             .fell = {.seed = UINT64_MAX},
-                             .rose = {.seed = UINT64_MAX}};
-    c->until_failover = runs->sides[b].plan && runs->sides[b].plan->until_failover;
+    const struct runs *runs = c->runs;
+    const struct side *a = &runs->sides[c->sides[0]], *b = &runs->sides[c->sides[1]];
+    c->fell.seed = c->rose.seed = UINT64_MAX;
+    c->until_failover = b->plan && b->plan->until_failover;
+    c->of_common_clients = c->tolerance.of_failures && a->common_flows && b->common_flows;
     find_metrics(c);
-    c->seed_gaps = allocate((size_t)runs_seeds(runs), sizeof *c->seed_gaps);
+    c->seed_gaps = allocate((size_t)runs_reached(runs) + 1, sizeof *c->seed_gaps);
     uint64_t simulated_ns[2] = {0};
-    for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
+    for (uint64_t seed = runs->first; seed < runs->first + runs_reached(runs); seed++) {
         if (!runs_has(runs, seed))
             continue;
         c->seeds++;
@@ -240,11 +263,19 @@ void compare_pairs(struct comparison *c, const struct runs *runs, uint32_t metri
     compare_rates(c);
 }
 
+void compare_pairs(struct comparison *c, const struct runs *runs, uint32_t metric, uint32_t a,
+                   uint32_t b)
+{
+    *c = (struct comparison){.runs = runs, .sides = {a, b}, .metric = metric};
+    collect_pairs(c);
+}
+
 void compare_sides(struct comparison *c, const struct runs *runs, uint32_t metric,
                    const uint32_t sides[2], struct tolerance tolerance)
 {
-    compare_pairs(c, runs, metric, sides[0], sides[1]);
-    c->tolerance = tolerance;
+    *c = (struct comparison){
+        .runs = runs, .sides = {sides[0], sides[1]}, .metric = metric, .tolerance = tolerance};
+    collect_pairs(c);
     compare_changes(c);
 }
 

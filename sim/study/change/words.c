@@ -160,7 +160,9 @@ static const char *rate_text(const struct comparison *c, int row)
                                              [RATE_RISING] = "terms keep rising",
                                              [RATE_DISRUPTED] = "a working leader is replaced",
                                              [RATE_BROKEN] = "B violates a safety rule",
-                                             [RATE_UNENDED] = "no leader is elected"};
+                                             [RATE_UNENDED] = "no leader is elected",
+                                             [RATE_SPURIOUS] =
+                                                 "a working partition leader is replaced"};
     const struct rate *rate = &c->rates[row];
     if (row == RATE_UNENDED && rate->sides[1].hits == 0)
         return str("all %s runs end with a leader (%s did not under A)",
@@ -235,16 +237,18 @@ static const char *outages_text(const struct comparison *c)
 static const char *changes_text(const struct comparison *c, enum rating rating)
 {
     struct strs changes = STRS(moves_text(c, rating));
-    for (int row = RATE_RISING; row <= RATE_DISRUPTED; row++)
-        if (c->rates[row].judged == rating)
-            strs_add(&changes, rate_text(c, row));
+    static const int rows[] = {RATE_RISING, RATE_DISRUPTED, RATE_SPURIOUS};
+    for (size_t i = 0; i < countof(rows); i++)
+        if (c->rates[rows[i]].judged == rating)
+            strs_add(&changes, rate_text(c, rows[i]));
     return strs_join(changes, "; ");
 }
 
 static const char *failures_text(const struct comparison *c)
 {
     const struct change *mean = &c->changes[CHANGE_MEAN];
-    return str("the share of failed requests %s from %s to %s%s",
+    return str("the share of failed requests%s %s from %s to %s%s",
+               IF(c->of_common_clients, " of the clients that both sides have"),
                c->verdict == RATING_WORSE    ? "rises"
                : c->verdict == RATING_BETTER ? "falls"
                                              : "goes",
@@ -277,7 +281,8 @@ static uint64_t count_unended(const struct comparison *c, int which)
     const struct runs *runs = c->runs;
     uint32_t states = harms_that_lengthen(compared_metric(c));
     uint64_t count = 0;
-    for (uint64_t job = 0; compared_metric(c)->kind == METRIC_RUN && job < runs_seeds(runs); job++)
+    for (uint64_t job = 0; compared_metric(c)->kind == METRIC_RUN && job < runs_reached(runs);
+         job++)
         count += runs_has(runs, runs->first + job) &&
                  runs->sides[c->sides[which]].facts[job].account.open & states;
     return count;
@@ -297,7 +302,8 @@ static const char *notes_text(const struct comparison *c)
            "Some values are only lower bounds, because %s under B and %s under A ended "
            "before the cluster recovered.",
            str_counted(open[1], "run"), str_count(open[0])),
-        IF(c->tolerance.of_cold_start && keeps_leader,
+        IF(c->tolerance.of_cold_start && keeps_leader &&
+               c->rates[RATE_SPURIOUS].judged == RATING_SAME,
            "No leader is lost under A or B, so these times refer to the first election."));
 }
 

@@ -44,7 +44,8 @@ enum {
     PLACE_EXTRA,
     PLACE_UNLISTED = PLACE_EXTRA + countof(extras),
     PLACE_SECONDARY,
-    PLACE_APPENDED
+    PLACE_APPENDED,
+    PLACE_LAST /* partition.spurious */
 };
 
 static size_t place_of(const struct compare_report *report, uint32_t metric)
@@ -54,6 +55,8 @@ static size_t place_of(const struct compare_report *report, uint32_t metric)
     for (size_t i = 0; i < countof(appended) && !is_named; i++)
         if (strcmp(report->runs->metrics[metric].name, appended[i]) == 0)
             return PLACE_APPENDED;
+    if (!is_named && strcmp(report->runs->metrics[metric].name, "partition.spurious") == 0)
+        return PLACE_LAST;
     uint32_t primary = report->criteria.primary_metrics;
     if (!primary || metric < primary)
         return chosen && chosen->row && !chosen->row->listed ? PLACE_UNLISTED : PLACE_FIRST;
@@ -74,9 +77,9 @@ struct metric_columns {
 static struct metric_columns order_metrics(const struct compare_report *report)
 {
     struct metric_columns columns = {0};
-    for (size_t place = PLACE_FIRST; place <= PLACE_APPENDED; place++) {
+    for (size_t place = PLACE_FIRST; place <= PLACE_LAST; place++) {
         struct metric_order *order =
-            place == PLACE_APPENDED ? &columns.after_axes : &columns.before_axes;
+            place >= PLACE_APPENDED ? &columns.after_axes : &columns.before_axes;
         for (uint32_t metric = 0; metric < report->runs->metric_count; metric++)
             if (place_of(report, metric) == place)
                 order->items[order->count++] = metric;

@@ -13,6 +13,7 @@
 #include "sim/show/notes.h"
 #include "sim/study/batch/checks.h"
 #include "sim/study/needless/needless.h"
+#include "sim/study/sides/clients.h"
 #include "sim/study/sides/deposed.h"
 
 bool runs_can_hold(uint64_t first, uint64_t last, struct error *error)
@@ -127,6 +128,7 @@ uint64_t run_fingerprint(const struct run *run, const struct columns *columns)
 /* What a worker sends after the columns of a run. */
 struct judged {
     uint64_t fingerprint;
+    double common_failed_share;
     struct hidden_outages hidden;
     uint32_t verdict;
     bool absent, library_failed;
@@ -262,6 +264,11 @@ static void pack_side(const struct runs *runs, const struct side *side, struct r
         measure_ack_risks(run, &judged.account);
         measure_harms(runs, run, &judged.account);
     }
+    if (side->common_flows) {
+        const struct client_flow *worst =
+            flow_with_most_failures(measures_service(run->measures), side->common_flows);
+        judged.common_failed_share = worst ? share_of_requests(worst, worst->failed) : (double)NAN;
+    }
     columns_pack(&side->columns, run, result);
     judge_side(runs, side, run, world, &judged);
     bytes_add(result, &judged, sizeof judged);
@@ -357,6 +364,7 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
                                           .absent = judged.absent,
                                           .verdict = judged.verdict,
                                           .simulated_ns = run->end_ns,
+                                          .common_failed_share = judged.common_failed_share,
                                           .fingerprint = judged.fingerprint,
                                           .account = judged.account};
     side->library_failures += judged.library_failed;
@@ -400,6 +408,7 @@ void runs_take(struct runs *runs, uint64_t job, const struct bytes *result)
     }
     must(at == result->size);
     runs->done++;
+    runs->reached = max_u64(runs->reached, job + 1);
 }
 
 static bool take(void *context, uint64_t job, const struct bytes *result)
@@ -420,11 +429,31 @@ static void lose(void *context, uint64_t job, const char *why)
     }
 }
 
+/* Sets each side's common_flows, unless all sides have the same clients. */
+static void find_common_flows(struct runs *runs)
+{
+    struct side *end = runs->sides + runs->side_count;
+    bool differ = false;
+    for (struct side *side = runs->sides; side < end; side++) {
+        if (!side->plan)
+            continue;
+        side->common_flows = flows_of_clients(side->plan);
+        for (const struct side *other = runs->sides; other < end; other++)
+            if (other->plan && other != side)
+                differ |= remove_unmatched_flows(side->common_flows, side->plan, other->plan);
+    }
+    for (struct side *side = runs->sides; !differ && side < end; side++) {
+        free(side->common_flows);
+        side->common_flows = NULL;
+    }
+}
+
 void runs_prepare(struct runs *runs)
 {
     size_t seeds = (size_t)runs_seeds(runs);
     if (runs->sides[0].facts)
         return;
+    find_common_flows(runs);
     for (uint32_t i = 0; i < runs->side_count; i++) {
         struct side *side = &runs->sides[i];
         side->facts = allocate(seeds, sizeof *side->facts);
@@ -498,6 +527,7 @@ void runs_free(struct runs *runs)
         free(side->values);
         pool_free(side->measured);
         free(side->facts);
+        free(side->common_flows);
         free(side->curves);
         free(side->largest);
         if (!side->plan)

@@ -67,6 +67,7 @@ struct run_facts {
     uint32_t deposed;      /* see deposed.h */
     uint32_t failed_terms; /* that elected no leader */
     uint64_t simulated_ns;
+    double common_failed_share; /* client.failed_share of the side's common_flows, if it has any */
     uint64_t fingerprint;
     struct run_account account;
 };
@@ -77,7 +78,10 @@ struct side {
     bool repeats_first;      /* it has the first side's scenario, whose runs it takes as its own */
     uint64_t shift;          /* it runs seed + shift where the others run seed */
     struct run_facts *facts; /* [seed - first] */
-    struct pool *measured;   /* the runs, with their hidden outages */
+    /* For each client, the kinds of request that it sends on every side, a bit for each flow_kind.
+     * NULL if all sides have the same clients. */
+    uint8_t *common_flows;
+    struct pool *measured;         /* the runs, with their hidden outages */
     struct values_by_seed *values; /* [METRICS_MAX]: the asked metrics, from `measured` or given */
     double *largest;               /* [columns.run_count]: of all its runs; at least 0 */
     uint32_t lacks; /* of a given side: harms that it has no record of; bit HARM_COUNT: `missed` */
@@ -99,11 +103,12 @@ bool matches_given_run(const struct side *given, uint64_t job, const struct run_
 
 struct runs {
     uint64_t first, last;
-    uint64_t done;  /* seeds that every side has run: seeds[0 .. done) */
-    uint64_t added; /* seeds that runs_add_seeds added */
-    uint32_t look;  /* how often it did */
-    bool finished;  /* the values of asked metrics can be read */
-    uint64_t lost;  /* at which raftsim itself ended */
+    uint64_t done;    /* seeds that every side has run: seeds[0 .. done) */
+    uint64_t reached; /* 1 + the position of the last seed that ran */
+    uint64_t added;   /* seeds that runs_add_seeds added */
+    uint32_t look;    /* how often it did */
+    bool finished;    /* the values of asked metrics can be read */
+    uint64_t lost;    /* at which raftsim itself ended */
     uint64_t lost_seed;
     char lost_why[48];
     uint32_t jobs; /* the workers that ran them, and that may work on their results */
@@ -135,6 +140,13 @@ static inline uint64_t runs_seeds(const struct runs *runs)
 static inline bool runs_are_complete(const struct runs *runs)
 {
     return runs->done >= runs_seeds(runs);
+}
+
+/* Returns the number of seeds up to the last one that ran. Judge only these, so that the work after
+ * an interrupt does not grow with the seeds that were requested. */
+static inline uint64_t runs_reached(const struct runs *runs)
+{
+    return runs_are_complete(runs) ? runs_seeds(runs) : runs->reached;
 }
 
 /* Are seeds first..last few enough to keep their values in memory? */

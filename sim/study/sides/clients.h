@@ -1,6 +1,6 @@
 /* Matches the clients of two scenarios, so that they can be compared. */
-#ifndef SIM_STUDY_CHANGE_CLIENTS_H
-#define SIM_STUDY_CHANGE_CLIENTS_H
+#ifndef SIM_STUDY_SIDES_CLIENTS_H
+#define SIM_STUDY_SIDES_CLIENTS_H
 
 #include "sim/scenario/scenario.h"
 
@@ -9,6 +9,13 @@
 /* For each client of `one`, returns the position of the most similar client of `other`, or
  * NO_PARTNER. No position is used twice. The caller frees the result. */
 uint32_t *match_clients_across_scenarios(const struct scenario *one, const struct scenario *other);
+/* Returns, for each client, the kinds of request that it sends, a bit for each flow_kind. The
+ * caller frees the result. */
+uint8_t *flows_of_clients(const struct scenario *scenario);
+/* Removes from these flows of `one` all that its client's partner in `other` lacks. Returns true if
+ * there were any. */
+bool remove_unmatched_flows(uint8_t *flows, const struct scenario *one,
+                            const struct scenario *other);
 /* Returns the position in `other` of a topic of `one`, or NO_PARTNER. A new name at the position of
  * a vanished one counts as a rename. */
 uint32_t matching_topic(const struct scenario *one, uint32_t topic, const struct scenario *other);

@@ -1,10 +1,12 @@
-#include "sim/study/change/clients.h"
+#include "sim/study/sides/clients.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/observe/measure/service.h"
+
 /* Weights for the similarity of two clients. Each outweighs all smaller ones together. */
-enum { SAME_ACKS = 1, SAME_LOAD = 2, SAME_TOPIC = 4 };
+enum { SAME_ACKS = 1, SAME_LOAD = 2, SAME_TOPIC = 4, SAME_KIND = 8 };
 
 static uint32_t topic_named(const struct scenario *scenario, const char *name)
 {
@@ -45,9 +47,9 @@ static int client_similarity(const struct scenario *one, const struct client_pla
     /* Equal acks must not decide a match alone, so they count only if the load is equal too. If a
      * change swaps the acks of two producers, each should still be matched with its old self, not
      * with the other producer that used to have its acks. */
-    return SAME_TOPIC * same_topic + (has_same_load(first, second)
-                                          ? SAME_LOAD + SAME_ACKS * (first->acks == second->acks)
-                                          : 0);
+    return SAME_KIND * (first->kind == second->kind) + SAME_TOPIC * same_topic +
+           (has_same_load(first, second) ? SAME_LOAD + SAME_ACKS * (first->acks == second->acks)
+                                         : 0);
 }
 
 uint32_t *match_clients_across_scenarios(const struct scenario *one, const struct scenario *other)
@@ -56,7 +58,7 @@ uint32_t *match_clients_across_scenarios(const struct scenario *one, const struc
     bool *taken = allocate(other->client_count + 1U, sizeof *taken);
     for (uint32_t i = 0; i < one->client_count; i++)
         partners[i] = NO_PARTNER;
-    for (int wanted = SAME_TOPIC + SAME_LOAD + SAME_ACKS; wanted >= 0; wanted--)
+    for (int wanted = SAME_KIND + SAME_TOPIC + SAME_LOAD + SAME_ACKS; wanted >= 0; wanted--)
         for (uint32_t i = 0; i < one->client_count; i++)
             for (uint32_t j = 0; j < other->client_count && partners[i] == NO_PARTNER; j++)
                 if (!taken[j] &&
@@ -66,6 +68,34 @@ uint32_t *match_clients_across_scenarios(const struct scenario *one, const struc
                 }
     free(taken);
     return partners;
+}
+
+static uint8_t flows_of(const struct client_plan *plan)
+{
+    bool writes = plan->kind != CLIENT_READS && plan->kind != CLIENT_CONSUMES;
+    return (uint8_t)(writes << FLOW_COMMANDS | plan->read.given << FLOW_READS);
+}
+
+uint8_t *flows_of_clients(const struct scenario *scenario)
+{
+    uint8_t *flows = allocate(scenario->client_count + 1U, sizeof *flows);
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        flows[i] = flows_of(&scenario->clients[i]);
+    return flows;
+}
+
+bool remove_unmatched_flows(uint8_t *flows, const struct scenario *one,
+                            const struct scenario *other)
+{
+    uint32_t *partners = match_clients_across_scenarios(one, other);
+    bool removed = false;
+    for (uint32_t i = 0; i < one->client_count; i++) {
+        uint8_t matched = partners[i] == NO_PARTNER ? 0 : flows_of(&other->clients[partners[i]]);
+        removed |= (flows[i] & ~matched) != 0;
+        flows[i] &= matched;
+    }
+    free(partners);
+    return removed;
 }
 
 static bool sends_as_often(const struct distribution *old, const struct distribution *own)
