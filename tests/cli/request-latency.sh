@@ -3,8 +3,8 @@
 
 net='"network": {"latency": {"uniform": ["1ms", "9ms"]}}'
 plan raft '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, '"$net"',
-  "clients": [{"propose": {"every": "73ms", "from": "3s"}, "read": {"every": "90ms", "from": "3s"}, "timeout": "1s"}],
-  "timeline": [{"at": "5s", "do": "crash", "node": "leader"}]}'
+  "clients": [{"propose": {"every": "73ms", "from": "6s"}, "read": {"every": "90ms", "from": "6s"}, "timeout": "1s"}],
+  "timeline": [{"at": "8s", "do": "crash", "node": "leader"}]}'
 plan kafka '{"duration": "40s", '"$net"',
   "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},
   "topics": [{"name": "pay", "partitions": 3, "replication_factor": 3, "min_insync_replicas": 2}],
