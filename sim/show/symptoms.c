@@ -1,6 +1,7 @@
 #include "sim/show/symptoms.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "sim/observe/harms/churn.h"
 #include "sim/observe/harms/outages.h"
@@ -139,7 +140,8 @@ static void add_terms(const struct run *run, struct symptoms *all)
 {
     const struct term_begun *terms;
     const struct episode *outages;
-    measures_episodes(run->measures, &outages);
+    uint32_t outage_count = measures_episodes(run->measures, &outages);
+    bool *unnecessary = find_unnecessary_raft_elections(run->cluster, outages, outage_count);
     for (uint32_t i = 0, count = measures_terms(run->measures, &terms); i < count; i++) {
         const struct term_begun *term = &terms[i];
         const char *winner = term->leader ? node_name(run->cluster, term->leader) : "nobody";
@@ -148,8 +150,10 @@ static void add_terms(const struct run *run, struct symptoms *all)
                              .from_ns = term->at_ns,
                              .words = str("%s won %s %" PRIu64, winner, term_noun(run), term->term),
                              .routine = term->episode != UINT32_MAX &&
-                                        !is_unplanned(&outages[term->episode])});
+                                        !is_unplanned(&outages[term->episode]) &&
+                                        !unnecessary[term->episode]});
     }
+    free(unnecessary);
 }
 
 static void add_partition_events(const struct run *run, struct symptoms *all)
@@ -163,7 +167,10 @@ static void add_partition_events(const struct run *run, struct symptoms *all)
                                   .from_ns = losses[i].at_ns,
                                   .count = losses[i].count,
                                   .words = symptom_count_text(run, SYMPTOM_LOSS, losses[i].count)});
-    for (uint32_t i = 0, count = measures_partitions(run->measures, &elections); i < count; i++) {
+    uint32_t election_count = measures_partitions(run->measures, &elections);
+    bool *unnecessary =
+        find_unnecessary_partition_elections(run->cluster, elections, election_count);
+    for (uint32_t i = 0; i < election_count; i++) {
         const struct partition_episode *one = &elections[i];
         if (one->cause == PARTITION_LOST_START ||
             (one->outcome != PARTITION_ELECTED && one->outcome != PARTITION_KEPT))
@@ -175,8 +182,9 @@ static void add_partition_events(const struct run *run, struct symptoms *all)
                              .words = str("%s: %s", partition_name(run->scenario, one->partition),
                                           one->leader == one->lost ? "same leader re-elected"
                                                                    : "new leader"),
-                             .routine = !is_unplanned_partition_election(run->cluster, one)});
+                             .routine = !unnecessary[i]});
     }
+    free(unnecessary);
 }
 
 static int compare_symptoms(const void *a, const void *b)

@@ -172,6 +172,7 @@ DECISIONS(a_cluster_that_waits_for_its_fault_to_end_has_not_survived_it, surviva
 #define ANY_NODE(does) CLIENTS("{'" does "': {'every': '100ms', 'ask': 'any'}, 'timeout': '1s'}")
 #define SLOW_DISKS(fsync, length) \
     THEN("5s", "disk-slow", ON("all") ", 'fsync': '" fsync "'" FOR(length))
+#define DISKS(fsync) ", 'disk': {'fsync': '" fsync "'}"
 #define STALL(at, length) THEN(at, "apply-stall", ON("n1") FOR(length))
 
 static const struct decision clients[] = {
@@ -268,6 +269,13 @@ static const struct decision clients[] = {
     {"they take under 1 s",
      ETCD("30s") CLIENTS(WRITER) LED(SLOW_DISKS("200ms", "12s")),
      "harms: none"},
+    {"disks that are always so slow cause a backlog too",
+     ETCD("30s") CLIENTS(WRITER) DISKS("450ms"),
+     "backlog: there was a backlog of requests from the client for * | backlog/limit: 1"},
+    {"faster ones do not", ETCD("30s") CLIENTS(WRITER) DISKS("200ms"), "harms: none"},
+    {"slow disks do not excuse frequent waits",
+     CLUSTER("60s", 3, "'preset': 'k3s'") CLIENTS(WRITER) DISKS("900ms"),
+     "client-outage: the client was not served for * across * outages"},
     {"a leader applies nothing for just under 1 s",
      RAFT("15s") CLIENTS(WRITER) LED(STALL("5s", "0.9s")),
      "harms: none"},
@@ -527,6 +535,64 @@ static const struct decision churn[] = {
 };
 
 DECISIONS(term_churn_begins_at_four_elections_or_ten_terms, churn)
+
+/* A share of the steps of these nodes takes `length`. */
+#define HICCUPS(at, nodes, length, share) \
+    THEN(at, "slow", ON(nodes) ", 'add': {'mixture': [[1, '0s'], [" share ", '" length "']]}")
+#define EVERY_15S(action, rest) CHAOS("'every': '15s', 'do': '" action "', " rest FOR("4s"))
+#define HARMLESS_DISKS THEN("6s", "disk-slow", ON("all") ", 'fsync': '2ms'")
+#define FLAP(node, down, up) AT("5s", "flap", ON(node) ", 'down': '" down "', 'up': '" up "'")
+#define N1_LEADS_AGAIN CHAOS("'every': '15s', 'do': 'transfer', 'to': 'n1'")
+#define REBALANCING(duration) KAFKA_WITH(duration, "'partitions': 3", SESSIONS ", 'rebalance': '11s'")
+#define EVERY_35S(action) CHAOS("'every': '35s', 'do': '" action "', " ON("n1") FOR("14s"))
+
+static const struct decision excuses[] = {
+    {"a lasting slowdown excuses one election",
+     ETCD("200s") LED(HICCUPS("5s", "all", "3s", "0.002")),
+     "term-churn: * elections in * that no new fault explains) | elections.unplanned: 0..3"},
+    {"so does lasting packet loss",
+     CLUSTER("100s", 3, "'preset': 'etcd-3.5', 'tick': '20ms'")
+     LED(THEN("5s", "loss", "'probability': 0.6")),
+     "term-churn: * that no new fault explains)"},
+    {"each crash excuses one",
+     ETCD("100s") LED("") EVERY_15S("crash", ON("leader")),
+     "leaders.count: 7 | harms: none"},
+    {"each pause does",
+     ETCD("100s") LED("") EVERY_15S("pause", ON("leader")),
+     "leaders.count: 7 | harms: none"},
+    {"each cut does, also beside a lasting fault",
+     ETCD("100s") LED(HARMLESS_DISKS)
+     EVERY_15S("cut", "'from': 'leader', 'to': 'others', 'both': true"),
+     "leaders.count: 7 | harms: none"},
+    {"each down phase of a flap does",
+     ETCD("200s") LED(", " FLAP("n1", "4s", "26s")) N1_LEADS_AGAIN,
+     "failover[link].total_ms.count: 6 | term-churn: none"},
+    {"also if a later fault gets the blame",
+     ETCD("200s") LED(", " FLAP("n1", "4s", "26s") THEN("6s", "delay", "'add': '1ms'"))
+     N1_LEADS_AGAIN,
+     "failover[link].total_ms.count: 6 | term-churn: none"},
+    {"a flap that has not gone down yet excuses nothing",
+     ETCD("200s") LED(", " FLAP("n1", "4s", "190s") HICCUPS("5s", "all", "3s", "0.002")),
+     "term-churn: * that no new fault explains)"},
+    {"nor do the crashes of another node",
+     CLUSTER("200s", 5, "'preset': 'etcd-3.5'") LED(HICCUPS("5s", "all", "3s", "0.002"))
+     EVERY_15S("crash", ON("follower")),
+     "term-churn: * that no new fault explains)"},
+    {"a slow broker loses its partition again and again",
+     REBALANCING("400s") TIMELINE(AT("1s", "heal", ON("all")) HICCUPS("5s", "n1", "12s", "0.02")),
+     "term-churn: t/0 had term churn *"},
+    {"a flapping one is excused, and so are the returns to the preferred leader",
+     REBALANCING("300s") TIMELINE(FLAP("n1", "14s", "25s")),
+     "partition.leader_changes: 14..16 | term-churn: none"},
+    {"so is one that is cut off repeatedly",
+     REBALANCING("300s") EVERY_35S("isolate"),
+     "partition.leader_changes: 14..16 | term-churn: none"},
+    {"and one that hands over",
+     REBALANCING("300s") EVERY_35S("stop"),
+     "partition.leader_changes: 14..16 | term-churn: none"},
+};
+
+DECISIONS(each_occurrence_of_a_fault_excuses_one_election, excuses)
 
 #define NEVER(more) \
     ", {'when': {'record': 'became_leader', 'count': 5}, 'do': 'crash', 'node': 'n2'" more "}"

@@ -1,4 +1,5 @@
 #include "sim/cluster/actions/fields.h"
+#include "sim/cluster/occurrences.h"
 
 struct flap {
     struct targets node;
@@ -27,13 +28,17 @@ static const struct field fields[] = {
     {0},
 };
 
-/* Odd turns are down. A time of 0 would turn for ever at one instant. */
-static void wake_later(struct world *world, struct deed *deed)
+uint64_t flap_phase_ns(const struct deed *deed, uint64_t phase)
 {
     const struct flap *flap = deed->params;
-    uint64_t bits = deed_draw(deed, 0, DRAW_TURN, deed->turns);
-    uint64_t wait_ns = distribution_sample(deed->turns & 1 ? &flap->down : &flap->up, bits);
-    deed_wake_at(world, deed, world->state.now_ns + (wait_ns > 0 ? wait_ns : 1));
+    uint64_t bits = deed_draw(deed, 0, DRAW_TURN, phase);
+    /* With phases of 0 ns, the links would flap for ever at one instant. */
+    return max_u64(distribution_sample(phase & 1 ? &flap->down : &flap->up, bits), 1);
+}
+
+static void wake_later(struct world *world, struct deed *deed)
+{
+    deed_wake_at(world, deed, world->state.now_ns + flap_phase_ns(deed, deed->turns));
 }
 
 static bool aim(struct world *world, struct deed *deed)

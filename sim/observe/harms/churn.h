@@ -1,10 +1,16 @@
-/* Counts the unplanned elections of each leader, whether of Raft or of a partition. */
+/* Counts the unnecessary elections of each leader, whether of Raft or of a partition.
+ *
+ * Each occurrence of a fault (occurrences.h) that takes down a leader excuses one of its elections.
+ * So repeated crashes are no churn, but a lasting slowdown can be. A fault that only makes a
+ * working leader look dead is no excuse. Handovers and requested elections of partitions never
+ * count. */
 #ifndef SIM_OBSERVE_HARMS_CHURN_H
 #define SIM_OBSERVE_HARMS_CHURN_H
 
 #include "sim/observe/harms/harm.h"
+#include "sim/observe/measure/partition_episode.h"
 
-/* An operator would investigate a leader that has this many unplanned elections in an hour. */
+/* An operator would investigate a leader that has this many unnecessary elections in an hour. */
 enum { UNPLANNED_LIMIT = 4 };
 
 /* The `subject` of term-churn says what was counted. Partition p is CHURN_OF_PARTITION + p. */
@@ -15,17 +21,20 @@ static inline bool is_partition_churn(enum harm_id id, const struct harm_sign *s
     return id == HARM_term_churn && sign->count && sign->subject >= CHURN_OF_PARTITION;
 }
 
-/* Returns the number of Raft's unplanned elections, or 0 if they never reached the limit. */
-uint32_t raft_leader_churn(const struct harm_view *view);
+/* Both return an array that says for each election whether it was unnecessary. The caller frees it.
+ */
+bool *find_unnecessary_raft_elections(const struct cluster_state *cluster,
+                                      const struct episode *elections, uint32_t count);
+bool *find_unnecessary_partition_elections(const struct cluster_state *cluster,
+                                           const struct partition_episode *elections,
+                                           uint32_t count);
 
-/* As for Raft, an election is unplanned unless it was requested, or an injected fault took down the
- * leader. A fault that only makes a working leader look dead, such as packet loss, is no excuse. */
-bool is_unplanned_partition_election(const struct cluster_state *cluster,
-                                     const struct partition_episode *election);
+/* Returns the number of Raft's unnecessary elections, or 0 if they never reached the limit. */
+uint32_t raft_leader_churn(const struct harm_view *view);
 
 struct partition_churn {
     uint32_t partitions; /* how many reached the limit */
-    uint32_t worst;      /* the one of those with the most unplanned elections */
+    uint32_t worst;      /* the one of those with the most unnecessary elections */
     uint32_t elections;  /* how many that partition had, or 0 if none reached the limit */
 };
 

@@ -13,12 +13,14 @@ static uint64_t quorum_launch_ns(const struct scenario *scenario)
 {
     uint64_t earliest_ns = NS_MAX;
     for (uint32_t last = 1; last <= scenario->node_count; last++) {
+        if (scenario->nodes[last].start_ns >= earliest_ns)
+            continue;
         struct raft_set started = {{0}};
         for (uint32_t id = 1; id <= scenario->node_count; id++)
             if (scenario->nodes[id].start_ns <= scenario->nodes[last].start_ns)
                 raft_set_add(&started, id);
         if (members_quorum(&scenario->members, &started))
-            earliest_ns = min_u64(earliest_ns, scenario->nodes[last].start_ns);
+            earliest_ns = scenario->nodes[last].start_ns;
     }
     return earliest_ns;
 }
@@ -119,13 +121,13 @@ static uint64_t longest_request_timeout_ns(const struct scenario *scenario, stru
 }
 
 /* Returns how long a client or partition may wait, not counting the client's request timeout. That
- * is the time allowed for an ordinary failover, or for a healthy request if that is longer. For a
+ * is the time allowed for an ordinary failover, but at least LONG_WAIT_NS. For a
  * client, the interval between its requests is added. */
 static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct scenario *scenario = view->cluster->scenario;
     uint64_t failover_ns = ordinary_failover_max_ns(view, flow_topic(view, id));
-    return max_u64(failover_ns, healthy_request_limit_ns(view->cluster)) +
+    return max_u64(failover_ns, LONG_WAIT_NS) +
            (!is_client_commands_or_reads(id)
                 ? 0
                 : longest_request_interval_ns(&scenario->clients[id.number - 1], id.kind));
@@ -138,25 +140,11 @@ uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
            min_u64(longest_request_timeout_ns(view->cluster->scenario, id), left_ns);
 }
 
-/* Returns how much of `during` is covered by outages that affect `topic`. Counting may stop once
- * the sum reaches the length of `during`. */
-static uint64_t outage_overlap_ns(const struct harm_view *view, struct interval during,
-                                  const struct metadata_topic *topic)
-{
-    uint64_t total_ns = 0;
-    for (struct outage one = {0};
-         total_ns < during.to_ns - during.from_ns &&
-         outage_next(view->measures, OUTAGES_OF(LEADER) | OUTAGES_OF(WRITES), &one);)
-        if (outage_affects_topic(&one, topic))
-            total_ns += interval_overlap_ns(during, one.from_ns, one.to_ns);
-    return total_ns;
-}
-
 /* Returns true if a node crashed or paused, or there was an outage, during the interval. */
-static bool had_node_failure_or_outage(const struct harm_view *view, struct flow_id id,
-                                       struct interval during)
+static bool had_node_failure_or_outage(const struct harm_view *view, struct outage_index *outages,
+                                       struct flow_id id, struct interval during)
 {
-    if (outage_overlap_ns(view, during, flow_topic(view, id)))
+    if (topic_outage_overlap_ns(outages, flow_topic(view, id), during))
         return true;
     const struct fault_query query = {.during = timespan(during.from_ns, during.to_ns),
                                       .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
@@ -166,30 +154,32 @@ static bool had_node_failure_or_outage(const struct harm_view *view, struct flow
     return false;
 }
 
-uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait)
+uint64_t wait_limit_ns(const struct harm_view *view, struct outage_index *outages,
+                       const struct service_wait *wait)
 {
     /* A client that sent a request to an unresponsive node retries only after its request timeout.
      * So add that timeout if there was a node failure or an outage during the wait or shortly
      * before it. */
     uint64_t limit_ns = wait_limit_without_timeout_ns(view, wait->flow);
     struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
-    if (wait_length_ns(wait) > limit_ns && had_node_failure_or_outage(view, wait->flow, during))
+    if (wait_length_ns(wait) > limit_ns &&
+        had_node_failure_or_outage(view, outages, wait->flow, during))
         limit_ns = failover_wait_limit_ns(view, wait->flow);
     return limit_ns +
            (wait->first && wait->from_ns < quorum_start_ns(view) ? quorum_startup_ns(view) : 0);
 }
 
-uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait)
+uint64_t wait_explained_ns(const struct harm_view *view, struct outage_index *outages,
+                           const struct service_wait *wait)
 {
     const struct interval during = {wait->from_ns, wait->to_ns};
+    const struct service *service = measures_service(view->measures);
     /* A consumer waits for one partition, so count no failovers of other partitions. */
-    struct metadata_topic one = {.count = 1};
-    const struct metadata_topic *topic = flow_topic(view, wait->flow);
-    if (wait->flow.kind == FLOW_CONSUMER) {
-        one.first = flow_partition(measures_service(view->measures), wait->flow);
-        topic = &one;
-    }
-    return outage_overlap_ns(view, during, topic) + wait->excused_ns +
+    uint64_t overlap_ns =
+        wait->flow.kind == FLOW_CONSUMER
+            ? partition_outage_overlap_ns(outages, flow_partition(service, wait->flow), during)
+            : topic_outage_overlap_ns(outages, flow_topic(view, wait->flow), during);
+    return overlap_ns + wait->excused_ns +
            longest_request_timeout_ns(view->cluster->scenario, wait->flow);
 }
 

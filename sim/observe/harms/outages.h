@@ -6,6 +6,7 @@
 
 #include "sim/base/str.h"
 #include "sim/observe/harms/harm.h"
+#include "sim/observe/harms/overlap.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/service.h"
 
@@ -40,11 +41,13 @@ uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
 /* Returns how long a client or partition may wait for a successful request before the wait counts
  * as an outage. The client's request timeout is included only if a node failure, or an outage of
  * the Raft leader or of a partition, explains the wait. */
-uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait);
+uint64_t wait_limit_ns(const struct harm_view *view, struct outage_index *outages,
+                       const struct service_wait *wait);
 /* Returns true if failed or slow requests went on for long enough to be a harm. */
 bool is_long_trouble(const struct harm_view *view, struct troubled_period period);
 /* Returns how much of the wait is explained by leaders' outages and by the client's timeout. */
-uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait);
+uint64_t wait_explained_ns(const struct harm_view *view, struct outage_index *outages,
+                           const struct service_wait *wait);
 /* Returns the time at which the client's current wait for a successful request began, or NS_MAX if
  * the client is not waiting. A client that has stopped sending is normally not waiting. The
  * exceptions are a client that was never served, and one whose requests kept failing under the

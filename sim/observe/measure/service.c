@@ -183,8 +183,7 @@ static void update_backlog(struct service *service, struct backlog *backlog,
 {
     /* A consumed record needs both a write and a fetch, so it may take twice as long. */
     bool consumes = id.kind == FLOW_CONSUMER;
-    if (took_ns <= LONG_WAIT_NS ||
-        took_ns <= (consumes ? 2 : 1) * healthy_request_limit_ns(service->cluster)) {
+    if (took_ns <= (consumes ? 2 : 1) * LONG_WAIT_NS) {
         slow->credit -= slow->credit > 0;
         return;
     }

@@ -12,6 +12,7 @@ enum { FLOW_PARTITION_GAPS = FLOW_KINDS, JUDGED_KINDS };
 
 struct search {
     const struct harm_view *view;
+    struct outage_index outages;
     /* The outages already reported as long-outage: [0] for Raft's clients, [1 + i] for topic i. */
     struct intervals *leaderless;
     struct outage_series (*series)[JUDGED_KINDS]; /* indexed by client or partition */
@@ -84,23 +85,24 @@ static void record_wait_if_too_long(struct search *search, struct outage_series 
 /* Returns the limit for an outage of a client or of a partition's writes, or 0 to ignore it. Writes
  * count even without a producer. An outage that never ended is the harm clients-unserved instead.
  */
-static uint64_t limit_for(const struct harm_view *view, const struct outage *outage)
+static uint64_t limit_for(struct search *search, const struct outage *outage)
 {
+    const struct harm_view *view = search->view;
     if (outage->ending == ENDED_NEVER && (!is_client_commands_or_reads(outage->who) ||
                                           client_wait_start_ns(view, outage->who) != NS_MAX))
         return 0;
     if (outage->subject == OUTAGE_OF_WRITES)
         return ordinary_failover_max_ns(view, true);
-    return outage_unexcused_ns(view, outage) < healthy_request_limit_ns(view->cluster)
+    return outage_unexcused_ns(view, outage) < LONG_WAIT_NS
                ? 0
-               : wait_limit_ns(view, outage->wait);
+               : wait_limit_ns(view, &search->outages, outage->wait);
 }
 
 static void check_outage(struct search *search, const struct outage *outage)
 {
     uint32_t kind = outage->subject == OUTAGE_OF_WRITES ? FLOW_PARTITION_GAPS : outage->who.kind;
     const struct harm_sign sign = {.subject = encode_client_or_partition(outage->who),
-                                   .limit_ns = limit_for(search->view, outage)};
+                                   .limit_ns = limit_for(search, outage)};
     if (!sign.limit_ns)
         return;
     if (outage_length_ns(outage) >= LONG_WAIT_NS)
@@ -140,7 +142,7 @@ static struct harm_sign detect_client_outage(const struct harm_view *view)
     if (!view->cluster->brokers && !service->wait_count)
         return (struct harm_sign){0};
     const struct scenario *scenario = view->cluster->scenario;
-    struct search search = {.view = view};
+    struct search search = {.view = view, .outages = {.measures = view->measures}};
     search.leaderless = allocate(scenario->layout.topic_count + 1U, sizeof *search.leaderless);
     for (uint32_t i = 0; i <= scenario->layout.topic_count; i++)
         search.leaderless[i] = merged_long_outages(view, i ? &scenario->topics[i - 1] : NULL);
@@ -149,6 +151,7 @@ static struct harm_sign detect_client_outage(const struct harm_view *view)
          outage_next(view->measures, OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT), &one);)
         check_outage(&search, &one);
     check_coordinator_waits(&search, service);
+    outage_index_close(&search.outages);
     free(search.series);
     for (uint32_t i = 0; i <= scenario->layout.topic_count; i++)
         intervals_close(&search.leaderless[i]);

@@ -204,13 +204,14 @@ static void check_partition_outage(const struct harm_view *view, const struct ou
 }
 
 /* Checks for a client's wait that no leader outage explains, such as on a stalled state machine. */
-static void check_client_stall(const struct harm_view *view, const struct outage *outage,
-                               struct harm_sign *result)
+static void check_client_stall(const struct harm_view *view, struct outage_index *outages,
+                               const struct outage *outage, struct harm_sign *result)
 {
     const struct interval time = {outage->from_ns, outage->to_ns};
     uint64_t limit_ns = time_to_notice_ns(view, flow_topic(view, outage->who));
     uint64_t faulty_ns = ended_fault_overlap_ns(view->cluster, time, 0);
-    if (faulty_ns > limit_ns && faulty_ns > limit_ns + wait_explained_ns(view, outage->wait))
+    if (faulty_ns > limit_ns &&
+        faulty_ns > limit_ns + wait_explained_ns(view, outages, outage->wait))
         keep_longest_over_limit(result, REQUESTS_STUCK, encode_client_or_partition(outage->who),
                                 outage_length_ns(outage), limit_ns);
 }
@@ -229,6 +230,7 @@ static void check_until_repaired(const struct harm_view *view, const struct outa
 static struct harm_sign detect_outage_without_failover(const struct harm_view *view)
 {
     struct harm_sign result = {0};
+    struct outage_index outages = {.measures = view->measures};
     /* The size is the largest total of any subject. Overlapping outages count once. */
     uint64_t total_ns[OUTAGE_SUBJECTS] = {0}, counted_to_ns[OUTAGE_SUBJECTS] = {0}, size_ns = 0;
     for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_ALL, &one);) {
@@ -238,7 +240,7 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
         if (one.subject == OUTAGE_OF_LEADER)
             check_leader_outage(view, &one, &result);
         else if (one.subject == OUTAGE_OF_CLIENT)
-            check_client_stall(view, &one, &result);
+            check_client_stall(view, &outages, &one, &result);
         else if (one.subject == OUTAGE_OF_PARTITION)
             check_partition_leader(view, &one, &result);
         else if (!awaits_first_start(view->cluster, &one))
@@ -257,6 +259,7 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
         *counted_ns = max_u64(*counted_ns, one.to_ns);
         size_ns = max_u64(size_ns, max_u64(result.size_ns, total_ns[one.subject]));
     }
+    outage_index_close(&outages);
     result.size_ns = size_ns;
     return result;
 }

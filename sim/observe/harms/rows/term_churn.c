@@ -59,9 +59,21 @@ static struct harm_sign detect_term_churn(const struct harm_view *view)
                               .limit_count = UNPLANNED_LIMIT};
 }
 
+static uint32_t count_unplanned_elections(const struct harm_view *view)
+{
+    const struct episode *outages;
+    uint32_t count = measures_episodes(view->measures, &outages), unplanned = 0;
+    for (uint32_t i = 0; i < count; i++)
+        unplanned += is_unplanned_election(&outages[i]);
+    return unplanned;
+}
+
 static const char *describe_raft_churn(const struct harm_view *view, const struct harm_sign *result)
 {
     const char *length = str_span(view->cluster->now_ns);
+    if (result->subject == CHURN_OF_RAFT_LEADER && result->count > count_unplanned_elections(view))
+        return str("there was term churn (%s elections in %s that no new fault explains)",
+                   str_count(result->count), length);
     if (result->subject == CHURN_OF_RAFT_LEADER)
         return str("there was term churn (%s unplanned elections in %s)", str_count(result->count),
                    length);
@@ -98,7 +110,8 @@ const struct harm harm_term_churn = {
     .predicate = "had term churn",
     .help =
         "Raft or one partition had 4 unplanned elections within an hour, or 10 terms began within "
-        "30 election timeouts. The first term after startup or after a leader fault does not count",
+        "30 election timeouts. Each occurrence of a fault excuses one election, and so does its "
+        "repair",
     .metric = "terms.begun",
     .kind = HARM_EXCESS,
     .counts_in = "terms.begun term.last elections.unplanned",

@@ -1,0 +1,16 @@
+# Tests that a lasting slowdown is a harm, whether it is written as hardware or as a fault.
+. tests/cli/lib/claims.sh
+
+holds "a slow disk causes term churn and backlogs in both forms" \
+    python3 -B tests/drawn/slow_disk_law.py "$program" "$folder" 1 "$(few_or_all 12 100)"
+
+plan stalls '{"duration": "200s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
+    "clients": [{"propose": {"every": "500ms"}, "timeout": "5s"}], "timeline": [{"at": "10s", "do": "disk-slow",
+        "node": "all", "fsync": {"mixture": [[0.96, "3ms"], [0.04, {"uniform": ["1s", "2s"]}]]}}]}'
+plan slow '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "k3s"}},
+    "disk": {"fsync": {"lognormal": ["600ms", 0.6]}}, "clients": [{"propose": {"every": "200ms"}, "timeout": "5s"}]}'
+
+expect "a fault that stalls disks again and again fails --strict" 1 "$program" run "$folder/stalls.json" --strict
+tells "  with term churn" "that no new fault explains"
+expect "slow disks fail --strict" 1 "$program" run "$folder/slow.json" --strict
+expect "  unless client-outage is expected" 0 "$program" run "$folder/slow.json" --strict --set 'expected_harms=["client-outage"]'

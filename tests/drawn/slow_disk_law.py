@@ -1,0 +1,84 @@
+"""Checks on random Raft clusters that a slow disk is judged alike as hardware and as a fault.
+
+usage: slow_disk_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
+Each cluster's disk is written once as `disk.fsync`, and once as a `disk-slow` fault that lasts for the whole run. If one
+form has term-churn or backlog on all of ten seeds, the other form must have it on some. Other harms may differ, because
+the two forms do not mean quite the same."""
+import csv
+import json
+import os
+import random
+import shutil
+import sys
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+
+from outage_laws import Case
+from outside_judge import Json
+
+RUNS = 10
+HARMS = ("term-churn", "backlog")
+# The upper end of each preset's election timeout, in ms.
+TIMEOUTS = {"etcd-3.4": 1900, "etcd-3.5": 1900, "etcd-3.6": 1900, "raft-rs-0.7": 1900, "cowsql": 2000, "nomad": 2000,
+            "openshift-slower": 4500, "k3s": 9500, "consul": 10000}
+
+
+def random_disk(chance: random.Random, timeout_ms: int, stalls: bool) -> Json:
+    """Returns the write time of a disk that stalls now and then, or of one that is always slow."""
+    if not stalls:
+        return {"lognormal": [f"{chance.randint(300, 1200)}ms", chance.choice([0.1, 0.3, 0.6])]}
+    share, stall_ms = chance.randint(2, 10) / 100, int(timeout_ms * chance.uniform(0.5, 1.5))
+    return {"mixture": [[round(1 - share, 2), "3ms"], [share, {"uniform": [f"{stall_ms}ms", f"{2 * stall_ms}ms"]}]]}
+
+
+def both_forms(case: Case) -> dict[str, Json]:
+    chance, stalls = case.chance, case.seed % 2 == 1
+    preset = chance.choice(list(TIMEOUTS))
+    timeout_ms = TIMEOUTS[preset]
+    fsync = random_disk(chance, timeout_ms, stalls)
+    common = {"duration": f"{timeout_ms * chance.randint(60, 100) if stalls else timeout_ms * chance.randint(12, 25)}ms",
+              "cluster": {"nodes": chance.choice([3, 3, 5]), "raft": {"preset": preset}},
+              "network": {"transport": "tcp", "rtt": {"lognormal": [f"{chance.randint(1, 20)}ms", 0.3]}},
+              "clients": [{"propose": {"every": f"{timeout_ms // chance.randint(3, 8)}ms"},
+                           "timeout": chance.choice(["5s", "10s"])}]}
+    return {"hardware": common | {"disk": {"fsync": fsync}},
+            "fault": common | {"timeline": [{"at": "0s", "do": "disk-slow", "node": "all", "fsync": fsync}]}}
+
+
+def count_harms(case: Case, form: str, scenario: Json) -> Counter[str]:
+    """Returns how many of the runs had each harm."""
+    (case.folder / f"{form}.json").write_text(json.dumps(scenario))
+    table = case.command("sweep", f"{form}.json", "--runs", str(RUNS), "--jobs", "1", "--format", "csv")
+    return Counter(harm for run in csv.DictReader(table.splitlines()) for harm in run["harms"].split())
+
+
+def violations(case: Case) -> Iterator[str]:
+    runs = {form: count_harms(case, form, scenario) for form, scenario in both_forms(case).items()}
+    for harm in HARMS:
+        fewest, most = sorted(counts[harm] for counts in runs.values())
+        case.counts[harm] += most == RUNS
+        if most == RUNS and not fewest:
+            yield f"{harm} in {runs['hardware'][harm]} runs as hardware, but in {runs['fault'][harm]} as a fault"
+
+
+def main() -> int:
+    if len(sys.argv) != 5:
+        sys.exit(__doc__)
+    counts = Counter({"failed seeds": 0})
+    for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
+        case = Case(os.path.abspath(sys.argv[1]), Path(sys.argv[2]) / f"disk-{seed}", seed, random.Random(seed), counts)
+        shutil.rmtree(case.folder, ignore_errors=True)
+        case.folder.mkdir(parents=True)
+        if found := list(violations(case)):
+            print(f"seed {seed}: {'; '.join(found)} (see {case.folder})", flush=True)
+            counts["failed seeds"] += 1
+        else:
+            shutil.rmtree(case.folder)
+    untested = [harm for harm in HARMS if not counts[harm]]
+    print(f"{dict(counts)}; never occurred: {untested}")
+    return 1 if counts["failed seeds"] or untested else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
