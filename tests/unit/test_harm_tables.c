@@ -274,7 +274,8 @@ static const struct decision clients[] = {
      "backlog: there was a backlog of requests from the client for * | backlog/limit: 1"},
     {"faster ones do not", ETCD("30s") CLIENTS(WRITER) DISKS("200ms"), "harms: none"},
     {"slow disks do not excuse frequent waits",
-     CLUSTER("60s", 3, "'preset': 'k3s'") CLIENTS(WRITER) DISKS("900ms"),
+     CLUSTER("90s", 3, "'preset': 'k3s'") ", 'disk': {'fsync': {'lognormal': ['600ms', 0.6]}}"
+     CLIENTS("{'propose': {'every': '200ms'}, 'timeout': '5s'}"),
      "client-outage: the client was not served for * across * outages"},
     {"a leader applies nothing for just under 1 s",
      RAFT("15s") CLIENTS(WRITER) LED(STALL("5s", "0.9s")),
@@ -536,19 +537,20 @@ static const struct decision churn[] = {
 
 DECISIONS(term_churn_begins_at_four_elections_or_ten_terms, churn)
 
-/* A share of the steps of these nodes takes `length`. */
-#define HICCUPS(at, nodes, length, share) \
-    THEN(at, "slow", ON(nodes) ", 'add': {'mixture': [[1, '0s'], [" share ", '" length "']]}")
+/* A share of the steps takes `length`. */
+#define HICCUP(length, share) ", 'add': {'mixture': [[1, '0s'], [" share ", '" length "']]}"
+#define ALL_HICCUP THEN("5s", "slow", ON("all") HICCUP("3s", "0.002"))
 #define EVERY_15S(action, rest) CHAOS("'every': '15s', 'do': '" action "', " rest FOR("4s"))
 #define HARMLESS_DISKS THEN("6s", "disk-slow", ON("all") ", 'fsync': '2ms'")
 #define FLAP(node, down, up) AT("5s", "flap", ON(node) ", 'down': '" down "', 'up': '" up "'")
 #define N1_LEADS_AGAIN CHAOS("'every': '15s', 'do': 'transfer', 'to': 'n1'")
-#define REBALANCING(duration) KAFKA_WITH(duration, "'partitions': 3", SESSIONS ", 'rebalance': '11s'")
+#define REBALANCING(duration) \
+    KAFKA_WITH(duration, "'partitions': 3", SESSIONS ", 'rebalance': '11s'")
 #define EVERY_35S(action) CHAOS("'every': '35s', 'do': '" action "', " ON("n1") FOR("14s"))
 
 static const struct decision excuses[] = {
     {"a lasting slowdown excuses one election",
-     ETCD("200s") LED(HICCUPS("5s", "all", "3s", "0.002")),
+     ETCD("200s") LED(ALL_HICCUP),
      "term-churn: * elections in * that no new fault explains) | elections.unplanned: 0..3"},
     {"so does lasting packet loss",
      CLUSTER("100s", 3, "'preset': 'etcd-3.5', 'tick': '20ms'")
@@ -566,20 +568,20 @@ static const struct decision excuses[] = {
      "leaders.count: 7 | harms: none"},
     {"each down phase of a flap does",
      ETCD("200s") LED(", " FLAP("n1", "4s", "26s")) N1_LEADS_AGAIN,
-     "failover[link].total_ms.count: 6 | term-churn: none"},
+     "leaders.count: 12..14 | term-churn: none"},
     {"also if a later fault gets the blame",
      ETCD("200s") LED(", " FLAP("n1", "4s", "26s") THEN("6s", "delay", "'add': '1ms'"))
      N1_LEADS_AGAIN,
-     "failover[link].total_ms.count: 6 | term-churn: none"},
+     "leaders.count: 12..14 | term-churn: none"},
     {"a flap that has not gone down yet excuses nothing",
-     ETCD("200s") LED(", " FLAP("n1", "4s", "190s") HICCUPS("5s", "all", "3s", "0.002")),
+     ETCD("200s") LED(", " FLAP("n1", "4s", "190s") ALL_HICCUP),
      "term-churn: * that no new fault explains)"},
     {"nor do the crashes of another node",
-     CLUSTER("200s", 5, "'preset': 'etcd-3.5'") LED(HICCUPS("5s", "all", "3s", "0.002"))
+     CLUSTER("200s", 5, "'preset': 'etcd-3.5'") LED(ALL_HICCUP)
      EVERY_15S("crash", ON("follower")),
      "term-churn: * that no new fault explains)"},
     {"a slow broker loses its partition again and again",
-     REBALANCING("400s") TIMELINE(AT("1s", "heal", ON("all")) HICCUPS("5s", "n1", "12s", "0.02")),
+     REBALANCING("600s") TIMELINE(AT("5s", "slow", ON("n1") HICCUP("12s", "0.01"))),
      "term-churn: t/0 had term churn *"},
     {"a flapping one is excused, and so are the returns to the preferred leader",
      REBALANCING("300s") TIMELINE(FLAP("n1", "14s", "25s")),
