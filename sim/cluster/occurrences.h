@@ -5,13 +5,14 @@
 
 #include "sim/cluster/state.h"
 
-struct occurrence {
+struct fault_occurrence {
     uint64_t number; /* from 0; the odd ones are repairs */
     uint64_t at_ns;  /* NS_MAX if there is no such occurrence; it may lie in the future */
 };
 
-struct occurrence fault_first_occurrence(const struct deed *fault);
-struct occurrence fault_next_occurrence(const struct deed *fault, struct occurrence previous);
+struct fault_occurrence fault_first_occurrence(const struct deed *fault);
+struct fault_occurrence fault_next_occurrence(const struct deed *fault,
+                                              struct fault_occurrence previous);
 
 /* Returns the length of a flap's phase, at least 1 ns. Phase 0 is up, and the odd ones are down. */
 uint64_t flap_phase_ns(const struct deed *deed, uint64_t phase);

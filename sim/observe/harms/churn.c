@@ -27,7 +27,7 @@ static void add_election(struct election_history *history, uint64_t at_ns)
 /* A fault's first occurrence that has not yet excused an election of `leader`. */
 struct unused_occurrence {
     uint32_t leader;
-    struct occurrence next;
+    struct fault_occurrence next;
 };
 
 /* Judges one leader after the other, and the elections of each in the order of time. */
