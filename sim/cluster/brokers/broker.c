@@ -257,9 +257,14 @@ static void propose_next(struct world *world, struct node *node)
     struct broker *broker = broker_of(world, node->state.id);
     if (broker->decided_count == 0 || world->state.now_ns < broker->proposes_ns)
         return; /* the timer was for a command that has been dropped */
-    uint64_t id = broker->decided[0];
+    uint64_t id = broker->decided[broker->decided_first++];
     broker->decided_count--;
-    memmove(broker->decided, broker->decided + 1, broker->decided_count * sizeof id);
+    /* Shifting the queue for every command would take quadratic time. */
+    if (broker->decided_first >= broker->decided_count) {
+        memmove(broker->decided, broker->decided + broker->decided_first,
+                broker->decided_count * sizeof id);
+        broker->decided_first = 0;
+    }
     broker_propose(world, node, id);
 }
 

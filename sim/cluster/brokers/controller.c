@@ -60,9 +60,10 @@ static void decide(struct world *world, struct node *node, const struct metadata
         say_decided(world, node, command, id);
     if (broker->dropped_index)
         return;
-    broker->decided = make_room(broker->decided, &broker->decided_room, broker->decided_count + 1,
-                                sizeof *broker->decided);
-    broker->decided[broker->decided_count++] = broker->last_decided = id;
+    size_t at = broker->decided_first + broker->decided_count++;
+    broker->decided =
+        make_room(broker->decided, &broker->decided_room, at + 1, sizeof *broker->decided);
+    broker->decided[at] = broker->last_decided = id;
     broker_timer(world, node, BROKER_PROPOSE, max_u64(world->state.now_ns, broker->proposes_ns), 0);
 }
 
@@ -144,9 +145,11 @@ void broker_dropped(struct world *world, struct node *node, uint64_t command)
     }
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_DROPPED, .command = command});
     while (world->state.brokers->rules->epochs && broker->decided_count > 0)
-        broker_tell(world, node,
-                    (struct elector_input){.kind = ELECTOR_DROPPED,
-                                           .command = broker->decided[--broker->decided_count]});
+        broker_tell(
+            world, node,
+            (struct elector_input){
+                .kind = ELECTOR_DROPPED,
+                .command = broker->decided[broker->decided_first + --broker->decided_count]});
 }
 
 void broker_role(struct world *world, struct node *node)

@@ -193,7 +193,7 @@ struct broker {
     struct fetch_session *sessions; /* indexed by the broker that fetches */
     struct data_disk disk;
     uint64_t *decided; /* the elector's commands not yet proposed to Raft, oldest first */
-    size_t decided_count, decided_room;
+    size_t decided_first, decided_count, decided_room; /* they begin at decided[decided_first] */
     /* If not 0, Raft has dropped a command of a user's elector. The elector discards its pending
      * proposals when it is told, so its earlier commands must be applied first. A node that still
      * leads therefore tells the elector only after applying this log index. */
