@@ -27,3 +27,11 @@ holds "  and none of its failures is of the cold start" lacks "in the cold start
 "$program" run "$nomad" --seed 19 --format trace |
     jq -s '[.[] | select(.record == "answered" and .at_ns > 14e9).outcome] | unique' >"$folder/out"
 holds "late timeouts do not turn the client away from the leader" jq -e '. == ["ok", "unknown"]' "$folder/out"
+
+plan isolated '{"duration": "25s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
+  "disk": {"fsync": "2ms"}, "clients": [{"propose": {"every": "100ms", "ask": "any"}, "at": "n1", "timeout": "5s"}],
+  "timeline": [{"at": "5s", "do": "isolate", "node": "n1", "for": "6500ms"}]}'
+for at in 5s 15s; do
+    "$program" run "$folder/isolated.json" --set "timeline[0].at=$at" --format json >"$folder/out"
+    holds "the first election excuses no wait at $at" jq -e '[.harms[].name] == ["client-outage"]' "$folder/out"
+done

@@ -1,5 +1,7 @@
 /* This file scores runs, so that fixes can be compared. A score covers harms, outages, client waits
  * and terms. */
+#include <stdlib.h>
+
 #include "sim/cluster/faults.h"
 #include "sim/explain/cause.h"
 #include "sim/explain/long_wait.h"
@@ -124,6 +126,7 @@ static uint32_t count_scored_terms(const struct run *run)
 /* Counts the unnecessary terms. A term is unnecessary in any of these cases:
  * - it began while a leader was working;
  * - no injected fault or operator action caused its election, as when a heartbeat is merely late;
+ * - its fault had already caused an election (churn.h);
  * - it is not the first term of its outage, as after a split vote. */
 static uint32_t count_unnecessary_terms(const struct run *run)
 {
@@ -131,10 +134,13 @@ static uint32_t count_unnecessary_terms(const struct run *run)
     const struct episode *outages;
     uint32_t count = count_scored_terms(run), unnecessary = 0;
     measures_terms(run->measures, &terms);
-    measures_episodes(run->measures, &outages);
+    uint32_t outage_count = measures_episodes(run->measures, &outages);
+    bool *unexcused = find_unnecessary_raft_elections(run->cluster, outages, outage_count);
     for (uint32_t i = 0; i < count; i++)
         unnecessary += terms[i].episode == UINT32_MAX || is_unplanned(&outages[terms[i].episode]) ||
+                       unexcused[terms[i].episode] ||
                        (i > 0 && terms[i - 1].episode == terms[i].episode);
+    free(unexcused);
     return unnecessary;
 }
 

@@ -142,9 +142,14 @@ uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
 
 /* Returns true if a node crashed or paused, or there was an outage, during the interval. */
 static bool had_node_failure_or_outage(const struct harm_view *view, struct outage_index *outages,
-                                       struct flow_id id, struct interval during)
+                                       const struct service_wait *wait, struct interval during)
 {
-    if (topic_outage_overlap_ns(outages, flow_topic(view, id), during))
+    /* The first election explains only the wait for a first success. */
+    uint64_t started_ns =
+        wait->first ? 0 : min_u64(cold_start_end_ns(view->measures), wait->from_ns);
+    if (topic_outage_overlap_ns(
+            outages, flow_topic(view, wait->flow),
+            (struct interval){max_u64(during.from_ns, started_ns), during.to_ns}))
         return true;
     const struct fault_query query = {.during = timespan(during.from_ns, during.to_ns),
                                       .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
@@ -162,9 +167,13 @@ uint64_t wait_limit_ns(const struct harm_view *view, struct outage_index *outage
      * before it. */
     uint64_t limit_ns = wait_limit_without_timeout_ns(view, wait->flow);
     struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
-    if (wait_length_ns(wait) > limit_ns &&
-        had_node_failure_or_outage(view, outages, wait->flow, during))
+    if (wait_length_ns(wait) > limit_ns && had_node_failure_or_outage(view, outages, wait, during))
         limit_ns = failover_wait_limit_ns(view, wait->flow);
+    /* Of a wait that belongs to the cold start, only the time until the first election counts. */
+    if (wait->first && !wait->open &&
+        belongs_to_cold_start(view->measures, wait->flow,
+                              (struct interval){wait->from_ns, wait->to_ns}))
+        limit_ns += wait->to_ns - min_u64(wait->to_ns, cold_start_end_ns(view->measures));
     return limit_ns +
            (wait->first && wait->from_ns < quorum_start_ns(view) ? quorum_startup_ns(view) : 0);
 }
