@@ -23,6 +23,7 @@ HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader"
          "ended with leaderless partitions": "partitions-down", "had term churn": "term-churn",
          "ended with clients still waiting for service": "clients-unserved",
          "went a long time without a leader": "long-outage", "did not survive the fault": "not-survived",
+         "waited for a fault to end instead of failing over": "not-survived",
          "left clients without service for a long time": "client-outage", "had a backlog of requests": "backlog",
          "had many failed requests": "requests-failed", "had records that a producer gave up on": "records-dropped",
          "ended with a replica that did not rejoin the ISR": "replica-out-of-sync",
@@ -50,8 +51,9 @@ INSTRUCTIONS = {
     "turn automatic preferred": r"rebalance=0s", "(halve|lengthen) the session": r"elector\.timeout=",
     "send broker heartbeats": r"elector\.heartbeat=", "(remove|keep) a lagging follower": r"replica_lag=",
     "(shorten|lengthen) the clients' request|give the clients a request": r"clients\[\d+\]\S*timeout=",
-    "start a failed server": r"\.for=|\.start=", "stop the faulty node": r'"do": "crash"', "leave out": r"\]=null",
+    r"restart \S+.* of downtime|start .* together with": r"\.for=|\.start=", "stop the faulty node": r'"do": "crash"', "leave out": r"\]=null",
     "fix the (network|path)|give the servers enough|use faster": r"for=0s|=null|network\.|disk\.|step=",
+    "keep the disks from filling": r"for=0s|=null",
     "take one step at a time": r'\.(at|every)=|"at"', "stop servers with SIGTERM": r"\.do=stop",
     "transfer leadership": r"transfer|hands_over|\.to=", "turn pre-vote on": r"pre_vote=true",
     "turn check-quorum on": r"check_quorum=true", "upgrade to": r"cluster\.raft\.", r"run \d+ ": r"cluster\.nodes=",
@@ -66,6 +68,7 @@ SETTINGS = {r"replication factor (\d+)": "replication_factor", r"min\.insync\.re
 CONDITIONS = {
     r"unclean leader election": (r'"unclean_leader_election": true', "unclean elections off"),
     r"a replication factor of (\d+)": (r'"replication_factor": {}\b', "more replicas"),
+    r"too few replicas of the offsets topic": (r'"__consumer_offsets"', "offsets topic more"),
     r"a minimum ISR size of (\d+)": (r'"min_insync_replicas": {}\b', "one fewer in-sync"),
     r"a minimum ISR size that is too low": (r'"topics"', "one more in-sync"),
     r"producers that wait only for the leader": (r'"acks": "?[01]', "wait for all in-sync"),
@@ -79,7 +82,8 @@ CONDITIONS = {
 REMARKS = re.compile(
     r"Run `raftsim tune`|raftsim does not (simulate|advise the)|With many partitions|Consider this only if|Use -v|"
     r"Raise --runs|Cost: |Shorter server timeouts are not advised|raftsim skipped \d+ change|The objectives were "
-    r"checked|Avoiding (either one|any one of them) would")  # the last is checked with each cause
+    r"checked|Shortening the other server timeouts is not advised|"
+    r"Avoiding (either one|any one of them) would")  # the last is checked with each cause
 
 
 def agrees(figure: str, value: float | None) -> bool:
@@ -225,7 +229,7 @@ def all_known(results: list[bool | None]) -> bool | None:
 
 # ---- the cause ----
 
-def is_necessary_fault(case: Case, phrase: str, line: int) -> bool | None:
+def is_named_fault(case: Case, phrase: str, line: int) -> bool | None:
     path = case.path_at_line(line)
     before = case.run(case.base)
     actions = [action for action in before["actions"] if action["id"] == path]
@@ -236,10 +240,48 @@ def is_necessary_fault(case: Case, phrase: str, line: int) -> bool | None:
     all_nodes = case.tree["cluster"]["nodes"]
     named = {word for word in re.findall(r"[\w-]+", phrase)
              if (word in all_nodes if isinstance(all_nodes, list) else re.fullmatch(r"n\d+", word))}
+    return any(actions[0]["do"] in ACTIONS[noun].split() for noun in nouns) and (not nodes or named <= nodes)
+
+
+def is_necessary_fault(case: Case, phrase: str, line: int) -> bool | None:
+    is_named, path = is_named_fault(case, phrase, line), case.path_at_line(line)
+    if not is_named or not path:
+        return is_named
     # Deleting an entry changes the random choices of later entries, which a fault of no length does not.
-    removals = [f"{path}=null", *([f"{path}.for=0s"] if "for" in case.entry_at(actions[0]["id"]) else [])]
-    return (any(actions[0]["do"] in ACTIONS[noun].split() for noun in nouns) and (not nodes or named <= nodes)
-            and any(is_smaller(before, case.run(case.base + (removal,))) for removal in removals))
+    removals = [f"{path}=null", *([f"{path}.for=0s"] if "for" in case.entry_at(path) else [])]
+    return any(is_smaller(case.run(case.base), case.run(case.base + (removal,))) for removal in removals)
+
+
+def named_paths(case: Case, words: str) -> list[str | None]:
+    return [case.path_at_line(int(line)) for line in re.findall(r"\(line (\d+)", words)]
+
+
+def fault_paths(case: Case) -> list[str]:
+    """Returns the entries that are faults. The others heal a fault, or set up the run."""
+    return [f"{key}[{index}]" for key in ("timeline", "chaos") for index, entry in enumerate(case.tree.get(key, []))
+            if entry["do"] not in ("heal", "campaign", "timeout", "propose")]
+
+
+def share_of_harm(case: Case, kept: list[str | None]) -> list[float]:
+    """Runs only the `kept` faults, and returns which share remains of each measure of the worst harm."""
+    before = case.run(case.base)
+    after = case.run(case.base + tuple(f"{path}=null" for path in reversed(fault_paths(case)) if path not in kept))
+    worst = before["harms"][0]["name"] if before["harms"] else None
+    if worst and worst not in harms_of(after):
+        return [0]
+    sizes = SIZES[:1] if worst == "data-lost" else SIZES
+    return [1] if worst in ENDLESS | {"safety"} else [
+        metric(after, name) / metric(before, name) for name in sizes if metric(before, name)]
+
+
+def is_enough(case: Case, kept: list[str | None]) -> bool | None:
+    """Removing entries changes the others' random numbers, so half of the harm counts."""
+    return None if None in kept else max(share_of_harm(case, kept), default=0) >= 0.5
+
+
+def needs_several(case: Case, kept: list[str | None]) -> bool:
+    return all(min(share_of_harm(case, [*kept, path]), default=0) < 0.9
+               for path in fault_paths(case) if path not in kept)
 
 
 def is_necessary_condition(case: Case, found: re.Match[str], fact: str, undoing: str) -> bool:
@@ -248,27 +290,50 @@ def is_necessary_condition(case: Case, found: re.Match[str], fact: str, undoing:
         is_smaller(*pair) for entry in entries for pair in case.pairs(entry))
 
 
-@claim(r"^Cause: (?!the combination of faults)(?:a combination of )?(.*)\.$")
-def causes(case: Case, entry: Entry, listed: str) -> bool | None:
-    results: list[bool | None] = []
-    if listed.startswith("the faults"):
-        results.append(needs_faults(case, entry))
-        listed = listed.removeprefix("the faults")
+@claim(r"^Cause: (?!the faults\.|several faults|.*together with)(?:a combination of )?(.*)\.$")
+def causes(case: Case, _: Entry, listed: str) -> bool | None:
+    results = []
     for pattern, (fact, undoing) in CONDITIONS.items():
         if found := re.search(pattern, listed):
             results.append(is_necessary_condition(case, found, fact, undoing))
             listed = listed.replace(found[0], "")
     fault = r"the ([^()]*) \(line (\d+)[^()]*\)"
-    faults = [is_necessary_fault(case, phrase, int(line)) for phrase, line in re.findall(fault, listed)]
+    judge = is_named_fault if "alone is enough" in " ".join(case.text.split()) else is_necessary_fault
+    faults = [judge(case, phrase, int(line)) for phrase, line in re.findall(fault, listed)]
     return all_known([*results, *faults, *([None] if re.sub(rf"{fault}|,|\band\b| ", "", listed) else [])])
 
 
-@claim(r"^Cause: the combination of faults\.$")
+@claim(r"^(?:That fault|Each of these faults) alone is enough for the problem\.$")
+def each_is_enough(case: Case, entry: Entry) -> bool | None:
+    return all_known([is_enough(case, [path]) for path in named_paths(case, entry.text)])
+
+
+@claim(r"^Cause: (.*), together with (.*)\.$")
+def causes_with_companions(case: Case, entry: Entry, necessary: str, others: str) -> bool | None:
+    kept = named_paths(case, necessary)
+    named = [is_named_fault(case, phrase, int(line)) for phrase, line in re.findall(r"the ([^()]*) \(line (\d+)", others)]
+    if others.startswith("several"):
+        named = [needs_several(case, kept)]
+    return all_known([causes(case, entry, necessary), min(share_of_harm(case, kept), default=0) < 0.9, *named])
+
+
+@claim(r"^No other fault is needed\.$")
+def no_other_fault(case: Case, entry: Entry) -> bool | None:
+    necessary, others = (named_paths(case, part) for part in entry.text.split(", together with "))
+    return all_known([is_enough(case, [*necessary, path]) for path in others])
+
+
+@claim(r"^None of them does as much harm alone, and ")
+def none_is_enough(case: Case, _: Entry) -> bool:
+    return needs_several(case, [])
+
+
+@claim(r"^Cause: (?:the|several) faults\.$")
 def needs_faults(case: Case, _: Entry) -> bool:
     return is_smaller(case.run(case.base), case.run(case.base + ("timeline=[]", "chaos=[]")))
 
 
-@claim(r"^Removing one alone does not reliably help\.$")
+@claim(r"(?:^R|, and r)emoving any one (?:of them )?is not enough\.$")
 def no_single_fault(case: Case, _: Entry) -> bool:
     def remains(run: Json) -> bool:
         return bool(run["harms"]) or any(metric(run, name) for name in SIZES[1:4])
@@ -289,6 +354,18 @@ def instruction(case: Case, entry: Entry, words: str, *_: str) -> bool | None:
             and all(f"{key}={value}" in sets for name, key in SETTINGS.items() for value in re.findall(name, words))
             and (not left_out or f"{case.path_at_line(int(left_out[1]))}=null" in sets)
             and (entry.heading != "End it now:" or not entry.label.isdigit() or acts_after_an_outage(case, sets)))
+
+
+@claim(r"(?:^R|, and r)estart (.*?) of downtime")
+def restart_times(case: Case, entry: Entry, listed: str) -> bool:
+    """Each named server is down for the stated time in the run with the fix."""
+    _, after = next(case.pairs(entry))
+    lengths = dict(one.split(".for=") for one in case.sets_of(entry) if ".for=" in one)
+    downtimes = [(action.get("nodes") or [], float(found[1]) * UNITS[found[2]]) for action in after["actions"]
+                 if (found := re.fullmatch(r"([\d.]+)(\w+)", lengths.get(action["id"], "")))]
+    return all(any(name in (*nodes, "each server") and agrees(figure, length) for nodes, length in downtimes)
+               for names, figure in re.findall(rf"(?:^|, | and )(.+?) after {FIGURE}", listed)
+               for name in re.split(r", | and ", names))
 
 
 def acts_after_an_outage(case: Case, sets: str) -> bool:
@@ -363,12 +440,12 @@ def few_runs(case: Case, _: Entry, runs: str) -> bool:
     return 0 < int(runs) <= 1 + min(case.other_runs, 5)
 
 
-@claim(rf"^Most runs still {HARM}\.$")
+@claim(rf"^A problem remains in most runs: the cluster {HARM}\.$")
 def remaining_harm(case: Case, entry: Entry, harm: str) -> bool:
     return any(HARMS[harm] in harms_of(after) for _, after in case.pairs(entry))
 
 
-@claim(rf"^But more runs then {HARM}\.$")
+@claim(rf"^But another problem becomes more frequent: the cluster {HARM}\.$")
 def added_harm(case: Case, entry: Entry, harm: str) -> bool:
     return any(HARMS[harm] in harms_of(after) - harms_of(before) for before, after in case.pairs(entry))
 
@@ -388,12 +465,13 @@ def routine_pairs(case: Case, entry: Entry, routine: str) -> Iterator[tuple[Json
     """Yields the runs of a rolling restart or a crash, on a schedule of the checker's own."""
     sets = case.sets_of(entry)
     brokers = "topics" in case.tree and "cluster.raft." not in " ".join(sets)
-    leader = f"partition-leader:{case.tree['topics'][0]['name']}/0" if brokers else "leader"
-    step = {"do": "crash", "node": leader, "for": "60s"} if "crash" in routine else {
-        "do": "stop", "node": "each:broker" if brokers else "each:controller", "every": "25s", "for": "5s"}
-    plan = ("chaos=[]", f"timeline={json.dumps([{'at': '40s', **step}])}", "duration=220s")
+    leaders = [f"partition-leader:{topic['name']}/0" for topic in case.tree["topics"]] if brokers else ["leader"]
+    steps = [{"do": "crash", "node": leader, "for": "60s"} for leader in leaders] if "crash" in routine else [{
+        "do": "stop", "node": "each:broker" if brokers else "each:controller", "every": "25s", "for": "5s"}]
     for offset in range(OTHER_SEEDS):
-        yield case.run(case.base + plan, offset), case.run(sets + plan, offset)
+        for step in steps:
+            plan = ("chaos=[]", f"timeline={json.dumps([{'at': '40s', **step}])}", "duration=220s")
+            yield case.run(case.base + plan, offset), case.run(sets + plan, offset)
 
 
 @claim(rf"^But with (?:this change|both changes), the cluster {HARM} in (a rolling restart|a single crash)\.$")
@@ -403,8 +481,17 @@ def routine_harm(case: Case, entry: Entry, harm: str, routine: str) -> bool:
 
 @claim(r"^In (a rolling restart|a single crash), clients then wait ")
 def routine_wait(case: Case, entry: Entry, routine: str) -> bool | None:
-    return any(metric(after, "client.wait_ms") > 1.1 * metric(before, "client.wait_ms")
-               for before, after in routine_pairs(case, entry, routine)) if case.tree.get("clients") else None
+    """Compares each client or partition with itself, because one that cannot fail over waits longest on both sides."""
+    def longest_waits(run: Json) -> dict[str, float]:
+        waits = {"all": metric(run, "client.wait_ms")}
+        for one in run["outages"]:
+            who = one["name"]
+            if one["subject"] == "client" and one["start_ms"] >= 39_000:
+                waits[who] = max(waits.get(who, 0), (one["end_ms"] or run["simulated_ms"]) - one["start_ms"])
+        return waits
+    return any(wait > 1.1 * longest_waits(before).get(who, UNITS["s"])
+               for before, after in routine_pairs(case, entry, routine)
+               for who, wait in longest_waits(after).items()) if case.tree.get("clients") else None
 
 
 # ---- the advice as a whole ----

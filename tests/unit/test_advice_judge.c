@@ -398,13 +398,13 @@ END_TEST
 TEST(a_routine_gains_a_harm_that_most_runs_have_with_the_fix_and_none_without)
 {
     const struct score calm[] = {
-        {.client_wait_ns = 1}, {.client_wait_ns = 9}, {.client_wait_ns = 2}};
+        {.fault_waits_ns = {1}}, {.fault_waits_ns = {9}}, {.fault_waits_ns = {2}}};
     const struct score once[] = {{.harms = LOSS}, {0}, {0}};
     const struct score twice[] = {{.harms = LOSS}, {0}, {.harms = LOSS}};
     ck_assert_uint_eq(compare_routine_runs(calm, twice, 3).harms, LOSS);
     ck_assert_uint_eq(compare_routine_runs(calm, once, 3).harms, 0);
     ck_assert_uint_eq(compare_routine_runs(once, twice, 3).harms, 0);
-    ck_assert_uint_eq(compare_routine_runs(calm, once, 3).wait_before_ns, 2);
+    ck_assert_uint_eq(compare_routine_runs(calm, calm, 3).wait_before_ns, 2);
 }
 END_TEST
 

@@ -26,7 +26,7 @@ struct row {
 static const struct row searches[] = {
     {"a calm run", SECONDS(5) ETCD, "!+ ... !cause"},
     {"an ordinary failover", FAILOVER,
-     "ordinary ... !+cluster.nodes ... !added a client ... !cause"},
+     "ordinary ... cause: the crash of n1 ... !+cluster.nodes ... !added a client ... !prevent"},
     {"a missed check is not ordinary", FAILOVER ", 'expect': {'failover.total_ms': '<= 10ms'}",
      "cause: the crash ... !ordinary"},
     {"nor is a missed objective, which a fix may still miss",
@@ -56,7 +56,22 @@ static const struct row searches[] = {
     {"no single crash is necessary",
      SECONDS(10)
          ETCD THEN(AT("3s", "crash", "n1") AND AT("3s", "crash", "n2") AND AT("3s", "crash", "n3")),
-     "needs the faults ... !cause ... !needs no fault"},
+     "needs the faults ... needs several ... !cause ... !enough ... !needs no fault"},
+    {"independent faults are each enough",
+     SECONDS(60) KAFKA(4, REPLICAS(1, 1)) PRODUCER("")
+         TIMELINE(FOR("5s", "stop", "n1", "15s") AND FOR("35s", "stop", "n1", "15s")),
+     "needs the faults ... enough: the shutdown ... enough: the shutdown ... !needs several"},
+    {"a necessary fault is not enough without one of two others",
+     SECONDS(80) KAFKA(6, REPLICAS(3, 2)) PRODUCER("")
+         TIMELINE(AT("3s", "crash", "n3") AND FOR("20s", "stop", "n1", "20s")
+                      AND FOR("50s", "stop", "n2", "20s") AND FOR("78s", "pause", "n4", "1ms")),
+     "cause: the crash of n3 ... enough: the shutdown of n1 ... enough: the shutdown of n2 ... "
+     "prevent: timeline[0]=null ... !enough: the process pause"},
+    {"a link failure that costs records has its undoing",
+     SECONDS(60) KAFKA(5, REPLICAS(2, 1) ", 'unclean_leader_election': true") PRODUCER("")
+         TIMELINE(FOR("4s", "isolate", "partition-follower:t/0", "18s")
+                      AND AT("20s", "crash", "partition-leader:t/0")),
+     "cause: the network isolation ... prevent: timeline[0].for=0s; prevent: timeline[1]=null"},
     {"one of a fault's nodes matters",
      SECONDS(10) "'cluster': {'nodes': 3, 'voters': ['n1', 'n2'], 'raft': {'preset': "
                  "'etcd-3.5'}}" THEN(CRASH("'n2', 'n3'")),
@@ -77,7 +92,7 @@ static const struct row searches[] = {
     {"no shorter timeout after a deposed leader",
      PAUSE ", 'expect': {'outage.total_ms': '<= 10ms'}",
      "+timeline[1].for=0s ... !election_ticks=5;"},
-    {"a fault that does no harm need not be removed", PAUSE, "ordinary ... !for=0s ... !cause"},
+    {"a fault that does no harm need not be removed", PAUSE, "ordinary ... !for=0s ... !prevent"},
     {"no protection is given up without a harm",
      SECONDS(10) OPTIONS("'check_quorum': true, 'pre_vote': true") THEN(AT("5s", "isolate", "n1")),
      "ordinary ... !check_quorum=false"},
@@ -180,10 +195,15 @@ static const char *outcome_of(const struct advice *advice)
                              IF(advice->subject == SUBJECT_FAULT_FREE, "fault-free"),
                              IF(advice->trials.moved_ns, "shifts the faults"),
                              IF(advice->needs_faults, "needs the faults"),
+                             IF(advice->needs_several, "needs several"),
                              IF(advice->needs_no_fault, "needs no fault"));
     uint32_t longer = 0;
     for (size_t i = 0; i < advice->necessary.count; i++)
         strs_add(&parts, str("cause: %s", advice->necessary.items[i]));
+    for (size_t i = 0; i < advice->sufficient.count; i++)
+        strs_add(&parts, str("enough: %s", advice->sufficient.items[i]));
+    for (size_t i = 0; i < advice->preventions.count; i++)
+        strs_add(&parts, str("prevent: %s", advised_changes(&advice->preventions.items[i])));
     for (size_t i = 0; i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
         strs_add(&parts,
@@ -227,6 +247,29 @@ static const struct {
      "topics[0].min_insync_replicas=2",
      false,
      {false, false}},
+    {"a topic that cannot fail over does not hide another's cost",
+     KAFKA(6, REPLICAS(1, 1) "}, {'name': 'u', 'partitions': 1, " REPLICAS(3, 2)),
+     "elector.timeout=27s",
+     false,
+     {true, true}},
+    {"nor do later waits for slow disks",
+     PRESET(
+         "etcd-3.4",
+         ", 'tick': '500ms', 'election_ticks': 10, 'heartbeat_ticks': 1") ", 'disk': {'fsync': "
+                                                                          "{'mixture': [[0.985, "
+                                                                          "{'lognormal': ['30ms', "
+                                                                          "1.0]}], [0.013, "
+                                                                          "{'uniform': ['400ms', "
+                                                                          "'1500ms']}], [0.002, "
+                                                                          "{'uniform': ['3s', "
+                                                                          "'10s']}]]}}, 'network': "
+                                                                          "{'latency': {'uniform': "
+                                                                          "['200us', '1ms']}}, "
+                                                                          "'clients': [{'propose': "
+                                                                          "{'every': '200ms'}}]",
+     "cluster.raft.election_ticks=30",
+     false,
+     {false, true}},
     {"a longer timeout slows only the failover after a crash",
      ETCD,
      "cluster.raft.election_ticks=50",
@@ -248,6 +291,34 @@ TEST_EACH(a_setting_is_run_through_a_rolling_restart_and_a_crash, 0, countof(rou
                       "%s: %s to %s", routines[_i].claim, str_span(cost->wait_before_ns),
                       str_span(cost->wait_ns));
     }
+    advised_free(it);
+}
+END_TEST
+
+TEST(a_fix_is_not_paired_with_one_that_overrides_it)
+{
+    struct advised *it = advised_run(FAILOVER);
+    struct fix shorter = {0}, longer = {0}, other = {0};
+    fix_set(&shorter, "timeline[0]=null");
+    fix_set(&shorter, "clients[0].timeout=4s");
+    fix_set(&longer, "clients[0].timeout=20s");
+    fix_set(&other, "timeline[0]=null");
+    fix_set(&other, "clients[1].timeout=4s");
+    ck_assert(fixes_set_same_key(&shorter, &longer));
+    ck_assert(!fixes_set_same_key(&shorter, &other));
+    advised_free(it);
+}
+END_TEST
+
+TEST(the_size_in_json_includes_the_outage_of_a_partition_without_clients)
+{
+    struct advised *it =
+        advised_run(KAFKA(6, REPLICAS(3, 2) "}, {'name': 'u', 'partitions': 1, " REPLICAS(1, 1))
+                        PRODUCER("") TIMELINE(FOR("5s", "stop", "partition-leader:u/0", "15s")));
+    const struct goal goal = {HARM_COUNT, .gauge = GAUGE_WAIT};
+    const struct score score = score_of(it->run, &goal);
+    ck_assert_uint_gt(score.json_size, 10 * NS_PER_S);
+    ck_assert_uint_lt(problem_size_to_show(&goal, &score), 5 * NS_PER_S);
     advised_free(it);
 }
 END_TEST

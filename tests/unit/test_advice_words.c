@@ -59,7 +59,14 @@ static const struct {
     {{OUTAGE, CAUSES("x", "y", "z")}, "x, y and z ... any one of them"},
     {{OUTAGE, CAUSES("x"), .partly_known = true}, "Likely cause"},
     {{OUTAGE, .partly_known = true}, "too long"},
-    {{OUTAGE, .needs_faults = true}, "the combination of faults"},
+    {{OUTAGE, .needs_faults = true}, "Cause: the faults. ... !combination"},
+    {{OUTAGE, .needs_faults = true, .needs_several = true}, "several faults. None of them"},
+    {{OUTAGE, .needs_faults = true, .sufficient = ONE("x")}, "Cause: x. That fault alone"},
+    {{OUTAGE, .needs_faults = true, CAUSES("the faults", "y"), .sufficient = ONE("x")},
+     "Cause: y, together with x. ... !the faults ... !Avoiding"},
+    {{OUTAGE, CAUSES("x"), .sufficient = {(const char *[]){"y", "z"}, 2}},
+     "Cause: x, together with any one of y and z."},
+    {{OUTAGE, CAUSES("x"), .needs_several = true}, "x, together with several other faults."},
     {{OUTAGE, .needs_no_fault = true}, "also occurs without them"},
     {{OUTAGE}, "could not trace"},
     {{OUTAGE, CAUSES("x"), .subject = SUBJECT_CLIENT_ADDED}, "added a client ... Cause: x."},
@@ -91,7 +98,7 @@ static const struct {
      {OUTAGE},
      "Do A. It works. In this run, the time without a leader goes from 20 s to 2 s. ... confirmed "
      "on 8 other seeds ... 21 s to 3 s"
-     " ... Clients' ... Cost: money. ... !tune ... !did not help ... !Even with ... !update ... "
+     " ... Clients' ... Cost: money. ... !tune ... !did not help ... !remains ... !update ... "
      "!trade-off",
      {FIX(a, SETTING, HELPS)}},
     {"headings come in their order",
@@ -130,7 +137,7 @@ static const struct {
     {"so is the undoing of a cause",
      BRIEF,
      {OUTAGE},
-     "[trade-off] ... Do B ... more runs then had term churn. [command]",
+     "[trade-off] ... Do B ... more frequent: the cluster had term churn. [command]",
      {FIX(a, SETTING, HELPS),
       FIX(b, SETTING, RATED(GONE, COUNT, term_churn, ON(8, 8)), SHORTER, .undoes_cause = true)}},
     {"one heading for two",
@@ -149,6 +156,23 @@ static const struct {
      "[1] Do A ... Clients wait longer: 40 s instead of 30 s ... [2] Do B ... [command]",
      {FIX(a, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .client_wait_ns = 40 * S)),
       FIX(b, SETTING, .helps = true, CURES, .variant = OUTAGE_OF(2, .client_wait_ns = 30 * S))}},
+    {"a setting that risks data shows its cost",
+     BRIEF,
+     {OUTAGE},
+     "Cost: money.",
+     {FIX(a, SETTING, HELPS, .traits = RISKS_DATA)}},
+    {"a shorter timeout is not both advised and not advised",
+     BRIEF,
+     {OUTAGE, .why_not_shorter = "x"},
+     "[1] Do A ... the other server timeouts ... !Shorter server",
+     {FIX(a, SHORTER, HELPS)}},
+    {"a trade-off is not repeated in a pair",
+     BRIEF,
+     {LOSS},
+     "[trade-off] ... Do A ... !does not advise",
+     {FIX(a, SETTING, RATED(GONE, COUNT, term_churn, ON(8, 8)), SHORTER, .undoes_cause = true),
+      FIX(b, SETTING, RATED(GONE, COUNT, term_churn, ON(8, 8)), SHORTER, .second = &a,
+          .both_instructions = "Do both")}},
     {"a risky fix shows its cost", BRIEF, {OUTAGE}, "Cost: money.", {FIX(a, RISKY, HELPS)}},
     {"a timer can be tuned",
      FULL,
@@ -179,13 +203,14 @@ static const struct {
     {"what remains",
      BRIEF,
      {OUTAGE, .objective_seeds = 7},
-     "Most runs still had term churn ... still misses p99 ... breaks c ... ![checked]",
+     "remains in most runs: the cluster had term churn ... still misses p99 ... breaks c ... "
+     "![checked]",
      {FIX(a, SETTING, .helps = true, RATED(GONE, term_churn, COUNT, ON(8, 8)), SHORTER,
           .still_misses = ONE("p99"), .breaks = ONE("c"))}},
     {"what remains, in full",
      FULL,
      {OUTAGE, .objective_seeds = 7},
-     "Even with this change, most runs had term churn ... still misses p99 ... breaks the check c "
+     "remains in most runs: the cluster had term churn ... still misses p99 ... breaks the check c "
      "... checked on 7 seeds",
      {FIX(a, SETTING, .helps = true, RATED(GONE, term_churn, COUNT, ON(8, 8)), SHORTER,
           .still_misses = ONE("p99"), .breaks = ONE("c"))}},
@@ -322,7 +347,7 @@ static const struct {
     {"a lesser harm",
      BRIEF,
      {OUTAGE},
-     "But more runs then had term churn",
+     "more frequent: the cluster had term churn",
      {FIX(a, STEP, RATED(GONE, COUNT, term_churn, ON(8, 8)), SHORTER)}},
     {"a worse harm is no trade-off",
      BRIEF,
@@ -411,7 +436,16 @@ TEST_EACH(the_cause_says_no_more_than_the_reruns_showed, 0, countof(causes))
     struct advised *it = advised_run(FAILOVER);
     struct advice advice = causes[_i].advice;
     advice.scenario = it->scenario;
-    assert_says("the cause", necessary_causes_text(&advice), causes[_i].says);
+    assert_says("the cause", cause_paragraph(&it->explain, &advice), causes[_i].says);
+    advised_free(it);
+}
+END_TEST
+
+TEST(json_keeps_the_cause_of_an_ordinary_failover)
+{
+    struct advised *it = advised_run(FAILOVER);
+    const struct advice advice = {ORDINARY(1), CAUSES("x")};
+    ck_assert_str_eq(necessary_causes_text(&advice), "Cause: x.");
     advised_free(it);
 }
 END_TEST

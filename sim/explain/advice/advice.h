@@ -45,6 +45,13 @@ struct advice {
      * are removed. `needs_no_fault`: the harm occurs even then. Both are false if that is
      * unknown. */
     bool needs_faults, needs_no_fault;
+    /* Set only if the necessary faults alone do not reproduce the problem. `sufficient`: each
+     * other fault that does, when it is added to them. `needs_several`: no single one does. */
+    struct strs sufficient;
+    bool needs_several;
+    /* The removal of each named fault that no advised fix removes. These are measured, but not
+     * advised: nobody chooses to have a crash. */
+    struct fixes preventions;
     struct fixes undoings; /* a candidate fix for each operator's step among the causes */
     struct trial_variant routines[ROUTINE_COUNT]; /* the latest runs of each without a fix */
     struct fixes fixes;                           /* all fixes that were run, best first */
@@ -68,6 +75,8 @@ const char *recovery_title(const struct explain *explain);
 /* Returns sentences that name the causes of the run's problem: the faults and conditions without
  * which the problem disappears. Returns "" if there is no problem to explain. */
 const char *necessary_causes_text(const struct advice *advice);
+/* Returns the same for the text, where only -v names the cause of an ordinary failover. */
+const char *cause_paragraph(const struct explain *explain, const struct advice *advice);
 /* Returns the advice section. */
 struct lines advice_lines(const struct explain *explain, const struct advice *advice);
 
@@ -98,8 +107,9 @@ bool is_more_frequent(enum harm_id id, uint64_t without, uint64_t with, uint64_t
 uint64_t lower_median(uint64_t *numbers, uint32_t count);
 /* For stable_sort: the order in which fixes are tried and listed. */
 int compare_fixes_by_rank(const void *one, const void *other);
-/* Finds the faults without which the harm disappears, and adds them to advice->necessary. `run` is
- * the unchanged run on the original seed, and `budget` is in simulated events (necessary.c). */
+/* Finds the faults without which the harm disappears, and adds them to advice->necessary. Then
+ * finds advice->sufficient. `run` is the unchanged run on the original seed, and `budget` is in
+ * simulated events (necessary.c). */
 void find_necessary_faults(const struct explain *explain, struct advice *advice,
                            const struct run *run, uint64_t budget);
 

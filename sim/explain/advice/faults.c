@@ -135,6 +135,18 @@ static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
     return fix;
 }
 
+void propose_preventing_fault(struct fixes *fixes, const struct item *entry, const char *cause)
+{
+    static const struct fix_kind kind = {EFFORT_FORGO, REMOVES_FAULTS | MOVES_LEADER, .does = ""};
+    enum part part = infrastructure_affected_by(fixes, entry);
+    struct fix *fix = fix_add(fixes, &kind);
+    fix_set(fix, entry->action->ends_by && part != NO_PART ? "%s.for=0s" : "%s=null",
+            timeline_entry_path(fixes->scenario, entry));
+    fix->does = part == NO_PART ? str("Prevent %s", cause)
+                                : str("%.*s: that prevents %s", (int)strcspn(kinds[part].does, ":"),
+                                      kinds[part].does, cause);
+}
+
 /* ---- permanent conditions ---- */
 
 /* Returns true if the delay's high end is at least a quarter of the election timeout. */

@@ -77,6 +77,20 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
     pair->condition = first->condition ? first->condition : second->condition;
 }
 
+bool fixes_set_same_key(const struct fix *first, const struct fix *second)
+{
+    for (size_t i = 0; i < first->variant.sets.count; i++) {
+        const char *set = first->variant.sets.items[i];
+        /* A deleted entry leaves its index to the next one, and both fixes may extend the run. */
+        if (strstr(set, "]=null") || strstr(set, "duration=") == set)
+            continue;
+        for (size_t k = 0; k < second->variant.sets.count; k++)
+            if (strncmp(set, second->variant.sets.items[k], strcspn(set, "=") + 1) == 0)
+                return true;
+    }
+    return false;
+}
+
 const char *node_list_json(const struct scenario *scenario, const struct raft_set *nodes)
 {
     struct strs names = {0};

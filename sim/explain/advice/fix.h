@@ -46,8 +46,9 @@ enum fix_trait {
     /* The fix avoids a state machine stall. No timeout ends such a stall, so only these fixes and
      * REMOVES_FAULTS fixes are tried on it. */
     AVOIDS_STALLS = 1 << 6,
-    TUNABLE = 1 << 7,     /* `raftsim tune` can weigh the fix against its cost */
-    LOSES_SERVER = 1 << 8 /* the fix gives up a server, which a partial gain does not justify */
+    TUNABLE = 1 << 7,      /* `raftsim tune` can weigh the fix against its cost */
+    LOSES_SERVER = 1 << 8, /* the fix gives up a server, which a partial gain does not justify */
+    RISKS_DATA = 1 << 9 /* acknowledged data is less safe, so the fix's price is always printed */
 };
 
 /* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only
@@ -85,7 +86,8 @@ struct fix_result {
     uint32_t harmed, pairs, wins, losses;
     /* the median over those reruns of the quantity to reduce, with the fix and without it */
     uint64_t median, median_before;
-    uint64_t changes, changes_before; /* leader changes, summed over all trials */
+    uint64_t json_median, json_median_before; /* the same of score.json_size */
+    uint64_t changes, changes_before;         /* leader changes, summed over all trials */
 };
 
 /* The everyday operations that a change of settings must also get through. */
@@ -93,8 +95,9 @@ enum routine { ROUTINE_ROLLING_RESTART, ROUTINE_CRASH, ROUTINE_COUNT };
 
 /* What a fix costs in such an operation. It is zero if the operation was not run. */
 struct routine_cost {
-    uint32_t harms;                   /* a bit per harm that occurs only with the fix */
-    uint64_t wait_before_ns, wait_ns; /* the median of the clients' longest wait */
+    uint32_t harms; /* a bit per harm that occurs only with the fix */
+    uint64_t wait_before_ns,
+        wait_ns; /* medians of the entry of score.fault_waits_ns that grows most */
 };
 
 /* A candidate fix. It belongs to the string scope. */
@@ -140,6 +143,20 @@ struct fix {
 static inline bool is_same_kind_of_fix(const struct fix *a, const struct fix *b)
 {
     return a->kind == b->kind && a->undone == b->undone;
+}
+
+static inline bool includes_kind(const struct fix *fix, const struct fix_kind *kind,
+                                 uint64_t undone)
+{
+    return (fix->kind == kind && fix->undone == undone) ||
+           (fix->second == kind && fix->second_undone == undone);
+}
+
+/* Like is_same_kind_of_fix, but compares both fixes of a pair. */
+static inline bool fixes_share_a_kind(const struct fix *a, const struct fix *b)
+{
+    return includes_kind(a, b->kind, b->undone) ||
+           (b->second && includes_kind(a, b->second, b->second_undone));
 }
 
 static inline bool adds_harm_to_routine(const struct fix *fix)
@@ -193,6 +210,9 @@ const char *fix_price(const struct fix *fix);
  * `first` applied. */
 void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second);
 
+/* Returns true if one fix would override a value that the other sets. */
+bool fixes_set_same_key(const struct fix *first, const struct fix *second);
+
 /* Returns a typical node: one with the most common timer settings, normally those of
  * cluster.raft. */
 const struct node_plan *typical_node(const struct scenario *scenario);
@@ -239,9 +259,13 @@ void propose_client_fixes(struct fixes *fixes);
 void propose_membership_fixes(struct fixes *fixes);
 void propose_procedure_fixes(struct fixes *fixes);
 void propose_fault_removals(struct fixes *fixes);
+/* Proposes to remove one timeline entry, whose fault is named `cause`. */
+void propose_preventing_fault(struct fixes *fixes, const struct item *entry, const char *cause);
 
 /* ---- the settings that the user wrote (written.c) ---- */
 
+/* Returns true if the fix sets or deletes the key at `path`. */
+bool changes_key(const struct fix *fix, const char *path);
 /* Fills in fixes->objects. */
 void list_settings_objects(struct fixes *fixes);
 /* Makes the fix delete the nodes' own timers and presets. With OF_CLUSTER, also deletes the

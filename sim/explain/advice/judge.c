@@ -17,7 +17,7 @@ struct sums {
     uint32_t harmless, spoiled[HARM_COUNT];
     uint32_t ordinary[2];
     uint64_t amount[2], leaderless_ns[2], wait_ns[2], failover_ns;
-    uint64_t amounts[2][TRIALS_MAX];
+    uint64_t amounts[2][TRIALS_MAX], json_sizes[2][TRIALS_MAX];
 };
 
 uint32_t harms_not_new_after(uint32_t harms)
@@ -201,10 +201,14 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
             continue;
         add_pair_to_sign_test(&judgement, goal, scores[0], scores[1]);
         judgement.better += scores[1]->amount < scores[0]->amount;
+        sums.json_sizes[0][judgement.seeds] = scores[0]->json_size;
+        sums.json_sizes[1][judgement.seeds] = scores[1]->json_size;
         sums.amounts[0][judgement.seeds] = problem_size_to_show(goal, scores[0]);
         sums.amounts[1][judgement.seeds++] = problem_size_to_show(goal, scores[1]);
     }
     judgement.median_before = lower_median(sums.amounts[0], judgement.seeds);
+    judgement.json_median_before = lower_median(sums.json_sizes[0], judgement.seeds);
+    judgement.json_median = lower_median(sums.json_sizes[1], judgement.seeds);
     judgement.median = lower_median(sums.amounts[1], judgement.seeds);
     for (enum harm_id id = HARM_COUNT; id-- > 0;) {
         /* The totals hide a harm that the fix only moves to the runs that had none. */

@@ -1,5 +1,6 @@
 /* Finds which faults caused a harm, by rerunning the scenario without each timeline entry in turn.
- * For an entry that hit several nodes, also reruns it with each node spared. */
+ * For an entry that hit several nodes, also reruns it with each node spared. Then tests
+ * which faults are enough for the harm, by rerunning with only those. */
 #include <stdlib.h>
 
 #include "sim/base/quantity.h"
@@ -45,20 +46,43 @@ static struct raft_set necessary_nodes(struct advice *advice, const struct deed 
     return necessary;
 }
 
-/* Proposes to leave out a timeline entry that is named as a `cause`, if it is an operator's request
- * that the cluster can do without. Other faults have their fixes in faults.c and steps.c. */
-static void propose_leaving_out(struct advice *advice, const struct item *entry, const char *cause)
+/* Proposes to undo a timeline entry that is named as a `cause`. An operator's request that the
+ * cluster can do without is left out, and any other fault is prevented. */
+static void propose_undoing_cause(struct advice *advice, const struct item *entry,
+                                  const char *cause)
 {
     static const struct fix_kind kind = {EFFORT_FORGO, REMOVES_FAULTS | MOVES_LEADER,
                                          .does = "Leave out an operation",
                                          .price = "you lose what the operation was meant for"};
-    if (!action_does(entry->action,
-                     EFFECTS_ON_MEMBERS | EFFECT(TRANSFERS) | EFFECT(REASSIGNS) | EFFECT(ELECTS)))
+    if (advice->is_ordinary_failover)
         return;
+    if (!action_does(entry->action,
+                     EFFECTS_ON_MEMBERS | EFFECT(TRANSFERS) | EFFECT(REASSIGNS) | EFFECT(ELECTS))) {
+        propose_preventing_fault(&advice->preventions, entry, cause);
+        return;
+    }
     struct fix *fix = fix_add(&advice->undoings, &kind);
     fix_set(fix, "%s=null", timeline_entry_path(&advice->scenario, entry));
     fix->does = str("Leave out %s", cause);
     fix->undone = name_hash(entry->id);
+}
+
+/* Adds the fault's name to `causes`, and proposes to undo it. */
+static void name_as_cause(const struct explain *explain, struct advice *advice,
+                          const struct deed *fault, const char *note, struct strs *causes)
+{
+    const struct item *entry = &advice->scenario.items[fault->item];
+    struct explain naming = *explain;
+    /* The text then omits this cause, and must name the fault later. */
+    if (advice->is_ordinary_failover && is_brief(explain))
+        naming.named = NULL;
+    const char *name = entry->chaos || entry->turns > 1
+                           ? str(entry->chaos ? "the recurring %s (%s%s)"
+                                              : "the %s of one node after another (%s%s)",
+                                 fault_noun(fault), entry_place(explain, fault->item), note)
+                           : fault_with_note_text(&naming, fault, note);
+    strs_add(causes, name);
+    propose_undoing_cause(advice, entry, name);
 }
 
 /* Lists the fault as a cause of the harm, and says which of its target nodes matter most. */
@@ -67,55 +91,110 @@ static void add_necessary_fault(const struct explain *explain, struct advice *ad
 {
     const struct raft_set nodes = necessary_nodes(advice, fault, budget);
     uint32_t count = raft_set_count(&nodes);
-    const struct item *entry = &advice->scenario.items[fault->item];
     /* For a safety violation, do not say which nodes matter most. The run stops at the first
      * violation, so it cannot show that the fault was harmless on the other nodes. */
     bool names_nodes = advice->trials.goal.harm != HARM_safety && !advice->partly_known &&
                        count > 0 && count != raft_set_count(&fault->hit);
     const char *note = IF(names_nodes, "; %s %s most", names_text(explain, &nodes),
                           count == 1 ? "matters" : "matter");
-    strs_add(&advice->necessary,
-             entry->chaos || entry->turns > 1
-                 ? str(entry->chaos ? "the recurring %s (%s%s)"
-                                    : "the %s of one node after another (%s%s)",
-                       fault_noun(fault), entry_place(explain, fault->item), note)
-                 : fault_with_note_text(explain, fault, note));
-    propose_leaving_out(advice, entry, advice->necessary.items[advice->necessary.count - 1]);
+    name_as_cause(explain, advice, fault, note, &advice->necessary);
 }
 
-void find_necessary_faults(const struct explain *explain, struct advice *advice,
-                           const struct run *run, uint64_t budget)
+/* Returns true if a run of this seed has the explained run's harm, and two thirds of its size. */
+static bool reproduces_problem(const struct advice *advice, const struct score *score)
 {
-    /* Rerun the scenario without each fault in turn. If no single fault is necessary, test whether
-     * the harm disappears without any faults. */
-    const struct scenario *scenario = &advice->scenario;
-    const struct fault_query any = {0};
-    bool *seen = allocate(scenario->item_count, sizeof *seen), any_fault = false;
-    const struct episode *outages; /* outages[0] is the startup election */
-    measures_episodes(run->measures, &outages);
-    for (const struct deed *fault = NULL; (fault = fault_next(run->cluster, &any, fault));) {
-        const struct item *entry = &scenario->items[fault->item];
-        /* Skip actions that are not causes. A heal only ends other faults. A forced campaign, a set
-         * timeout or a proposal before the first leader works only sets up the scenario. */
-        bool stages = action_does(fault->action, EFFECT(HEALS)) ||
-                      (is_setup_entry(entry) && fault->began_ns <= outages[0].end_ns);
-        if (seen[fault->item] || stages)
+    const struct goal *goal = &advice->trials.goal;
+    const struct score *before = advice->before.scores;
+    return (goal->harm == HARM_COUNT || harms_have(score->harms, goal->harm)) &&
+           score->amount >= before->amount - before->amount / 3;
+}
+
+/* Returns true if the `kept` faults alone do clearly less harm. Other seeds must agree, because
+ * leaving out any fault also changes the run's random numbers. */
+static bool are_too_few_faults(struct advice *advice, const bool *kept)
+{
+    struct fix alone = {.variant = {.without = WITHOUT_ANY_FAULT, .kept = kept},
+                        .traits = REMOVES_FAULTS | MOVES_LEADER};
+    trials_run(&advice->trials, &alone.variant, 1);
+    if (!alone.variant.scores->decided || reproduces_problem(advice, alone.variant.scores))
+        return false;
+    trials_run(&advice->trials, &alone.variant, advice->before.tried);
+    return judge_fix(&advice->trials, &advice->before, &alone).level != LEVEL_SAME;
+}
+
+/* Reruns this seed with the `kept` faults and each of the `others` in turn. `others` has the first
+ * fault of each entry, or NULL. */
+static void find_sufficient_faults(const struct explain *explain, struct advice *advice, bool *kept,
+                                   const struct deed *const *others, uint64_t budget)
+{
+    bool all_tested = true;
+    for (uint32_t i = 0; i < advice->scenario.item_count; i++) {
+        struct trial_variant alone = {.without = WITHOUT_ANY_FAULT, .kept = kept};
+        if (!others[i])
             continue;
-        seen[fault->item] = any_fault = true;
-        if (is_harm_gone_in_variant(advice, (struct trial_variant){.without = fault->item + 1},
-                                    budget))
-            add_necessary_fault(explain, advice, fault, budget);
+        if (advice->trials.spent >= budget)
+            return;
+        kept[i] = true;
+        trials_run(&advice->trials, &alone, 1);
+        kept[i] = false;
+        all_tested &= alone.scores->decided;
+        if (alone.scores->decided && reproduces_problem(advice, alone.scores))
+            name_as_cause(explain, advice, others[i], "", &advice->sufficient);
     }
-    free(seen);
-    if (advice->necessary.count)
-        return;
+    advice->needs_several = all_tested && !advice->sufficient.count;
+}
+
+/* Tests whether the harm disappears without any faults. */
+static void rerun_without_faults(struct advice *advice, bool any_fault)
+{
     struct fix fault_free = {.variant.without = WITHOUT_ANY_FAULT,
                              .traits = REMOVES_FAULTS | MOVES_LEADER};
-
     if (any_fault)
         trials_run(&advice->trials, &fault_free.variant, advice->before.tried);
     enum level level = judge_fix(&advice->trials, &advice->before, &fault_free).level;
     advice->needs_faults = !advice->partly_known && level == LEVEL_GONE;
     advice->needs_no_fault =
         !any_fault || (level == LEVEL_SAME && fault_free.variant.scores[0].amount > 0);
+}
+
+void find_necessary_faults(const struct explain *explain, struct advice *advice,
+                           const struct run *run, uint64_t budget)
+{
+    const struct scenario *scenario = &advice->scenario;
+    const struct fault_query any = {0};
+    bool *seen = allocate(scenario->item_count, sizeof *seen), any_fault = false, any_other = false;
+    bool *kept = allocate(scenario->item_count, sizeof *kept);
+    const struct deed **others = allocate(scenario->item_count, sizeof(const struct deed *));
+    const struct episode *outages; /* outages[0] is the startup election */
+    measures_episodes(run->measures, &outages);
+    advice->preventions = (struct fixes){scenario, .run = run};
+    for (const struct deed *fault = NULL; (fault = fault_next(run->cluster, &any, fault));) {
+        const struct item *entry = &scenario->items[fault->item];
+        /* Skip actions that are not causes. A heal only ends other faults. A forced campaign, a set
+         * timeout or a proposal before the first leader works only sets up the scenario. */
+        bool stages = action_does(fault->action, EFFECT(HEALS)) ||
+                      (is_setup_entry(entry) && fault->began_ns <= outages[0].end_ns);
+        if (seen[fault->item])
+            continue;
+        kept[fault->item] = true;
+        if (stages)
+            continue;
+        seen[fault->item] = any_fault = true;
+        if (is_harm_gone_in_variant(advice, (struct trial_variant){.without = fault->item + 1},
+                                    budget)) {
+            add_necessary_fault(explain, advice, fault, budget);
+        } else if (!is_setup_entry(entry) && fault->action != entry->action->as_repair) {
+            kept[fault->item] = false;
+            others[fault->item] = fault;
+            any_other = true;
+        }
+    }
+    if (!advice->necessary.count)
+        rerun_without_faults(advice, any_fault);
+    if (any_other && !advice->is_ordinary_failover && !advice->partly_known &&
+        (advice->necessary.count ? are_too_few_faults(advice, kept) : advice->needs_faults))
+        find_sufficient_faults(explain, advice, kept, others, 2 * budget);
+    free(seen);
+    free(kept);
+    free((void *)others);
 }

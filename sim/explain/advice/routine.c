@@ -5,8 +5,10 @@
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
 
-/* A cost is reported if most of these seeds show it. The first seed decides whether to run them. */
+/* A cost is reported if most of these seeds show it. One is enough if the fix changes nothing. */
 enum { SEEDS = 3 };
+/* The leaders of this many topics crash in turn, each after the cluster has recovered. */
+enum { CRASHED_TOPICS_MAX = 4 };
 /* A server stays down for at least this long, so that waiting for it counts as a harm. */
 #define DOWN_LEAST_NS (3 * NS_PER_S)
 
@@ -32,20 +34,26 @@ static struct trial_variant plan_routine(const struct scenario *scenario, enum r
         if (strstr(scenario->text, str("\"%s\"", keys[i])))
             variant_add_override(&plan, "%s=null", keys[i]);
     uint64_t turn_ns = distribution_high(&scenario->startup) + pause_ns, turns = 1;
-    const char *step;
+    struct strs steps = {0};
     if (routine == ROUTINE_ROLLING_RESTART) {
-        down_ns = DOWN_LEAST_NS;
-        turn_ns += down_ns;
+        turn_ns += DOWN_LEAST_NS;
         turns = raft_set_count(of_brokers ? &scenario->brokers : &scenario->members.voters);
-        step = str("\"do\": \"stop\", \"node\": \"each:%s\", \"every\": \"%s\"",
-                   of_brokers ? "broker" : "controller", duration_write(turn_ns).text);
+        strs_add(&steps, str("{\"at\": \"%s\", \"do\": \"stop\", \"node\": \"each:%s\", "
+                             "\"every\": \"%s\", \"for\": \"%s\"}",
+                             duration_write(start_ns).text, of_brokers ? "broker" : "controller",
+                             duration_write(turn_ns).text, duration_write(DOWN_LEAST_NS).text));
     } else {
         turn_ns += down_ns;
-        step = str("\"do\": \"crash\", \"node\": \"%s\"",
-                   of_brokers ? str("partition-leader:%s/0", scenario->topic_names[0]) : "leader");
+        turns = of_brokers ? min_u64(scenario->layout.topic_count, CRASHED_TOPICS_MAX) : 1;
+        for (uint32_t i = 0; i < turns; i++)
+            strs_add(
+                &steps,
+                str("{\"at\": \"%s\", \"do\": \"crash\", \"node\": \"%s\", \"for\": \"%s\"}",
+                    duration_write(start_ns + i * turn_ns).text,
+                    of_brokers ? str("partition-leader:%s/0", scenario->topic_names[i]) : "leader",
+                    duration_write(down_ns).text));
     }
-    variant_add_override(&plan, "timeline=[{\"at\": \"%s\", %s, \"for\": \"%s\"}]",
-                         duration_write(start_ns).text, step, duration_write(down_ns).text);
+    variant_add_override(&plan, "timeline=[%s]", strs_join(steps, ", "));
     variant_add_override(&plan, "duration=%s", duration_write(start_ns + turns * turn_ns).text);
     return plan;
 }
@@ -55,8 +63,9 @@ static struct trial_variant plan_routine(const struct scenario *scenario, enum r
 static bool run_routine(struct trials *search, const struct scenario *scenario,
                         struct trial_variant *plan, uint32_t count)
 {
-    struct trials trials = {scenario, .goal.harm = HARM_COUNT, .seed = search->seed,
-                            .jobs = search->jobs, .event_limit = search->event_limit};
+    struct trials trials = {scenario, .goal = {HARM_COUNT, .of_routine = true},
+                            .seed = search->seed, .jobs = search->jobs,
+                            .event_limit = search->event_limit};
     plan->tried += !plan->tried;
     trials_run(&trials, plan, 1 + count);
     search->spent += trials.spent;
@@ -66,19 +75,52 @@ static bool run_routine(struct trials *search, const struct scenario *scenario,
     return true;
 }
 
+static uint64_t median_fault_wait_ns(const struct score *scores, uint32_t count, uint32_t group)
+{
+    uint64_t waits[SEEDS];
+    must(count <= SEEDS);
+    for (uint32_t i = 0; i < count; i++)
+        waits[i] = scores[i].fault_waits_ns[group];
+    return lower_median(waits, count);
+}
+
+/* A wait that doubles ranks first, then one that grows more, then a longer one. */
+static bool is_greater_cost(const struct routine_cost *a, const struct routine_cost *b)
+{
+    bool doubles = wait_doubles(a->wait_before_ns, a->wait_ns);
+    uint64_t growth_ns = a->wait_ns - min_u64(a->wait_ns, a->wait_before_ns);
+    uint64_t other_ns = b->wait_ns - min_u64(b->wait_ns, b->wait_before_ns);
+    if (doubles != wait_doubles(b->wait_before_ns, b->wait_ns))
+        return doubles;
+    return growth_ns != other_ns ? growth_ns > other_ns : a->wait_ns > b->wait_ns;
+}
+
+/* Returns true if a long wait differs between the runs. A shorter wait counts too, because one
+ * unlucky run without the fix could hide its cost. */
+static bool waits_differ(const struct score *before, const struct score *after)
+{
+    for (uint32_t group = 0; group < WAIT_GROUPS; group++) {
+        uint64_t a_ns = before->fault_waits_ns[group], b_ns = after->fault_waits_ns[group];
+        if (max_u64(a_ns, b_ns) > NS_PER_S &&
+            falls_by_a_tenth(max_u64(a_ns, b_ns), min_u64(a_ns, b_ns)))
+            return true;
+    }
+    return false;
+}
+
 struct routine_cost compare_routine_runs(const struct score *before, const struct score *after,
                                          uint32_t count)
 {
-    uint64_t waits[2][SEEDS];
+    struct routine_cost cost = {0};
     uint32_t old_harms = 0;
-    must(count <= SEEDS);
-    for (uint32_t i = 0; i < count; i++) {
-        old_harms |= harms_not_new_after(before[i].harms);
-        waits[0][i] = before[i].client_wait_ns;
-        waits[1][i] = after[i].client_wait_ns;
+    for (uint32_t group = 0; group < WAIT_GROUPS; group++) {
+        const struct routine_cost one = {.wait_before_ns =
+                                             median_fault_wait_ns(before, count, group),
+                                         .wait_ns = median_fault_wait_ns(after, count, group)};
+        cost = is_greater_cost(&one, &cost) ? one : cost;
     }
-    struct routine_cost cost = {.wait_before_ns = lower_median(waits[0], count),
-                                .wait_ns = lower_median(waits[1], count)};
+    for (uint32_t i = 0; i < count; i++)
+        old_harms |= harms_not_new_after(before[i].harms);
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         uint32_t runs = 0;
         for (uint32_t i = 0; i < count; i++)
@@ -111,7 +153,7 @@ bool harms_routines(struct advice *advice, struct fix *fix)
                        run_routine(&advice->trials, &changed, &after, count);
             *cost = ran ? compare_routine_runs(before->scores + 1, after.scores + 1, count)
                         : (struct routine_cost){0};
-            if (!cost->harms && !wait_doubles(cost->wait_before_ns, cost->wait_ns))
+            if (!ran || (!cost->harms && !waits_differ(before->scores + 1, after.scores + 1)))
                 break;
         }
     }

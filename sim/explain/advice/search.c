@@ -7,7 +7,6 @@
 
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
-#include "sim/explain/partitions.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
 #include "sim/study/batch/batch.h"
@@ -319,7 +318,8 @@ static void list_fix_combinations(struct search *search, const struct fix *first
     }
     for (size_t i = 0; i < seconds.count; i++)
         if (may_be_paired(&seconds.items[i], first) &&
-            !is_same_kind_of_fix(&seconds.items[i], first))
+            !is_same_kind_of_fix(&seconds.items[i], first) &&
+            !fixes_set_same_key(first, &seconds.items[i]))
             fix_add_pair(pairs, first, &seconds.items[i]);
     scenario_close(&changed);
 }
@@ -352,12 +352,6 @@ static void try_fix_combinations(struct search *search)
 
 /* ---- confirming ---- */
 
-static bool includes_kind(const struct fix *fix, const struct fix_kind *kind, uint64_t undone)
-{
-    return (fix->kind == kind && fix->undone == undone) ||
-           (fix->second == kind && fix->second_undone == undone);
-}
-
 /* Returns true if the fix is not worth advising beside the others, for one of these reasons:
  * - a fix of the same kind is already advised;
  * - the fix combines two fixes, and does no better than one of them alone;
@@ -366,8 +360,7 @@ static bool is_fix_redundant(const struct fixes *fixes, const struct fix *fix)
 {
     for (size_t i = 0; i < fixes->count; i++) {
         const struct fix *other = &fixes->items[i];
-        bool shares = includes_kind(fix, other->kind, other->undone) ||
-                      (other->second && includes_kind(fix, other->second, other->second_undone));
+        bool shares = fixes_share_a_kind(fix, other);
         bool does_as_much = !other->second && is_safe_improvement(&other->judgement) &&
                             other->judgement.level <= fix->judgement.level &&
                             other->judgement.left >= fix->judgement.left;
@@ -652,19 +645,48 @@ static void confirm_fixes(struct search *search)
  * there are many ways around one problem. */
 static void add_conditions_as_causes(struct advice *advice)
 {
-    for (size_t i = 0; i < advice->fixes.count && !advice->is_ordinary_failover; i++) {
+    for (size_t i = 0; i < advice->fixes.count; i++) {
         struct fix *fix = &advice->fixes.items[i];
         bool is_best = i == 0 && (fix->helps || fix->misses);
-        fix->undoes_cause =
-            fix->works && fix->judgement.level == LEVEL_GONE && fix->condition && !fix->second &&
-            (is_best || fix->traits & REMOVES_FAULTS || fix->effort == EFFORT_SETTING);
-        if (!fix->undoes_cause)
+        bool is_cause = fix->works && fix->judgement.level == LEVEL_GONE && fix->condition &&
+                        !fix->second &&
+                        (is_best || fix->traits & REMOVES_FAULTS || fix->effort == EFFORT_SETTING);
+        if (!is_cause)
             continue;
+        fix->undoes_cause = !advice->is_ordinary_failover; /* the text then names no cause */
         if (advice->needs_faults && !advice->necessary.count)
             strs_add(&advice->necessary, "the faults");
         if (!strstr(strs_join(advice->necessary, "\n"), fix->condition))
             strs_add(&advice->necessary, fix->condition);
     }
+}
+
+static bool is_part_of_advised_fix(const struct advice *advice, const struct fix *prevention)
+{
+    const char *set = prevention->variant.sets.items[0];
+    for (size_t k = 0; k < advice->fixes.count; k++) {
+        const struct fix *fix = &advice->fixes.items[k];
+        for (size_t i = 0; fix->helps && !fix->second && i < fix->variant.sets.count; i++)
+            if (strcmp(fix->variant.sets.items[i], set) == 0)
+                return true;
+    }
+    return false;
+}
+
+/* Reruns this seed without each named fault, unless an advised fix already removes it. Drops a
+ * removal that leaves an invalid scenario, as when another entry refers to the fault. */
+static void measure_preventions(struct advice *advice)
+{
+    struct fixes measured = {0};
+    for (size_t i = 0; i < advice->preventions.count && !advice->buggy; i++) {
+        struct fix *fix = &advice->preventions.items[i];
+        if (is_part_of_advised_fix(advice, fix))
+            continue;
+        trials_run(&advice->trials, &fix->variant, 1);
+        if (fix->variant.scores->decided)
+            *fix_add(&measured, fix->kind) = *fix;
+    }
+    advice->preventions = measured;
 }
 
 /* Returns the number of events that the search may simulate. Every node applies a record for each
@@ -720,10 +742,8 @@ void advice_find(const struct explain *explain, struct advice *advice)
         const struct score *before = advice->before.scores;
         advice->is_ordinary_failover = search.goal.harm == HARM_COUNT && before->ordinary &&
                                        before->decided && !before->missed &&
-                                       !exceeds_objective_limit(run) && !slow_replica(explain);
-        if (!advice->is_ordinary_failover)
-            find_necessary_faults(explain, advice, search.run,
-                                  search.budget / 100 * NECESSARY_SHARE);
+                                       !exceeds_objective_limit(run);
+        find_necessary_faults(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
     }
     if (advice->before.tried && !advice->buggy) {
         struct fixes singles = list_candidate_fixes(search.run, &advice->trials.goal);
@@ -733,6 +753,7 @@ void advice_find(const struct explain *explain, struct advice *advice)
         confirm_fixes(&search);
         add_conditions_as_causes(advice);
     }
+    measure_preventions(advice);
     run_free(search.run);
 }
 

@@ -660,36 +660,53 @@ static bool is_joined_by_another_fault(const struct fixes *fixes, const struct d
     return false;
 }
 
+/* Makes the fix end the fault after `length_ns`, and returns words such as "n2 after 4 s". */
+static const char *shorten_downtime(const struct fixes *fixes, struct fix *fix,
+                                    const struct deed *fault, uint64_t length_ns)
+{
+    struct strs names = {0};
+    fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault), duration_write(length_ns).text);
+    for (uint32_t id = 0; (id = raft_set_next(&fault->hit, id));)
+        strs_add(&names, fixes->scenario->nodes[id].name);
+    return str("%s after %s",
+               timeline_entry_of(fixes, fault)->turns > 1 ? "each server" : strs_and(names),
+               str_duration(length_ns));
+}
+
 /* Proposes to restart failed servers before the next fault. The alternative of removing a failed
  * server (propose_removing_dead_voters) may not be enough: a cluster that shrinks from three voters
  * to two still needs two votes. */
 static void propose_early_restarts(struct fixes *fixes)
 {
-    static const struct fix_kind restored = {
-        EFFORT_RESCUE, KEEPS_DATA, .does = "Start a failed server before another one fails"};
+    static const struct fix_kind restored = {EFFORT_RESCUE, KEEPS_DATA, .does = ""};
     const struct scenario *scenario = fixes->scenario;
     struct fix *fix = fix_add(fixes, &restored);
+    struct strs absent = {0}, restarts = {0};
     for (uint32_t id = 0; (id = raft_set_next(&scenario->members.voters, id));)
-        if (!fixes->run->cluster->nodes[id]->incarnation)
+        if (!fixes->run->cluster->nodes[id]->incarnation) {
             fix_set(fix, "cluster.overrides%s.start=0s", path_key(scenario->nodes[id].name));
+            strs_add(&absent, scenario->nodes[id].name);
+        }
     for (const struct deed *fault = NULL;
          (fault = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), fault));) {
         uint64_t at_ns = reaction_time_ns(fixes, fault->began_ns);
         if (at_ns && at_ns < fault_end_ns(fault) && !action_destroys(fault->action) &&
-            is_joined_by_another_fault(fixes, fault))
-            fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault),
-                    duration_write(round_up(at_ns - fault->began_ns, 2)).text);
+            is_joined_by_another_fault(fixes, fault) &&
+            !changes_key(fix, str("%s.for", entry_path_of(fixes, fault))))
+            strs_add(&restarts,
+                     shorten_downtime(fixes, fix, fault, round_up(at_ns - fault->began_ns, 2)));
     }
+    fix->does = str_capital(JOIN(
+        ", and ", IF(absent.count, "start %s together with the other servers", strs_and(absent)),
+        IF(restarts.count, "restart %s of downtime", strs_and(restarts))));
 }
 
 /* Proposes to replace a lost machine before the next fault. The empty replacement must join as a
  * new member. */
 static void propose_replacing_lost_machines(struct fixes *fixes)
 {
-    static const struct fix_kind replaced = {
-        EFFORT_RESCUE, KEEPS_DATA,
-        .does = "Replace a lost machine before another one fails: remove the old member, then add "
-                "the empty machine as a new member"};
+    static const struct fix_kind replaced = {EFFORT_RESCUE, KEEPS_DATA, .does = ""};
+    struct strs machines = {0};
     uint64_t step_ns = min_election_timeout_ns(fixes->options);
     struct fix *fix = fix_add(fixes, &replaced);
     set_operator_command(fix, real_system_commands(fixes).remove);
@@ -700,13 +717,16 @@ static void propose_replacing_lost_machines(struct fixes *fixes)
         if (!at_ns || at_ns >= fault_end_ns(fault) || raft_set_count(&fault->hit) != 1)
             continue;
         pin_fault_to_nodes_hit(fixes, fix, fault);
-        fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault),
-                duration_write(round_up(at_ns + step_ns - fault->began_ns, 3)).text);
+        strs_add(&machines, shorten_downtime(fixes, fix, fault,
+                                             round_up(at_ns + step_ns - fault->began_ns, 3)));
         if (!raft_set_has(&fixes->scenario->members.voters, id))
             continue;
         append_node_action_to_timeline(fixes, fix, at_ns, "remove-node", id);
         append_node_action_to_timeline(fixes, fix, at_ns + 2 * step_ns, "add-node", id);
     }
+    fix->does = str(
+        "Replace %s of downtime: remove the old member, then add the empty machine as a new member",
+        strs_and(machines));
 }
 
 /* Returns true if the cluster or a client had an outage between the fault's start and `at_ns`. */

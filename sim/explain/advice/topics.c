@@ -144,12 +144,12 @@ static const struct topic_row {
       .price = "each acknowledgement waits for a disk write"}},
     {IN_SYNC,
      -1,
-     {EFFORT_RISKY, 0,
+     {EFFORT_RISKY, RISKS_DATA,
       "Require one fewer in-sync replica: writes are then accepted with a smaller ISR",
       .price = "an acknowledged record may have fewer copies, and is lost if those replicas fail"}},
     {UNCLEAN,
      1,
-     {EFFORT_RISKY, 0,
+     {EFFORT_RISKY, RISKS_DATA,
       "Turn unclean elections on: an out-of-sync replica can then take over an offline partition",
       .price = "acknowledged records are lost if that replica does not have them"}},
 };
@@ -209,9 +209,10 @@ static void drop_unclean_requests(const struct fixes *fixes, struct fix *fix)
     }
 }
 
-/* Proposes one fix that adds `step` to the setting row->key of each topic that allows it. The fix
- * also adds brokers if the new replication factor needs them. */
-static void propose_topic_setting_change(struct fixes *fixes, const struct topic_row *row, int step)
+/* Proposes one fix that adds `step` to the setting row->key of each topic where the result is valid
+ * and at most `limit`. The fix also adds brokers if the new replication factor needs them. */
+static void propose_topic_setting_change(struct fixes *fixes, const struct topic_row *row, int step,
+                                         int limit)
 {
     static const char *const keys[] = {"replication_factor", "min_insync_replicas",
                                        "unclean_leader_election", "flush_each_record"};
@@ -224,7 +225,8 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
         const struct metadata_topic *topic = &scenario->topics[i];
         int value = adjusted_setting(topic, row->key, step);
-        if (value < 0 || (topic == scenario->offsets && !applies_to_offsets(row, value)))
+        if (value < 0 || value > limit ||
+            (topic == scenario->offsets && !applies_to_offsets(row, value)))
             continue;
         const struct short_text number = short_count((uint64_t)value);
         const char *word = value ? "true" : "false";
@@ -265,6 +267,17 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
         fix->own = strs_join(own, ", ");
 }
 
+/* Proposes the cheapest changes first: up to three replicas on the existing brokers, then more on
+ * them, and only then on new brokers. A topic with one replica may get two more at once. */
+static void propose_more_replicas(struct fixes *fixes, const struct topic_row *row)
+{
+    int brokers = (int)raft_set_count(&fixes->scenario->brokers);
+    const int limits[] = {brokers < 3 ? brokers : 3, brokers, METADATA_REPLICAS_MAX};
+    for (size_t i = 0; i < countof(limits); i++)
+        for (int step = 2; step > 0; step--)
+            propose_topic_setting_change(fixes, row, step, limits[i]);
+}
+
 /* Proposes changes to topic settings, partition election rules and broker timers. */
 void propose_topic_fixes(struct fixes *fixes)
 {
@@ -273,11 +286,10 @@ void propose_topic_fixes(struct fixes *fixes)
     propose_partition_election_rules(fixes);
     propose_more_offsets_replicas(fixes);
     for (const struct topic_row *row = topic_rows; row < topic_rows + countof(topic_rows); row++) {
-        /* For topics with a single replica, first propose two more, which gives the usual three.
-         * Other topics get only one more replica, below. */
         if (row->key == REPLICAS)
-            propose_topic_setting_change(fixes, row, 2);
-        propose_topic_setting_change(fixes, row, row->step);
+            propose_more_replicas(fixes, row);
+        else
+            propose_topic_setting_change(fixes, row, row->step, METADATA_REPLICAS_MAX);
     }
     propose_broker_timer_changes(fixes);
 }
@@ -296,10 +308,9 @@ static uint64_t measured_failover_ns(const struct fixes *fixes)
     return longest_ns ? min_u64(longest_ns, ordinary_ns) : ordinary_ns;
 }
 
-/* Proposes a request timeout in whole seconds. With half a failover, a client has left the old
- * leader when the new one is ready. With two failovers (`longer`), a request outlasts one. A client
- * timeout never deposes a leader, so the change is safe on any network. */
-static void propose_client_timeouts(struct fixes *fixes, bool longer)
+/* Proposes a request timeout of `seconds` to the clients for which that is `longer`, or else
+ * shorter. A client timeout never deposes a leader, so the change is safe on any network. */
+static void propose_client_timeout(struct fixes *fixes, bool longer, uint64_t seconds)
 {
     static const struct fix_kind kinds[] = {
         {EFFORT_NUMBER, 0,
@@ -309,9 +320,6 @@ static void propose_client_timeouts(struct fixes *fixes, bool longer)
          "Lengthen the clients' request timeout: the current timeout expires before the response "
          "arrives",
          "the clients' short request timeout", "clients wait longer for a dead server"}};
-    uint64_t failover_ns = measured_failover_ns(fixes);
-    uint64_t seconds =
-        longer ? 2 * failover_ns / NS_PER_S + 1 : max_u64(failover_ns / 2 / NS_PER_S, 1);
     const struct scenario *scenario = fixes->scenario;
     struct fix *fix = fix_add(fixes, &kinds[longer]);
     for (uint32_t i = 0; i < scenario->client_count; i++) {
@@ -366,7 +374,13 @@ void propose_client_fixes(struct fixes *fixes)
             fix_set(fix, "clients[%u].produce.acks=all", i);
     if (is_kafka(scenario))
         fix->own = "acks = all for the producer";
-    propose_client_timeouts(fixes, false);
-    propose_client_timeouts(fixes, true);
+    /* With half a failover, a client has left the old leader when the new one is ready. With two
+     * failovers, a request outlasts one, which may still be shorter than Kafka's default. */
+    uint64_t failover_ns = measured_failover_ns(fixes);
+    uint64_t patient_seconds = 2 * failover_ns / NS_PER_S + 1;
+    propose_client_timeout(fixes, false, max_u64(failover_ns / 2 / NS_PER_S, 1));
+    if (scenario->elector)
+        propose_client_timeout(fixes, false, patient_seconds);
+    propose_client_timeout(fixes, true, patient_seconds);
     propose_larger_producer_buffers(fixes);
 }

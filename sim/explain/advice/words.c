@@ -18,10 +18,33 @@ static const char *fault_free_run_text(const struct advice *advice)
                advice->before.scores[0].changes, str_duration(advice->scenario.duration_ns));
 }
 
+/* Names the causes if the necessary faults are not enough for the problem. */
+static const char *sufficient_causes_text(const struct advice *advice)
+{
+    const struct strs any = advice->sufficient;
+    struct strs all = {0};
+    /* If no fault is necessary, the first cause is "the faults". */
+    for (size_t i = advice->needs_faults; i < advice->necessary.count; i++)
+        strs_add(&all, advice->necessary.items[i]);
+    if (!all.count && advice->needs_several)
+        return "Cause: several faults. None of them does as much harm alone, and removing any one "
+               "is not enough.";
+    if (!all.count)
+        return str("Cause: %s. %s alone is enough for the problem.", strs_and(any),
+                   any.count > 1 ? "Each of these faults" : "That fault");
+    if (advice->needs_several)
+        return str("Cause: %s, together with several %sfaults.", strs_and(all),
+                   IF(!advice->needs_faults, "other "));
+    return str("Cause: %s, together with %s%s. No other fault is needed.", strs_and(all),
+               IF(any.count > 1, "any one of "), strs_and(any));
+}
+
 static const char *causes_text(const struct advice *advice)
 {
     const struct strs causes = advice->necessary;
     const char *label = advice->partly_known ? "Likely cause (not fully tested):" : "Cause:";
+    if (advice->sufficient.count || advice->needs_several)
+        return sufficient_causes_text(advice);
     if (causes.count == 1)
         return str("%s %s.", label, causes.items[0]);
     if (causes.count)
@@ -31,7 +54,7 @@ static const char *causes_text(const struct advice *advice)
         return "The run is too long for raftsim to find the cause by removing faults one at a "
                "time.";
     if (advice->needs_faults)
-        return "Cause: the combination of faults. Removing one alone does not reliably help.";
+        return "Cause: the faults. Removing any one of them is not enough.";
     if (advice->subject == SUBJECT_FAULT_FREE || advice->is_ordinary_failover)
         return "";
     return advice->needs_no_fault
@@ -43,9 +66,8 @@ static const char *causes_text(const struct advice *advice)
 const char *necessary_causes_text(const struct advice *advice)
 {
     if (!advice->before.tried || !advice->before.scores[0].decided ||
-        (advice->subject <= SUBJECT_BEGINNING &&
-         (advice->is_ordinary_failover ||
-          (!advice->necessary.count && !advice->scenario.item_count))))
+        (!advice->necessary.count && advice->subject <= SUBJECT_BEGINNING &&
+         (advice->is_ordinary_failover || !advice->scenario.item_count)))
         return "";
     return SENTENCES(IF(advice->subject == SUBJECT_CLIENT_ADDED,
                         "raftsim added a client that waits for its writes, and found a problem "
@@ -54,7 +76,27 @@ const char *necessary_causes_text(const struct advice *advice)
                      causes_text(advice));
 }
 
+const char *cause_paragraph(const struct explain *explain, const struct advice *advice)
+{
+    bool is_obvious = advice->is_ordinary_failover && advice->subject <= SUBJECT_BEGINNING;
+    return is_obvious && is_brief(explain) ? "" : necessary_causes_text(advice);
+}
+
 /* ---- the advice ---- */
+
+/* Says what the cluster did in a run with this harm. Beside a fix's gain, "did not survive the
+ * fault" would read as a contradiction. */
+static const char *harm_phrase(enum harm_id id)
+{
+    return id == HARM_not_survived ? "waited for a fault to end instead of failing over"
+                                   : harm_at(id)->predicate;
+}
+
+static const char *remaining_harm_text(const struct fix *fix)
+{
+    return IF(fix->judgement.left != HARM_COUNT, "A problem remains in most runs: the cluster %s.",
+              harm_phrase(fix->judgement.left));
+}
 
 /* Formats a value of the quantity that advice tries to reduce, as a duration or a count. */
 static const char *format_quantity_to_reduce(const struct goal *goal, uint64_t amount)
@@ -168,8 +210,7 @@ static const char *drawbacks_text(const struct fix *fix)
 {
     const char *cost = fix_price(fix);
     return SENTENCES(
-        IF(fix->judgement.left != HARM_COUNT, "Even with %s, most runs %s.", changes_phrase(fix),
-           harm_at(fix->judgement.left)->predicate),
+        remaining_harm_text(fix),
         IF(fix->still_misses.count, "It still misses %s.", strs_and(fix->still_misses)),
         IF(fix->breaks.count, "It breaks the check %s.", strs_and(fix->breaks)),
         IF(*cost, "Cost: %s.", cost));
@@ -340,8 +381,10 @@ static const char *routine_costs_text(const struct fix *fix)
                          harm_at(harms_first_in_table(cost->harms))->predicate, names[routine]));
         if (wait_doubles(cost->wait_before_ns, cost->wait_ns) ||
             (cost->harms && falls_by_a_tenth(cost->wait_ns, cost->wait_before_ns)))
-            strs_add(&sentences, str("In %s, clients then wait %s instead of %s.", names[routine],
-                                     str_span(cost->wait_ns), str_span(cost->wait_before_ns)));
+            strs_add(&sentences,
+                     str("In %s, clients then wait %s instead of %s.", names[routine],
+                         str_span(cost->wait_ns),
+                         cost->wait_before_ns ? str_span(cost->wait_before_ns) : "less than 1 s"));
     }
     return strs_join(sentences, " ");
 }
@@ -360,12 +403,11 @@ static const char *brief_effect_text(const struct advice *advice, const struct f
 static const char *brief_fix_text(const struct advice *advice, const struct fix *fix)
 {
     return SENTENCES(
-        brief_effect_text(advice, fix), evidence_text(fix),
-        IF(fix->judgement.left != HARM_COUNT, "Most runs still %s.",
-           harm_at(fix->judgement.left)->predicate),
+        brief_effect_text(advice, fix), evidence_text(fix), remaining_harm_text(fix),
         IF(fix->still_misses.count, "It still misses %s.", strs_and(fix->still_misses)),
         IF(fix->breaks.count, "It breaks %s.", strs_and(strs_first(fix->breaks, 1))),
-        routine_costs_text(fix), IF(fix->effort == EFFORT_RISKY, "Cost: %s.", fix_price(fix)));
+        routine_costs_text(fix),
+        IF(fix->effort == EFFORT_RISKY || fix->traits & RISKS_DATA, "Cost: %s.", fix_price(fix)));
 }
 
 static const char *full_fix_text(const struct advice *advice, const struct fix *fix)
@@ -445,7 +487,8 @@ static const char *objection_text(const struct fix *fix)
     if (fix->judgement.single_voter)
         return "But the cluster then has a single voter and cannot survive any failure.";
     if (fix->judgement.level != LEVEL_SAME && fix->judgement.added != HARM_COUNT)
-        return str("But more runs then %s.", harm_at(fix->judgement.added)->predicate);
+        return str("But another problem becomes more frequent: the cluster %s.",
+                   harm_phrase(fix->judgement.added));
     return fix->lengthens
                ? "The change prevents the elections, but clients wait for the old leader instead."
                : "But its shorter timeout may depose a healthy leader.";
@@ -457,9 +500,19 @@ static bool saves_data(const struct advice *advice, const struct fix *fix)
            !fix->second;
 }
 
-static void add_trade_off_line(const struct explain *explain, const struct advice *advice,
-                               const struct fix *fix, struct lines *lines)
+static bool repeats_trade_off(const struct fixes *shown, const struct fix *fix)
 {
+    for (size_t i = 0; i < shown->count; i++)
+        if (fixes_share_a_kind(fix, &shown->items[i]))
+            return true;
+    return false;
+}
+
+/* Appends the trade-off's line, and adds the fix to `shown`. */
+static void add_trade_off_line(const struct explain *explain, const struct advice *advice,
+                               const struct fix *fix, struct fixes *shown, struct lines *lines)
+{
+    *fix_add(shown, fix->kind) = *fix;
     lines_add(lines, "trade-off",
               SENTENCES(saves_data(advice, fix)
                             ? "Consider this only if data matters more than availability."
@@ -488,7 +541,8 @@ static bool is_essential_trade_off(const struct advice *advice, const struct fix
  * does not list the fix again, or NULL if there is no such fix. Settings that would have saved lost
  * data each get a line, and are not returned. */
 static const struct fix_kind *add_tempting_fixes(const struct explain *explain,
-                                                 const struct advice *advice, struct lines *lines)
+                                                 const struct advice *advice, struct fixes *shown,
+                                                 struct lines *lines)
 {
     const struct score *before = advice->before.scores;
     const struct fix *best = advice->fixes.items;
@@ -503,11 +557,11 @@ static const struct fix_kind *add_tempting_fixes(const struct explain *explain,
         bool steadies = fix->lengthens && before->changes >= 2 && !fix->variant.scores->changes;
         if (fix->helps && fix->lengthens)
             return NULL;
-        if (fix->helps || is_essential_trade_off(advice, fix) ||
+        if (fix->helps || repeats_trade_off(shown, fix) ||
             !(fix->loss || fix->fatal_zone || (gains && (trades || judgement->single_voter)) ||
               (steadies && judgement->level == LEVEL_SAME)))
             continue;
-        add_trade_off_line(explain, advice, fix, lines);
+        add_trade_off_line(explain, advice, fix, shown, lines);
         /* for lost data, keep looping to list every setting that would have saved it */
         if (!saves)
             return fix->kind;
@@ -518,13 +572,15 @@ static const struct fix_kind *add_tempting_fixes(const struct explain *explain,
 /* Appends the trade-offs that are always shown. With `conflict`, also appends the best fix that is
  * rejected only because it misses an objective. Returns false if there is no such line. */
 static bool add_essential_trade_offs(const struct explain *explain, const struct advice *advice,
-                                     bool conflict, struct lines *lines)
+                                     bool conflict, struct fixes *shown, struct lines *lines)
 {
     uint32_t count = lines->count;
     for (size_t i = 0; i < advice->fixes.count; i++) {
         const struct fix *fix = &advice->fixes.items[i];
-        if (is_essential_trade_off(advice, fix) || (conflict && fix->misses))
-            add_trade_off_line(explain, advice, fix, lines);
+        bool is_new = !repeats_trade_off(shown, fix);
+        if ((is_essential_trade_off(advice, fix) && (is_new || !fix->second)) ||
+            (conflict && fix->misses && is_new))
+            add_trade_off_line(explain, advice, fix, shown, lines);
         conflict &= !fix->misses;
     }
     return lines->count > count;
@@ -653,6 +709,26 @@ static bool compare_with_real_cluster(const struct run *run, struct lines *lines
     return true;
 }
 
+static void list_preventions(const struct explain *explain, const struct advice *advice,
+                             struct lines *lines)
+{
+    for (size_t i = 0; i < advice->preventions.count; i++) {
+        const struct fix *fix = &advice->preventions.items[i];
+        lines_add(lines, "prevent", str("%s. %s", fix->does, fix_effect_text(advice, fix)));
+        add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
+    }
+}
+
+static bool advises_shorter_timeout(const struct advice *advice)
+{
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        if (fix->helps && (fix->shortens || fix->effort == EFFORT_SHORTER))
+            return true;
+    }
+    return false;
+}
+
 struct lines advice_lines(const struct explain *explain, const struct advice *advice)
 {
     struct lines lines = {0};
@@ -693,7 +769,8 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
     }
     if (any)
         list_confirmed_fixes(explain, advice, &lines);
-    bool conflicts = add_essential_trade_offs(explain, advice, !(any && brief), &lines);
+    struct fixes shown = {0};
+    bool conflicts = add_essential_trade_offs(explain, advice, !(any && brief), &shown, &lines);
     if (!any && !safer && !conflicts && !advice->is_ordinary_failover)
         lines_add(&lines, "none", why_no_fix_text(advice));
     if (!(any && brief) && advice->objective_seeds)
@@ -703,13 +780,18 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
     if (advice->is_ordinary_failover)
         add_simulation_limits_line(explain, &lines);
     if (!brief)
-        list_unhelpful_fixes(advice, safer ? safer : add_tempting_fixes(explain, advice, &lines),
-                             &lines);
+        list_unhelpful_fixes(
+            advice, safer ? safer : add_tempting_fixes(explain, advice, &shown, &lines), &lines);
     else if (advice->trials.goal.harm == HARM_data_lost)
-        add_tempting_fixes(explain, advice, &lines);
+        add_tempting_fixes(explain, advice, &shown, &lines);
+    if (!is_brief(explain))
+        list_preventions(explain, advice, &lines);
     if (advice->why_not_shorter)
         lines_add(&lines, "not tried",
-                  str("Shorter server timeouts are not advised. %s",
+                  str("%s %s",
+                      advises_shorter_timeout(advice)
+                          ? "Shortening the other server timeouts is not advised."
+                          : "Shorter server timeouts are not advised.",
                       brief ? "Use -v to see why." : advice->why_not_shorter));
     if (advice->untried && advice->before.scores[0].decided) {
         lines_add(&lines, "not tried",

@@ -38,8 +38,7 @@ void list_settings_objects(struct fixes *fixes)
         add_object(fixes, str("clients[%d]", i), cJSON_GetArrayItem(clients, i), OF_CLIENT);
 }
 
-/* Returns true if the fix sets or deletes the key at `path`. */
-static bool changes_key(const struct fix *fix, const char *path)
+bool changes_key(const struct fix *fix, const char *path)
 {
     size_t size = strlen(path);
     for (size_t i = 0; i < fix->variant.sets.count; i++)

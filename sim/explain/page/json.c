@@ -111,7 +111,7 @@ static cJSON *routine_json(const struct routine_cost *cost)
     return OBJECT(
         KEY("adds", cost->harms ? harm_at(harms_first_in_table(cost->harms))->name : NULL),
         KEY("wait_ms", tree_of_ms(cost->wait_ns)),
-        KEY("wait_before_ms", tree_of_ms(cost->wait_before_ns)));
+        KEY_OR_NULL(cost->wait_before_ns, "wait_before_ms", value_ms(cost->wait_before_ns).number));
 }
 
 static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
@@ -120,27 +120,41 @@ static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct fix_result *judgement = &fix->judgement;
     const struct goal *goal = &advice->trials.goal;
-    cJSON *tree =
-        OBJECT(KEY("set", fix->variant.sets), KEY("own_names", or_null(fix->own)),
-               KEY("helps", fix->helps), KEY("setting", fix->is_setting),
-               KEY("same_faults", (bool)(!judgement->other_faults && !judgement->other_roles)),
-               KEY("does", fix->does), KEY("price", or_null(fix_price(fix))),
-               KEY("leaves", harm_name_or_null(judgement->left)),
-               KEY("adds", harm_name_or_null(judgement->added)), KEY("worse", fix->loss),
-               KEY_IF(fix->fatal_zone, "fatal_zone", fix->fatal_zone),
-               KEY_IF(fix->misses, "misses", fix->misses),
-               KEYS_OF(amount_keys("without", goal, problem_size_to_show(goal, after))),
-               KEYS_OF(amount_keys("without_before", goal, problem_size_to_show(goal, before))),
-               KEY("terms", after->terms), KEY("terms_before", before->terms),
-               KEY("group", groups[fix_group_of(fix)]),
-               KEY("rolling_restart", routine_json(&fix->routines[ROUTINE_ROLLING_RESTART])),
-               KEY("one_crash", routine_json(&fix->routines[ROUTINE_CRASH])));
+    cJSON *tree = OBJECT(
+        KEY("set", fix->variant.sets), KEY("own_names", or_null(fix->own)),
+        KEY("helps", fix->helps), KEY("setting", fix->is_setting),
+        KEY("same_faults", (bool)(!judgement->other_faults && !judgement->other_roles)),
+        KEY("does", fix->does), KEY("price", or_null(fix_price(fix))),
+        KEY("leaves", harm_name_or_null(judgement->left)),
+        KEY("adds", harm_name_or_null(judgement->added)), KEY("worse", fix->loss),
+        KEY_IF(fix->fatal_zone, "fatal_zone", fix->fatal_zone),
+        KEY_IF(fix->misses, "misses", fix->misses),
+        KEYS_OF(amount_keys("without", goal, after->json_size)),
+        KEYS_OF(amount_keys("without_before", goal, before->json_size)), KEY("terms", after->terms),
+        KEY("terms_before", before->terms), KEY("group", groups[fix_group_of(fix)]),
+        KEY("rolling_restart", routine_json(&fix->routines[ROUTINE_ROLLING_RESTART])),
+        KEY("one_crash", routine_json(&fix->routines[ROUTINE_CRASH])));
     if (!fix->helps)
         return tree;
     return ADD_KEYS(tree, KEY("seeds", judgement->seeds), KEY("seeds_better", judgement->better),
-                    KEYS_OF(amount_keys("median", goal, judgement->median)),
-                    KEYS_OF(amount_keys("median_before", goal, judgement->median_before)),
+                    KEYS_OF(amount_keys("median", goal, judgement->json_median)),
+                    KEYS_OF(amount_keys("median_before", goal, judgement->json_median_before)),
                     KEY("confirmed", (bool)(evidence_of(judgement) == EVIDENCE_CONFIRMED)));
+}
+
+static cJSON *tree_of_preventions(const struct advice *advice)
+{
+    const struct goal *goal = &advice->trials.goal;
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; i < advice->preventions.count; i++) {
+        const struct fix *fix = &advice->preventions.items[i];
+        cJSON_AddItemToArray(
+            list,
+            OBJECT(KEY("set", fix->variant.sets), KEY("does", fix->does),
+                   KEYS_OF(amount_keys("without", goal, fix->variant.scores->json_size)),
+                   KEYS_OF(amount_keys("without_before", goal, advice->before.scores->json_size))));
+    }
+    return list;
 }
 
 static void add_advice(const struct explain *explain, const struct advice *advice, cJSON *tree)
@@ -151,6 +165,7 @@ static void add_advice(const struct explain *explain, const struct advice *advic
     ADD_KEYS(tree, KEY("cause", or_null(necessary_causes_text(advice))),
              KEY("necessary", advice->necessary), KEY("ordinary", advice->is_ordinary_failover),
              KEY("advice_about", advice->staging.sets), KEY("advice", list),
+             KEY("sufficient", advice->sufficient), KEY("preventions", tree_of_preventions(advice)),
              KEY("advice_words", lines_to_json(advice_lines(explain, advice))),
              KEY("objective_seeds", advice->objective_seeds));
 }

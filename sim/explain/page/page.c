@@ -132,7 +132,7 @@ static void head(const struct explain *explain, const struct advice *advice)
                                  page->doc);
     notes_print(page->scenario, NULL, page->doc);
     action_notes_print(explain->run, page->doc);
-    paragraph(explain, necessary_causes_text(advice));
+    paragraph(explain, cause_paragraph(explain, advice));
     if (!is_brief(explain)) /* the next mention of the fault adds its times */
         map_clear(explain->named);
     paragraph(explain, summary_text(explain));

@@ -239,12 +239,15 @@ static uint64_t reported_wait_ns(const struct score *score)
     return score->client_wait_ns && !score->unended_ns ? score->client_wait_ns : score->wait_ns;
 }
 
-static bool has_only_producers(const struct scenario *scenario)
+/* Like score->wait_ns, but with the outages of partitions that no client used, and without a
+ * producer's wait for its first acknowledgement. */
+static uint64_t longest_stall_ns(const struct run *run, const struct score *score)
 {
-    for (uint32_t i = 0; i < scenario->client_count; i++)
-        if (scenario->clients[i].kind != CLIENT_PRODUCES)
-            return false;
-    return scenario->client_count > 0;
+    if (!measures_of_topics(run->measures) || score->unended_ns)
+        return score->wait_ns;
+    return max_u64(max_u64(metric_ns(run, "produce.stall_ms"),
+                           run->scenario->consumer_count ? score->client_wait_ns : 0),
+                   metric_ns(run, "partition.longest_outage_ms"));
 }
 
 /* Returns the run's value of the quantity that advice tries to reduce: a count, or a time in ns. */
@@ -272,11 +275,9 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
     case GAUGE_LEADERLESS:
         return score->leaderless_ns;
     case GAUGE_WAIT:
-        /* This metric leaves out the wait for the first acknowledgement, which would hide a gain.
-         */
-        return has_only_producers(run->scenario) && !score->unended_ns
-                   ? metric_ns(run, "produce.stall_ms")
-                   : reported_wait_ns(score);
+        /* A trial's forced first leader can delay the first acknowledgement, with any fix. */
+        return goal->of_partitions ? min_u64(reported_wait_ns(score), longest_stall_ns(run, score))
+                                   : reported_wait_ns(score);
     case GAUGE_TERMS:
         return count_unnecessary_terms(run);
     case GAUGE_CATCH_UP:
@@ -287,6 +288,55 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
         break;
     }
     return 0;
+}
+
+/* Returns score.json_size, given the rest of the score. */
+static uint64_t json_size_of(const struct run *run, const struct goal *goal, struct score score)
+{
+    score.wait_ns = longest_stall_ns(run, &score);
+    score.client_wait_ns = 0;
+    if (score.decided && goal->harm == HARM_client_outage)
+        score.amount = measure_quantity_to_reduce(run, goal, &score);
+    return problem_size_to_show(goal, &score);
+}
+
+static uint32_t wait_group_of(const struct run *run, uint32_t partition)
+{
+    return (uint32_t)min_u64(run->scenario->layout.topic_of[partition], WAIT_GROUPS - 1);
+}
+
+/* Fills in score->fault_waits_ns. A run lists only its long waits, so a short one is known only
+ * if it is the longest of its group. A crash costs only each flow's first wait: later ones have
+ * other causes, such as slow disks. */
+static void score_waits_during_faults(const struct run *run, struct score *score)
+{
+    const struct service *service = measures_service(run->measures);
+    uint32_t partitions = run->scenario->layout.partition_count;
+    uint64_t longest_ns[WAIT_GROUPS] = {partitions ? 0 : score->client_wait_ns};
+    for (uint32_t i = 0; i < partitions; i++) {
+        const struct interval wait = partition_longest_wait(run->measures, i);
+        uint32_t group = wait_group_of(run, i);
+        longest_ns[group] = max_u64(longest_ns[group], wait.to_ns - wait.from_ns);
+    }
+    for (uint32_t group = 0; group < WAIT_GROUPS; group++)
+        score->fault_waits_ns[group] = longest_ns[group] < LONG_WAIT_NS ? longest_ns[group] : 0;
+    /* by flow: the fault of its previous wait */
+    const struct deed **previous =
+        allocate(flow_array_size(service) * FLOW_KINDS, sizeof(const struct deed *));
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF(CLIENT), &one);) {
+        const struct fault_query during = {.during = timespan(one.from_ns, one.to_ns)};
+        const struct deed *fault = fault_find(run->cluster, during);
+        size_t flow = (size_t)one.who.number * FLOW_KINDS + one.who.kind;
+        if (one.cold_start || !fault || (fault == previous[flow] && action_crashes(fault->action)))
+            continue;
+        previous[flow] = fault;
+        uint32_t group = is_client_commands_or_reads(one.who)
+                             ? 0
+                             : wait_group_of(run, flow_partition(service, one.who));
+        score->fault_waits_ns[group] =
+            max_u64(score->fault_waits_ns[group], outage_length_ns(&one));
+    }
+    free((void *)previous);
 }
 
 /* Measures a finished run's harms, outages and waits, so that runs can be compared. */
@@ -322,6 +372,9 @@ struct score score_of(const struct run *run, const struct goal *goal)
         score.decided &= run->findings[goal->finding].got.known;
     score.amount = score.decided ? measure_quantity_to_reduce(run, goal, &score) : 0;
     score.ordinary &= goal->gauge < GAUGE_TERMS || score.amount == 0;
+    score.json_size = json_size_of(run, goal, score);
+    if (goal->of_routine)
+        score_waits_during_faults(run, &score);
     return score;
 }
 

@@ -176,13 +176,23 @@ static bool was_only_a_repair(const struct trials *trials, const struct item *en
     return false;
 }
 
-/* Disables timeline entries by moving them past the end of the run. `without` is 1 + the index of
- * one entry, or WITHOUT_ANY_FAULT for all faults, or 0 for none. Also marks all entries as
- * optional, so that an entry that finds no target does not end the run. */
-static void disable_timeline_entries(struct scenario *scenario, const struct trials *trials,
-                                     uint32_t without)
+static bool is_left_out(const struct trials *trials, const struct trial_variant *variant,
+                        const struct item *entry)
 {
     const struct scenario *original = trials->scenario;
+    if (variant->without != WITHOUT_ANY_FAULT)
+        return variant->without && strcmp(entry->id, original->items[variant->without - 1].id) == 0;
+    for (uint32_t i = 0; variant->kept && i < original->item_count; i++)
+        if (variant->kept[i] && strcmp(entry->id, original->items[i].id) == 0)
+            return false;
+    return !is_setup_entry(entry);
+}
+
+/* Disables the entries that the variant leaves out, by moving them past the end of the run. Also
+ * marks all entries as optional, so that an entry that finds no target does not end the run. */
+static void disable_timeline_entries(struct scenario *scenario, const struct trials *trials,
+                                     const struct trial_variant *variant)
+{
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         struct item *entry = &scenario->items[i];
         /* Make the entry optional, unless the run's problem is an operator action that never
@@ -191,9 +201,7 @@ static void disable_timeline_entries(struct scenario *scenario, const struct tri
         entry->optional |= trials->goal.harm != HARM_step_unfinished;
         if (was_only_a_repair(trials, entry))
             entry->action = entry->action->as_repair;
-        if (without == WITHOUT_ANY_FAULT
-                ? is_setup_entry(entry)
-                : !without || strcmp(entry->id, original->items[without - 1].id) != 0)
+        if (!is_left_out(trials, variant, entry))
             continue;
         distribution_close(&entry->after);
         entry->after = (struct distribution){.a = NS_MAX / 2};
@@ -282,7 +290,7 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
     if (apply_variant(variant, trials->scenario, &scenario)) {
         uint64_t seed = prepare_trial(trials, number, &scenario);
         struct observed seen = {.fewest_voters = raft_set_count(&scenario.members.voters)};
-        disable_timeline_entries(&scenario, trials, variant->without);
+        disable_timeline_entries(&scenario, trials, variant);
         bool waits_longer = longest_timeout_ns(&scenario) > longest_timeout_ns(trials->scenario);
         run_execute(run, &scenario, seed,
                     &(struct run_options){.event_limit = trials->event_limit,

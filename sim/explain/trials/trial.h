@@ -23,7 +23,11 @@ struct goal {
     /* The explained run's election timeout. It sets the harm's limit in every score, so that a
      * longer timeout cannot hide the harm. */
     uint64_t timeout_ns;
+    bool
+        of_routine; /* the run is a rolling restart or a crash, so score.fault_waits_ns is wanted */
 };
+
+enum { WAIT_GROUPS = 8 };
 
 /* What a trial counts while its run is in progress. Only faults with an "at" time count. */
 struct observed {
@@ -42,6 +46,12 @@ struct score {
     uint32_t outweighed;
     /* the value of the quantity that advice tries to reduce; times are in ns */
     uint64_t amount;
+    /* The size of the problem in JSON. Unlike in the text, a wait there includes the outages of
+     * partitions that no client used. */
+    uint64_t json_size;
+    /* The clients' longest wait during a fault, by topic. Later topics share the last entry, and
+     * Raft's clients use the first. May be 0 if the wait was shorter than LONG_WAIT_NS. */
+    uint64_t fault_waits_ns[WAIT_GROUPS];
     uint64_t leaderless_ns, catch_up_ns;
     uint64_t client_wait_ns; /* the metric client.wait_ms, or 0 without a client */
     uint64_t wait_ns;    /* the longest time without service, even if no client was there to wait */
@@ -93,6 +103,7 @@ struct trial_variant {
     struct strs sets; /* PATH=VALUE */
     /* 1 + the index of a timeline entry to leave out, or WITHOUT_ANY_FAULT, or 0 */
     uint32_t without;
+    const bool *kept;     /* with WITHOUT_ANY_FAULT: true for each entry that stays, or NULL */
     struct score *scores; /* the scores of the first `tried` trials */
     size_t score_room;
     uint32_t tried;
