@@ -76,12 +76,10 @@ static void record_fencing(struct brokers_seen *seen, const struct cluster_state
         .at_ns = cluster->now_ns,
         .heard_ns = heard ? node->heard_ns : NS_MAX,
         .controller_elected_ns = elected_ns,
-
         .broker = (uint16_t)command->broker,
         .controller = (uint16_t)record->node,
         .old_controller =
             node_runs(cluster, command->broker) ? awaited_old_controller(seen, heartbeats) : 0,
-
         .reason = record->detail};
 }
 
@@ -218,6 +216,65 @@ static void store_event(void *state, const struct cluster_state *cluster,
     seen->events[seen->event_count++] = *record;
 }
 
+/* Returns the first change that deposed the broker since it last took over, or NULL. */
+static const struct isr_change *find_deposition(const struct isr_history *isr,
+                                                const struct isr_change *change, uint32_t broker,
+                                                uint16_t bit)
+{
+    const struct isr_change *first = NULL;
+    for (; change; change = change->took_over & bit ? NULL : isr_previous_change(isr, change))
+        if (change->agreed != broker)
+            first = change;
+    return first;
+}
+
+/* Returns the change since which the ISR has been below its minimum, or NULL. */
+static const struct isr_change *find_shrink_below_minimum(const struct isr_history *isr,
+                                                          const struct isr_change *change,
+                                                          const struct metadata_layout *layout)
+{
+    const struct isr_change *first = NULL;
+    for (; change && metadata_count(change->isr) <
+                         metadata_min_insync(layout, change->partition, change->factor);
+         change = isr_previous_change(isr, change))
+        first = change;
+    return first;
+}
+
+static void count_late_write(void *state, const struct cluster_state *cluster,
+                             const struct record *ack)
+{
+    struct brokers_seen *seen = state;
+    const struct metadata_layout *layout = &cluster->scenario->layout;
+    uint32_t partition = (uint32_t)ack->index;
+    uint16_t bit = metadata_bit(layout, partition, ack->node);
+    const struct isr_change *now = isr_at(seen->isr, partition, ack->at_ns);
+    if (!now || !(now->leading & bit))
+        return;
+    const struct isr_change *change = find_deposition(seen->isr, now, ack->node, bit);
+    bool deposed = change != NULL;
+    if (!deposed && produced_at(cluster->brokers, ack->value)->acks != ACKS_LEADER)
+        change = find_shrink_below_minimum(seen->isr, now, layout);
+    if (!change)
+        return;
+    for (size_t i = seen->late_count; i-- > 0 && seen->late[i].first_ns >= change->at_ns;) {
+        struct late_writes *one = &seen->late[i];
+        if (one->partition == partition && one->broker == ack->node && one->deposed == deposed) {
+            one->count++;
+            one->last_ns = ack->at_ns;
+            return;
+        }
+    }
+    seen->late = make_room(seen->late, &seen->late_room, seen->late_count + 1, sizeof *seen->late);
+    seen->late[seen->late_count++] = (struct late_writes){.changed_ns = change->at_ns,
+                                                          .first_ns = ack->at_ns,
+                                                          .last_ns = ack->at_ns,
+                                                          .count = 1,
+                                                          .broker = ack->node,
+                                                          .partition = partition,
+                                                          .deposed = deposed};
+}
+
 static void store_injected_message_drop(void *state, const struct cluster_state *cluster,
                                         const struct record *record)
 {
@@ -249,8 +306,11 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
                                               RAFT_MSG_BIT(ALTER_PARTITION)});
     cluster_subscribe(cluster,
                       KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_BROKER_FENCED,
-                            RECORD_REGISTRATION_REFUSED, RECORD_CACHE_LOST),
+                            RECORD_BROKER_UNFENCED, RECORD_TRUNCATED, RECORD_REGISTRATION_REFUSED,
+                            RECORD_CACHE_LOST),
                       (struct subscription){.observe = store_event, .state = seen});
+    cluster_subscribe(cluster, KINDS(RECORD_ACKED),
+                      (struct subscription){.observe = count_late_write, .state = seen});
     cluster_subscribe(cluster, KINDS(RECORD_LOST),
                       (struct subscription){.observe = store_injected_message_drop, .state = seen});
     cluster_subscribe(
@@ -273,6 +333,7 @@ void brokers_seen_close(struct brokers_seen *seen)
     deliveries_close(&seen->deliveries);
     free(seen->drops);
     free(seen->waits);
+    free(seen->late);
     free(seen->events);
     free(seen->fencings);
     free(seen->caches);

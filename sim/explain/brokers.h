@@ -34,6 +34,15 @@ struct cache_lost {
     uint32_t broker, partition;
 };
 
+/* The writes that a partition's leader still acknowledged after the controller had deposed it, or
+ * had shrunk the ISR below the size that those writes need. */
+struct late_writes {
+    uint64_t changed_ns; /* when the controller's metadata changed */
+    uint64_t first_ns, last_ns, count;
+    uint32_t broker, partition;
+    bool deposed;
+};
+
 /* The total time that Kafka records waited for one replica. If the replica is the leader, a wait
  * lasts from a record's arrival until it is stored. If it is the ISR's slowest follower, a wait
  * lasts from the leader's reply until the next fetch. Only waits between SLOW_NS and one second
@@ -70,11 +79,13 @@ struct brokers_seen {
     struct packed arrivals; /* [Kafka record number - 1]: when a broker last received that record */
     struct deliveries deliveries;
     struct record *drops; /* messages that the scenario dropped, oldest first */
-    /* Starts, crashes, fencings, lost page caches and each process's first refused registration,
-     * oldest first. */
+    /* Starts, crashes, fencings, unfencings, truncations, lost page caches and each process's first
+     * refused registration, oldest first. */
     struct record *events;
     size_t drop_count, drop_room, event_count, event_room;
     size_t fencing_count, fencing_room, cache_count, cache_room;
+    struct late_writes *late; /* oldest first */
+    size_t late_count, late_room;
     struct broker_wait *waits; /* oldest first */
     size_t wait_count, wait_room;
     struct raft_set waiting[AWAITS_RESTART + 1]; /* the brokers in each kind of wait */

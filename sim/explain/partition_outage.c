@@ -4,6 +4,7 @@
 #include "sim/observe/measure/partition_outage.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/explain/partitions.h"
 #include "sim/explain/summary.h"
@@ -110,6 +111,9 @@ static uint32_t agreement_with_verdict(const struct explain *explain, const stru
     if (!find_victim(sign, harm, &who) || who.kind != row->who.kind ||
         who.number != row->who.number || of_leader != (row->subject == OUTAGE_OF_PARTITION))
         return 0;
+    /* Of a series of waits, the longest is told. */
+    if (harm == HARM_client_outage && sign->count > 1)
+        return 1U + (row->to_ns > sign->began_ns && row->from_ns < sign->ended_ns);
     bool same_end = harm_at(harm)->kind == HARM_STATE ? row->ending == ENDED_NEVER
                                                       : row->to_ns == sign->ended_ns;
     return 1U + same_end + (outage_length_ns(row) == sign->length_ns);
@@ -146,14 +150,25 @@ bool has_partition_outage_over(const struct explain *explain, uint64_t least_ns)
     return run_partition_outages(explain->run, outages) && outages[0].length_ns > least_ns;
 }
 
-struct lines story_timeline(const struct explain *explain, const struct story *story)
+static struct interval story_period(const struct explain *explain, const struct story *story)
 {
     struct interval period = {story->outage.from_ns, story->outage.to_ns};
     const struct records_lost *lost = largest_loss_of_records(explain);
     if (lost && story->is_of_verdict && lost->partition == story->partition &&
         lost->from != lost->to)
         period.to_ns = max_u64(period.to_ns, lost->at_ns);
-    return partition_timeline(explain, story->partition, period);
+    return period;
+}
+
+struct lines story_timeline(const struct explain *explain, const struct story *story)
+{
+    return partition_timeline(explain, story->partition, story_period(explain, story),
+                              LABEL_WITH_TIME);
+}
+
+const char *story_faults_text(const struct explain *explain, const struct story *story)
+{
+    return partition_faults_text(explain, story->partition, story_period(explain, story));
 }
 
 /* ---- in words ---- */
@@ -180,6 +195,28 @@ static bool had_stuck_leader(const struct explain *explain,
     return failover->cause == PARTITION_LOST_STUCK;
 }
 
+static const struct late_writes *find_late_writes(const struct explain *explain, uint32_t partition,
+                                                  struct interval period)
+{
+    const struct brokers_seen *seen = &explain->watch->brokers;
+    for (size_t i = 0; i < seen->late_count; i++)
+        if (seen->late[i].partition == partition && seen->late[i].changed_ns < period.to_ns &&
+            seen->late[i].last_ns > period.from_ns)
+            return &seen->late[i];
+    return NULL;
+}
+
+/* Returns the writes of a leader that went on after it was deposed in this failover, or NULL. */
+static const struct late_writes *find_deposed_leader(const struct explain *explain,
+                                                     const struct partition_episode *failover)
+{
+    uint64_t to_ns = failover->begin_ns + failover_length_ns(explain->run, failover);
+    const struct late_writes *late =
+        find_late_writes(explain, failover->partition,
+                         (struct interval){to_ns - downtime_ns(failover, to_ns), to_ns});
+    return late && late->deposed ? late : NULL;
+}
+
 /* Returns true if the text gives the length of the whole failover, as a verdict without a harm
  * does. Otherwise it gives the time without a working leader. */
 static bool tells_whole_failover(const struct explain *explain,
@@ -199,6 +236,9 @@ static const char *failover_phrase(const struct explain *explain,
     uint64_t to_ns = failover->begin_ns + length_ns;
     if (tells_whole_failover(explain, failover, is_harm))
         return str("got a new leader after %s%s", about, str_span(length_ns));
+    if (find_deposed_leader(explain, failover))
+        return str("had no working leader for %s%s, apart from a deposed one", about,
+                   str_span(downtime_ns(failover, to_ns)));
     return str("had no %sleader for %s%s",
                IF(had_stuck_leader(explain, failover, to_ns), "working "), about,
                str_span(downtime_ns(failover, to_ns)));
@@ -215,9 +255,12 @@ const char *story_title(const struct explain *explain, const struct story *story
     if (row->who.kind == FLOW_CONSUMER)
         return str("group %s received nothing from %s for %s",
                    consumer_group_name(explain, row->who), name, length);
-    return str("%s %s writes for %s", name,
-               row->subject == OUTAGE_OF_WRITES ? "was unavailable for" : "acknowledged no",
-               length);
+    if (row->subject != OUTAGE_OF_WRITES)
+        return str("%s acknowledged no writes for %s", name, length);
+    const struct late_writes *late =
+        find_late_writes(explain, story->partition, (struct interval){row->from_ns, row->to_ns});
+    return str("%s was unavailable for writes for %s%s", name, length,
+               IF(late, ", except that %s", late_writes_text(explain, late)));
 }
 
 static const char *story_outage_text(const struct explain *explain, const struct story *story)
@@ -227,14 +270,19 @@ static const char *story_outage_text(const struct explain *explain, const struct
         row->subject == OUTAGE_OF_PARTITION ? row->failover : NULL;
     uint64_t down_ns = failover ? downtime_ns(failover, row->to_ns) : outage_length_ns(row);
     const char *title = story_title(explain, story);
+    const struct late_writes *deposed = failover ? find_deposed_leader(explain, failover) : NULL;
+    const char *late_writes = IF(deposed, "%s.", late_writes_text(explain, deposed));
     if (failover && tells_whole_failover(explain, failover, story->is_of_verdict))
-        return str("At %s, %s. %s.", str_at(row->to_ns), title,
-                   down_ns ? str("It had no working leader for %s of that time", str_span(down_ns))
-                           : "The old leader kept working until then");
-    return SENTENCES(str("From %s to %s, %s.", str_at(row->to_ns - down_ns),
-                         row->ending == ENDED_NEVER ? "the end of the run" : str_at(row->to_ns),
-                         title),
-                     failover ? no_controller_text(explain, failover) : "");
+        return SENTENCES(
+            str("At %s, %s.", str_at(row->to_ns), title),
+            deposed   ? late_writes
+            : down_ns ? str("It had no working leader for %s of that time.", str_span(down_ns))
+                      : "The old leader kept working until then.");
+    const char *from = str_at(row->to_ns - down_ns);
+    const char *to = row->ending == ENDED_NEVER ? "the end of the run" : str_at(row->to_ns);
+    return SENTENCES(strcmp(from, to) == 0 ? str("At %s, %s.", from, title)
+                                           : str("From %s to %s, %s.", from, to, title),
+                     late_writes, failover ? no_controller_text(explain, failover) : "");
 }
 
 /* Names the longest outage that the story's partition had at another time. */
@@ -252,8 +300,8 @@ static const char *second_outage_text(const struct explain *explain, const struc
               str_at(second.outage.from_ns), story_title(explain, &second));
 }
 
-/* Counts the other partitions that had a failover, or else a write stall, and gives the range of
- * each one's longest. */
+/* Counts the other partitions that had an outage of their leader, or else a write stall, and gives
+ * the range of each one's longest. */
 static const char *other_partitions_text(const struct explain *explain, const struct story *story,
                                          bool of_failovers)
 {
@@ -280,10 +328,9 @@ static const char *other_partitions_text(const struct explain *explain, const st
     if (!of_failovers)
         return str("Writes to %s stalled for %s.", format_count_of_others(count, "partition"),
                    range);
-    return str("Another %s of %s%s.",
-               count == 1 ? "partition had a failover"
-                          : str("%s partitions had failovers", str_count(count)),
-               range, IF(unfinished, ", and the run ended before every leader was back"));
+    return str("In %s, the leader was lost, stuck or being replaced for %s%s.",
+               format_count_of_others(count, "partition"), range,
+               IF(unfinished, ", and the run ended before every leader was back"));
 }
 
 static const char *longest_waits_text(const struct explain *explain)
@@ -321,11 +368,16 @@ static const char *section_title(const struct explain *explain,
     return str("%s %s (%s to %s)", names,
                outage->episode
                    ? failover_phrase(explain, outage->episode, false, about)
-                   : str("acknowledged no writes for %s%s", about, str_span(outage->length_ns)),
+                   : str("%s writes for %s%s",
+                         partition_longest_wait(explain->run->measures, outage->partition).to_ns
+                             ? "acknowledged no"
+                             : "was unavailable for",
+                         about, str_span(outage->length_ns)),
                str_at(from_ns), str_at(outage->to_ns));
 }
 
-struct outage_sections describe_partition_outages(const struct explain *explain)
+struct outage_sections describe_partition_outages(const struct explain *explain,
+                                                  enum row_labels labels)
 {
     struct outage_sections all = {0};
     all.count = run_partition_outages(explain->run, all.outages);
@@ -333,8 +385,8 @@ struct outage_sections describe_partition_outages(const struct explain *explain)
     for (uint32_t i = 0; i < all.described; i++) {
         const struct partition_outage *outage = &all.outages[i];
         all.titles[i] = section_title(explain, outage);
-        all.lines[i] = partition_timeline(explain, outage->partition,
-                                          (struct interval){outage->from_ns, outage->to_ns});
+        all.lines[i] = partition_timeline(
+            explain, outage->partition, (struct interval){outage->from_ns, outage->to_ns}, labels);
     }
     return all;
 }

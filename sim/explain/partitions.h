@@ -8,6 +8,10 @@
 #include "sim/observe/measure/partition_log.h"
 #include "sim/observe/measure/partition_outage.h"
 
+/* The label of a timeline's row is its time, or else its kind: "lost", "ISR", "session", "ended" or
+ * "event". */
+enum row_labels { LABEL_WITH_TIME, LABEL_WITH_KIND };
+
 /* The one outage that an explanation tells as a timeline. */
 struct story {
     bool found;
@@ -21,6 +25,8 @@ struct story partition_story(const struct explain *explain);
 const char *story_title(const struct explain *explain, const struct story *story);
 /* Dates the outage, and sums up the other partitions and the clients' waits. */
 const char *story_summary(const struct explain *explain, const struct story *story);
+/* Names the faults in the story's timeline. */
+const char *story_faults_text(const struct explain *explain, const struct story *story);
 struct lines story_timeline(const struct explain *explain, const struct story *story);
 /* Says how often a healthy partition leader was replaced or re-elected, if any was. */
 const char *spurious_elections_summary(const struct explain *explain);
@@ -36,7 +42,8 @@ struct outage_sections {
     const char *titles[PARTITION_OUTAGES_SHOWN];
     struct lines lines[PARTITION_OUTAGES_SHOWN];
 };
-struct outage_sections describe_partition_outages(const struct explain *explain);
+struct outage_sections describe_partition_outages(const struct explain *explain,
+                                                  enum row_labels labels);
 /* An open failover counts up to the end of the run. */
 uint64_t failover_length_ns(const struct run *run, const struct partition_episode *failover);
 /* Returns true if the worst partition outage lasted longer than `least_ns`. */

@@ -11,12 +11,16 @@
 #include "sim/observe/measure/partition_log.h"
 #include "sim/show/ending.h"
 
-enum { BRIEF_ROWS_MAX = 12, VERBOSE_ROWS_MAX = 60, FOLDED_MIN = 3 };
+enum { BRIEF_ROWS_MAX = 12, VERBOSE_ROWS_MAX = 60, FOLDED_MIN = 3, NAMED_FAULTS_MAX = 4 };
 #define NO_TIMELINE_PARTITION UINT32_MAX
 
 struct timeline_event {
     uint64_t at_ns;
     const char *text; /* one sentence without its full stop; NULL once it has been folded */
+    const char *kind; /* see enum row_labels */
+    uint32_t fault;   /* numbers the fault that begins or ends here; 0: none */
+    bool ends_fault;
+    bool essential; /* shown even in the middle of a long timeline */
 };
 
 struct timeline {
@@ -24,6 +28,8 @@ struct timeline {
     uint32_t partition;
     struct raft_set replicas; /* at any time of the run */
     struct interval period;
+    uint64_t outage_end_ns;
+    enum row_labels labels;
     struct timeline_event *events; /* belongs to the string scope */
     size_t count;
     bool named_session_timeout;
@@ -40,12 +46,25 @@ static bool overlaps(struct interval period, uint64_t from_ns, uint64_t to_ns)
 }
 
 /* Events of one instant keep the order in which they are added. Ignores an empty text. */
+static void add_event(struct timeline *timeline, struct timeline_event event)
+{
+    if (!*event.text)
+        return;
+    if (!event.kind)
+        event.kind = event.at_ns == timeline->outage_end_ns ? "ended" : "event";
+    timeline->events = str_scope_grow(timeline->events, timeline->count, sizeof *timeline->events);
+    timeline->events[timeline->count++] = event;
+}
+
+static void add_of_kind(struct timeline *timeline, const char *kind, uint64_t at_ns,
+                        const char *text)
+{
+    add_event(timeline, (struct timeline_event){.at_ns = at_ns, .text = text, .kind = kind});
+}
+
 static void add(struct timeline *timeline, uint64_t at_ns, const char *text)
 {
-    if (!*text)
-        return;
-    timeline->events = str_scope_grow(timeline->events, timeline->count, sizeof *timeline->events);
-    timeline->events[timeline->count++] = (struct timeline_event){at_ns, text};
+    add_of_kind(timeline, NULL, at_ns, text);
 }
 
 static const struct isr_change *state_at(const struct timeline *timeline, uint64_t at_ns)
@@ -75,46 +94,71 @@ static bool concerns_partition(const struct timeline *timeline, const struct dee
     return !fault->partition_count;
 }
 
-static void add_fault(struct timeline *timeline, const struct deed *fault)
+static const char *fault_start_text(const struct explain *explain, const struct deed *fault,
+                                    bool lasts)
 {
-    const struct explain *explain = timeline->explain;
     if (action_does(fault->action, EFFECT(KILLS) | EFFECT(SHUTS_DOWN))) {
         const char *verb = ending_words(how_fault_ends_process(fault))->past;
         if (action_does(fault->action, EFFECT(SHUTS_DOWN)))
             verb = "got SIGTERM";
         else if (raft_set_count(&fault->hit) > 1 && strncmp(verb, "was ", 4) == 0)
             verb = str("were %s", verb + 4);
-        add(timeline, fault->began_ns,
-            str("%s %s%s", names_text(explain, &fault->hit), verb,
-                scenario_line_text(explain, fault)));
-        return;
+        return str("%s %s%s", names_text(explain, &fault->hit), verb,
+                   scenario_line_text(explain, fault));
     }
     const char *name = str_capital(fault_phrase_text(explain, fault));
-    bool is_request = action_does(fault->action, EFFECT(REASSIGNS) | EFFECT(ELECTS));
-    bool lasts = !is_request && deed_is_lasting(fault);
-    add(timeline, fault->began_ns,
-        str("%s %s", name,
-            is_request ? "was requested"
-            : lasts    ? "began"
-                       : "took place"));
-    if (lasts && !fault->running && covers(timeline, fault->ended_ns))
-        add(timeline, fault->ended_ns,
-            str("The %s%s ended", fault_noun(fault), scenario_line_text(explain, fault)));
+    if (action_does(fault->action, EFFECT(REASSIGNS) | EFFECT(ELECTS)))
+        return str("%s was requested", name);
+    return str("%s %s", name, lasts ? "began" : "took place");
 }
 
-/* Adds every fault of the period, and earlier reassignments, whose result is permanent. */
-static void add_faults(struct timeline *timeline)
+static bool hits_leader(const struct timeline *timeline, const struct deed *fault)
+{
+    const struct isr_change *state =
+        timeline->partition == NO_TIMELINE_PARTITION ? NULL : state_at(timeline, fault->began_ns);
+    return state && state->agreed && raft_set_has(&fault->hit, state->agreed);
+}
+
+static void add_fault(struct timeline *timeline, const struct deed *fault, uint32_t number)
+{
+    const struct explain *explain = timeline->explain;
+    bool lasts = deed_is_lasting(fault) &&
+                 !action_does(fault->action, EFFECT(KILLS) | EFFECT(SHUTS_DOWN) |
+                                                 EFFECT(REASSIGNS) | EFFECT(ELECTS));
+    bool on_leader = hits_leader(timeline, fault);
+    add_event(timeline, (struct timeline_event){.at_ns = fault->began_ns,
+                                                .text = fault_start_text(explain, fault, lasts),
+                                                .kind = on_leader ? "lost" : NULL,
+                                                .fault = number,
+                                                .essential = on_leader});
+    if (lasts && !fault->running && covers(timeline, fault->ended_ns))
+        add_event(timeline, (struct timeline_event){.at_ns = fault->ended_ns,
+                                                    .text = str("The %s%s ended", fault_noun(fault),
+                                                                scenario_line_text(explain, fault)),
+                                                    .fault = number,
+                                                    .ends_fault = true});
+}
+
+/* Advances to the next fault of the period, or earlier reassignment, whose result is permanent. */
+static bool next_fault(const struct timeline *timeline, size_t *next, struct deed *fault)
 {
     const struct cluster_state *cluster = timeline->explain->cluster;
-    for (size_t i = 0; i < cluster->deed_count;) {
-        struct deed fault;
-        i += deeds_join(cluster, i, &fault);
-        bool was_over = fault_end_ns(&fault) < timeline->period.from_ns &&
-                        !action_does(fault.action, EFFECT(REASSIGNS));
-        if (fault.began_ns <= timeline->period.to_ns && !was_over && !fault.no_effect &&
-            concerns_partition(timeline, &fault))
-            add_fault(timeline, &fault);
+    while (*next < cluster->deed_count) {
+        *next += deeds_join(cluster, *next, fault);
+        bool was_over = fault_end_ns(fault) < timeline->period.from_ns &&
+                        !action_does(fault->action, EFFECT(REASSIGNS));
+        if (fault->began_ns <= timeline->period.to_ns && !was_over && !fault->no_effect &&
+            concerns_partition(timeline, fault))
+            return true;
     }
+    return false;
+}
+
+static void add_faults(struct timeline *timeline)
+{
+    struct deed fault;
+    for (size_t next = 0; next_fault(timeline, &next, &fault);)
+        add_fault(timeline, &fault, (uint32_t)next);
 }
 
 /* ---- the controller and the brokers ---- */
@@ -176,16 +220,17 @@ static void add_fencing(struct timeline *timeline, const struct record *fenced)
     }
     if (!fencing || fencing->at_ns - session_renewed_ns(fencing) <
                         explain->page.scenario->elector_options.timeout_ns) {
-        add(timeline, fenced->at_ns, str("The controller fenced %s", broker));
+        add_of_kind(timeline, "session", fenced->at_ns, str("The controller fenced %s", broker));
         return;
     }
     uint64_t renewed_ns = session_renewed_ns(fencing);
-    add(timeline, fenced->at_ns,
-        str("%s's session expired, %s after %s%s", broker, str_span(fencing->at_ns - renewed_ns),
-            fencing->heard_ns < NS_MAX
-                ? "its last heartbeat"
-                : str("%s was elected controller", name_of(explain, fencing->controller)),
-            timeline->named_session_timeout ? "" : session_timeout_text(explain)));
+    add_of_kind(timeline, "session", fenced->at_ns,
+                str("%s's session expired, %s after %s%s", broker,
+                    str_span(fencing->at_ns - renewed_ns),
+                    fencing->heard_ns < NS_MAX
+                        ? "its last heartbeat"
+                        : str("%s was elected controller", name_of(explain, fencing->controller)),
+                    timeline->named_session_timeout ? "" : session_timeout_text(explain)));
     timeline->named_session_timeout = true;
     if (fencing->old_controller)
         add(timeline, fenced->at_ns,
@@ -262,6 +307,32 @@ static bool was_down(const struct brokers_seen *seen, uint32_t node, uint64_t at
     return down;
 }
 
+/* Returns true if the broker's current process was running and unfenced. */
+static bool was_unfenced(const struct brokers_seen *seen, uint32_t broker, uint64_t at_ns)
+{
+    bool unfenced = false;
+    for (size_t i = 0; i < seen->event_count && seen->events[i].at_ns <= at_ns; i++) {
+        const struct record *event = &seen->events[i];
+        if (event->kind == RECORD_BROKER_UNFENCED && event->peer == broker)
+            unfenced = true;
+        else if ((event->kind == RECORD_BROKER_FENCED && event->peer == broker) ||
+                 (event->kind == RECORD_CRASHED && event->node == broker))
+            unfenced = false;
+    }
+    return unfenced && !was_down(seen, broker, at_ns);
+}
+
+static bool had_unclean_candidate(const struct timeline *timeline, const struct isr_change *change)
+{
+    const struct explain *explain = timeline->explain;
+    const struct raft_set others = replicas_of(
+        explain, timeline->partition, change->replicas & (uint16_t) ~(change->isr | change->elr));
+    for (uint32_t id = 0; (id = raft_set_next(&others, id));)
+        if (was_unfenced(&explain->watch->brokers, id, change->at_ns))
+            return true;
+    return false;
+}
+
 static const char *no_successor_text(const struct timeline *timeline,
                                      const struct isr_change *change)
 {
@@ -271,7 +342,7 @@ static const char *no_successor_text(const struct timeline *timeline,
     return str(
         "No replica could be elected%s",
         IF(!metadata_topic(&explain->page.scenario->layout, timeline->partition)->unclean &&
-               metadata_count(change->isr | change->elr) < change->factor,
+               had_unclean_candidate(timeline, change),
            " (%s is false)",
            setting_name(explain, "unclean.leader.election.enable", "unclean_leader_election")));
 }
@@ -341,7 +412,7 @@ static void add_partition_changes(struct timeline *timeline)
          change && covers(timeline, change->at_ns); change = before) {
         before = previous(timeline, change);
         add(timeline, change->at_ns, election_text(timeline, before, change));
-        add(timeline, change->at_ns, isr_change_text(timeline, before, change));
+        add_of_kind(timeline, "ISR", change->at_ns, isr_change_text(timeline, before, change));
         add(timeline, change->at_ns, takeover_text(timeline, before, change));
     }
 }
@@ -358,9 +429,10 @@ static void prepend_first_state(struct timeline *timeline)
     for (size_t i = 0; i < timeline->count; i++)
         if (timeline->events[i].at_ns >= state->at_ns)
             first_ns = min_u64(first_ns, timeline->events[i].at_ns);
-    add(timeline, first_ns,
-        str("%s was the leader, and the ISR was %s", name_of(timeline->explain, state->agreed),
-            replica_names(timeline, state->isr)));
+    add_of_kind(timeline, "ISR", first_ns,
+                str("%s was the leader, and the ISR was %s",
+                    name_of(timeline->explain, state->agreed),
+                    replica_names(timeline, state->isr)));
     const struct timeline_event added = timeline->events[timeline->count - 1];
     memmove(timeline->events + 1, timeline->events, (timeline->count - 1) * sizeof added);
     timeline->events[0] = added;
@@ -384,16 +456,80 @@ static void add_failed_decisions(struct timeline *timeline)
     }
 }
 
-static void add_lost_records(struct timeline *timeline)
+const char *late_writes_text(const struct explain *explain, const struct late_writes *late)
+{
+    return str("%s %s acknowledged %s until %s", name_of(explain, late->broker),
+               late->deposed ? "still acted as the leader, and" : "still",
+               str_counted(late->count, "write"), str_at(late->last_ns));
+}
+
+/* A leader normally learns of a change within milliseconds, which only -v shows. */
+static bool shows_late_writes(const struct timeline *timeline, const struct late_writes *one)
+{
+    return one->partition == timeline->partition && covers(timeline, one->changed_ns) &&
+           (!is_brief(timeline->explain) || one->last_ns - one->changed_ns >= LONG_WAIT_NS);
+}
+
+static void add_late_writes(struct timeline *timeline)
+{
+    const struct brokers_seen *seen = &timeline->explain->watch->brokers;
+    for (size_t i = 0; i < seen->late_count; i++)
+        if (shows_late_writes(timeline, &seen->late[i]))
+            add_event(timeline, (struct timeline_event){
+                                    .at_ns = seen->late[i].first_ns,
+                                    .text = late_writes_text(timeline->explain, &seen->late[i]),
+                                    .essential = true});
+}
+
+/* Returns the first loss that begins in the period, from `*next` on. Later losses between the same
+ * brokers are added to it, because losses of other partitions split it into many entries. */
+static bool next_loss(const struct timeline *timeline, size_t *next, struct records_lost *loss)
 {
     const struct records_lost *losses;
     size_t count = measures_records_lost(timeline->explain->run->measures, &losses);
-    for (const struct records_lost *lost = losses; lost < losses + count; lost++)
-        if (lost->partition == timeline->partition && lost->from != lost->to &&
-            covers(timeline, lost->at_ns))
-            add(timeline, lost->at_ns,
-                str("%s's log lacked %s", name_of(timeline->explain, lost->to),
-                    str_counted(lost->count, "acknowledged record")));
+    *loss = (struct records_lost){0};
+    for (; *next < count; ++*next) {
+        const struct records_lost *one = &losses[*next];
+        if (one->partition != timeline->partition || one->from == one->to)
+            continue;
+        if (loss->count) {
+            if (one->from != loss->from || one->to != loss->to)
+                break;
+            loss->count += one->count;
+            loss->last_ns = one->last_ns;
+        } else if (covers(timeline, one->at_ns)) {
+            *loss = *one;
+        }
+    }
+    return loss->count > 0;
+}
+
+/* Returns when the old leader's log was next truncated after the loss, or 0. */
+static uint64_t truncation_ns(const struct timeline *timeline, const struct records_lost *loss)
+{
+    const struct brokers_seen *seen = &timeline->explain->watch->brokers;
+    for (size_t i = 0; i < seen->event_count; i++)
+        if (seen->events[i].kind == RECORD_TRUNCATED && seen->events[i].node == loss->from &&
+            seen->events[i].index == loss->partition && seen->events[i].at_ns >= loss->last_ns)
+            return seen->events[i].at_ns;
+    return 0;
+}
+
+static void add_lost_records(struct timeline *timeline)
+{
+    struct records_lost loss;
+    for (size_t next = 0; next_loss(timeline, &next, &loss);) {
+        const char *name = name_of(timeline->explain, loss.to);
+        uint64_t truncated_ns = truncation_ns(timeline, &loss);
+        add(timeline, loss.at_ns,
+            str("%s's log lacked %s", name, str_counted(loss.first_count, "acknowledged record")));
+        add(timeline, loss.last_ns,
+            IF(loss.count > loss.first_count, "%s's log lacked %s in all", name,
+               str_counted(loss.count, "acknowledged record")));
+        if (truncated_ns && covers(timeline, truncated_ns))
+            add(timeline, truncated_ns,
+                str("%s's log was truncated", name_of(timeline->explain, loss.from)));
+    }
 }
 
 /* ---- waits ---- */
@@ -462,21 +598,39 @@ static void add_delayed_replication(struct timeline *timeline, const struct deli
         add_delayed_message(timeline, last, last->stall.at_ns);
 }
 
-/* Leaves out waits for a broker that was down, which the broker's own rows explain. */
-static void add_stuck_record(struct timeline *timeline, const struct delivery *stuck)
+/* Of a wait for a broker that was down, adds the part after another broker was elected. The
+ * broker's own rows explain the rest. */
+static void add_wait_for_dead_broker(struct timeline *timeline, const struct delivery *stuck)
 {
     const struct explain *explain = timeline->explain;
-    uint64_t length_ns = stuck->to_ns - stuck->from_ns;
-    if (length_ns < LONG_WAIT_NS || !overlaps(timeline->period, stuck->from_ns, stuck->to_ns) ||
-        was_down(&explain->watch->brokers, stuck->broker, stuck->from_ns))
+    uint64_t from_ns = stuck->to_ns;
+    if (stuck->stage != DELIVERY_SENT && stuck->stage != DELIVERY_RECEIVED)
         return;
+    for (const struct isr_change *change = state_at(timeline, stuck->to_ns);
+         change && change->agreed && change->agreed != stuck->broker;
+         change = previous(timeline, change))
+        from_ns = max_u64(change->at_ns, stuck->from_ns);
+    uint64_t timeout_ns = explain->page.scenario->clients[stuck->client - 1].timeout_ns;
+    if (stuck->to_ns - from_ns >= LONG_WAIT_NS && covers(timeline, from_ns))
+        add(timeline, from_ns,
+            str("For %s, the producer still waited for the old leader %s%s",
+                str_span(stuck->to_ns - from_ns), name_of(explain, stuck->broker),
+                IF(stuck->to_ns - stuck->sent_ns >= timeout_ns, " (%s is %s)",
+                   setting_name(explain, "request.timeout.ms", "produce.timeout"),
+                   str_duration(timeout_ns))));
+}
+
+static void add_stuck_record(struct timeline *timeline, const struct delivery *stuck)
+{
+    uint64_t length_ns = stuck->to_ns - stuck->from_ns;
+    if (length_ns < LONG_WAIT_NS || !overlaps(timeline->period, stuck->from_ns, stuck->to_ns))
+        return;
+    if (was_down(&timeline->explain->watch->brokers, stuck->broker, stuck->from_ns)) {
+        add_wait_for_dead_broker(timeline, stuck);
+        return;
+    }
     const char *place = stuck_record_text(timeline, stuck);
     add(timeline, stuck->from_ns, IF(*place, "For %s, %s", str_span(length_ns), place));
-    if (stuck->stage == DELIVERY_STORING && has_controller(explain->run))
-        add(timeline, stuck->from_ns,
-            str("Heartbeats do not use that disk, so the controller does not notice until %s is "
-                "stopped",
-                name_of(explain, stuck->broker)));
     add_delayed_replication(timeline, stuck);
 }
 
@@ -633,6 +787,23 @@ static void include_earlier_losses_of_replicas(struct timeline *timeline)
     timeline->period.from_ns = from_ns;
 }
 
+/* Widens the period to the last late write. A loss that grew after it began ends when the old
+ * leader's log is truncated. */
+static void include_late_writes(struct timeline *timeline)
+{
+    const struct brokers_seen *seen = &timeline->explain->watch->brokers;
+    uint64_t to_ns = timeline->period.to_ns;
+    for (size_t i = 0; i < seen->late_count; i++)
+        if (shows_late_writes(timeline, &seen->late[i]))
+            to_ns = max_u64(to_ns, seen->late[i].last_ns);
+    timeline->period.to_ns = to_ns;
+    struct records_lost loss;
+    for (size_t next = 0; next_loss(timeline, &next, &loss);)
+        if (loss.last_ns > loss.at_ns)
+            timeline->period.to_ns = max_u64(timeline->period.to_ns,
+                                             max_u64(loss.last_ns, truncation_ns(timeline, &loss)));
+}
+
 static int compare_events(const void *a, const void *b)
 {
     return compare_numbers(&((const struct timeline_event *)a)->at_ns,
@@ -658,46 +829,138 @@ static void fold_repetitions(struct timeline *timeline)
     }
 }
 
-/* Makes one row per millisecond with events. Leaves out the middle of a long timeline. */
-static struct lines rows_of(struct timeline *timeline)
+struct row {
+    size_t first, end; /* its events */
+    const char *text;
+    bool shown;
+};
+
+/* Marks the starts of the faults that end in this row. */
+static void require_starts_of_faults(struct timeline *timeline, const struct row *row)
 {
-    struct lines rows = {0}, shown = {0};
-    stable_sort(timeline->events, timeline->count, sizeof *timeline->events, compare_events);
-    fold_repetitions(timeline);
-    for (size_t i = 0; i < timeline->count; i++) {
-        const struct timeline_event *event = &timeline->events[i];
-        struct labelled_line *last = rows.count ? &rows.items[rows.count - 1] : NULL;
-        if (event->text && last && strcmp(last->label, str_at(event->at_ns)) == 0)
-            last->text = str("%s %s.", last->text, event->text);
-        else if (event->text)
-            lines_add(&rows, str_at(event->at_ns), str("%s.", event->text));
-    }
-    uint32_t most = is_brief(timeline->explain) ? BRIEF_ROWS_MAX : VERBOSE_ROWS_MAX;
-    if (rows.count <= most + 1)
-        return rows;
-    for (uint32_t i = 0; i < rows.count; i++)
-        if (i < most / 2 || i >= rows.count - most / 2)
-            lines_add(&shown, rows.items[i].label, rows.items[i].text);
-        else if (i == most / 2)
-            lines_add(&shown, "..", str("%s are left out.", str_counted(rows.count - most, "row")));
-    return shown;
+    for (size_t end = row->first; end < row->end; end++)
+        for (size_t i = 0; timeline->events[end].ends_fault && i < end; i++)
+            timeline->events[i].essential |=
+                timeline->events[i].fault == timeline->events[end].fault;
 }
 
-struct lines partition_timeline(const struct explain *explain, uint32_t partition,
-                                struct interval outage)
+/* Leaves out the middle of a long timeline, but for its essential rows. One row alone is never left
+ * out. */
+static void choose_rows(struct timeline *timeline, struct row *rows, size_t count)
+{
+    size_t half = (is_brief(timeline->explain) ? BRIEF_ROWS_MAX : VERBOSE_ROWS_MAX) / 2;
+    for (size_t i = count; i-- > 0;) {
+        rows[i].shown = i < half || i + half >= count;
+        for (size_t event = rows[i].first; event < rows[i].end; event++)
+            rows[i].shown |= timeline->events[event].essential;
+        if (!rows[i].shown)
+            continue;
+        require_starts_of_faults(timeline, &rows[i]);
+        if (i + 2 < count && rows[i + 2].shown && !rows[i + 1].shown) {
+            timeline->events[rows[i + 1].first].essential = true;
+            i += 2; /* That row may end a fault, so go over it again. */
+        }
+    }
+}
+
+static bool share_row(const struct timeline *timeline, const struct timeline_event *a,
+                      const struct timeline_event *b)
+{
+    return strcmp(str_at(a->at_ns), str_at(b->at_ns)) == 0 &&
+           (timeline->labels == LABEL_WITH_TIME || strcmp(a->kind, b->kind) == 0);
+}
+
+static void drop_folded_events(struct timeline *timeline)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < timeline->count; i++)
+        if (timeline->events[i].text)
+            timeline->events[kept++] = timeline->events[i];
+    timeline->count = kept;
+}
+
+/* Makes one row per millisecond with events. */
+static struct lines rows_of(struct timeline *timeline)
+{
+    struct lines lines = {0};
+    struct row *rows = NULL;
+    size_t count = 0, left_out = 0;
+    stable_sort(timeline->events, timeline->count, sizeof *timeline->events, compare_events);
+    fold_repetitions(timeline);
+    drop_folded_events(timeline);
+    for (size_t i = 0; i < timeline->count; i++) {
+        if (!count || !share_row(timeline, &timeline->events[i - 1], &timeline->events[i])) {
+            rows = str_scope_grow(rows, count, sizeof *rows);
+            rows[count++] = (struct row){.first = i, .text = ""};
+        }
+        rows[count - 1].text =
+            SENTENCES(rows[count - 1].text, str("%s.", timeline->events[i].text));
+        rows[count - 1].end = i + 1;
+    }
+    choose_rows(timeline, rows, count);
+    for (size_t i = 0; i < count; i++) {
+        const struct timeline_event *first = &timeline->events[rows[i].first];
+        if (!rows[i].shown) {
+            left_out++;
+            continue;
+        }
+        if (left_out)
+            lines_add(&lines, "..", str("%s are left out.", str_counted(left_out, "row")));
+        left_out = 0;
+        if (timeline->labels == LABEL_WITH_TIME)
+            lines_add(&lines, str_at(first->at_ns), rows[i].text);
+        else
+            lines_add(&lines, first->kind, str("%s: %s", str_at(first->at_ns), rows[i].text));
+    }
+    return lines;
+}
+
+/* Returns a timeline without events, whose period holds the outage and what belongs to it. */
+static struct timeline timeline_around(const struct explain *explain, uint32_t partition,
+                                       struct interval outage)
 {
     const struct metadata_layout *layout = &explain->page.scenario->layout;
-    struct timeline timeline = {.explain = explain, .partition = partition, .period = outage};
+    struct timeline timeline = {.explain = explain,
+                                .partition = partition,
+                                .period = outage,
+                                .outage_end_ns = outage.to_ns};
     for (uint32_t position = 0; position < layout->stride; position++)
         if (metadata_replica(layout, partition, position))
             raft_set_add(&timeline.replicas, metadata_replica(layout, partition, position));
     include_overlapping_outages(&timeline);
     include_earlier_losses_of_replicas(&timeline);
+    include_late_writes(&timeline);
+    return timeline;
+}
+
+const char *partition_faults_text(const struct explain *explain, uint32_t partition,
+                                  struct interval outage)
+{
+    const struct timeline timeline = timeline_around(explain, partition, outage);
+    struct strs names = {0};
+    struct deed fault;
+    uint64_t count = 0;
+    for (size_t next = 0; next_fault(&timeline, &next, &fault);)
+        if (++count <= NAMED_FAULTS_MAX)
+            strs_add(&names,
+                     fault_with_note_text(explain, &fault, str(", at %s", str_at(fault.began_ns))));
+    if (count > NAMED_FAULTS_MAX)
+        strs_add(&names, format_count_of_others(count - NAMED_FAULTS_MAX, "fault"));
+    return IF(count, "The timeline of %s includes %s.", partition_name_of(explain, partition),
+              strs_join(names, " and "));
+}
+
+struct lines partition_timeline(const struct explain *explain, uint32_t partition,
+                                struct interval outage, enum row_labels labels)
+{
+    struct timeline timeline = timeline_around(explain, partition, outage);
+    timeline.labels = labels;
     add_faults(&timeline);
     add_controller_outages(&timeline);
     add_broker_events(&timeline);
     add_failed_decisions(&timeline);
     add_partition_changes(&timeline);
+    add_late_writes(&timeline);
     add_lost_records(&timeline);
     add_ends_of_waits(&timeline);
     add_stuck_records(&timeline);

@@ -4,11 +4,17 @@
 #define SIM_EXPLAIN_TIMELINE_H
 
 #include "sim/base/interval.h"
-#include "sim/explain/words.h"
+#include "sim/explain/partitions.h"
 
 /* Lists what happened to the partition during an outage, and what had weakened it before. */
 struct lines partition_timeline(const struct explain *explain, uint32_t partition,
-                                struct interval outage);
+                                struct interval outage, enum row_labels labels);
+/* Returns a sentence that names the faults in that timeline, or "" if it has none. */
+const char *partition_faults_text(const struct explain *explain, uint32_t partition,
+                                  struct interval outage);
+/* Returns a clause such as "b1 still acted as the leader, and acknowledged 8 writes until 9.000 s".
+ */
+const char *late_writes_text(const struct explain *explain, const struct late_writes *late);
 /* Lists the beginnings and ends of the faults that were in effect during the period. */
 struct lines fault_timeline(const struct explain *explain, struct interval period);
 

@@ -52,7 +52,7 @@ const char *format_count_of_others(uint64_t count, const char *noun)
 
 const char *partition_name_of(const struct explain *explain, uint32_t partition)
 {
-    return str("%s", partition_name(explain->page.scenario, partition));
+    return partition_name(explain->page.scenario, partition);
 }
 
 const char *translated(const struct explain *explain, const char *format, ...)
@@ -245,11 +245,9 @@ const char *fault_with_times_text(const struct explain *explain, const struct de
     return fault_with_note_text(explain, fault, times);
 }
 
-bool is_fault_already_named(const struct explain *explain, const struct deed *fault)
+static bool is_fault_already_named(const struct explain *explain, const struct deed *fault)
 {
-    /* With -v and several faults in the run, each outage names its own fault. */
-    return explain->named && (is_brief(explain) || explain->cluster->deed_count == 1) &&
-           map_find(explain->named, fault->began_ns, fault->item + 1);
+    return explain->named && map_find(explain->named, fault->began_ns, fault->item + 1);
 }
 
 const char *because_of_fault_text(const struct explain *explain, const struct deed *fault)

@@ -64,7 +64,7 @@ tells "the reason for failed connections is named" "the certificate was rejected
 explain_timeline '{"at": "4s", "do": "partition", "sides": [["n1", "n2"], ["n3"]], "one_way": true}, {"at": "4s", "do": "crash", "node": "n1"}'
 tells "a one-way partition has its direction" "from n1 and n2 to n3"
 run_explain "$PWD/scenarios/kraft-data-disk-hangs.json"
-tells "a broker with a hung disk must be stopped" "until b1 is stopped"
+tells "a hung disk is named as the place where writes waited" "For 20 s, writes waited for b1's disk"
 
 # ---- the summary is about the outage in the headline ----
 

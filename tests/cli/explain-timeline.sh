@@ -14,7 +14,7 @@ crash() { printf '{"at": "%s", "do": "crash", "node": "%s", "for": "%s"}' "$@"; 
 explain_kafka '"partitions": 6' "$(crash 10s b1 40s), $(crash 15s b2 40s)" --set acks=1
 holds "a second crash is told, with the election of the dead broker" \
     says_like "b1 crashed .* b2 crashed .* b2 was elected, although it was down.* b2's session expired.* b3 was elected"
-holds "  the other partitions keep their own lengths" says_like "Another 3 partitions had failovers of [7-9][.0-9]* s to [0-9.]* s"
+holds "  the other partitions keep their own lengths" says_like "In 3 other partitions, the leader was lost, stuck or being replaced for [7-9][.0-9]* s to [0-9.]* s"
 holds "  the text fits 80 columns" fits
 explain_kafka '"partitions": 6' "$(crash 10s b1 40s), $(crash 15s b2 40s)" --set acks=1 --format json
 holds "  JSON lists apart the partitions that lost one leader but recovered at different times" \
@@ -84,6 +84,60 @@ explain_kafka '"partitions": 3' '{"at": "10s", "do": "drop", "kinds": ["produce_
     --set 'clients[0].at=c1' --set network.transport=messages
 holds "a wait for replies ends with the first acknowledgement" \
     says_like "For 25[.0-9]* s, b1's replies did not reach the producer.* acknowledged, after a wait of 25"
+
+explain_kafka '"partitions": 1, "replication_factor": 1' '{"at": "10s", "do": "cut", "from": "b1", "to": ["c1", "c2", "c3"], "both": true, "for": "40s"},
+    {"at": "11s", "do": "pause", "node": "b1", "for": "10s"}'
+holds "a fenced leader that acknowledges writes is not said to be absent" \
+    says_like "apart from a deposed one. b1 still acted as the leader, and acknowledged [0-9]+ writes until"
+
+explain_kafka '"partitions": 1' '{"at": "10s", "do": "cut", "from": "b1", "to": ["b2", "b3", "c1", "c2", "c3"], "both": true, "for": "25s"}' --set acks=1
+holds "a loss that grows is counted at its start and at its end, and told up to the truncation" \
+    says_like "b2's log lacked [0-9]{2} acknowledged records.* b1 still acted .* b2's log lacked [0-9]{3} acknowledged records in all.* b1's log was truncated"
+
+explain_kafka '"partitions": 1, "replication_factor": 2' '{"at": "10s", "do": "crash", "node": "b2"}, {"at": "25s", "do": "crash", "node": "b1"}'
+holds "unclean elections are not named if every replica is down" says "No replica could be elected."
+explain_kafka '"partitions": 1, "replication_factor": 2' "$(crash 10s b2 17s)"', {"at": "25s", "do": "crash", "node": "b1"}'
+tells "  but they are if a replica outside the ISR runs" "No replica could be elected (unclean.leader.election.enable is false)"
+
+explain_kafka '"partitions": 1' '{"at": "10s", "do": "disk-stall", "node": "b1", "for": "20s"}'
+holds "a stalled disk has no row on what the controller might notice" eval "says \"waited for b1's disk\" && lacks notice"
+
+explain_kafka '"partitions": 1, "min_insync_replicas": 2' '{"at": "10s", "do": "stop", "node": ["b2", "b3"], "for": "30s"}' --set 'clients[0].produce.every=7s'
+holds "a time without enough replicas is not called a time without acknowledgements" says_like "^WARN t/0 was unavailable for writes for"
+
+explain_kafka '"partitions": 1' '{"at": "10s", "do": "crash", "node": "b1", "power": true}'
+holds "a producer's wait for a dead leader is told after the election" \
+    says_like "b2 was elected.* the producer still waited for the old leader b1 .request.timeout.ms is 30 s."
+
+pauses=$(for at in 11 12 13 14 15 16 17 30 31 32 33; do printf '{"at": "%ss", "do": "pause", "node": "b3", "for": "100ms"},\n' "$at"; done)
+explain_kafka '"partitions": 1, "min_insync_replicas": 3' "$(crash 10s b2 30s), $pauses"'{"at": "24s", "do": "pause", "node": "b1", "for": "100ms"},
+    {"at": "26s", "do": "disk-slow", "node": "b3", "fsync": "20ms", "for": "14s"}'
+tells "a long timeline keeps a fault on the leader, and the start of a fault whose end it shows" \
+    "rows are left out" "24.000 s The process pause on b1" "26.000 s The disk slowdown on b3"
+
+explain_kafka '"partitions": 1' "$(crash 10s b1 20s)" --format json
+holds "JSON's gist names the fault" jq -e '.gist | contains("the crash of b1")' "$folder/out"
+holds "  and the rows of an outage are labelled by kind" \
+    jq -e '["lost", "ISR", "session", "ended"] - [.partition_outages[0].words[].what] == []' "$folder/out"
+
+plan flap '{"duration": "120s", "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "3ms"]}}, "elector": {"rebalance": "20s"},
+    "cluster": {"nodes": ["b1", "b2", "b3", "b4", "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"], "raft": {"preset": "kraft-4.3"}},
+    "topics": [{"name": "orders", "partitions": 4, "min_insync_replicas": 2}],
+    "clients": [{"produce": {"topic": "orders", "every": "200ms"}}, {"consume": {"topic": "orders", "group": "g1"}}],
+    "timeline": [{"at": "10s", "do": "flap", "node": "b1", "for": "60s", "down": "12s", "up": "6s"}, {"at": "40s", "do": "elect", "topic": "orders"},
+    {"at": "45s", "do": "disk-slow", "node": "b3", "for": "20s", "fsync": "200ms"}]}'
+"$program" explain "$folder/flap.json" --runs 1 --jobs 1 >"$folder/out"
+holds "of a series of outages, the longest is told" \
+    says_like "across [0-9]+ outages.* From [^,]*, group g1 received nothing from orders/. for ([0-9.]+ s).* and \1 for group g1"
+
+plan handover '{"duration": "25s", "seed": 3, "disk": {"fsync": {"uniform": ["1ms", "4ms"]}},
+    "network": {"transport": "tcp", "latency": {"lognormal": ["1ms", 0.2]}},
+    "cluster": {"nodes": ["b1", "b2", "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"], "raft": {"preset": "kraft-3.9"}},
+    "topics": [{"name": "t", "partitions": 1, "replication_factor": 2}],
+    "clients": [{"produce": {"topic": "t", "every": "5ms", "from": "10s", "acks": 1}}],
+    "timeline": [{"at": {"uniform": ["20s", "22s"]}, "do": "stop", "node": "partition-leader:t/0", "for": "4s"}]}'
+"$program" explain "$folder/handover.json" --runs 1 --jobs 1 >"$folder/out"
+holds "an outage within one millisecond is dated once" says_like "At [0-9.]+ s, t/0 had no"
 
 plan wait '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "clients": [{"propose": {"every": "250ms"}}],
     "timeline": [{"at": "3s", "do": "pause", "node": "follower", "for": "100ms"},

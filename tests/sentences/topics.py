@@ -40,7 +40,9 @@ def judge_text(trace, text):
         return
     title = Context(trace)
     for clause in " ".join("; ".join(filter(None, found.groups())).split()).split("; "):
-        yield clause, judge(title, clause)
+        # The verdict gives a metric. If a leader acknowledged late writes, the summary must repeat it and say so.
+        qualified = re.search(re.escape(clause) + r", (?:except that|apart from) .*?(?=\. )", " ".join(" ".join(paragraphs).split()) + " ")
+        yield clause, judge(title, qualified[0] if qualified else clause)
     summary = Context(trace)
     for paragraph in paragraphs:
         if paragraph.startswith("CAMPAIGNS"):

@@ -224,7 +224,10 @@ def elected(ctx, node, how):
 def nobody_elected(ctx, why):
     topic = ctx.trace.topic
     is_true = {None: True, "the replication factor is 1": topic["replication_factor"] == 1,
-               "unclean.leader.election.enable is false": not topic.get("unclean_leader_election")}[why]
+               "unclean.leader.election.enable is false": not topic.get("unclean_leader_election") and any(
+                   one["broker"] not in after["isr"] and not ctx.trace.is_down(one["broker"], ctx.at.high)
+                   and not ctx.trace.find("broker_fenced", one["at_ns"], ctx.at.high, broker=one["broker"])
+                   for _, after in ctx.changes() for one in ctx.trace.find("broker_unfenced", 0, ctx.at.high))}[why]
     return is_true and any(before["leader"] and not after["leader"] for before, after in ctx.changes())
 
 
@@ -254,13 +257,42 @@ def took_over(ctx, node):
     return ctx.now("partition_led", node=node, partition=ctx.partition)
 
 
-@checks("<n>'s log lacked <i> acknowledged records?")
+@checks("<n>'s log lacked <i> acknowledged records?(?: in all)?")
 def records_missing(ctx, node, records):
-    """The old leader must have stored that many records beyond the end of the new leader's log, or after its takeover."""
+    """Old leaders must by now have acknowledged that many records, and stored as many beyond the end of the new leader's log."""
     led = ctx.trace.find("partition_led", 0, ctx.at.high, node=node, partition=ctx.partition)[-1]
-    beyond = [one for one in ctx.trace.find("appended", partition=ctx.partition)
+    beyond = [one for one in ctx.trace.find("appended", 0, ctx.at.high, partition=ctx.partition)
               if one["node"] != node and one["offset"] >= led["end"] and one["term"] < led["term"]]
-    return records <= min(len(beyond), ctx.trace.result["metrics"]["data.lost"])
+    acked = [one for one in ctx.trace.find("acked", 0, ctx.at.high, partition=ctx.partition) if one["node"] != node]
+    return records <= min(len(beyond), len(acked), ctx.trace.result["metrics"]["data.lost"])
+
+
+@checks("<n>'s log was truncated")
+def log_truncated(ctx, node):
+    return ctx.now("truncated", node=node, partition=ctx.partition)
+
+
+def late_acks(ctx, node, until, deposed):
+    """Returns the broker's acknowledgements since the metadata deposed it, or else since the ISR became too small."""
+    partition, since = ctx.trace.number(ctx.name or ctx.told), None
+    led = ctx.trace.find("partition_led", 0, until.low, node=node, partition=partition)[-1]
+    for state in ctx.trace.find("partition_changed", 0, until.high, partition=partition):
+        if deposed and state["term"] > led["term"] and state["leader"] != node:
+            since = since or max(state["at_ns"], led["at_ns"])
+        elif not deposed:
+            since = (since or state["at_ns"]) if len(state["isr"]) < ctx.trace.topic["min_insync_replicas"] else None
+    return ctx.trace.find("acked", since, until.high, node=node, partition=partition) if since else []
+
+
+@checks("<n> still acknowledged <i> writes? until <t>")
+def acknowledged_late(ctx, node, writes, until, deposed=False):
+    acks = late_acks(ctx, node, until, deposed)
+    return len(acks) == writes and until.has(acks[-1]["at_ns"])
+
+
+@checks("<n> still acted as the leader, and acknowledged <i> writes? until <t>")
+def deposed_leader_acknowledged(ctx, node, writes, until):
+    return acknowledged_late(ctx, node, writes, until, deposed=True)
 
 
 # ---- timeline: waits ----
@@ -287,6 +319,14 @@ def requests_did_not_arrive(ctx, broker):
     return in_flight(ctx, "produce", to=broker) and not ctx.now("appended", node=broker, partition=ctx.partition)
 
 
+@checks(r"the producer still waited for the old leader <n>(?: \(request.timeout.ms is <d>\))?")
+def waited_for_old_leader(ctx, broker, timeout):
+    leader = ctx.trace.find("partition_changed", 0, ctx.at.low, partition=ctx.partition)[-1]["leader"]
+    return (leader not in (None, broker) and (not timeout or timeout.has(REQUEST_TIMEOUT))
+            and not ctx.now("appended", partition=ctx.partition)
+            and ctx.trace.find("sent", 0, ctx.at.high, "produce", to=broker))
+
+
 @checks("<n>'s replies did not reach the producer")
 def replies_did_not_arrive(ctx, broker):
     return in_flight(ctx, "produce_reply", node=broker)
@@ -311,7 +351,7 @@ def disk_stalled(ctx, broker):
                for one in ctx.trace.find("action_begin", 0, ctx.at.high, node=broker))
 
 
-@checks("writes waited for <n>'s disk", "Heartbeats do not use that disk, so the controller does not notice until <n> is stopped")
+@checks("writes waited for <n>'s disk")
 def waited_for_disk(ctx, broker):
     return disk_stalled(ctx, broker)
 
@@ -414,6 +454,11 @@ def dated_failover(ctx, at, name, wait):
     return new_leader(Context(ctx.trace, at=(None, at)), name, wait)
 
 
+@checks(r"At <t>, (?=\S+/\d+ (?:had|was|acknowledged) )<w>")
+def momentary_outage(ctx, at, outage):
+    return dated_outage(ctx, at, at, outage)
+
+
 @checks("<p> got a new leader after <d>")
 def new_leader(ctx, name, wait):
     ctx.told = name
@@ -429,41 +474,53 @@ def old_leader_kept_working(ctx, gap=None):
     return gap.low <= blocked and gap.low < until - since if gap else blocked < until - since
 
 
-@checks("<p> had no (?:working )?leader for (?:the last )?<d>")
-def had_no_leader(ctx, name, wait):
-    """The outage may begin after the failover. The leader that the metadata names may commit no new record during it."""
+def has_leaderless_period(ctx, name, wait, counts):
+    """The outage may begin after the failover. No new record whose append `counts` may be committed during it."""
     ctx.told, partition = name, ctx.trace.number(name)
 
     def was_served(since, until):
         new = {one["produced"] for one in ctx.trace.find("produced", since, until, partition=partition)}
         return any(new & {ack["produced"] for ack in ctx.trace.find("acked", one["at_ns"], until - SETTLE, node=one["node"])} and
-                   ctx.trace.find("partition_changed", 0, one["at_ns"], partition=partition)[-1]["leader"] == one["node"]
+                   counts(one)
                    for one in ctx.trace.find("appended", since + SETTLE, until, partition=partition))
 
     failovers = ctx.trace.outages("partition", name)
     periods = [*failovers, *((name, begin, until) for _, since, until in failovers
-                                                      for _, begin, _ in ctx.trace.outages("writes", name) if since < begin < until)]
+                             for _, begin, _ in ctx.trace.outages("writes", name) if since < begin < until)]
     return has_period(ctx, [one for one in periods if not was_served(*one[1:])], wait)
 
 
-@checks("<p> (?:acknowledged no|could not acknowledge) writes for (?:the last )?<d>")
+@checks("<p> had no (?:working )?leader for (?:the last )?<d>")
+def had_no_leader(ctx, name, wait):
+    return has_leaderless_period(ctx, name, wait, lambda append: True)
+
+
+@checks("<p> had no working leader for <d>, apart from a deposed one")
+def had_only_deposed_leader(ctx, name, wait):
+    def is_in_latest_epoch(append):
+        return append["term"] == ctx.trace.find("partition_changed", 0, append["at_ns"], partition=append["partition"])[-1]["term"]
+
+    return has_leaderless_period(ctx, name, wait, is_in_latest_epoch)
+
+
+@checks("<p> acknowledged no writes for (?:the last )?<d>")
 def acknowledged_nothing(ctx, name, wait):
-    ctx.told, partition = name, ctx.trace.number(name)
-    blocked = [one for one in ctx.trace.outages("writes", name)
-               if not ctx.trace.find("acked", one[1] + SETTLE, one[2] - SETTLE, partition=partition)]
-    return has_period(ctx, ctx.trace.producer_waits(partition) + blocked, wait)
+    ctx.told = name
+    return has_period(ctx, ctx.trace.producer_waits(ctx.trace.number(name)), wait)
 
 
-@checks("<p> was unavailable for writes for <d>")
-def was_unavailable(ctx, name, wait):
-    """A write that already waited may still complete, but none may succeed as quickly as usual."""
+@checks("<p> (?:was unavailable for|could not acknowledge) writes for (?:the last )?<d>(?:, except that <w> until <t>)?")
+def was_unavailable(ctx, name, wait, exception, last):
+    """A write that already waited may still complete, but none after the exception may succeed as quickly as usual."""
     ctx.told, partition = name, ctx.trace.number(name)
 
     def served_promptly(since, until):
         produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", since, until, partition=partition)}
         return any(one["at_ns"] - produced.get(one["produced"], 0) < SETTLE
-                   for one in ctx.trace.find("acked", since, until - SETTLE, partition=partition))
+                   for one in ctx.trace.find("acked", last.high if last else since, until - SETTLE, partition=partition))
 
+    if exception and not judge(ctx, f"{exception} until {last.low / SECOND:.3f} s"):
+        return False
     return has_period(ctx, [one for one in ctx.trace.outages("writes", name) if not served_promptly(*one[1:])], wait)
 
 
@@ -473,7 +530,7 @@ def client_was_not_served(ctx, total, outages):
     return any(total.has(sum(waits[i:i + (outages or 1)])) for i in range(len(waits)))
 
 
-@checks("<p> acknowledged no writes for <d> across <i> outages")
+@checks("<p> (?:acknowledged no|was unavailable for) writes for <d> across <i> outages")
 def acknowledged_nothing_repeatedly(ctx, name, total, outages):
     ctx.told = name
     waits = [one for one in ctx.trace.producer_waits(ctx.trace.number(name)) if one[1] - one[0] >= SECOND]
@@ -545,7 +602,7 @@ def other_partitions(ctx):
     return [name for i in range(ctx.trace.topic["partitions"]) if (name := f"{ctx.trace.topic['name']}/{i}") != ctx.told]
 
 
-@checks("Another (?:<i> )?partitions? had (?:a failover|failovers) of <d>(?: to <d>)?(?:, and the run <w> before every leader was back)?")
+@checks("In <i> other partitions?, the leader was lost, stuck or being replaced for <d>(?: to <d>)?(?:, and the run <w> before every leader was back)?")
 def other_failovers(ctx, *figures):
     *counts, ended = figures
     if bool(ended) != any(one[2] == ctx.trace.end for name in other_partitions(ctx) for one in ctx.trace.outages("partition", name)):

@@ -181,7 +181,7 @@ static void add_instant(struct explain *explain, struct watch *watch, cJSON *tre
 
 static cJSON *tree_of_partition_outages(const struct explain *explain)
 {
-    const struct outage_sections worst = describe_partition_outages(explain);
+    const struct outage_sections worst = describe_partition_outages(explain, LABEL_WITH_KIND);
     cJSON *list = cJSON_CreateArray();
     for (uint32_t i = 0; i < worst.described; i++)
         ADD_ITEM(list, OBJECT(KEY("title", worst.titles[i]),
@@ -198,12 +198,20 @@ static cJSON *tree_of_timeline(const struct explain *explain)
                   KEY("words", lines_to_json(story_timeline(explain, &story))));
 }
 
+/* On a terminal, the timeline below the summary names the faults. The gist must stand alone. */
+static const char *gist_text(const struct explain *explain)
+{
+    const char *summary = summary_text(explain);
+    const struct story story = partition_story(explain);
+    return SENTENCES(summary, story.found ? story_faults_text(explain, &story) : "");
+}
+
 static void add_run(const struct explain *explain, cJSON *tree)
 {
     const struct objective_answers objectives = run_objectives(explain->run);
     objectives_add_json(tree, &objectives);
     tree_add_harms(tree, explain->run);
-    ADD_KEYS(tree, KEY("headline", headline_text(explain)), KEY("gist", summary_text(explain)),
+    ADD_KEYS(tree, KEY("headline", headline_text(explain)), KEY("gist", gist_text(explain)),
              KEY("cut_off", or_null(stopped_early_text(explain))),
              KEY("settings", or_null(settings_caveat(explain->page.scenario))),
              KEY("caveat", or_null(transport_warning(explain->page.scenario, "--set"))),

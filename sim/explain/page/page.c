@@ -193,7 +193,7 @@ static void foot(const struct explain *explain)
 static void partitions(const struct explain *explain)
 {
     section(explain, "RECORDS LOST", lost_records_lines(explain));
-    const struct outage_sections worst = describe_partition_outages(explain);
+    const struct outage_sections worst = describe_partition_outages(explain, LABEL_WITH_TIME);
     const struct story story = partition_story(explain);
     if (story.found)
         story_section(explain, &story);

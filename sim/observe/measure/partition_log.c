@@ -77,10 +77,13 @@ static void count_lost(struct partition_logs *logs, const struct cluster_state *
     if (last && last->partition == lost.partition && last->from == lost.from &&
         last->to == lost.to) {
         last->count++;
+        last->first_count += lost.at_ns == last->at_ns;
+        last->last_ns = lost.at_ns;
         last->acks_1 &= lost.acks_1;
         return;
     }
-    lost.count = 1;
+    lost.count = lost.first_count = 1;
+    lost.last_ns = lost.at_ns;
     logs->losses =
         make_room(logs->losses, &logs->loss_room, logs->loss_count + 1, sizeof *logs->losses);
     logs->losses[logs->loss_count++] = lost;

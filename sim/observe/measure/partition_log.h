@@ -21,8 +21,8 @@ struct last_leader {
 /* Acknowledged records that a leader did not hold when it took over, or that were acknowledged by
  * one that had been replaced. */
 struct records_lost {
-    uint64_t at_ns;
-    uint64_t count;
+    uint64_t at_ns, last_ns;     /* when the first and the last of them went missing */
+    uint64_t count, first_count; /* in all, and at at_ns */
     uint32_t partition;
     uint16_t from, to; /* brokers: the leader before, and the one that lacks them */
     bool acks_1;       /* every one of these records was written with acks=1 */

@@ -47,6 +47,7 @@ static struct isr_change *get_or_add_change_at(struct isr_history *history, uint
         change.at_ns = now_ns;
         change.before = latest->change;
         change.metadata = false;
+        change.took_over = 0;
     }
     history->changes =
         make_room(history->changes, &history->room, history->count + 1, sizeof *history->changes);
@@ -63,6 +64,7 @@ static void copy_partition_metadata(struct isr_change *change, const struct clus
     change->isr =
         is->has_isr ? is->isr : metadata_all(brokers_of(cluster)->layout, change->partition);
     change->elr = is->elr;
+    change->replicas = is->replicas;
     change->factor = (uint8_t)metadata_factor(is);
     change->agreed = is->leader;
     change->reason = record->detail;
@@ -93,6 +95,7 @@ static void observe_leadership(struct isr_history *history, const struct cluster
         change->leading &= (uint16_t)~bit;
     } else {
         change->leading |= bit;
+        change->took_over |= bit;
         if (record->term >= latest->epoch) {
             latest->epoch = (uint32_t)record->term;
             latest->last_leader = (uint16_t)record->node;

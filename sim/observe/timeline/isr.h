@@ -11,7 +11,8 @@ struct isr_change {
     uint32_t partition;
     uint32_t before; /* 1 + the index of the partition's previous change; 0: none */
     uint16_t isr;    /* bit mask of replicas, from the metadata when any node first applied it */
-    uint16_t elr;
+    uint16_t elr, replicas;
+    uint16_t took_over; /* bit mask of replicas that began to lead an epoch at this instant */
     /* bit mask of replicas that act as leader, including old leaders that have not learned of the
      * latest epoch */
     uint16_t leading;

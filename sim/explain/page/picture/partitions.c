@@ -165,7 +165,8 @@ static void add_write_stalls_json(const struct page_source *source,
 static void add_partition_outages(const struct page_source *source, cJSON *outages)
 {
     const struct measures *measures = source->report->run->measures;
-    const struct outage_sections worst = describe_partition_outages(source->explain);
+    const struct outage_sections worst =
+        describe_partition_outages(source->explain, LABEL_WITH_TIME);
     struct outage row = {0};
     for (bool more = outage_next(measures, OUTAGES_OF(PARTITION), &row); more;) {
         const struct partition_episode *first = row.failover;
