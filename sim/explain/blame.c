@@ -62,8 +62,8 @@ static const struct deed *find_effective_fault(const struct explain *explain,
     return NULL;
 }
 
-struct blamed_fault fault_delaying_messages(const struct explain *explain,
-                                            struct message_filter messages)
+const struct deed *fault_delaying_messages(const struct explain *explain,
+                                           struct message_filter messages)
 {
     const struct timespan during = timespan(messages.from_ns, messages.to_ns);
     bool has_link = messages.peer && messages.peer != messages.node;
@@ -81,5 +81,5 @@ struct blamed_fault fault_delaying_messages(const struct explain *explain,
         link.kinds = back ? messages.back : messages.there;
         fault = find_effective_fault(explain, link);
     }
-    return (struct blamed_fault){fault};
+    return fault;
 }

@@ -87,7 +87,7 @@ check_harms "a partition that falls below min ISR just before the end is a harm"
 
 write_kafka_scenario loop 400s "" '"chaos": [{"every": "20s", "until": "370s", "do": "crash", "node": "partition-leader:t/0", "for": "12s"}]'
 check_harms "many ordinary outages are a harm" client-outage loop
-holds "  and are counted" says_like "acknowledged no writes for [0-9.]+ s across [0-9]+ outages"
+holds "  and are counted" says_like "was unavailable for writes for [0-9.]+ s across [0-9]+ outages"
 check_harms "  a few are not" "" loop --set 'chaos[0].every=120s'
 check_strict_run "  a bound on the longest does not allow them" 1 loop --set 'expect={"partition.longest_outage_ms": "<= 15s"}'
 

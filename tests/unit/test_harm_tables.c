@@ -399,7 +399,7 @@ static const struct decision partitions[] = {
      "partitions-down: t/0 had no working leader for the entire *"},
     {"it cannot acknowledge for longer than an ordinary failover",
      KAFKA("60s") TIMELINE(AT("10s", "crash", FOLLOWERS FOR("20s"))),
-     "client-outage: t/0 acknowledged no writes for * | client-outage/limit: 15 | "
+     "client-outage: t/0 was unavailable for writes for * | client-outage/limit: 15 | "
      "clients-unserved: none"},
     {"or for ever",
      KAFKA("60s") TIMELINE(AT("10s", "crash", FOLLOWERS)),

@@ -367,8 +367,7 @@ static void count_partition_if_offline(const struct explain *explain,
         const struct timespan now = timespan_at(explain->run->simulated_ns);
         if (last->agreed ||
             !fault_delaying_messages(
-                 explain, select_broker_heartbeats(id, cluster_leader(explain->cluster), now))
-                 .fault)
+                explain, select_broker_heartbeats(id, cluster_leader(explain->cluster), now)))
             return;
     }
     if (!offline->count++)

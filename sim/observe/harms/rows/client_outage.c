@@ -160,15 +160,33 @@ static struct harm_sign detect_client_outage(const struct harm_view *view)
     return search.worst;
 }
 
-static const char *describe_missing_service(const struct harm_view *view, struct flow_id who)
+/* Returns true if the harm's period begins and ends with a producer's wait. Otherwise it is a time
+ * in which the partition lacked a leader or followers, and the acknowledgements may stop for
+ * longer. */
+static bool is_wait_of_producer(const struct harm_view *view, const struct harm_sign *result)
 {
+    bool begins = false, ends = false;
+    for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF(CLIENT), &one);) {
+        if (encode_client_or_partition(one.who) != result->subject)
+            continue;
+        begins |= one.from_ns == result->began_ns;
+        ends |= one.from_ns + outage_unexcused_ns(view, &one) == result->ended_ns;
+    }
+    return begins && ends;
+}
+
+static const char *describe_missing_service(const struct harm_view *view,
+                                            const struct harm_sign *result)
+{
+    struct flow_id who = decode_client_or_partition(result->subject);
     const struct scenario *scenario = view->cluster->scenario;
     if (who.kind == FLOW_CONSUMER) {
         uint32_t partition = flow_partition(measures_service(view->measures), who);
         return str("received nothing from %s", partition_name(scenario, partition));
     }
     if (who.kind == FLOW_PARTITION)
-        return "acknowledged no writes";
+        return is_wait_of_producer(view, result) ? "acknowledged no writes"
+                                                 : "was unavailable for writes";
     if (find_consumer_plan(scenario, who))
         return "could not commit offsets";
     return who.kind == FLOW_READS ? "could not read" : "was not served";
@@ -179,7 +197,7 @@ static const char *describe_client_outage(const struct harm_view *view,
 {
     struct flow_id who = decode_client_or_partition(result->subject);
     return str("%s %s for %s%s", client_or_partition_text(view->cluster->scenario, who),
-               describe_missing_service(view, who), str_span(result->length_ns),
+               describe_missing_service(view, result), str_span(result->length_ns),
                IF(result->count > 1, " across %s outages", str_count(result->count)));
 }
 
