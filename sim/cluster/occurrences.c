@@ -2,29 +2,54 @@
 
 #include "sim/cluster/faults.h"
 
-/* Returns the occurrence that ends the flap's phase `number`, which began at `from_ns`. */
-static struct fault_occurrence end_of_phase(const struct deed *flap, uint64_t number,
-                                            uint64_t from_ns)
+/* Returns the flap's down phase `number`, given when the up phase before it began. */
+static struct fault_occurrence down_phase(const struct deed *flap, uint64_t number, uint64_t up_ns)
 {
-    if (number >= flap->turns)
-        return (struct fault_occurrence){number, NS_MAX};
-    return (struct fault_occurrence){
-        number, min_u64(from_ns + flap_phase_ns(flap, number), fault_end_ns(flap))};
+    if (2 * number >= flap->turns)
+        return (struct fault_occurrence){number, NS_MAX, NS_MAX};
+    uint64_t from_ns = min_u64(up_ns + flap_phase_ns(flap, 2 * number), fault_end_ns(flap));
+    uint64_t to_ns = min_u64(from_ns + flap_phase_ns(flap, 2 * number + 1), fault_end_ns(flap));
+    return (struct fault_occurrence){number, from_ns, to_ns};
 }
 
 struct fault_occurrence fault_first_occurrence(const struct deed *fault)
 {
     if (action_does(fault->action, EFFECT(FLAPS_LINKS)))
-        return end_of_phase(fault, 0, fault->began_ns);
-    return (struct fault_occurrence){0, fault->began_ns};
+        return down_phase(fault, 0, fault->began_ns);
+    return (struct fault_occurrence){0, fault->began_ns, fault_end_ns(fault)};
 }
 
 struct fault_occurrence fault_next_occurrence(const struct deed *fault,
                                               struct fault_occurrence previous)
 {
-    uint64_t number = previous.number + 1;
     if (action_does(fault->action, EFFECT(FLAPS_LINKS)))
-        return end_of_phase(fault, number, previous.at_ns);
-    bool is_repair = number == 1 && fault_end_ns(fault) > fault->began_ns;
-    return (struct fault_occurrence){number, is_repair ? fault_end_ns(fault) : NS_MAX};
+        return down_phase(fault, previous.number + 1, previous.to_ns);
+    return (struct fault_occurrence){previous.number + 1, NS_MAX, NS_MAX};
+}
+
+static const void *parameter(const struct deed *fault, const char *name)
+{
+    return (const char *)fault->params + field_find(fault->action->fields, name)->offset;
+}
+
+uint64_t occurrence_longest_delay_ns(const struct deed *fault, struct fault_occurrence occurrence)
+{
+    const uint64_t until_repaired = EFFECT(PAUSES) | EFFECT(HANGS_WRITES) | EFFECT(PARTITIONS) |
+                                    EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS) |
+                                    EFFECT(HOLDS_MESSAGES) | EFFECT(DROPS_MESSAGES) |
+                                    EFFECT(LOSES_PACKETS);
+    const struct action *action = fault->action;
+    uint64_t length_ns = occurrence.to_ns - occurrence.from_ns;
+    if (action_does(action, until_repaired))
+        return length_ns;
+    if (action_does(action, EFFECT(DELAYS) | EFFECT(REORDERS)))
+        return distribution_high(parameter(fault, "add"));
+    if (action_does(action, EFFECT(SLOWS_WRITES)))
+        return distribution_high(parameter(fault, "fsync"));
+    if (action_does(action, EFFECT(SLOWS_STEPS))) {
+        /* With a factor, a backlog of steps can grow for as long as the fault lasts. */
+        const uint64_t *factor = parameter(fault, "factor");
+        return max_u64(distribution_high(parameter(fault, "add")), *factor ? length_ns : 0);
+    }
+    return action_does(action, EFFECT(DUPLICATES)) ? 0 : NS_MAX;
 }

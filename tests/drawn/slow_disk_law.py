@@ -3,7 +3,7 @@
 usage: slow_disk_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Each cluster's disk is written once as `disk.fsync`, and once as a `disk-slow` fault that lasts for the whole run. If one
 form has term-churn or backlog on all of ten seeds, the other form must have it on some. Other harms may differ, because
-the two forms do not mean quite the same."""
+the two forms do not mean quite the same. Half of the clusters with stalls also have a harmless flap, in both forms."""
 import csv
 import json
 import os
@@ -42,8 +42,9 @@ def both_forms(case: Case) -> dict[str, Json]:
               "network": {"transport": "tcp", "rtt": {"lognormal": [f"{chance.randint(1, 20)}ms", 0.3]}},
               "clients": [{"propose": {"every": f"{timeout_ms // chance.randint(3, 8)}ms"},
                            "timeout": chance.choice(["5s", "10s"])}]}
-    return {"hardware": common | {"disk": {"fsync": fsync}},
-            "fault": common | {"timeline": [{"at": "0s", "do": "disk-slow", "node": "all", "fsync": fsync}]}}
+    flaps = [{"at": "0s", "do": "flap", "node": "n3", "down": "20ms", "up": f"{timeout_ms}ms"}] if case.seed % 4 == 1 else []
+    return {"hardware": common | {"disk": {"fsync": fsync}, "timeline": flaps},
+            "fault": common | {"timeline": [{"at": "0s", "do": "disk-slow", "node": "all", "fsync": fsync}, *flaps]}}
 
 
 def count_harms(case: Case, form: str, scenario: Json) -> Counter[str]:

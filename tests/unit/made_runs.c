@@ -81,6 +81,7 @@ static struct run_facts facts_of(const struct made_run *run)
                                           .gone = run->gone,
                                           .ack_risk = run->ack_risk,
                                           .ack_risks = {(uint8_t)run->ack_risk},
+                                          .raft_elections = run->unplanned + run->unexcused,
                                           .partition_churn = run->partition_churn}};
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         facts.account.amounts[id] = (struct harm_amount){run->amount, run->size, run->limit};

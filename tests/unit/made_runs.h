@@ -19,6 +19,7 @@ enum {
 struct made_run {
     double failover_ms, wait_ms, downtime_ms, longest_ms, convergence_ms, failed_share;
     uint32_t terms, failed_terms, disrupted, spurious, unplanned, partition_churn;
+    uint32_t unexcused;                /* Raft's unnecessary elections that are blamed on a fault */
     uint32_t harms, expected, unended; /* sets of harms */
     float amount, size, limit;         /* of every harm; see struct harm_amount */
     uint32_t ack_risk;

@@ -97,6 +97,7 @@ static const struct seed_row {
     {"any other stall counts", HARM_apply_stalled, B, .b = {.harms = STALLED, .amount = 1}},
 
     {"four unplanned elections", HARM_term_churn, B, .b = {.harms = CHURN, .unplanned = 4}},
+    {"four under a lasting fault", HARM_term_churn, B, .b = {.harms = CHURN, .unexcused = 4}},
     {"three", HARM_term_churn, NEITHER, .b = {.harms = CHURN, .unplanned = 3}},
     {"four on both sides", HARM_term_churn, NEITHER,
      .a.unplanned = 4, .b = {.harms = CHURN, .unplanned = 4}},

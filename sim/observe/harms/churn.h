@@ -1,9 +1,10 @@
 /* Counts the unnecessary elections of each leader, whether of Raft or of a partition.
  *
- * Each occurrence of a fault (occurrences.h) that takes down a leader excuses one of its elections.
- * So repeated crashes are no churn, but a lasting slowdown can be. A fault that only makes a
- * working leader look dead is no excuse. Handovers and requested elections of partitions never
- * count. */
+ * An occurrence of a fault (occurrences.h) excuses one election of a leader that was lost while it
+ * was in effect, or just after, and so does its repair. So repeated crashes are no churn, but a
+ * lasting slowdown can be. An occurrence that is too slight to make the leader time out is no
+ * excuse beside one that is not. Nor is a fault that only makes a working leader look dead.
+ * Handovers and requested elections of partitions never count. */
 #ifndef SIM_OBSERVE_HARMS_CHURN_H
 #define SIM_OBSERVE_HARMS_CHURN_H
 
@@ -28,6 +29,8 @@ bool *find_unnecessary_raft_elections(const struct cluster_state *cluster,
 bool *find_unnecessary_partition_elections(const struct cluster_state *cluster,
                                            const struct partition_episode *elections,
                                            uint32_t count);
+
+uint32_t count_unnecessary_raft_elections(const struct harm_view *view);
 
 /* Returns the number of Raft's unnecessary elections, or 0 if they never reached the limit. */
 uint32_t raft_leader_churn(const struct harm_view *view);

@@ -313,7 +313,8 @@ static void unpack_facts(struct source *source, const struct baseline *baseline,
                                             .broken = (flags & FLAG_BROKEN) != 0,
                                             .absent = (flags & FLAG_ABSENT) != 0,
                                             .verdict = VERDICT_PASS,
-                                            .unplanned = (uint32_t)elections};
+                                            .unplanned = (uint32_t)elections,
+                                            .account.raft_elections = (uint32_t)elections};
         if (baseline->has_amounts)
             unpack_amounts(source, baseline, flags >> FIRST_HARM_BIT, &side->facts[i].account);
         uint32_t rows = rows_in(baseline, flags >> FIRST_HARM_BIT);

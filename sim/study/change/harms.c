@@ -31,7 +31,6 @@ struct pair {
     /* scenarios[0] is NULL if A's results were loaded from a baseline file. */
     const struct scenario *scenarios[2];
     const struct run_account *accounts[2];
-    uint32_t unplanned[2]; /* Raft's unplanned elections */
     bool undecided[2];
     bool stopped_early[2]; /* undecided and ended before its duration */
     double tolerance;
@@ -140,8 +139,8 @@ static bool has_more_leader_churn(const struct pair *pair, int side)
     if (other->harms & ~own->harms & stopped)
         return false;
     bool is_new = harms_have(own->harms & ~other->harms, HARM_term_churn);
-    return (is_new && pair->unplanned[side] >= UNPLANNED_LIMIT &&
-            pair->unplanned[side] > pair->unplanned[!side]) ||
+    return (is_new && own->raft_elections >= UNPLANNED_LIMIT &&
+            own->raft_elections > other->raft_elections) ||
            exceeds_by_fraction((float)own->partition_churn, (float)other->partition_churn,
                                pair->tolerance);
 }
@@ -358,8 +357,6 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
             continue;
         pair.accounts[0] = &first->facts[job].account;
         pair.accounts[1] = &second->facts[job].account;
-        pair.unplanned[0] = first->facts[job].unplanned;
-        pair.unplanned[1] = second->facts[job].unplanned;
         pair.undecided[0] = first->facts[job].verdict == VERDICT_UNDECIDED;
         pair.undecided[1] = second->facts[job].verdict == VERDICT_UNDECIDED;
         pair.stopped_early[0] = stopped_early(first, job);

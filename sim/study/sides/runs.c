@@ -156,6 +156,8 @@ static void measure_ack_risks(const struct run *run, struct run_account *account
 static void measure_harms(const struct runs *runs, const struct run *run,
                           struct run_account *account)
 {
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    account->raft_elections = count_unnecessary_raft_elections(&view);
     account->partition_churn = 0;
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         const struct metric_ref *own = &runs->harm_metrics[id];
@@ -168,7 +170,6 @@ static void measure_harms(const struct runs *runs, const struct run *run,
         (float)value_ms(run->yardstick.hidden.total_ns).number;
     if (is_partition_churn(HARM_term_churn, &run->account.signs[HARM_term_churn])) {
         /* Extra time differs from side to side, so its elections count only up to the limit. */
-        const struct harm_view view = harm_view_of(run->cluster, run->measures);
         account->partition_churn = (uint32_t)max_u64(
             partition_churn_until(&view, run->duration_ns).elections, UNPLANNED_LIMIT);
     }

@@ -50,6 +50,8 @@ struct run_account {
     uint8_t ack_risks[RISK_SLOTS]; /* [client % RISK_SLOTS]: the sum of these clients' risks */
     struct harm_amount amounts[HARM_COUNT];
     uint32_t partition_churn; /* the worst partition's unplanned elections; 0 if none has churn */
+    /* Raft's unnecessary elections: see churn.h. A baseline keeps only the unplanned ones. */
+    uint32_t raft_elections;
 };
 
 /* Returns the harms that never ended in either run, if the runs may have waited unequally long. */

@@ -1,3 +1,5 @@
+#include <stdlib.h>
+
 #include "sim/observe/harms/churn.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/scenario/epochs.h"
@@ -6,12 +8,12 @@
  * practically impossible, but a node that keeps losing elections begins a term at every timeout. */
 enum { TERMS_LIMIT = 10, WITHIN_TIMEOUTS = 30 };
 
-/* Returns true for the first term after startup, or after a fault that removed the leader. */
+/* Returns true for the first term after startup, or after a fault that excuses the election. */
 static bool is_necessary_term(const struct term_begun *terms, uint32_t at,
-                              const struct episode *outages)
+                              const struct episode *outages, const bool *unexcused)
 {
     uint32_t outage = terms[at].episode;
-    return outage != UINT32_MAX && !is_unplanned(&outages[outage]) &&
+    return outage != UINT32_MAX && !is_unplanned(&outages[outage]) && !unexcused[outage] &&
            (at == 0 || terms[at - 1].episode != outage);
 }
 
@@ -26,15 +28,17 @@ static struct harm_sign find_excess_terms(const struct harm_view *view)
     bool churns = false;
     if (count < TERMS_LIMIT)
         return (struct harm_sign){0};
-    measures_episodes(view->measures, &outages);
+    uint32_t outage_count = measures_episodes(view->measures, &outages);
+    bool *unexcused = find_unnecessary_raft_elections(view->cluster, outages, outage_count);
     for (uint32_t i = 0; i < count; i++) {
-        if (is_necessary_term(terms, i, outages))
+        if (is_necessary_term(terms, i, outages, unexcused))
             continue;
         recent_ns[unnecessary++ % TERMS_LIMIT] = terms[i].at_ns;
         churns |= unnecessary >= TERMS_LIMIT &&
                   terms[i].at_ns - recent_ns[unnecessary % TERMS_LIMIT] <=
                       WITHIN_TIMEOUTS * health_of(view->cluster)->stall.timeout_ns;
     }
+    free(unexcused);
     return (struct harm_sign){.count = churns ? unnecessary : 0, .limit_count = TERMS_LIMIT};
 }
 
