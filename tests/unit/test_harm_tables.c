@@ -592,7 +592,7 @@ static const struct decision excuses[] = {
     {"the crashes of another node excuse nothing",
      CLUSTER("200s", 5, "'preset': 'etcd-3.5'") LED(ALL_HICCUP)
      EVERY_15S("crash", ON("follower")),
-     "term-churn: * that no new fault explains)"},
+     "term-churn: there was term churn (* terms in *) | elections.unplanned: 0..3"},
     {"a slow broker loses its partition again and again",
      REBALANCING("600s") TIMELINE(AT("5s", "slow", ON("n1") HICCUP("12s", "0.003"))),
      "term-churn: t/0 had term churn *"},
