@@ -1,6 +1,8 @@
 #include "sim/cluster/occurrences.h"
 
+#include "raft/chance.h"
 #include "sim/cluster/faults.h"
+#include "sim/cluster/retransmission.h"
 
 /* Returns the flap's down phase `number`, given when the up phase before it began. */
 static struct fault_occurrence down_phase(const struct deed *flap, uint64_t number, uint64_t up_ns)
@@ -32,16 +34,29 @@ static const void *parameter(const struct deed *fault, const char *name)
     return (const char *)fault->params + field_find(fault->action->fields, name)->offset;
 }
 
+/* Returns the longest backoff of a packet that is lost with the probability `loss`, a share of
+ * 2^64. Like distribution_high, it leaves out the rarest 0.01 %. */
+static uint64_t longest_backoff_ns(uint64_t loss, uint64_t limit_ns)
+{
+    uint64_t backoff_ns = RTO_MIN_NS;
+    for (uint64_t again = chance_high(loss, loss);
+         again > UINT64_MAX / 10000 && backoff_ns < limit_ns; again = chance_high(again, loss))
+        backoff_ns *= 2;
+    return min_u64(backoff_ns, limit_ns);
+}
+
 uint64_t occurrence_longest_delay_ns(const struct deed *fault, struct fault_occurrence occurrence)
 {
     const uint64_t until_repaired = EFFECT(PAUSES) | EFFECT(HANGS_WRITES) | EFFECT(PARTITIONS) |
                                     EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS) |
-                                    EFFECT(HOLDS_MESSAGES) | EFFECT(DROPS_MESSAGES) |
-                                    EFFECT(LOSES_PACKETS);
+                                    EFFECT(HOLDS_MESSAGES) | EFFECT(DROPS_MESSAGES);
     const struct action *action = fault->action;
     uint64_t length_ns = occurrence.to_ns - occurrence.from_ns;
     if (action_does(action, until_repaired))
         return length_ns;
+    if (action_does(action, EFFECT(LOSES_PACKETS)))
+        return longest_backoff_ns(action->link_effect(fault->params).loss,
+                                  min_u64(length_ns, NS_MAX / 2));
     if (action_does(action, EFFECT(DELAYS) | EFFECT(REORDERS)))
         return distribution_high(parameter(fault, "add"));
     if (action_does(action, EFFECT(SLOWS_WRITES)))

@@ -582,6 +582,13 @@ static const struct decision excuses[] = {
     {"nor do repeated delays of 1 ms",
      ETCD("200s") LED(ALL_HICCUP) CHAOS("'every': '5s', 'do': 'delay', 'add': '1ms'" FOR("5s")),
      "term-churn: * that no new fault explains)"},
+    {"nor does a repeated loss of 0.1 %",
+     ETCD("200s") LED(ALL_HICCUP)
+     CHAOS("'every': '5s', 'do': 'loss', 'probability': 0.001" FOR("4s")),
+     "term-churn: * that no new fault explains)"},
+    {"each heavy loss excuses one, also beside a lasting fault",
+     ETCD("100s") LED(HARMLESS_DISKS) EVERY_15S("loss", "'from': 'leader', 'probability': 0.95"),
+     "leaders.count: 6..7 | term-churn: none"},
     {"each long delay excuses one, also beside a lasting fault",
      ETCD("100s") LED(HARMLESS_DISKS) EVERY_15S("delay", "'from': 'leader', 'add': '3s'"),
      "leaders.count: 7 | term-churn: none"},

@@ -3,9 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/retransmission.h"
+
 /* These are Linux's defaults. Each comment gives the name in include/net/tcp.h or sysctl
  * net.ipv4. */
-#define RTO_MIN_NS (200 * NS_PER_MS) /* tcp_rto_min_us */
 #define RTO_MAX_NS (120 * NS_PER_S)  /* TCP_RTO_MAX */
 #define SYN_TIMEOUT_NS NS_PER_S      /* TCP_TIMEOUT_INIT */
 #define PROBE_MIN_NS (2 * NS_PER_MS) /* TCP_TIMEOUT_MIN_US */

@@ -1,0 +1,10 @@
+/* The constant of TCP that the network, Kafka's clients and the judging of faults share. */
+#ifndef SIM_CLUSTER_RETRANSMISSION_H
+#define SIM_CLUSTER_RETRANSMISSION_H
+
+#include "sim/base/base.h"
+
+/* The shortest wait for a retransmission: Linux's tcp_rto_min_us. */
+#define RTO_MIN_NS (200 * NS_PER_MS)
+
+#endif
