@@ -162,7 +162,7 @@ cli-long: $(call tested,raftsim) $(if $(PROGRAMS),,$(BUILD)/conformance) ## the 
 	@scripts/checks/cli $< $(call tier,ci,cli)
 asan: asan-units asan-commands asan-cli ## all of the next three
 asan-units: build/asan ## units, transcripts and goldens under the sanitizers
-	@CK_FORK=no $</unit
+	@CK_FORK=no $</unit $(if $(THOROUGH),,$(filter-out $(long_units),$(unit_files)))
 	@$</replay tests/transcripts/*.txt
 	@scripts/checks/golden $</raftsim compare
 asan-commands: build/asan ## one use of each command under the sanitizers
