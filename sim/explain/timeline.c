@@ -848,7 +848,7 @@ static void require_starts_of_faults(struct timeline *timeline, const struct row
  * out. */
 static void choose_rows(struct timeline *timeline, struct row *rows, size_t count)
 {
-    size_t half = (is_brief(timeline->explain) ? BRIEF_ROWS_MAX : VERBOSE_ROWS_MAX) / 2;
+    size_t half = is_brief(timeline->explain) ? BRIEF_ROWS_MAX / 2 : VERBOSE_ROWS_MAX / 2;
     for (size_t i = count; i-- > 0;) {
         rows[i].shown = i < half || i + half >= count;
         for (size_t event = rows[i].first; event < rows[i].end; event++)

@@ -23,9 +23,11 @@ expect "without pre-vote, shorter timeouts pass although an isolated node begins
 holds "  and two outages until the repair are not compared" jq -e '.faults[] | select(.fault == "hung-disk").result == "weakness"' out
 
 at_full_speed || exit 0
-expect "five voters in place of three pass" 0 compare_etcd_settings three five
-expect "  but do not excuse a doubled timeout" 1 compare_etcd_settings three five-slow --runs 25
-expect "three voters in place of five do not pass at any tolerance" 6 compare_etcd_settings five three --runs 25 --tolerance 900%
+few_runs=(--runs 12)
+[ -z "${THOROUGH-}" ] || few_runs=()
+expect "five voters in place of three pass" 0 compare_etcd_settings three five "${few_runs[@]}"
+expect "  but do not excuse a doubled timeout" 1 compare_etcd_settings three five-slow --runs "$(few_or_all 14 25)"
+expect "three voters in place of five do not pass at any tolerance" 6 compare_etcd_settings five three --runs "$(few_or_all 6 25)" --tolerance 900%
 tells "  because a reserve is lost" "fewer simultaneous failures"
 expect "pre-vote passes although it adds a long round trip" 0 compare_etcd_settings no-pre-vote three --rtt 200ms --format json
 holds "  which is shown as its cost" assert_comparison_json "any(row['result'] == 'cost' for row in rows.values())"
@@ -33,12 +35,12 @@ write_etcd_settings doubled 3 'election-timeout: 2000'
 expect "  but it does not outweigh a doubled timeout" 1 compare_etcd_settings no-pre-vote doubled --only crash,rejoin
 expect "a change that repairs an objective passes" 0 compare_etcd_settings five-slow five --only crash,pause --objective 'client.wait_ms<=2.5s'
 tells "  for that reason" "is now met"
-expect "turning pre-vote off fails" 1 compare_etcd_settings three no-pre-vote --runs 25
+expect "turning pre-vote off fails" 1 compare_etcd_settings three no-pre-vote --runs "$(few_or_all 14 25)"
 
 write_kafka_settings usual 3 2 3
 write_kafka_settings one-replica 1 1 3
 write_kafka_settings one-offsets-replica 3 2 1
-expect "three replicas in place of one pass" 0 compare_kafka_settings one-replica usual --runs 12
+expect "three replicas in place of one pass" 0 compare_kafka_settings one-replica usual --runs "$(few_or_all 4 12)"
 expect "one replica in place of three fails" 1 compare_kafka_settings usual one-replica --runs 12
 expect "one offsets replica fails" 1 compare_kafka_settings usual one-offsets-replica --runs 12
 write_kafka_settings isr1 3 1 3

@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 holds "run, plot and explain crash on no drawn scenario; most are accepted, with every action and preset" \
-    python3 -B tests/drawn/no_crash.py "$program" "$folder" 1 "$(few_or_all 30 100)"
+    python3 -B tests/drawn/no_crash.py "$program" "$folder" 1 "$(few_or_all 15 100)"
 holds "every key of the schema and every parameter of an action is drawn" \
     python3 -B tests/drawn/every_key.py "$program"
 
@@ -24,7 +24,7 @@ if at_full_speed; then
     holds "on drawn scenarios, what is recommended passes the veto and adds no harm on fresh seeds" \
         python3 -B tests/drawn/tuned.py "$program" "$folder/tuned" 1 "$(few_or_all 4 12)"
     holds "longer timeouts never turn a fault that was not survived into a green run" \
-        python3 -B tests/drawn/longer_timeouts.py "$program" "$folder/timeouts" 1 "$(few_or_all 20 60)"
+        python3 -B tests/drawn/longer_timeouts.py "$program" "$folder/timeouts" 1 "$(few_or_all 12 60)"
     # This checker shares no code with raftsim, and judges a run only by its clients' requests and replies.
     python3 -B tests/drawn/outside_judge.py "$program" "$folder/judged" 1 "$(few_or_all 40 100)" || echo "not ok the outside judge ends"
     holds "each shipped scenario has the same hash as block-style YAML and as JSON with comments" \

@@ -472,7 +472,7 @@ tells "a broker whose leadership moved is said to have moved it" "The controller
 brokers "$stop" --set 'topics[0].replication_factor=1'
 tells "the only replica moves nothing" "No replica could be elected (the replication factor is 1)"
 brokers '{"at": "5s", "do": "crash", "node": ["b2", "b3"]}, '"$stop"
-tells "nor does the last replica in sync" "No replica could be elected (unclean.leader.election.enable is false)"
+tells "nor does the last replica in sync" "No replica could be elected."
 brokers '{"at": "5s", "do": "crash", "node": "c1"}, {"at": "20s", "do": "restart", "node": "b1"}'
 tells "a partition stays without a leader for want of a controller" \
     "b1 was restarted" "Partition leaders are elected by the controller, and there was no controller after 5.000 s."

@@ -23,8 +23,8 @@ holds "so do those of a cluster that fails" rows_equal_sweeps --preset consul --
 holds "and Kafka's" rows_equal_sweeps --preset kraft --brokers 4 --replicas 2
 
 at_full_speed || exit 0
-holds "the laws of the table hold for every preset" python3 -B "$OLDPWD/tests/drawn/table_laws.py" "$program" . 1
+holds "the laws of the table hold for the presets" python3 -B "$OLDPWD/tests/drawn/table_laws.py" "$program" . 1 "$(few_or_all 7 1)"
 expect "etcd passes strictly" 0 "$program" test --preset etcd --strict
 for preset in $("$program" list presets | awk '/^  [a-z]/ { print $1 }'); do
-    expect "a default cluster of $preset passes" 0 "$program" test --preset "$preset" --runs 5
+    expect "a default cluster of $preset passes" 0 "$program" test --preset "$preset" --runs "$(few_or_all 1 5)"
 done

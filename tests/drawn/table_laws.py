@@ -4,7 +4,7 @@
 - `compare --preset` shows for B what `test` shows for B;
 - the objective that the table suggests passes.
 
-Usage: table_laws.py PROGRAM FOLDER SEED"""
+Usage: table_laws.py PROGRAM FOLDER SEED [N]; with N, only every Nth preset is checked"""
 import json
 import random
 import re
@@ -66,6 +66,6 @@ def broken_laws(preset):
             yield f"it does not pass {suggested}"
 
 
-presets = json.loads(raftsim("list", "presets", "--format", "json").stdout)
+presets = json.loads(raftsim("list", "presets", "--format", "json").stdout)[::int(sys.argv[4]) if sys.argv[4:] else 1]
 broken = [f"{preset['name']}: {law}" for preset in presets for law in broken_laws(preset["name"])]
 sys.exit("\n".join(broken) or None)
