@@ -207,7 +207,11 @@ TEST(in_kraft_a_broker_that_starts_anew_waits_until_its_old_session_ends)
         desk_live_to(desk, N2 | N3, ms);
         desk_beat(desk, 1, 2);
     }
-    desk_ends(desk, "9000+ fence (session lost) n1; p0 n2! isr 23\n"
+    desk_ends(desk, "2000 old session (initial) p0 n1\n"
+                    "4000 old session (initial) p0 n1\n"
+                    "6000 old session (initial) p0 n1\n"
+                    "8000 old session (initial) p0 n1\n"
+                    "9000+ fence (session lost) n1; p0 n2! isr 23\n"
                     "10000 register (registered) n1\n"
                     "12000 unfence (broker back) n1\n");
 }
