@@ -86,6 +86,8 @@ static void end(struct partition_episodes *episodes, uint32_t partition, uint64_
     episode->end_ns = now_ns;
     episode->leader = state->leader;
     episode->outcome = (uint8_t)outcome;
+    if (episode->cause == PARTITION_LOST_START)
+        episodes->started_ns = now_ns;
 }
 
 /* ---- gaps ---- */
@@ -541,6 +543,7 @@ void partition_episodes_open(void *state, const struct cluster_state *cluster)
     episodes->spurious = (struct spurious){0};
     episodes->gap_count = 0;
     episodes->any_led = false;
+    episodes->started_ns = 0;
     partition_health_open(&episodes->health, cluster);
     episodes->under_replicated = episodes->under_min_isr = episodes->offline = 0;
     for (uint32_t partition = 0; partition < partitions; partition++) {

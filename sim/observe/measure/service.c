@@ -943,13 +943,12 @@ struct interval clients_longest_wait(const struct measures *measures, uint64_t f
 uint64_t cold_start_end_ns(const struct measures *measures)
 {
     const struct episode *elections;
-    const struct partition_episode *partitions;
     measures_episodes(measures, &elections);
     uint64_t end_ns = elections[0].outcome == OUTCOME_OPEN ? 0 : elections[0].end_ns;
-    for (uint32_t i = measures_partitions(measures, &partitions); i-- > 0;)
-        if (partitions[i].cause == PARTITION_LOST_START && partitions[i].outcome != PARTITION_OPEN)
-            end_ns = max_u64(end_ns, partitions[i].end_ns);
-    return end_ns;
+    if (!measures_of_topics(measures))
+        return end_ns;
+    const struct partition_episodes *partitions = measures_state(measures, &family_partitions);
+    return max_u64(end_ns, partitions->started_ns);
 }
 
 /* Returns by when a flow that waited for the first leader has made its next attempt, or when that
