@@ -49,7 +49,10 @@ uint64_t occurrence_longest_delay_ns(const struct deed *fault, struct fault_occu
 {
     const uint64_t until_repaired = EFFECT(PAUSES) | EFFECT(HANGS_WRITES) | EFFECT(PARTITIONS) |
                                     EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS) |
-                                    EFFECT(HOLDS_MESSAGES) | EFFECT(DROPS_MESSAGES);
+                                    EFFECT(HOLDS_MESSAGES) | EFFECT(DROPS_MESSAGES) |
+                                    EFFECT(STALLS_APPLY) | EFFECT(SILENCES_BROKER);
+    const uint64_t delays_nothing = EFFECT(DUPLICATES) | EFFECT(CHANGES_CLOCK) |
+                                    EFFECT(DAMAGES_PENDING) | EFFECT(FAKES_DURABILITY);
     const struct action *action = fault->action;
     uint64_t length_ns = occurrence.to_ns - occurrence.from_ns;
     if (action_does(action, until_repaired))
@@ -66,5 +69,5 @@ uint64_t occurrence_longest_delay_ns(const struct deed *fault, struct fault_occu
         const uint64_t *factor = parameter(fault, "factor");
         return max_u64(distribution_high(parameter(fault, "add")), *factor ? length_ns : 0);
     }
-    return action_does(action, EFFECT(DUPLICATES)) ? 0 : NS_MAX;
+    return action_does(action, delays_nothing) ? 0 : NS_MAX;
 }

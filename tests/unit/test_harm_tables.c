@@ -586,6 +586,10 @@ static const struct decision excuses[] = {
      ETCD("200s") LED(ALL_HICCUP)
      CHAOS("'every': '5s', 'do': 'loss', 'probability': 0.001" FOR("4s")),
      "term-churn: * that no new fault explains)"},
+    {"nor does a repeated, slight drift of the clocks",
+     ETCD("200s") LED(ALL_HICCUP)
+     CHAOS("'every': '5s', 'do': 'clock-drift', 'ppm': 10, " ON("all") FOR("4s")),
+     "term-churn: * that no new fault explains)"},
     {"each heavy loss excuses one, also beside a lasting fault",
      ETCD("100s") LED(HARMLESS_DISKS) EVERY_15S("loss", "'from': 'leader', 'probability': 0.95"),
      "leaders.count: 6..7 | term-churn: none"},
