@@ -16,9 +16,9 @@ from collections.abc import Iterable
 LIST = pathlib.Path("tests/tiers.txt")
 TEST_FILES = ("tests/cli/*.sh", "tests/unit/test_*.c")
 ROW = re.compile(r"(check|ci) +(\d+\.\d) (\S+)((?: +[a-z]+)*)")
-# Four minutes on two cores are 480 CPU seconds. The builds and the other stages take 200, and 80 are left for a
-# slower machine.
-CHECK_BUDGET_S = 200
+# Four minutes on two cores are 480 CPU seconds. The builds and the other stages take 225, and the rest is left
+# for a slower machine.
+CHECK_BUDGET_S = 160
 EXIT_STATUSES = (0, 1, 2, 3, 4, 5, 6, 70, 74, 130, 143)
 
 

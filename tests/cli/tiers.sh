@@ -27,10 +27,10 @@ list_errors() # rows ...
     write_list "$@"
     PYTHONPATH=scripts/checks python3 -B -c 'import tiers; print(*tiers.list_errors(), sep="\n", end="")' >"$folder/out"
 }
-list_errors "${rows[@]}" "check 197.0 tests/cli/explain-new.sh"
+list_errors "${rows[@]}" "check 157.0 tests/cli/explain-new.sh"
 holds "files that cost exactly the budget are accepted" test ! -s "$folder/out"
-list_errors "${rows[@]}" "check 197.1 tests/cli/explain-new.sh"
-tells "more is refused" "cost 200.1 CPU s, at most 200"
+list_errors "${rows[@]}" "check 157.1 tests/cli/explain-new.sh"
+tells "more is refused" "cost 160.1 CPU s, at most 160"
 list_errors "${rows[@]}" "ci 1.0 tests/cli/gone.sh" "${rows[0]}" "nightly 1.0 tests/cli/long.sh" "ci 1.0 tests/cli/explain-new.sh rnu"
 tells "so are a missing file, a repeated one, and an unknown tier or command" "tiers.txt:8: unknown command rnu" \
     "tiers.txt:5: tests/cli/gone.sh does not exist" "tiers.txt:6: tests/cli/run.sh is listed twice" "tiers.txt:7: expected"
