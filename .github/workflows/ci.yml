@@ -13,7 +13,7 @@ concurrency:
 jobs:
   ci:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     # Debian 12 has the compiler for which the instruction counts were accepted. Some tests check that
     # no process is left behind, which needs an init process to reap orphans. Live runs create namespaces.
     container:
