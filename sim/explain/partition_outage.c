@@ -111,7 +111,7 @@ static uint32_t agreement_with_verdict(const struct explain *explain, const stru
     if (!find_victim(sign, harm, &who) || who.kind != row->who.kind ||
         who.number != row->who.number || of_leader != (row->subject == OUTAGE_OF_PARTITION))
         return 0;
-    /* Of a series of waits, the longest is told. */
+    /* Show only the longest wait of a series. */
     if (harm == HARM_client_outage && sign->count > 1)
         return 1U + (row->to_ns > sign->began_ns && row->from_ns < sign->ended_ns);
     bool same_end = harm_at(harm)->kind == HARM_STATE ? row->ending == ENDED_NEVER
