@@ -47,6 +47,16 @@ refused() # name, what the sentence holds, words of raftsim ...: one sentence, a
     fi
 }
 
+# jq 1.6 exits with 0 on empty input, even with -e. A claim must not pass on a command that printed nothing.
+jq()
+{
+    [ "$1" = -e ] || { command jq "$@"; return; }
+    local result status
+    result=$(command jq "$@")
+    status=$?
+    [ -n "$result" ] && printf '%s\n' "$result" && return $status
+}
+
 # What holds of the last command that was expected.
 said() { grep -q -- "$1" "$folder/out"; }
 # The output as one line. Where a printed command wraps depends on the length of its paths.
