@@ -42,8 +42,9 @@ to_open   = said=$$($(1)); status=$$?; page=$$(printf '%s\n' "$$said" | head -n 
 # The stages: those that only read the sources run beside the builds; of the others the longest start first.
 static   := lint tidy
 dynamic  := cli units golden transcripts conformance
-# CI runs these too. They are not in check, which must stay below 4 minutes on two cores.
-beyond   := cli-long asan-units docs gate units-long asan-commands
+# CI runs these too. They are not in check, which must stay below 4 minutes on two cores. cli-long comes last, because
+# it keeps all processors busy until it ends.
+beyond   := asan-units docs gate units-long asan-commands cli-long
 # CI runs NAME-sample of these, and release-check all of them.
 sampled  := mutants same
 # These repeat what CI checks: under the sanitizers, or on many more seeds.
@@ -123,8 +124,8 @@ check: ## the core of the tests, a line for each stage; 4 minutes
 	@scripts/checks/check --next 'make ci-extra' tidy $(programs) $(dynamic)
 ci: ## check and ci-extra together, a line for each stage
 	@scripts/checks/check $(static) $(programs) build/same/clang-O3 build/asan $(beyond) $(sampled:%=%-sample) $(dynamic)
-ci-extra: ## the other test files, lint, docs, sanitizers and instructions
-	@scripts/checks/check lint $(programs) build/same/clang-O3 build/asan $(beyond) $(sampled:%=%-sample)
+ci-extra: ## the other test files, lint, docs, sanitizers, gate: [ALSO=pages]
+	@scripts/checks/check lint $(programs) $(ALSO) build/same/clang-O3 build/asan $(sampled:%=%-sample) $(beyond)
 release-check: ## every stage, with all scenarios that the laws draw
 	@THOROUGH=1 scripts/checks/check $(static) $(programs) $(variants) build/asan/fast \
 	    $(repeats) $(beyond) $(sampled) wasm-test pages compatible $(dynamic)
