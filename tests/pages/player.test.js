@@ -7,6 +7,7 @@ import {join} from 'node:path';
 import {test} from 'node:test';
 import {fileURLToPath, pathToFileURL} from 'node:url';
 import {RAFTSIM, plot, folder, open, seededRandom, text, top} from './pictures.js';
+import {fewOrAll} from './thorough.js';
 
 const cursorTime = page => page.evaluate(() => location.hash.replace('#at=', ''));
 const seconds = words => parseFloat(words) * {s: 1, ms: 1e-3, us: 1e-6, '\u00b5s': 1e-6, ns: 1e-9}[words.split(' ')[1]];
@@ -53,9 +54,9 @@ function assertMatchesExplain(scenario, at, {rows, flying, troubled}) {
 }
 
 for (const scenario of ['split-vote', 'cloudflare-2020', 'random-members', 'live-pauses', 'kraft-broker-crash'])
-  test(`at 40 drawn instants of ${scenario} the cluster is what explain --at says`, async () => {
+  test(`at random instants of ${scenario} the cluster is what explain --at says`, async () => {
     const page = await open(plot(scenario)), next = seededRandom(Number(process.env.SEED ?? 42));
-    for (let i = 0; i < 40; i++) {
+    for (let i = 0; i < fewOrAll(8, 40); i++) {
       const {width} = await page.locator('#overview').boundingBox(), way = next();
       if (way < .5 || !i) await page.locator('#overview').click({position: {x: 2 + next() * (width - 6), y: 20}});
       else if (way < .7) await page.keyboard.press(',');

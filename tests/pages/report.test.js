@@ -8,12 +8,14 @@ import {join} from 'node:path';
 import {after, before, test} from 'node:test';
 import {pathToFileURL} from 'node:url';
 import {chromium} from 'playwright-core';
+import {fewOrAll} from './thorough.js';
 
 const {RAFTSIM, CHROMIUM, SHOTS} = process.env, top = new URL('../..', import.meta.url);
 const scenarios = {'leader-crash': 10000, 'half-link': 100, 'cloudflare-2020': 100, 'kraft-broker-crash': 50,
   'kraft-zone-lost': 50};
 const waitTiles = {'leader-crash': [], 'half-link': ['Client wait'], 'cloudflare-2020': ['Client wait'],
   'kraft-broker-crash': ['Producer wait'], 'kraft-zone-lost': ['Producer wait']};
+const schemesAt = width => fewOrAll([width > 600 ? 'light' : 'dark'], ['light', 'dark']);
 let browser, folder;
 
 before(async () => {
@@ -78,7 +80,7 @@ function findLayoutProblems() {
 
 for (const name of Object.keys(scenarios)) {
   for (const width of [1200, 390])
-    for (const scheme of ['light', 'dark'])
+    for (const scheme of schemesAt(width))
       test(`${name} at ${width} px, ${scheme}: no label overlaps or is too small, and nothing sticks out`, async () => {
         const page = await open(report(name), width, scheme);
         if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
@@ -130,7 +132,7 @@ function writeComparisonPage(name) {
 
 for (const name of Object.keys(settings))
   for (const width of [1200, 390])
-    for (const scheme of ['light', 'dark'])
+    for (const scheme of schemesAt(width))
       test(`${name} at ${width} px, ${scheme}: no label overlaps or is too small, and nothing sticks out`, async () => {
         const page = await open(made[name] ??= writeComparisonPage(name), width, scheme);
         if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
@@ -149,8 +151,9 @@ const studies = {
   'a grid of 40': ['election-timeout=1000..4500:500', 'network.rtt=2ms,20ms,50ms,100ms,200ms'],
   'a grid of 49': ['network.loss=0..30%', 'disk.fsync=1ms..64ms:x2'],
   'a grid of names': ['cluster.raft.preset=etcd-3.6,hashicorp-1.6,raft-rs-0.7', 'network.transport=tcp,messages']};
-const study = name => made[name] ??= raftsim('report', 'scenarios/leader-crash.json', '--set', 'expect={}', '--runs', '100',
-  '--set', 'duration=30s', ...studies[name].flatMap(values => ['--matrix', values]), '--out', join(folder, name));
+const study = name => made[name] ??= raftsim('report', 'scenarios/leader-crash.json', '--set', 'expect={}',
+  '--runs', fewOrAll('30', '100'), '--set', 'duration=30s', ...studies[name].flatMap(values => ['--matrix', values]),
+  '--out', join(folder, name));
 
 /* Runs `raftsim test` on all shipped scenarios, and returns the path of the HTML page that lists their results. */
 function writeOverview() {
