@@ -236,12 +236,11 @@ static const char *failover_phrase(const struct explain *explain,
     uint64_t to_ns = failover->begin_ns + length_ns;
     if (tells_whole_failover(explain, failover, is_harm))
         return str("got a new leader after %s%s", about, str_span(length_ns));
-    if (find_deposed_leader(explain, failover))
-        return str("had no working leader for %s%s, apart from a deposed one", about,
-                   str_span(downtime_ns(failover, to_ns)));
-    return str("had no %sleader for %s%s",
-               IF(had_stuck_leader(explain, failover, to_ns), "working "), about,
-               str_span(downtime_ns(failover, to_ns)));
+    const struct interval down = {to_ns - downtime_ns(failover, to_ns), to_ns};
+    const char *deposed = deposed_leader_clause(explain->run->measures, failover->partition, down);
+    return str("had no %sleader for %s%s%s",
+               IF(*deposed || had_stuck_leader(explain, failover, to_ns), "working "), about,
+               str_span(interval_length_ns(down)), deposed);
 }
 
 const char *story_title(const struct explain *explain, const struct story *story)

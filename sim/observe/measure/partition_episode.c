@@ -330,6 +330,7 @@ static void changed(struct partition_episodes *episodes, const struct cluster_st
         return;
     state->agreed_epoch = (uint32_t)record->term;
     state->agreed = (uint16_t)record->peer;
+    state->deposed |= state->agreed != state->leader;
     if (!state->open)
         begin_decided(episodes, partition, cluster->now_ns);
     struct partition_episode *episode = last(episodes, partition);
@@ -367,6 +368,7 @@ static void led(struct partition_episodes *episodes, const struct cluster_state 
     state->leader = (uint16_t)record->node;
     state->epoch = (uint32_t)record->term;
     state->led = episodes->any_led = true;
+    state->deposed = state->agreed != state->leader && state->agreed_epoch > state->epoch;
     if (!state->open)
         return;
     last(episodes, partition)->brokers_unseen = !cluster_knows(cluster, KNOWS_REPLICAS);
@@ -429,9 +431,27 @@ static void appended(struct partition_episodes *episodes, const struct cluster_s
         episode->produced_ns = cluster->now_ns;
 }
 
-static void acked(struct partition_episodes *episodes, const struct record *record)
+/* Returns the LATE_ACK_* bit of an acknowledgement that arrives during a gap. Returns 0 for a reply
+ * that was only still in flight when the gap began. */
+static uint8_t late_ack_bit(const struct partition_state *state,
+                            const struct cluster_state *cluster, const struct record *ack)
 {
+    if (!ack->node || (ack->node == state->leader && !state->led))
+        return 0;
+    if (ack->node != state->leader || state->deposed)
+        return LATE_ACK_DEPOSED;
+    return state->under_min_isr && produced_at(cluster->brokers, ack->value)->acks != ACKS_LEADER
+               ? LATE_ACK_SMALL_ISR
+               : 0;
+}
+
+static void acked(struct partition_episodes *episodes, const struct cluster_state *cluster,
+                  const struct record *record)
+{
+    const struct partition_state *state = &episodes->states[record->index];
     struct partition_episode *episode = last(episodes, (uint32_t)record->index);
+    if (state->gap)
+        episodes->gaps[state->gap - 1].late_acks |= late_ack_bit(state, cluster, record);
     if (episode->acked_ns == UINT64_MAX && episode->outcome != PARTITION_OPEN)
         episode->acked_ns = record->at_ns;
 }
@@ -483,7 +503,7 @@ void partition_episodes_observe(void *state, const struct cluster_state *cluster
         appended(episodes, cluster, record);
         break;
     case RECORD_ACKED:
-        acked(episodes, record);
+        acked(episodes, cluster, record);
         break;
     case RECORD_PARTITION_DECIDED:
         decided(episodes, cluster, record);

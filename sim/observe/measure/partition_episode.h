@@ -8,6 +8,7 @@
 #ifndef SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
 #define SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
 
+#include "sim/base/interval.h"
 #include "sim/observe/judge/partition_health.h"
 #include "sim/observe/measure/metric.h"
 
@@ -101,6 +102,9 @@ static inline bool partition_is_unconverged(const struct partition_episode *epis
             partition_converged_ns(episode) == UINT64_MAX);
 }
 
+/* Why a leader still acknowledged writes during a gap: it had not learned of a metadata change. */
+enum { LATE_ACK_DEPOSED = 1, LATE_ACK_SMALL_ISR = 2 };
+
 /* A time without a working leader, after the partition's first, and for one reason. */
 struct partition_gap {
     uint64_t from_ns, to_ns; /* to_ns: NS_MAX while it lasts */
@@ -109,6 +113,7 @@ struct partition_gap {
     bool waits;            /* the leader is well, and waits for followers */
     bool continued;        /* by the partition's next gap, which has another reason */
     bool ended_with_fault; /* a pause, cut or disk stall ended: no failover or restart ended it */
+    uint8_t late_acks;     /* LATE_ACK_* bits */
     /* The time since `since_ns` in which too few replicas were left for any failover. */
     struct stopwatch too_few;
 };
@@ -127,6 +132,7 @@ struct partition_state {
     uint16_t agreed;                    /* whom the metadata names */
     uint8_t decided_cause;              /* enum partition_cause */
     bool led;                           /* that broker has not left it */
+    bool deposed;                       /* the metadata has since named another leader, or none */
     bool open, stopped;                 /* in an episode; it is not led */
     bool stuck;                         /* the episode ends as soon as the present leader works */
     bool under_replicated, under_min_isr, offline;
@@ -193,6 +199,13 @@ void partition_episodes_close(void *episodes);
 
 /* Returns how many there are. */
 size_t measures_partition_gaps(const struct measures *measures, const struct partition_gap **gaps);
+
+/* These qualify "had no working leader" and "was unavailable for writes" if the partition did
+ * acknowledge writes in a gap of the period. Otherwise they return "". */
+const char *deposed_leader_clause(const struct measures *measures, uint32_t partition,
+                                  struct interval period);
+const char *late_writes_clause(const struct measures *measures, uint32_t partition,
+                               struct interval period);
 
 /* Returns since when this offsets partition has been unable to store a commit, or NS_MAX. */
 uint64_t coordinator_down_since_ns(const struct measures *measures, uint32_t partition);

@@ -196,9 +196,12 @@ static const char *describe_client_outage(const struct harm_view *view,
                                           const struct harm_sign *result)
 {
     struct flow_id who = decode_client_or_partition(result->subject);
-    return str("%s %s for %s%s", client_or_partition_text(view->cluster->scenario, who),
+    const struct interval period = {result->began_ns, result->ended_ns};
+    bool is_gap = who.kind == FLOW_PARTITION && !is_wait_of_producer(view, result);
+    return str("%s %s for %s%s%s", client_or_partition_text(view->cluster->scenario, who),
                describe_missing_service(view, result), str_span(result->length_ns),
-               IF(result->count > 1, " across %s outages", str_count(result->count)));
+               IF(result->count > 1, " across %s outages", str_count(result->count)),
+               is_gap ? late_writes_clause(view->measures, who.number, period) : "");
 }
 
 const struct harm harm_client_outage = {

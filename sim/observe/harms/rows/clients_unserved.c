@@ -187,11 +187,14 @@ static const char *describe_unserved_clients(const struct harm_view *view,
         (who.kind == FLOW_PARTITION && is_offsets_partition(scenario, who.number)))
         return describe_coordinator_wait(view, result);
     const char *name = client_or_partition_text(scenario, who);
+    const struct interval period = {view->cluster->now_ns - result->length_ns,
+                                    view->cluster->now_ns};
+    if (who.kind == FLOW_PARTITION && service->partitions[who.number].flow.pending)
+        return str("%s acknowledged no writes for the last %s", name, str_span(result->length_ns));
     if (who.kind == FLOW_PARTITION)
-        return str("%s %s writes for the last %s", name,
-                   service->partitions[who.number].flow.pending ? "acknowledged no"
-                                                                : "could not acknowledge",
-                   str_span(result->length_ns));
+        return str("%s could not acknowledge writes for the last %s%s", name,
+                   str_span(result->length_ns),
+                   late_writes_clause(view->measures, who.number, period));
     return str("%s %s%s", name, describe_client_wait(service, who, result->length_ns),
                IF(result->count > 1, " (%s clients were waiting)", str_count(result->count)));
 }

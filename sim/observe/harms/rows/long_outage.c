@@ -46,9 +46,11 @@ static const char *describe_long_outage(const struct harm_view *view,
 {
     if (!result->subject)
         return harm_leaderless_text(view);
-    return str("%s had no working leader for %s",
-               partition_name(view->cluster->scenario, result->subject - 1),
-               str_span(result->length_ns));
+    uint32_t partition = result->subject - 1;
+    const struct interval period = {result->began_ns, result->ended_ns};
+    return str("%s had no working leader for %s%s",
+               partition_name(view->cluster->scenario, partition), str_span(result->length_ns),
+               deposed_leader_clause(view->measures, partition, period));
 }
 
 const struct harm harm_long_outage = {

@@ -38,9 +38,10 @@ static const char *describe_leaderless_partitions(const struct harm_view *view,
 {
     const struct scenario *scenario = view->cluster->scenario;
     const char *name = partition_name(scenario, result->subject);
+    const struct interval down = {view->cluster->now_ns - result->length_ns, view->cluster->now_ns};
     const char *period =
-        str("the %s %s", result->length_ns == view->cluster->now_ns ? "entire" : "last",
-            str_span(result->length_ns));
+        str("the %s %s%s", down.from_ns ? "last" : "entire", str_span(result->length_ns),
+            deposed_leader_clause(view->measures, result->subject, down));
     if (result->count == 1)
         return str("%s had no working leader for %s", name, period);
     return str("%s of %s partitions had no working leader, including %s for %s",
