@@ -477,7 +477,8 @@ static bool check_each(const struct reader *reader, const cJSON *value, const st
 
 /* ---- items ---- */
 
-/* Its id keys its chance, so two items of one id would do the same at random. */
+/* Its id keys its chance, so two items of one id would do the same at random. Sentences refer to an
+ * item from the command line by its position, because the flag's value may be a long JSON list. */
 static bool name_item(const struct reader *reader, const cJSON *value, struct map *named,
                       struct item *item, uint32_t position)
 {
@@ -485,6 +486,8 @@ static bool name_item(const struct reader *reader, const cJSON *value, struct ma
     snprintf(text, sizeof text, "%s[%u]", item->chaos ? "chaos" : "timeline", position);
     if (!item->id)
         item->id = copy_text(text);
+    if (!item->place.line)
+        snprintf(item->place.path, sizeof item->place.path, "%s", text);
     item->key = name_hash(item->id);
     size_t before = named->count;
     map_put(named, item->key, 0, 0);
