@@ -49,13 +49,26 @@ static uint16_t followers_behind(const struct cluster_state *cluster, uint32_t b
     return behind;
 }
 
+static bool waits_for_disk(const struct data_disk *disk, uint32_t record)
+{
+    for (size_t i = 0; i < disk->count; i++)
+        if (disk->items[i].record == record)
+            return true;
+    return false;
+}
+
 /* Sets now->stage to what a stuck Kafka record is waiting for at its broker, such as the disk or a
- * follower. The broker is busy with a record of `busy_partition`, which may be the stuck record's
+ * follower. The broker is busy with the record `awaited`, which may be of the stuck record's
  * own partition. If that work waits for a follower that is in the ISR of both partitions, the stuck
  * record counts as waiting for the follower, not as queued. */
 static void classify_wait_at_broker(const struct cluster_state *cluster, struct delivery *now,
-                                    uint32_t busy_partition)
+                                    uint32_t awaited)
 {
+    if (waits_for_disk(&cluster->brokers->items[now->broker].disk, awaited)) {
+        now->stage = DELIVERY_STORING;
+        return;
+    }
+    uint32_t busy_partition = produced_at(cluster->brokers, awaited)->partition;
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct replica *own = broker_replica(cluster, now->broker, now->partition);
     uint16_t behind = followers_behind(cluster, now->broker, busy_partition);
@@ -69,8 +82,6 @@ static void classify_wait_at_broker(const struct cluster_state *cluster, struct 
     }
     if (now->behind) {
         now->stage = DELIVERY_REPLICATING;
-    } else if (!behind && cluster->brokers->items[now->broker].disk.count) {
-        now->stage = DELIVERY_STORING;
     } else if (busy_partition == now->partition) {
         now->stage = DELIVERY_RECEIVED;
     } else {
@@ -105,8 +116,7 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
     else if (!cluster->nodes[now.broker]->running)
         now.stage = DELIVERY_RECEIVED;
     else
-        classify_wait_at_broker(
-            cluster, &now, produced_at(cluster->brokers, blockage.request->awaited)->partition);
+        classify_wait_at_broker(cluster, &now, blockage.request->awaited);
     return now;
 }
 
@@ -198,7 +208,6 @@ static void observe_produce_event(void *state, const struct cluster_state *clust
 static void track_metadata_request(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {
-    enum { BACKOFF_MAX_S = 2 };
     struct deliveries *all = state;
     if (cluster->scenario->clients[record->index - 1].kind != CLIENT_PRODUCES)
         return;
@@ -210,10 +219,13 @@ static void track_metadata_request(void *state, const struct cluster_state *clus
         return;
     all->lookups[record->index - 1] = (struct metadata_request){
         record->at_ns, 0, record->value, (uint32_t)record->index, record->peer};
-    uint64_t due_ns = last.from_ns + cluster->scenario->clients[record->index - 1].timeout_ns;
-    if (!last.broker || record->at_ns < due_ns || record->at_ns > due_ns + BACKOFF_MAX_S * NS_PER_S)
+    if (!last.broker)
         return;
-    last.to_ns = record->at_ns;
+    /* A client gives up on a request by closing its connection. */
+    const struct network_client *client = cluster->brokers->clients[record->index - 1];
+    last.to_ns = client->links[last.broker].closed_ns;
+    if (last.to_ns < last.from_ns + client->plan->timeout_ns)
+        return;
     all->lookups = make_room(all->lookups, &all->lookup_room, all->lookup_count + 1, sizeof last);
     all->lookups[all->lookup_count++] = last;
 }

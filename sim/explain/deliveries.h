@@ -43,8 +43,8 @@ static inline bool is_same_delivery_stage(const struct delivery *a, const struct
 
 /* A producer's request for metadata, by which it looks up partition leaders. */
 struct metadata_request {
-    /* from_ns: when the request was sent. to_ns: if the request timed out, when the producer sent
-     * its next metadata request; otherwise 0. */
+    /* from_ns: when the request was sent. to_ns: if the request timed out, when the producer
+     * closed its connection; otherwise 0. */
     uint64_t from_ns, to_ns;
     uint64_t number;
     uint32_t client, broker; /* broker is 0 once the request has been answered */

@@ -20,7 +20,7 @@ static const char *format_byte_size(uint64_t bytes)
     return str("%.3g %s", size, units[unit]);
 }
 
-/* ---- heartbeats behind a snapshot ---- */
+/* ---- heartbeats that share the bandwidth with a snapshot ---- */
 
 static uint64_t min_nonzero(uint64_t a, uint64_t b)
 {
@@ -46,54 +46,38 @@ static uint64_t transfer_duration_ns(const struct snapshot_transfer *snapshot_tr
     return (uint64_t)((double)snapshot_transfer->bytes * 8 / (double)bandwidth * (double)NS_PER_S);
 }
 
-/* Returns a snapshot transfer that delayed the leader's messages to `node` at `at_ns`, or NULL. A
- * transfer counts only if it occupies their shared bandwidth for at least half an election
- * timeout. */
-static const struct snapshot_transfer *
-blocking_snapshot(const struct explain *explain, uint32_t leader, uint32_t node, uint64_t at_ns)
+const struct snapshot_transfer *snapshot_beside_late_heartbeat(const struct explain *explain,
+                                                               uint32_t outage_index)
 {
+    if (explain->page.episodes[outage_index].cause != CAUSE_UNPLANNED)
+        return NULL;
     const struct catch_ups *all = catch_ups_of(explain);
-    uint64_t timeout_ns = explain->cluster->shortest_timeout_ns;
+    const struct record *heartbeat = &explain->watch->lost_leaders[outage_index].heartbeat;
     for (size_t i = all->snapshot_transfer_count; i-- > 0;) {
-        const struct snapshot_transfer *snapshot_transfer = &all->snapshot_transfers[i];
-        uint64_t bandwidth = shared_bandwidth(explain->page.scenario, snapshot_transfer, node);
-        if (snapshot_transfer->from == leader && snapshot_transfer->sent_ns <= at_ns &&
-            at_ns <= snapshot_transfer->end_ns && bandwidth &&
-            transfer_duration_ns(snapshot_transfer, bandwidth) >= timeout_ns / 2)
-            return snapshot_transfer;
+        const struct snapshot_transfer *transfer = &all->snapshot_transfers[i];
+        if (transfer->from == heartbeat->node && transfer->sent_ns <= heartbeat->at_ns &&
+            heartbeat->at_ns <= transfer->end_ns &&
+            shared_bandwidth(explain->page.scenario, transfer, heartbeat->peer))
+            return transfer;
     }
     return NULL;
 }
 
-const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
-                                                             uint32_t outage_index)
+const char *late_heartbeat_text(const struct explain *explain, uint32_t outage_index)
 {
-    /* Check the path to the node that deposed the leader. If there is no such node, check only the
-     * leader's own network interface. */
-    const struct episode *outage = &explain->page.episodes[outage_index];
-    if (outage->cause != CAUSE_UNPLANNED)
-        return NULL;
-    const struct snapshot_transfer *snapshot_transfer =
-        blocking_snapshot(explain, outage->lost, outage->by, outage->noticed_ns);
-    return snapshot_transfer
-               ? snapshot_transfer
-               : blocking_snapshot(explain, outage->lost, outage->by, outage->begin_ns);
-}
-
-const char *blocked_heartbeats_text(const struct explain *explain, uint32_t outage_index)
-{
-    const struct snapshot_transfer *snapshot_transfer =
-        snapshot_blocking_heartbeats(explain, outage_index);
-    if (!snapshot_transfer)
+    const struct snapshot_transfer *transfer =
+        snapshot_beside_late_heartbeat(explain, outage_index);
+    if (!transfer)
         return "";
-    uint64_t bandwidth = shared_bandwidth(explain->page.scenario, snapshot_transfer,
-                                          explain->page.episodes[outage_index].by);
-    return str("The %s from %s were queued behind a %s snapshot for %s. That transfer began at %s "
-               "and needs the full bandwidth for %s.",
-               leader_heartbeat_noun(explain), name_of(explain, snapshot_transfer->from),
-               format_byte_size(snapshot_transfer->bytes), name_of(explain, snapshot_transfer->to),
-               str_at(snapshot_transfer->sent_ns),
-               str_span(transfer_duration_ns(snapshot_transfer, bandwidth)));
+    const struct record *heartbeat = &explain->watch->lost_leaders[outage_index].heartbeat;
+    uint64_t bandwidth = shared_bandwidth(explain->page.scenario, transfer, heartbeat->peer);
+    return str(
+        "A message that %s sent to %s at %s had not arrived by %s. It shared the bandwidth with a "
+        "%s snapshot for %s, which was sent at %s and needs all of it for %s.",
+        name_of(explain, heartbeat->node), name_of(explain, heartbeat->peer),
+        str_at(heartbeat->at_ns), str_at(explain->page.episodes[outage_index].noticed_ns),
+        format_byte_size(transfer->bytes), name_of(explain, transfer->to),
+        str_at(transfer->sent_ns), str_span(transfer_duration_ns(transfer, bandwidth)));
 }
 
 /* ---- snapshots that are out of date ---- */
@@ -188,10 +172,10 @@ struct lines snapshot_lines(const struct explain *explain)
                            "This was the worst of %s cases in which a follower needed a snapshot.",
                            str_count(all->count))));
     for (uint32_t i = 1; i < explain->page.episode_count; i++)
-        starved += snapshot_blocking_heartbeats(explain, i) != NULL;
+        starved += snapshot_beside_late_heartbeat(explain, i) != NULL;
     if (starved)
         lines_add(&lines, "leaders",
-                  str("The leader was lost %s while its %s waited behind a snapshot.",
+                  str("The leader was lost %s while its %s shared the bandwidth with a snapshot.",
                       str_times(starved), leader_heartbeat_noun(explain)));
     return lines;
 }

@@ -1,5 +1,5 @@
 /* Finds and describes harmful snapshots: those that are out of date when they arrive, and those
- * that delay the leader's heartbeats. */
+ * that compete with the leader's heartbeats. */
 #ifndef SIM_EXPLAIN_SNAPSHOTS_H
 #define SIM_EXPLAIN_SNAPSHOTS_H
 
@@ -13,13 +13,13 @@ const struct catch_up *worst_failing_catch_up(const struct run *run);
  * most entries were written. Returns NULL if no snapshot was out of date on arrival. */
 const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *all,
                                                        const struct catch_up *one);
-/* Returns the snapshot that the leader's heartbeats were queued behind when the outage began, or
- * NULL. */
-const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
-                                                             uint32_t outage_index);
+/* Returns a snapshot that shared a limited bandwidth with a heartbeat that had not arrived when the
+ * leader was lost, or NULL. */
+const struct snapshot_transfer *snapshot_beside_late_heartbeat(const struct explain *explain,
+                                                               uint32_t outage_index);
 
-/* Returns sentences if a snapshot delayed the leader's heartbeats. */
-const char *blocked_heartbeats_text(const struct explain *explain, uint32_t outage_index);
+/* Returns sentences on that heartbeat and that snapshot, or "". */
+const char *late_heartbeat_text(const struct explain *explain, uint32_t outage_index);
 /* Returns sentences if a follower had trouble catching up. */
 const char *catch_up_summary(const struct explain *explain);
 /* Returns lines on the snapshot transfers and the result of the run's worst catch-up. */

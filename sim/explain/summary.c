@@ -71,7 +71,7 @@ bool catch_up_is_worst(const struct explain *explain)
     const struct catch_up *one = worst_failing_catch_up(run);
     for (uint32_t i = 0; one && i < explain->page.episode_count; i++)
         if (explain->page.episodes[i].outcome == OUTCOME_OPEN ||
-            snapshot_blocking_heartbeats(explain, i))
+            snapshot_beside_late_heartbeat(explain, i))
             return false;
     return one && !run->cluster->stream->judge.broken && !partitions_are_worst(explain) &&
            one->end_ns - one->begin_ns > without_ns(explain);
@@ -271,8 +271,12 @@ static bool quorum_explains(const struct explain *explain, uint32_t at)
 static const char *loss_and_end_text(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
-    const char *loss = str("at %s%s %s.", str_at(episode->begin_ns),
-                           IF(explain->page.episode_count > 2, ":"), cause_text(explain, at));
+    const struct deed *fault = fault_causing_outage(explain, episode);
+    bool is_cited = fault && is_brief(explain) && is_fault_evident(explain, episode, fault) &&
+                    !is_fault_already_named(explain, fault);
+    const char *loss =
+        str("at %s%s %s%s.", str_at(episode->begin_ns), IF(explain->page.episode_count > 2, ":"),
+            cause_text(explain, at), scenario_line_text(explain, is_cited ? fault : NULL));
     const char *leader = name_of(explain, episode->leader),
                *length = str_span(outage_duration_ns(explain->run, episode));
     if (episode->outcome == OUTCOME_OPEN)
@@ -296,7 +300,7 @@ static const char *episode_text(const struct explain *explain, uint32_t at)
             return strs_join(sentences, " ");
     }
     strs_add(&sentences, challenger_text(explain, at));
-    strs_add(&sentences, blocked_heartbeats_text(explain, at));
+    strs_add(&sentences, late_heartbeat_text(explain, at));
     if (is_stalled_leader_still_heard(explain, at))
         strs_add(&sentences, str("%s kept sending %s, so no follower campaigned.",
                                  name_of(explain, episode->lost), leader_heartbeat_noun(explain)));

@@ -224,7 +224,7 @@ static void add_fencing(struct timeline *timeline, const struct record *fenced)
         return;
     }
     uint64_t renewed_ns = session_renewed_ns(fencing);
-    add_of_kind(timeline, "session", fenced->at_ns,
+    add_of_kind(timeline, "session", fencing->at_ns,
                 str("%s's session expired, %s after %s%s", broker,
                     str_span(fencing->at_ns - renewed_ns),
                     fencing->heard_ns < NS_MAX
@@ -233,14 +233,14 @@ static void add_fencing(struct timeline *timeline, const struct record *fenced)
                     timeline->named_session_timeout ? "" : session_timeout_text(explain)));
     timeline->named_session_timeout = true;
     if (fencing->old_controller)
-        add(timeline, fenced->at_ns,
+        add(timeline, fencing->at_ns,
             str("%s's heartbeat was still waiting for the old controller %s", broker,
                 name_of(explain, fencing->old_controller)));
     const struct message_filter heartbeats = select_broker_heartbeats(
         fenced->peer, fencing->controller, timespan(renewed_ns, fencing->at_ns));
     if (!is_brief(explain))
         add_delayed_message(timeline, find_worst_message_delay(&explain->watch->waits, heartbeats),
-                            fenced->at_ns);
+                            fencing->at_ns);
 }
 
 static bool is_without_controller(const struct explain *explain, uint64_t at_ns)

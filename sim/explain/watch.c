@@ -338,6 +338,19 @@ static void watch_refusal(struct watch *watch, const struct cluster_state *clust
 
 /* ---- episodes ---- */
 
+/* `follower` may be 0 for any. */
+static struct record oldest_heartbeat_in_flight(const struct flights *flights, uint32_t leader,
+                                                uint32_t follower)
+{
+    for (size_t i = 0; i < flights->count; i++) {
+        const struct record *sent = &flights->items[i];
+        if (sent->node == leader && (!follower || sent->peer == follower) &&
+            record_is_heartbeat(sent) && sent->message != RAFT_MSG_SNAPSHOT)
+            return *sent;
+    }
+    return (struct record){0};
+}
+
 static void set_lost_leader(struct watch *watch, const struct cluster_state *cluster)
 {
     const struct episode *episodes;
@@ -376,6 +389,7 @@ static void set_lost_leader(struct watch *watch, const struct cluster_state *clu
         .by_up = by && cluster->nodes[by]->running,
         .by_held = by && cluster->nodes[by]->held && !cluster->nodes[by]->disk.hung,
         .leads = health_of(cluster)->effective == lost && !node->view->transferee,
+        .heartbeat = oldest_heartbeat_in_flight(&watch->flights, lost, by),
     };
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         if (is_voter(cluster, id) && cluster->nodes[id]->disk.hung)

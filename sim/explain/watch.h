@@ -137,6 +137,9 @@ struct lost_leader {
     /* a running node with a higher term that has a working link to or from the leader, or 0 */
     uint32_t rival;
     uint64_t rival_term;
+    /* When the outage was noticed, the leader's oldest heartbeat that was still in flight to the
+     * node that deposed it, or else to any node. `node` is 0 if there was none. */
+    struct record heartbeat;
 };
 
 /* A trace event, and the number of the simulation step that produced it. */

@@ -245,7 +245,7 @@ const char *fault_with_times_text(const struct explain *explain, const struct de
     return fault_with_note_text(explain, fault, times);
 }
 
-static bool is_fault_already_named(const struct explain *explain, const struct deed *fault)
+bool is_fault_already_named(const struct explain *explain, const struct deed *fault)
 {
     return explain->named && map_find(explain->named, fault->began_ns, fault->item + 1);
 }

@@ -67,6 +67,7 @@ const char *fault_with_note_text(const struct explain *explain, const struct dee
  * time is shown. */
 const char *fault_with_times_text(const struct explain *explain, const struct deed *fault,
                                   const struct fault_query *query);
+bool is_fault_already_named(const struct explain *explain, const struct deed *fault);
 /* Returns a clause such as " because of a crash (line 24)" for a sentence that already names the
  * node. Returns "" if `fault` is NULL, or if the short explanation has already named the fault. */
 const char *because_of_fault_text(const struct explain *explain, const struct deed *fault);

@@ -48,7 +48,8 @@ static const char *causes_text(const struct advice *advice)
     if (causes.count == 1)
         return str("%s %s.", label, causes.items[0]);
     if (causes.count)
-        return str("%s a combination of %s. Avoiding %s would have largely prevented the problem.",
+        return str("%s a combination of %s. Avoiding %s would have reduced or prevented the "
+                   "problem.",
                    label, strs_and(causes), causes.count == 2 ? "either one" : "any one of them");
     if (advice->partly_known)
         return "The run is too long for raftsim to find the cause by removing faults one at a "
