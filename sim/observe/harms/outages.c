@@ -59,6 +59,34 @@ uint64_t long_downtime_ns(const struct harm_view *view, const struct outage *out
     return length_ns > ordinary_failover_max_ns(view, of_partition) ? length_ns : 0;
 }
 
+/* Returns the LATE_ACK_* bits of the partition's gaps that overlap the period. */
+static uint8_t late_acks(const struct measures *measures, uint32_t partition,
+                         struct interval period)
+{
+    const struct partition_gap *gaps;
+    uint8_t bits = 0;
+    for (size_t i = measures_partition_gaps(measures, &gaps); i-- > 0;)
+        if (gaps[i].partition == partition && gaps[i].from_ns < period.to_ns &&
+            gaps[i].to_ns > period.from_ns)
+            bits |= gaps[i].late_acks;
+    return bits;
+}
+
+const char *deposed_leader_clause(const struct measures *measures, uint32_t partition,
+                                  struct interval period)
+{
+    return late_acks(measures, partition, period) & LATE_ACK_DEPOSED ? ", apart from a deposed one"
+                                                                     : "";
+}
+
+const char *late_writes_clause(const struct measures *measures, uint32_t partition,
+                               struct interval period)
+{
+    return late_acks(measures, partition, period)
+               ? ", apart from some that a leader with stale metadata acknowledged"
+               : "";
+}
+
 uint64_t outage_unexcused_ns(const struct harm_view *view, const struct outage *outage)
 {
     uint64_t length_ns = outage_length_ns(outage);

@@ -31,6 +31,13 @@ uint64_t long_downtime_ns(const struct harm_view *view, const struct outage *out
  * the cluster's counts in full, because finding the new leader is part of every failover. */
 uint64_t outage_unexcused_ns(const struct harm_view *view, const struct outage *outage);
 
+/* These qualify "had no working leader" and "was unavailable for writes" if the partition did
+ * acknowledge writes in a gap of the period. Otherwise they return "". */
+const char *deposed_leader_clause(const struct measures *measures, uint32_t partition,
+                                  struct interval period);
+const char *late_writes_clause(const struct measures *measures, uint32_t partition,
+                               struct interval period);
+
 /* Returns the topic that the client or partition depends on, or NULL for a client of Raft. */
 const struct metadata_topic *flow_topic(const struct harm_view *view, struct flow_id id);
 /* Returns true for an outage of the Raft leader or of a partition of `topic`, which may be NULL. */

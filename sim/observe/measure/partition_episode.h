@@ -8,7 +8,6 @@
 #ifndef SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
 #define SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
 
-#include "sim/base/interval.h"
 #include "sim/observe/judge/partition_health.h"
 #include "sim/observe/measure/metric.h"
 
@@ -199,13 +198,6 @@ void partition_episodes_close(void *episodes);
 
 /* Returns how many there are. */
 size_t measures_partition_gaps(const struct measures *measures, const struct partition_gap **gaps);
-
-/* These qualify "had no working leader" and "was unavailable for writes" if the partition did
- * acknowledge writes in a gap of the period. Otherwise they return "". */
-const char *deposed_leader_clause(const struct measures *measures, uint32_t partition,
-                                  struct interval period);
-const char *late_writes_clause(const struct measures *measures, uint32_t partition,
-                               struct interval period);
 
 /* Returns since when this offsets partition has been unable to store a commit, or NS_MAX. */
 uint64_t coordinator_down_since_ns(const struct measures *measures, uint32_t partition);

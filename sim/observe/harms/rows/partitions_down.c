@@ -1,4 +1,4 @@
-#include "sim/observe/harms/harm.h"
+#include "sim/observe/harms/outages.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
