@@ -17,6 +17,44 @@ const struct broker_wait *find_broker_wait(const struct brokers_seen *seen,
     return NULL;
 }
 
+const struct fencing *decision_to_fence(const struct brokers_seen *seen,
+                                        const struct record *fenced)
+{
+    for (size_t i = seen->fencing_count; i-- > 0;)
+        if (seen->fencings[i].broker == fenced->peer && seen->fencings[i].at_ns <= fenced->at_ns)
+            return &seen->fencings[i];
+    return NULL;
+}
+
+uint64_t session_renewed_ns(const struct fencing *fencing)
+{
+    return fencing->heard_ns < NS_MAX ? fencing->heard_ns : fencing->controller_elected_ns;
+}
+
+bool node_was_down(const struct brokers_seen *seen, uint32_t node, uint64_t at_ns)
+{
+    bool down = false;
+    for (size_t i = 0; i < seen->event_count && seen->events[i].at_ns <= at_ns; i++)
+        if (seen->events[i].node == node &&
+            (seen->events[i].kind == RECORD_STARTED || seen->events[i].kind == RECORD_CRASHED))
+            down = seen->events[i].kind == RECORD_CRASHED;
+    return down;
+}
+
+bool broker_was_unfenced(const struct brokers_seen *seen, uint32_t broker, uint64_t at_ns)
+{
+    bool unfenced = false;
+    for (size_t i = 0; i < seen->event_count && seen->events[i].at_ns <= at_ns; i++) {
+        const struct record *event = &seen->events[i];
+        if (event->kind == RECORD_BROKER_UNFENCED && event->peer == broker)
+            unfenced = true;
+        else if ((event->kind == RECORD_BROKER_FENCED && event->peer == broker) ||
+                 (event->kind == RECORD_CRASHED && event->node == broker))
+            unfenced = false;
+    }
+    return unfenced && !node_was_down(seen, broker, at_ns);
+}
+
 /* Begins or ends a wait of the record's node, unless that has already happened. */
 static void set_waiting(struct brokers_seen *seen, const struct record *record,
                         enum broker_wait_kind kind, bool waits, uint16_t controller)

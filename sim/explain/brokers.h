@@ -99,5 +99,13 @@ void brokers_seen_close(struct brokers_seen *seen);
 const struct broker_wait *find_broker_wait(const struct brokers_seen *seen,
                                            enum broker_wait_kind kind, uint32_t broker,
                                            uint64_t from_ns, uint64_t to_ns);
+/* Returns the decision behind a RECORD_BROKER_FENCED, or NULL. */
+const struct fencing *decision_to_fence(const struct brokers_seen *seen,
+                                        const struct record *fenced);
+/* Returns when the controller last renewed the session. A new controller renews all sessions. */
+uint64_t session_renewed_ns(const struct fencing *fencing);
+bool node_was_down(const struct brokers_seen *seen, uint32_t node, uint64_t at_ns);
+/* Returns true if the broker's current process was running and unfenced. */
+bool broker_was_unfenced(const struct brokers_seen *seen, uint32_t broker, uint64_t at_ns);
 
 #endif

@@ -1,0 +1,227 @@
+/* Adds faults, the controller's outages and the brokers' processes and sessions to a timeline. */
+#include <string.h>
+
+#include "sim/explain/blame.h"
+#include "sim/explain/connections.h"
+#include "sim/explain/summary.h"
+#include "sim/explain/timeline_parts.h"
+#include "sim/show/ending.h"
+
+enum { NAMED_FAULTS_MAX = 4 };
+
+/* ---- faults ---- */
+
+static bool concerns_partition(const struct timeline *timeline, const struct deed *fault)
+{
+    for (size_t i = 0; i < fault->partition_count; i++)
+        if (fault->partitions[i] == timeline->partition)
+            return true;
+    return !fault->partition_count;
+}
+
+static const char *fault_start_text(const struct explain *explain, const struct deed *fault,
+                                    bool lasts)
+{
+    if (action_does(fault->action, EFFECT(KILLS) | EFFECT(SHUTS_DOWN))) {
+        const char *verb = ending_words(how_fault_ends_process(fault))->past;
+        if (action_does(fault->action, EFFECT(SHUTS_DOWN)))
+            verb = "got SIGTERM";
+        else if (raft_set_count(&fault->hit) > 1 && strncmp(verb, "was ", 4) == 0)
+            verb = str("were %s", verb + 4);
+        return str("%s %s%s", names_text(explain, &fault->hit), verb,
+                   scenario_line_text(explain, fault));
+    }
+    const char *name = str_capital(fault_phrase_text(explain, fault));
+    if (action_does(fault->action, EFFECT(REASSIGNS) | EFFECT(ELECTS)))
+        return str("%s was requested", name);
+    return str("%s %s", name, lasts ? "began" : "took place");
+}
+
+static bool hits_leader(const struct timeline *timeline, const struct deed *fault)
+{
+    const struct isr_change *state = timeline->partition == NO_TIMELINE_PARTITION
+                                         ? NULL
+                                         : timeline_state_at(timeline, fault->began_ns);
+    return state && state->agreed && raft_set_has(&fault->hit, state->agreed);
+}
+
+static void add_fault(struct timeline *timeline, const struct deed *fault, uint32_t number)
+{
+    const struct explain *explain = timeline->explain;
+    bool lasts = deed_is_lasting(fault) &&
+                 !action_does(fault->action, EFFECT(KILLS) | EFFECT(SHUTS_DOWN) |
+                                                 EFFECT(REASSIGNS) | EFFECT(ELECTS));
+    bool on_leader = hits_leader(timeline, fault);
+    timeline_add_event(timeline,
+                       (struct timeline_event){.at_ns = fault->began_ns,
+                                               .text = fault_start_text(explain, fault, lasts),
+                                               .kind = on_leader ? "lost" : NULL,
+                                               .fault = number,
+                                               .essential = on_leader});
+    if (lasts && !fault->running && timeline_covers(timeline, fault->ended_ns))
+        timeline_add_event(timeline,
+                           (struct timeline_event){.at_ns = fault->ended_ns,
+                                                   .text = str("The %s%s ended", fault_noun(fault),
+                                                               scenario_line_text(explain, fault)),
+                                                   .fault = number,
+                                                   .ends_fault = true});
+}
+
+/* Advances to the next fault of the period, or earlier reassignment, whose result is permanent. */
+static bool next_fault(const struct timeline *timeline, size_t *next, struct deed *fault)
+{
+    const struct cluster_state *cluster = timeline->explain->cluster;
+    while (*next < cluster->deed_count) {
+        *next += deeds_join(cluster, *next, fault);
+        bool was_over = fault_end_ns(fault) < timeline->period.from_ns &&
+                        !action_does(fault->action, EFFECT(REASSIGNS));
+        if (fault->began_ns <= timeline->period.to_ns && !was_over && !fault->no_effect &&
+            concerns_partition(timeline, fault))
+            return true;
+    }
+    return false;
+}
+
+void timeline_add_faults(struct timeline *timeline)
+{
+    struct deed fault;
+    for (size_t next = 0; next_fault(timeline, &next, &fault);)
+        add_fault(timeline, &fault, (uint32_t)next);
+}
+
+const char *timeline_faults_text(const struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    struct strs names = {0};
+    struct deed fault;
+    uint64_t count = 0;
+    for (size_t next = 0; next_fault(timeline, &next, &fault);)
+        if (++count <= NAMED_FAULTS_MAX)
+            strs_add(&names,
+                     fault_with_note_text(explain, &fault, str(", at %s", str_at(fault.began_ns))));
+    if (count > NAMED_FAULTS_MAX)
+        strs_add(&names, format_count_of_others(count - NAMED_FAULTS_MAX, "fault"));
+    return IF(count, "The timeline of %s includes %s.",
+              partition_name_of(explain, timeline->partition), strs_join(names, " and "));
+}
+
+/* ---- the controller and the brokers ---- */
+
+void timeline_add_controller_outages(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    const char *role = has_controller(explain->run) ? "controller" : "Raft leader";
+    for (uint32_t i = 1; i < explain->page.episode_count; i++) {
+        const struct episode *outage = &explain->page.episodes[i];
+        if (!overlaps_period(timeline->period, outage->begin_ns, outage->end_ns))
+            continue;
+        timeline_add(timeline, outage->begin_ns,
+                     str("The cluster lost its %s, %s", role, name_of(explain, outage->lost)));
+        if (timeline_covers(timeline, outage->end_ns))
+            timeline_add(timeline, outage->end_ns,
+                         str("%s %s %s", name_of(explain, outage->leader),
+                             outage->outcome == OUTCOME_RESUMED ? "resumed as" : "became the",
+                             role));
+    }
+}
+
+static const char *session_timeout_text(const struct explain *explain)
+{
+    return str(" (%s is %s)", setting_name(explain, "broker.session.timeout.ms", "elector.timeout"),
+               str_duration(explain->page.scenario->elector_options.timeout_ns));
+}
+
+void timeline_add_delayed_message(struct timeline *timeline, const struct message_wait *delay,
+                                  uint64_t at_ns)
+{
+    const char *sentence = delayed_message_text(timeline->explain, delay);
+    timeline_add(timeline, at_ns, IF(*sentence, "%.*s", (int)strlen(sentence) - 1, sentence));
+}
+
+static void add_fencing(struct timeline *timeline, const struct record *fenced)
+{
+    const struct explain *explain = timeline->explain;
+    const struct fencing *fencing = decision_to_fence(&explain->watch->brokers, fenced);
+    const char *broker = name_of(explain, fenced->peer);
+    if (fencing && fencing->reason == METADATA_SHUTDOWN) {
+        timeline_add(timeline, fenced->at_ns, str("The controller approved %s's shutdown", broker));
+        return;
+    }
+    if (!fencing || fencing->at_ns - session_renewed_ns(fencing) <
+                        explain->page.scenario->elector_options.timeout_ns) {
+        timeline_add_of_kind(timeline, "session", fenced->at_ns,
+                             str("The controller fenced %s", broker));
+        return;
+    }
+    uint64_t renewed_ns = session_renewed_ns(fencing);
+    timeline_add_of_kind(
+        timeline, "session", fencing->at_ns,
+        str("%s's session expired, %s after %s%s", broker, str_span(fencing->at_ns - renewed_ns),
+            fencing->heard_ns < NS_MAX
+                ? "its last heartbeat"
+                : str("%s was elected controller", name_of(explain, fencing->controller)),
+            timeline->named_session_timeout ? "" : session_timeout_text(explain)));
+    timeline->named_session_timeout = true;
+    if (fencing->old_controller)
+        timeline_add(timeline, fencing->at_ns,
+                     str("%s's heartbeat was still waiting for the old controller %s", broker,
+                         name_of(explain, fencing->old_controller)));
+    const struct message_filter heartbeats = select_broker_heartbeats(
+        fenced->peer, fencing->controller, timespan(renewed_ns, fencing->at_ns));
+    if (!is_brief(explain))
+        timeline_add_delayed_message(
+            timeline, find_worst_message_delay(&explain->watch->waits, heartbeats), fencing->at_ns);
+}
+
+static bool is_without_controller(const struct explain *explain, uint64_t at_ns)
+{
+    for (uint32_t i = 0; i < explain->page.episode_count; i++)
+        if (explain->page.episodes[i].begin_ns <= at_ns && at_ns < explain->page.episodes[i].end_ns)
+            return true;
+    return false;
+}
+
+/* Describes a start or an exit. A process that a fault killed or shut down has the fault's row. */
+static const char *process_text(const struct timeline *timeline, const struct record *record)
+{
+    const struct explain *explain = timeline->explain;
+    const char *name = name_of(explain, record->node);
+    if (!raft_set_has(&timeline->replicas, record->node) &&
+        !(raft_set_has(&explain->cluster->members.voters, record->node) &&
+          is_without_controller(explain, record->at_ns)))
+        return "";
+    if (record->kind == RECORD_STARTED)
+        return IF(record->detail != START_FIRST, "%s started again%s", name,
+                  IF(record->detail == START_WIPED, ", with an empty disk"));
+    if (record->detail == CRASH_UNREGISTERED)
+        return str("%s could not register in time, and exited", name);
+    const struct deed *fault =
+        fault_that_ended_process(explain->cluster, record->node, record->at_ns);
+    return IF(record->detail != CRASH_PLAN || how_fault_ends_process(fault) == ENDING_DISK,
+              "%s exited", name);
+}
+
+void timeline_add_broker_events(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    const struct brokers_seen *seen = &explain->watch->brokers;
+    for (size_t i = 0; i < seen->event_count; i++) {
+        const struct record *event = &seen->events[i];
+        bool of_replica = raft_set_has(&timeline->replicas, event->peer);
+        if (!timeline_covers(timeline, event->at_ns))
+            continue;
+        if (event->kind == RECORD_STARTED || event->kind == RECORD_CRASHED)
+            timeline_add(timeline, event->at_ns, process_text(timeline, event));
+        else if (event->kind == RECORD_BROKER_FENCED && of_replica)
+            add_fencing(timeline, event);
+        else if (event->kind == RECORD_REGISTRATION_REFUSED && of_replica)
+            timeline_add(
+                timeline, event->at_ns,
+                str("The controller refused to register %s until its old session had expired%s",
+                    name_of(explain, event->peer), session_timeout_text(explain)));
+        else if (event->kind == RECORD_CACHE_LOST && event->index == timeline->partition)
+            timeline_add(timeline, event->at_ns,
+                         str("%s lost %s from its page cache", name_of(explain, event->node),
+                             str_counted(event->value, "record")));
+    }
+}

@@ -1,0 +1,209 @@
+/* Adds the waits of producers, consumers and the partition's leader to a timeline. */
+#include "sim/explain/blame.h"
+#include "sim/explain/timeline_parts.h"
+
+static bool was_leader(const struct timeline *timeline, uint32_t broker, uint64_t at_ns)
+{
+    const struct isr_change *state = timeline_state_at(timeline, at_ns);
+    return state && state->agreed == broker &&
+           !node_was_down(&timeline->explain->watch->brokers, broker, at_ns);
+}
+
+/* Says where the partition's oldest unacknowledged record waited, or returns "". */
+static const char *stuck_record_text(const struct timeline *timeline, const struct delivery *stuck)
+{
+    const struct explain *explain = timeline->explain;
+    const char *broker = name_of(explain, stuck->broker);
+    switch (stuck->stage) {
+    case DELIVERY_BLOCKED:
+        return str("the producer's buffer was full (%s)",
+                   setting_name(explain, "buffer.memory", "produce.buffer"));
+    case DELIVERY_QUEUED:
+        return str("writes waited behind %s on the producer's connection to %s",
+                   partition_name_of(explain, stuck->ahead), broker);
+    case DELIVERY_SENT:
+        return str("the producer's requests did not reach %s", broker);
+    case DELIVERY_RECEIVED:
+        return str("%s did not answer the producer", broker);
+    case DELIVERY_STORING:
+        return str("writes waited for %s's disk", broker);
+    case DELIVERY_REPLICATING:
+        return str("%s waited for %s to replicate a write", broker,
+                   timeline_replica_names(timeline, stuck->behind));
+    case DELIVERY_REPLIED:
+        return str("%s's replies did not reach the producer", broker);
+    case DELIVERY_REFUSED:
+        /* A producer that knows no leader keeps its last error, but sends nothing. */
+        return IF(was_leader(timeline, stuck->broker, stuck->from_ns) &&
+                      was_leader(timeline, stuck->broker, stuck->to_ns - 1),
+                  "%s rejected the producer's writes", broker);
+    case DELIVERY_NONE:
+    case DELIVERY_UNSENT:
+        break;
+    }
+    return "";
+}
+
+/* Adds the messages between the leader and its followers that TCP held up. One that arrived during
+ * the wait is listed at its arrival, which may be long after the fault ended. Without -v, only the
+ * last such message is listed. */
+static void add_delayed_replication(struct timeline *timeline, const struct delivery *stuck)
+{
+    const struct explain *explain = timeline->explain;
+    const struct raft_set behind = replicas_of(explain, timeline->partition, stuck->behind);
+    const struct message_wait *last = NULL;
+    for (uint32_t id = 0; (id = raft_set_next(&behind, id));) {
+        const struct message_wait *delay = find_worst_message_delay(
+            &explain->watch->waits,
+            select_replication_messages(id, stuck->broker, timespan(stuck->from_ns, stuck->to_ns)));
+        bool arrived = delay && delay->end == WAIT_ARRIVED && delay->stall.at_ns <= stuck->to_ns;
+        if (!is_brief(explain))
+            timeline_add_delayed_message(timeline, delay,
+                                         arrived ? delay->stall.at_ns : stuck->from_ns);
+        else if (arrived && (!last || delay->stall.at_ns > last->stall.at_ns))
+            last = delay;
+    }
+    if (last)
+        timeline_add_delayed_message(timeline, last, last->stall.at_ns);
+}
+
+/* Of a wait for a broker that was down, adds the part after another broker was elected. The
+ * broker's own rows explain the rest. */
+static void add_wait_for_dead_broker(struct timeline *timeline, const struct delivery *stuck)
+{
+    const struct explain *explain = timeline->explain;
+    uint64_t from_ns = stuck->to_ns;
+    if (stuck->stage != DELIVERY_SENT && stuck->stage != DELIVERY_RECEIVED)
+        return;
+    for (const struct isr_change *change = timeline_state_at(timeline, stuck->to_ns);
+         change && change->agreed && change->agreed != stuck->broker;
+         change = timeline_previous_state(timeline, change))
+        from_ns = max_u64(change->at_ns, stuck->from_ns);
+    uint64_t timeout_ns = explain->page.scenario->clients[stuck->client - 1].timeout_ns;
+    if (stuck->to_ns - from_ns >= LONG_WAIT_NS && timeline_covers(timeline, from_ns))
+        timeline_add(timeline, from_ns,
+                     str("For %s, the producer still waited for the old leader %s%s",
+                         str_span(stuck->to_ns - from_ns), name_of(explain, stuck->broker),
+                         IF(stuck->to_ns - stuck->sent_ns >= timeout_ns, " (%s is %s)",
+                            setting_name(explain, "request.timeout.ms", "produce.timeout"),
+                            str_duration(timeout_ns))));
+}
+
+static void add_stuck_record(struct timeline *timeline, const struct delivery *stuck)
+{
+    uint64_t length_ns = stuck->to_ns - stuck->from_ns;
+    if (length_ns < LONG_WAIT_NS ||
+        !overlaps_period(timeline->period, stuck->from_ns, stuck->to_ns))
+        return;
+    if (node_was_down(&timeline->explain->watch->brokers, stuck->broker, stuck->from_ns)) {
+        add_wait_for_dead_broker(timeline, stuck);
+        return;
+    }
+    const char *place = stuck_record_text(timeline, stuck);
+    timeline_add(timeline, stuck->from_ns, IF(*place, "For %s, %s", str_span(length_ns), place));
+    add_delayed_replication(timeline, stuck);
+}
+
+/* Returns true if the producer waited for an acknowledgement throughout the period. */
+static bool is_within_one_wait(const struct timeline *timeline, uint64_t from_ns, uint64_t to_ns)
+{
+    const struct service *service = measures_service(timeline->explain->run->measures);
+    for (const struct service_wait *wait = service->waits;
+         wait < service->waits + service->wait_count; wait++)
+        if (wait->flow.kind == FLOW_PARTITION && wait->flow.number == timeline->partition &&
+            wait->from_ns <= from_ns && to_ns <= wait->to_ns)
+            return true;
+    return false;
+}
+
+void timeline_add_stuck_records(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    const struct deliveries *all = &explain->watch->brokers.deliveries;
+    struct delivery joined = {0};
+    for (const struct delivery *one = all->items; one < all->items + all->count; one++) {
+        if (one->partition != timeline->partition ||
+            !overlaps_period(timeline->period, one->from_ns, one->to_ns))
+            continue;
+        const struct metadata_request *lookup = find_timed_out_metadata_request(all, one);
+        if (lookup)
+            timeline_add(
+                timeline, lookup->from_ns,
+                str("The producer asked %s for the leader, and got no reply within %s (%s)",
+                    name_of(explain, lookup->broker),
+                    str_duration(explain->page.scenario->clients[one->client - 1].timeout_ns),
+                    setting_name(explain, "request.timeout.ms", "produce.timeout")));
+        if (is_same_delivery_stage(&joined, one) && joined.ahead == one->ahead &&
+            is_within_one_wait(timeline, joined.from_ns, one->to_ns)) {
+            joined.to_ns = one->to_ns;
+        } else {
+            add_stuck_record(timeline, &joined);
+            joined = *one;
+        }
+    }
+    add_stuck_record(timeline, &joined);
+}
+
+void timeline_add_waits_for_old_controller(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    const struct brokers_seen *seen = &explain->watch->brokers;
+    for (const struct broker_wait *wait = seen->waits; wait < seen->waits + seen->wait_count;
+         wait++) {
+        uint64_t to_ns = min_u64(wait->to_ns, explain->run->simulated_ns);
+        if (wait->kind == AWAITS_OLD_CONTROLLER &&
+            was_leader(timeline, wait->broker, wait->from_ns) &&
+            to_ns - wait->from_ns >= LONG_WAIT_NS &&
+            overlaps_period(timeline->period, wait->from_ns, to_ns))
+            timeline_add(timeline, wait->from_ns,
+                         str("%s's request to change an ISR waited %s for the old controller %s",
+                             name_of(explain, wait->broker), str_span(to_ns - wait->from_ns),
+                             name_of(explain, wait->controller)));
+    }
+}
+
+void timeline_add_coordinator_waits(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    const struct scenario *scenario = explain->page.scenario;
+    const struct record *end = explain->watch->blocks + explain->watch->block_count;
+    for (const struct record *began = explain->watch->blocks; began < end; began++) {
+        const struct client_plan *plan = &scenario->clients[began->index - 1];
+        if (began->detail != COORDINATOR_BLOCKS ||
+            plan->topic != scenario->layout.topic_of[timeline->partition])
+            continue;
+        const struct record *ended = began + 1;
+        while (ended < end && ended->index != began->index)
+            ended++;
+        uint64_t to_ns = ended < end ? ended->at_ns : explain->run->simulated_ns;
+        if (to_ns - began->at_ns >= LONG_WAIT_NS &&
+            overlaps_period(timeline->period, began->at_ns, to_ns))
+            timeline_add(timeline, began->at_ns,
+                         str("Group %s waited %s for its coordinator, the leader of %s",
+                             plan->group, str_span(to_ns - began->at_ns),
+                             partition_name_of(explain, plan->coordinator_partition)));
+    }
+}
+
+void timeline_add_ends_of_waits(struct timeline *timeline)
+{
+    const struct explain *explain = timeline->explain;
+    const struct service *service = measures_service(explain->run->measures);
+    for (const struct service_wait *wait = service->waits;
+         wait < service->waits + service->wait_count; wait++) {
+        if (is_client_commands_or_reads(wait->flow) || wait->open ||
+            !timeline_covers(timeline, wait->to_ns) ||
+            flow_partition(service, wait->flow) != timeline->partition)
+            continue;
+        const char *length = str_span(wait_length_ns(wait));
+        if (wait->flow.kind == FLOW_PARTITION)
+            timeline_add(timeline, wait->to_ns,
+                         str("A write was acknowledged, after a wait of %s", length));
+        else if (wait->to_ns == timeline->period.to_ns)
+            timeline_add(timeline, wait->to_ns,
+                         str("Group %s received records, after a wait of %s",
+                             consumer_group_name(explain, wait->flow), length));
+    }
+    if (timeline_covers(timeline, explain->run->simulated_ns))
+        timeline_add(timeline, explain->run->simulated_ns, "The run ended");
+}
