@@ -39,3 +39,10 @@ plan names '{"duration": "10s", "cluster": {"nodes": ["storage-server-alpha", "s
 "$program" explain "$folder/names.json" --runs 1 --jobs 1 >"$folder/out"
 holds "the table of campaigns has whole names" says_like ' s storage-server-(alpha|beta|gamma) term '
 holds "  in 80 columns" fits <(sed -n '/^CAMPAIGNS/,/^$/p' "$folder/out")
+
+explain etcd-3.5 '{"at": "10s", "do": "crash", "node": "n1"}'
+tells "an ordinary failover names its fault's line, although no cause is printed" "n1 crashed (line 2)."
+
+explain etcd-3.5 '{"at": "1s", "do": "heal"}' --set 'timeline=[{"at": "1ms", "do": "campaign", "node": "n1"},
+ {"at": "10s", "do": "crash", "node": "n1"}]'
+tells "an entry from --set is named by its position" "n1 crashed (timeline[1])."

@@ -449,7 +449,7 @@ def stepped_down_without_quorum(ctx, waited):
         len(answered) < ctx.facts.quorum or "by its own clock" in ctx.sentences[-1])
 
 
-@checks_sentence(r"^At .* \(line {i}\)\.$")
+@checks_sentence(r"(?:^At|once: at|outage began at) .* \(line {i}\)\.$")
 def cited_fault_fits(ctx, line):
     """Checks that the cited action began by the time the outage was noticed, on a node that the sentence names."""
     return any(fault.begin <= ctx.noticed and any(node in ctx.sentences[-1] for node in fault.nodes or [fault.entry["to"]])

@@ -40,13 +40,14 @@ def judge_text(trace, text):
         return
     title = Context(trace)
     for clause in " ".join("; ".join(filter(None, found.groups())).split()).split("; "):
-        # The verdict gives a metric. If a leader acknowledged late writes, the summary must repeat it and say so.
-        qualified = re.search(re.escape(clause) + r", (?:except that|apart from) .*?(?=\. )", " ".join(" ".join(paragraphs).split()) + " ")
-        yield clause, judge(title, qualified[0] if qualified else clause)
+        yield clause, judge(title, clause)
     summary = Context(trace)
     for paragraph in paragraphs:
         if paragraph.startswith("CAMPAIGNS"):
             yield from ((row["text"], None) for row in block_paragraphs(paragraph.splitlines()))
+            continue
+        if paragraph.startswith("FAILED CAMPAIGNS"):
+            yield from ((one, None) for row in block_paragraphs(paragraph.splitlines()) for one in sentences(row["text"]))
             continue
         heading = re.match(r"TIMELINE OF (\S+)\n", paragraph)
         if not heading:

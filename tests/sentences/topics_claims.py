@@ -145,13 +145,9 @@ def controller_began(ctx, node):
     return any(new == node and ctx.at.has(until) for _, _, new, until in ctx.trace.controller_outages())
 
 
-def fencing_proposals(ctx, broker, why):
-    return ctx.now("broker_fenced", broker=broker) and ctx.trace.find("metadata_proposed", 0, ctx.at.high, why=why)
-
-
 @checks("The controller approved <n>'s shutdown")
 def shutdown_approved(ctx, broker):
-    return fencing_proposals(ctx, broker, "broker stops")
+    return ctx.now("broker_fenced", broker=broker) and ctx.trace.find("metadata_proposed", 0, ctx.at.high, why="broker stops")
 
 
 @checks(r"<n>'s session expired, <d> after (?:its last heartbeat|<n> was elected controller)"
@@ -166,8 +162,9 @@ def session_expired(ctx, broker, silence, elected, setting):
         return ctx.trace.find("delivered", 0, min([at - 1, *restarts]), "broker_heartbeat", node=controller, sender=broker)[-1:]
 
     return (silence.high >= session_timeout(ctx) and (not setting or setting.has(session_timeout(ctx))) and
+            ctx.trace.find("broker_fenced", ctx.at.low, broker=broker) and
             any(silence.has(proposal["at_ns"] - one["at_ns"])
-                for proposal in fencing_proposals(ctx, broker, "session lost") for one in renewals(proposal)))
+                for proposal in ctx.now("metadata_proposed", why="session lost") for one in renewals(proposal)))
 
 
 @checks("<n>'s heartbeat was still waiting for the old controller <n>")
@@ -495,12 +492,30 @@ def had_no_leader(ctx, name, wait):
     return has_leaderless_period(ctx, name, wait, lambda append: True)
 
 
-@checks("<p> had no working leader for <d>, apart from a deposed one")
+@checks("<p> had no working leader for (?:the last )?<d>, apart from a deposed one")
 def had_only_deposed_leader(ctx, name, wait):
     def is_in_latest_epoch(append):
         return append["term"] == ctx.trace.find("partition_changed", 0, append["at_ns"], partition=append["partition"])[-1]["term"]
 
-    return has_leaderless_period(ctx, name, wait, is_in_latest_epoch)
+    return has_leaderless_period(ctx, name, wait, is_in_latest_epoch) and has_late_ack(ctx, name)
+
+
+def has_late_ack(ctx, name):
+    return any(ctx.trace.find("acked", since, until, partition=ctx.trace.number(name))
+               for _, since, until in ctx.trace.outages("writes", name))
+
+
+@checks("<p> (?:was unavailable for|could not acknowledge) writes for (?:the last )?<d>, "
+        "apart from some that a leader with stale metadata acknowledged")
+def was_unavailable_but_for_stale_leader(ctx, name, wait):
+    ctx.told, partition = name, ctx.trace.number(name)
+
+    def is_late(ack):
+        state = ctx.trace.find("partition_changed", 0, ack["at_ns"], partition=partition)[-1]
+        return state["leader"] != ack["node"] or len(state["isr"]) < ctx.trace.topic["min_insync_replicas"]
+
+    return has_period(ctx, [one for one in ctx.trace.outages("writes", name)
+                            if any(map(is_late, ctx.trace.find("acked", *one[1:], partition=partition)))], wait)
 
 
 @checks("<p> acknowledged no writes for (?:the last )?<d>")
@@ -552,6 +567,18 @@ def group_received_nothing(ctx, total, outages):
     lists = [ctx.trace.outages("client", f"group billing on orders/{i}") for i in range(ctx.trace.topic["partitions"])]
     return any(total.has(sum(until - since for _, since, until in periods[i:i + (outages or 1)]))
                for periods in lists for i in range(len(periods)))
+
+
+@checks("group billing could not commit offsets for (?:the last )?<d>(?: across <i> outages)?")
+def could_not_commit(ctx, total, _outages):
+    """For at least that long, some partition of the offsets topic was unavailable, or the group had no coordinator."""
+    periods = [(since, until) for _, since, until in ctx.trace.outages("coordinator")]
+    periods += [(lost["at_ns"], min((one["at_ns"] for one in ctx.trace.find("coordinator", lost["at_ns"], why="found")),
+                                    default=ctx.trace.end)) for lost in ctx.trace.find("coordinator", why="lost")]
+    covered = reached = 0
+    for since, until in sorted(periods):
+        covered, reached = covered + max(0, until - max(since, reached)), max(reached, until)
+    return covered >= total.low
 
 
 @checks(r"group billing lagged behind <p> for <d> \(records arrived up to <d> late\)")
@@ -646,10 +673,11 @@ def startup_took(ctx, wait):
     return wait.has(ctx.trace.find("serving")[0]["at_ns"])
 
 
-@checks("(?:The longest outage began|The controller was lost once:) at <t>:? <n> (?:crashed|lost power)")
-def controller_crashed(ctx, at, node):
+@checks(r"(?:The longest outage began|The controller was lost once:) at <t>:? <n> (?:crashed|lost power)(?: \(line <i>\))?")
+def controller_crashed(ctx, at, node, line):
     old, since, _, _ = max(ctx.trace.controller_outages(), key=lambda one: one[3] - one[1])
-    return old == node and at.has(since) and ctx.trace.find("crashed", *at, node=node)
+    return old == node and at.has(since) and ctx.trace.find("crashed", *at, node=node) and (
+        not line or ctx.trace.find("action_begin", *at, item=line - 2, node=node))
 
 
 @checks("<n> took over <d> later")
