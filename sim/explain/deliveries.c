@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/cluster/brokers/producer.h"
+#include "sim/observe/judge/partition_health.h"
 
 #define RESOLUTION_NS (20 * NS_PER_MS)
 
@@ -99,7 +100,10 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
     uint32_t oldest = all->pending[partition].oldest;
     if (!oldest)
         return now;
-    const struct pending_record *record = get_or_add_pending_record(all, oldest);
+    struct pending_record *record = get_or_add_pending_record(all, oldest);
+    /* A rejection no longer holds a record up once that broker has stopped. */
+    if (record->stage == DELIVERY_REFUSED && !cluster->nodes[record->broker]->running)
+        record->stage = DELIVERY_UNSENT;
     now.client = produced_at(cluster->brokers, oldest)->client;
     now.sent_ns = record->sent_ns;
     now.broker = record->broker;
@@ -111,7 +115,11 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
         return now;
     now.broker = (uint16_t)blockage.broker;
     now.sent_ns = blockage.request->sent_ns;
-    if (blockage.request->stage != REQUEST_HANDLED)
+    /* A paused broker reads no request, although the network delivers it. */
+    if (blockage.request->stage < REQUEST_HANDLED && cluster->nodes[now.broker]->running &&
+        !broker_runs(cluster, now.broker))
+        now.stage = DELIVERY_RECEIVED;
+    else if (blockage.request->stage != REQUEST_HANDLED)
         now.stage = blockage.request->stage < REQUEST_HANDLED ? DELIVERY_SENT : DELIVERY_REPLIED;
     else if (!cluster->nodes[now.broker]->running)
         now.stage = DELIVERY_RECEIVED;
@@ -195,6 +203,12 @@ static void observe_produce_event(void *state, const struct cluster_state *clust
                                   const struct record *record)
 {
     struct deliveries *all = state;
+    if (record->kind == RECORD_PRODUCE_GIVEN_UP) {
+        all->given_up = make_room(all->given_up, &all->given_up_room, all->given_up_count + 1,
+                                  sizeof *all->given_up);
+        all->given_up[all->given_up_count++] =
+            (struct given_up){record->at_ns, (uint32_t)record->index};
+    }
     if (record->kind == RECORD_SENT || record->kind == RECORD_DELIVERED)
         update_stage_from_message(get_or_add_pending_record(all, record->value), record);
     else if (record->kind != RECORD_PRODUCED)
@@ -275,7 +289,17 @@ void deliveries_close(struct deliveries *all)
     free(all->items);
     free(all->pending);
     free(all->lookups);
+    free(all->given_up);
     packed_close(&all->records);
+}
+
+uint64_t count_given_up(const struct deliveries *all, uint32_t partition, uint64_t from_ns,
+                        uint64_t to_ns)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < all->given_up_count && all->given_up[i].at_ns <= to_ns; i++)
+        count += all->given_up[i].partition == partition && all->given_up[i].at_ns > from_ns;
+    return count;
 }
 
 const struct metadata_request *find_timed_out_metadata_request(const struct deliveries *all,

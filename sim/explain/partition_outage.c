@@ -344,7 +344,9 @@ static const char *longest_waits_text(const struct explain *explain)
             consumer = str("group %s", consumer_group_name(explain, wait->flow));
     const char *waits = JOIN(" and ", IF(producer_ns, "%s for a producer", str_span(producer_ns)),
                              IF(consumer_ns, "%s for %s", str_span(consumer_ns), consumer));
-    return IF(*waits, "The longest wait was %s.", waits);
+    uint64_t given_up = explain->watch->brokers.deliveries.given_up_count;
+    return SENTENCES(IF(*waits, "The longest wait was %s.", waits),
+                     IF(given_up, "Producers gave up on %s.", str_counted(given_up, "record")));
 }
 
 const char *story_summary(const struct explain *explain, const struct story *story)

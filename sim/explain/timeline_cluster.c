@@ -45,6 +45,28 @@ static bool hits_leader(const struct timeline *timeline, const struct deed *faul
     return state && state->agreed && raft_set_has(&fault->hit, state->agreed);
 }
 
+/* Says when the partition had the reassignment's target as its replicas. */
+static void add_result_of_reassignment(struct timeline *timeline, const struct deed *request)
+{
+    uint16_t target =
+        metadata_target(&timeline->explain->page.scenario->layout, timeline->partition,
+                        ((const struct reassignment *)request->params)->number);
+    const char *names = timeline_replica_names(timeline, target);
+    uint64_t reached_ns = NS_MAX;
+    for (const struct isr_change *change = timeline_state_at(timeline, NS_MAX);
+         change && change->at_ns >= request->began_ns;
+         change = timeline_previous_state(timeline, change))
+        if (change->metadata && change->replicas == target)
+            reached_ns = change->at_ns;
+    if (reached_ns <= timeline->period.to_ns)
+        timeline_add(timeline, reached_ns, str("The replicas became %s", names));
+    else
+        timeline_add(timeline, request->began_ns,
+                     reached_ns == NS_MAX ? str("The replicas never became %s", names)
+                                          : str("The replicas did not become %s until %s", names,
+                                                str_at(reached_ns)));
+}
+
 static void add_fault(struct timeline *timeline, const struct deed *fault, uint32_t number)
 {
     const struct explain *explain = timeline->explain;
@@ -58,6 +80,9 @@ static void add_fault(struct timeline *timeline, const struct deed *fault, uint3
                                                .kind = on_leader ? "lost" : NULL,
                                                .fault = number,
                                                .essential = on_leader});
+    if (action_does(fault->action, EFFECT(REASSIGNS)) &&
+        timeline->partition != NO_TIMELINE_PARTITION)
+        add_result_of_reassignment(timeline, fault);
     if (lasts && !fault->running && timeline_covers(timeline, fault->ended_ns))
         timeline_add_event(timeline,
                            (struct timeline_event){.at_ns = fault->ended_ns,

@@ -3,7 +3,7 @@
 
 #include "sim/explain/timeline_parts.h"
 
-enum { BRIEF_ROWS_MAX = 12, VERBOSE_ROWS_MAX = 60, FOLDED_MIN = 3 };
+enum { BRIEF_ROWS_MAX = 14, VERBOSE_ROWS_MAX = 60, FOLDED_MIN = 3 };
 
 void timeline_add_event(struct timeline *timeline, struct timeline_event event)
 {

@@ -9,6 +9,17 @@ static bool was_leader(const struct timeline *timeline, uint32_t broker, uint64_
            !node_was_down(&timeline->explain->watch->brokers, broker, at_ns);
 }
 
+/* Returns until when, during the wait, the metadata kept naming its broker as the leader. */
+static uint64_t leader_until_ns(const struct timeline *timeline, const struct delivery *stuck)
+{
+    uint64_t until_ns = stuck->to_ns;
+    for (const struct isr_change *change = timeline_state_at(timeline, stuck->to_ns); change;
+         change = change->at_ns > stuck->from_ns ? timeline_previous_state(timeline, change) : NULL)
+        if (change->agreed != stuck->broker)
+            until_ns = max_u64(change->at_ns, stuck->from_ns);
+    return until_ns;
+}
+
 /* Says where the partition's oldest unacknowledged record waited, or returns "". */
 static const char *stuck_record_text(const struct timeline *timeline, const struct delivery *stuck)
 {
@@ -33,10 +44,7 @@ static const char *stuck_record_text(const struct timeline *timeline, const stru
     case DELIVERY_REPLIED:
         return str("%s's replies did not reach the producer", broker);
     case DELIVERY_REFUSED:
-        /* A producer that knows no leader keeps its last error, but sends nothing. */
-        return IF(was_leader(timeline, stuck->broker, stuck->from_ns) &&
-                      was_leader(timeline, stuck->broker, stuck->to_ns - 1),
-                  "%s rejected the producer's writes", broker);
+        return str("%s rejected the producer's writes", broker);
     case DELIVERY_NONE:
     case DELIVERY_UNSENT:
         break;
@@ -67,9 +75,8 @@ static void add_delayed_replication(struct timeline *timeline, const struct deli
         timeline_add_delayed_message(timeline, last, last->stall.at_ns);
 }
 
-/* Of a wait for a broker that was down, adds the part after another broker was elected. The
- * broker's own rows explain the rest. */
-static void add_wait_for_dead_broker(struct timeline *timeline, const struct delivery *stuck)
+/* Of a wait for a broker that did not answer, adds the part after another broker was elected. */
+static void add_wait_for_old_leader(struct timeline *timeline, const struct delivery *stuck)
 {
     const struct explain *explain = timeline->explain;
     uint64_t from_ns = stuck->to_ns;
@@ -91,17 +98,20 @@ static void add_wait_for_dead_broker(struct timeline *timeline, const struct del
 
 static void add_stuck_record(struct timeline *timeline, const struct delivery *stuck)
 {
-    uint64_t length_ns = stuck->to_ns - stuck->from_ns;
-    if (length_ns < LONG_WAIT_NS ||
-        !overlaps_period(timeline->period, stuck->from_ns, stuck->to_ns))
+    /* A producer that knows no leader keeps its last error, but sends nothing. */
+    uint64_t to_ns =
+        stuck->stage == DELIVERY_REFUSED ? leader_until_ns(timeline, stuck) : stuck->to_ns;
+    uint64_t length_ns = to_ns - stuck->from_ns;
+    if (length_ns < LONG_WAIT_NS || !overlaps_period(timeline->period, stuck->from_ns, to_ns))
         return;
-    if (node_was_down(&timeline->explain->watch->brokers, stuck->broker, stuck->from_ns)) {
-        add_wait_for_dead_broker(timeline, stuck);
-        return;
+    /* The rows of a broker that was down explain why it did not answer. */
+    if (!node_was_down(&timeline->explain->watch->brokers, stuck->broker, stuck->from_ns)) {
+        const char *place = stuck_record_text(timeline, stuck);
+        timeline_add(timeline, stuck->from_ns,
+                     IF(*place, "For %s, %s", str_span(length_ns), place));
+        add_delayed_replication(timeline, stuck);
     }
-    const char *place = stuck_record_text(timeline, stuck);
-    timeline_add(timeline, stuck->from_ns, IF(*place, "For %s, %s", str_span(length_ns), place));
-    add_delayed_replication(timeline, stuck);
+    add_wait_for_old_leader(timeline, stuck);
 }
 
 /* Returns true if the producer waited for an acknowledgement throughout the period. */
@@ -185,6 +195,17 @@ void timeline_add_coordinator_waits(struct timeline *timeline)
     }
 }
 
+static const char *acknowledgement_text(const struct timeline *timeline,
+                                        const struct service_wait *wait)
+{
+    const char *length = str_span(wait_length_ns(wait));
+    uint64_t given_up = count_given_up(&timeline->explain->watch->brokers.deliveries,
+                                       timeline->partition, wait->from_ns, wait->to_ns);
+    return given_up ? str("A write was acknowledged, after %s in which the producer gave up on %s",
+                          length, str_counted(given_up, "record"))
+                    : str("A write was acknowledged, after a wait of %s", length);
+}
+
 void timeline_add_ends_of_waits(struct timeline *timeline)
 {
     const struct explain *explain = timeline->explain;
@@ -197,8 +218,7 @@ void timeline_add_ends_of_waits(struct timeline *timeline)
             continue;
         const char *length = str_span(wait_length_ns(wait));
         if (wait->flow.kind == FLOW_PARTITION)
-            timeline_add(timeline, wait->to_ns,
-                         str("A write was acknowledged, after a wait of %s", length));
+            timeline_add(timeline, wait->to_ns, acknowledgement_text(timeline, wait));
         else if (wait->to_ns == timeline->period.to_ns)
             timeline_add(timeline, wait->to_ns,
                          str("Group %s received records, after a wait of %s",

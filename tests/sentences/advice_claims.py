@@ -300,6 +300,9 @@ def causes(case: Case, _: Entry, listed: str) -> bool | None:
     fault = r"the ([^()]*) \(line (\d+)[^()]*\)"
     judge = is_named_fault if "alone is enough" in " ".join(case.text.split()) else is_necessary_fault
     faults = [judge(case, phrase, int(line)) for phrase, line in re.findall(fault, listed)]
+    paths = named_paths(case, listed)
+    if judge is is_necessary_fault and len(paths) > 1 and None not in paths:  # Each must add to what the others do.
+        results += [min(share_of_harm(case, [other for other in paths if other != path]), default=0) < 0.95 for path in paths]
     return all_known([*results, *faults, *([None] if re.sub(rf"{fault}|,|\band\b| ", "", listed) else [])])
 
 
@@ -317,7 +320,7 @@ def causes_with_companions(case: Case, entry: Entry, necessary: str, others: str
     return all_known([causes(case, entry, necessary), min(share_of_harm(case, kept), default=0) < 0.9, *named])
 
 
-@claim(r"^No other fault is needed\.$")
+@claim(r"^(?:No other fault is needed|Without the latter, .* have had the same effect)\.$")
 def no_other_fault(case: Case, entry: Entry) -> bool | None:
     necessary, others = (named_paths(case, part) for part in entry.text.split(", together with "))
     return all_known([is_enough(case, [*necessary, path]) for path in others])
@@ -335,8 +338,13 @@ def needs_faults(case: Case, _: Entry) -> bool:
 
 @claim(r"(?:^R|, and r)emoving any one (?:of them )?is not enough\.$")
 def no_single_fault(case: Case, _: Entry) -> bool:
+    before = case.run(case.base)
+
     def remains(run: Json) -> bool:
-        return bool(run["harms"]) or any(metric(run, name) for name in SIZES[1:4])
+        """A harm that is gone must at least leave the clients' wait."""
+        if before["harms"]:
+            return bool(run["harms"]) or metric(run, "client.wait_ms") > 0.85 * metric(before, "client.wait_ms")
+        return any(metric(run, name) for name in SIZES[1:4])
     return all(any(remains(case.run(case.base + (f"timeline[{index}]=null",), offset)) for offset in range(OTHER_SEEDS + 1))
                for index in range(len(case.tree.get("timeline", []))))
 
@@ -383,7 +391,7 @@ def has_figure(run: Json, label: str, figure: str) -> bool | None:
         return int(figure.replace(",", "")) <= metric(run, "terms.begun")
     spans = [(one["subject"], one["start_ms"], (one["end_ms"] or run["simulated_ms"]) - one["start_ms"])
              for one in run["outages"]]
-    if label.startswith("Time without a leader") and "," not in label:
+    if label.startswith(("Time without a leader", "Time without a controller")) and "," not in label:
         lengths = [length for subject, _, length in spans if subject == "leader"]
         return figure.startswith("at least") == ("no-leader" in harms_of(run)) and (
             figure.startswith("at least") or agrees(figure, sum(lengths)) or agrees(figure, sum(lengths[1:])))
@@ -409,6 +417,11 @@ def figures(case: Case, entry: Entry, label: str, old: str, new: str) -> bool | 
 @claim(rf"^Clients wait longer: {FIGURE} instead of {FIGURE}\.$")
 def longer_wait(case: Case, entry: Entry, new: str, old: str) -> bool | None:
     return figures(case, entry, "Clients'", old, new)
+
+
+@claim(rf"^Clients still wait {FIGURE}\.$")
+def same_wait(case: Case, entry: Entry, figure: str) -> bool | None:
+    return has_figure(next(case.pairs(entry))[1], "Clients'", figure)
 
 
 @claim(r"^[A-Z][^:]* in a typical other run: ")
@@ -447,7 +460,11 @@ def remaining_harm(case: Case, entry: Entry, harm: str) -> bool:
 
 @claim(rf"^But another problem becomes more frequent: the cluster {HARM}\.$")
 def added_harm(case: Case, entry: Entry, harm: str) -> bool:
-    return any(HARMS[harm] in harms_of(after) - harms_of(before) for before, after in case.pairs(entry))
+    def is_renamed_wait(before: Json, after: Json) -> bool:
+        return (HARMS[harm] == "client-outage" and "long-outage" in harms_of(before)
+                and metric(after, "client.wait_ms") < metric(before, "client.wait_ms"))
+    return any(HARMS[harm] in harms_of(after) - harms_of(before) and not is_renamed_wait(before, after)
+               for before, after in case.pairs(entry))
 
 
 @claim(r"^But across all seeds the result is worse: ")

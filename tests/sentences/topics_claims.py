@@ -249,6 +249,25 @@ def lagged(ctx, nodes, setting, result):
         after["why"] == "isr shrinks" and set(before["isr"]) - set(after["isr"]) == nodes for before, after in ctx.changes())
 
 
+def reassigned_at(ctx, target):
+    """The trace lists only the ISR. It holds exactly the target when a reassignment to these brokers completes."""
+    requested = [one for one in ctx.trace.find("action_begin", 0, ctx.at.high)
+                 if (entry := ctx.trace.scenario["timeline"][one["item"]])["do"] == "reassign" and set(entry["to"]) == target]
+    return requested and [one["at_ns"] for one in ctx.trace.find("partition_changed", requested[0]["at_ns"], partition=ctx.partition)
+                          if one["why"] in ("reassigned", "isr expands") and set(one["isr"]) <= target]
+
+
+@checks("The replicas became <ns>", "The replicas did not become <ns> until <t>")
+def replicas_became(ctx, target, until=None):
+    return any(map((until or ctx.at).has, reassigned_at(ctx, target)))
+
+
+@checks("The replicas never became <ns>")
+def replicas_never_became(ctx, target):
+    return not any(ctx.trace.find("action_end", item=one["item"]) for one in ctx.now("action_begin")
+                   if set(ctx.trace.scenario["timeline"][one["item"]].get("to", [])) == target)
+
+
 @checks("<n> took over as leader")
 def took_over(ctx, node):
     return ctx.now("partition_led", node=node, partition=ctx.partition)
@@ -313,6 +332,9 @@ def in_flight(ctx, kind, **ends):
 
 @checks("the producer's requests did not reach <n>")
 def requests_did_not_arrive(ctx, broker):
+    paused = ctx.trace.find("paused", 0, ctx.at.low, node=broker)[-1:]
+    if paused and not ctx.trace.find("resumed", paused[0]["at_ns"], ctx.at.high, node=broker):
+        return False  # The network is not at fault.
     return in_flight(ctx, "produce", to=broker) and not ctx.now("appended", node=broker, partition=ctx.partition)
 
 
@@ -331,7 +353,8 @@ def replies_did_not_arrive(ctx, broker):
 
 @checks("<n> did not answer the producer")
 def did_not_answer(ctx, broker):
-    return (ctx.trace.find("delivered", 0, ctx.at.low, "produce", node=broker)
+    return (ctx.trace.find("sent", 0, ctx.at.low, "produce", to=broker)
+            and (ctx.trace.find("delivered", 0, ctx.at.low, "produce", node=broker) or ctx.trace.find("paused", 0, ctx.at.low, node=broker))
             and not ctx.now("sent", kind="produce_reply", node=broker, index=ctx.partition, reject=False))
 
 
@@ -403,10 +426,18 @@ def lookup_timed_out(ctx, broker, timeout):
                for one in ctx.now("sent", kind="metadata", to=broker))
 
 
-@checks("A write was acknowledged, after a wait of <d>")
-def acknowledged(ctx, wait):
+@checks("A write was acknowledged, after a wait of <d>",
+        "A write was acknowledged, after <d> in which the producer gave up on <i> records?")
+def acknowledged(ctx, wait, given_up=0):
     return ctx.now("acked", partition=ctx.partition) and any(
-        ctx.at.has(until) and wait.has(until - since) for since, until in ctx.trace.producer_waits(ctx.partition))
+        ctx.at.has(until) and wait.has(until - since)
+        and len(ctx.trace.find("produce_given_up", since + 1, until, partition=ctx.partition)) == given_up
+        for since, until in ctx.trace.producer_waits(ctx.partition))
+
+
+@checks("Producers gave up on <i> records?")
+def gave_up(ctx, records):
+    return len(ctx.trace.find("produce_given_up")) == records
 
 
 @checks("Group billing waited <d> for its coordinator, the leader of <p>")
@@ -570,15 +601,23 @@ def group_received_nothing(ctx, total, outages):
 
 
 @checks("group billing could not commit offsets for (?:the last )?<d>(?: across <i> outages)?")
-def could_not_commit(ctx, total, _outages):
-    """For at least that long, some partition of the offsets topic was unavailable, or the group had no coordinator."""
-    periods = [(since, until) for _, since, until in ctx.trace.outages("coordinator")]
-    periods += [(lost["at_ns"], min((one["at_ns"] for one in ctx.trace.find("coordinator", lost["at_ns"], why="found")),
-                                    default=ctx.trace.end)) for lost in ctx.trace.find("coordinator", why="lost")]
-    covered = reached = 0
-    for since, until in sorted(periods):
-        covered, reached = covered + max(0, until - max(since, reached)), max(reached, until)
-    return covered >= total.low
+def could_not_commit(ctx, total, outages):
+    """A wait lasts from a request to the group's coordinator until a coordinator next accepts one. Waits under a second apart are one."""
+    events = [*ctx.trace.find("sent", kind="group"), *ctx.trace.find("coordinator", why="found"),
+              *ctx.trace.find("coordinator", why="lost"), *ctx.trace.find("delivered", kind="group_reply", reject=False)]
+    periods: list = []
+    since, found = None, False
+    for one in sorted(events, key=lambda one: (one["at_ns"], one["record"] != "delivered")):
+        if one["record"] == "coordinator":
+            found = one["why"] == "found"
+        elif one["record"] == "sent":
+            since = since or one["at_ns"]
+        elif found and since:
+            if one["at_ns"] - since >= SECOND:
+                periods.append((periods.pop()[0] if periods and since - periods[-1][1] < SECOND else since, one["at_ns"]))
+            since = None
+    waits = [*(until - begin for begin, until in periods), ctx.trace.end - (since or ctx.trace.end)]
+    return any(total.has(sum(waits[i:i + (outages or 1)])) for i in range(len(waits)))
 
 
 @checks(r"group billing lagged behind <p> for <d> \(records arrived up to <d> late\)")

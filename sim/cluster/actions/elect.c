@@ -32,6 +32,8 @@ static bool check(const struct reader *reader, const cJSON *item, const void *pa
 static void begin(struct world *world, struct deed *deed)
 {
     const struct elect *elect = deed->params;
+    if (deed->no_effect && !cluster_leader(&world->state))
+        deed->no_effect = NO_EFFECT_NO_CONTROLLER;
     for (size_t i = 0; i < deed->partition_count; i++)
         partition_ask(world, (struct elector_input){
                                  .kind = ELECTOR_ELECT,

@@ -16,7 +16,7 @@ struct sums {
     /* the runs that had no harm without the fix, and how many of them have each harm with it */
     uint32_t harmless, spoiled[HARM_COUNT];
     uint32_t ordinary[2];
-    uint64_t amount[2], leaderless_ns[2], wait_ns[2], failover_ns;
+    uint64_t amount[2], leaderless_ns[2], wait_ns[2], lost[2], failover_ns;
     uint64_t amounts[2][TRIALS_MAX], json_sizes[2][TRIALS_MAX];
 };
 
@@ -44,11 +44,17 @@ static void add_run_pair_to_totals(struct sums *sums, const struct score *const 
          * fix had a violation, count the harms of the fixed run as already present. */
         if (with_fix == 0)
             harms |= broke_safety_rule(scores[0]) ? scores[1]->harms : harms_not_new_after(harms);
+        /* A wait during a long outage is reported as that outage. So a wait that the fix does not
+         * lengthen only changes its name. */
+        if (with_fix == 0 && harms_have(harms, HARM_long_outage) &&
+            scores[1]->wait_ns <= scores[0]->wait_ns)
+            harms |= scores[1]->harms & HARM_BIT(client_outage);
         for (enum harm_id id = 0; id < HARM_COUNT; id++)
             sums->harmed[with_fix][id] += harms_have(harms, id);
         sums->ordinary[with_fix] += scores[with_fix]->ordinary;
         sums->amount[with_fix] += counts ? scores[with_fix]->amount : 0;
         sums->leaderless_ns[with_fix] += scores[with_fix]->leaderless_ns;
+        sums->lost[with_fix] += scores[with_fix]->lost;
         sums->wait_ns[with_fix] += scores[with_fix]->wait_ns;
     }
     sums->harmless += !scores[0]->harms;
@@ -87,8 +93,11 @@ static enum level rate_fix_by_harm_count(const struct sums *sums, const struct g
                    sums->ordinary[1] * 2 > sums->runs + sums->ordinary[0] ||
                    (sums->leaderless_ns[0] && is_at_most_percent(sums->leaderless_ns, 85)) ||
                    (sums->wait_ns[0] && is_at_most_percent(sums->wait_ns, 85));
+    /* A fix that loses the same records without breaking a rule has only renamed the loss. */
     if (harm == HARM_safety)
-        return sums->harmed[1][harm] ? LEVEL_SAME : LEVEL_GONE;
+        return sums->harmed[1][harm] || (sums->lost[0] && !is_at_most_percent(sums->lost, 70))
+                   ? LEVEL_SAME
+                   : LEVEL_GONE;
     if (!in_time || !is_at_most_percent(sums->amount, 70))
         return LEVEL_SAME;
     return is_at_most_percent(sums->amount, 10) ? LEVEL_GONE : LEVEL_LOWER;

@@ -8,6 +8,14 @@
 
 enum { NODES_MAX = 8 };
 
+static bool is_harmless_in_all_runs(const struct trial_variant *variant)
+{
+    for (uint32_t i = 0; i < variant->tried; i++)
+        if (variant->scores[i].harms)
+            return false;
+    return true;
+}
+
 /* Reruns the scenario with one fault or one of its target nodes left out, as `variant` says.
  * Returns true if the harm disappears. */
 static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant variant,
@@ -20,7 +28,10 @@ static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant 
     struct fix_result judgement = judge_fix(&advice->trials, &advice->before, &fix);
     /* The harm does not count as gone while a more serious harm remains, because the serious harm
      * may only be hiding the lesser one. */
-    return judgement.level == LEVEL_GONE && judgement.left >= advice->trials.goal.harm &&
+    bool is_gone = judgement.level == LEVEL_GONE ||
+                   (judgement.level == LEVEL_LOWER && advice->trials.goal.harm != HARM_COUNT &&
+                    is_harmless_in_all_runs(&fix.variant));
+    return is_gone && judgement.left >= advice->trials.goal.harm &&
            fix.variant.scores[0].amount < advice->before.scores[0].amount;
 }
 
@@ -122,24 +133,34 @@ static bool are_too_few_faults(struct advice *advice, const bool *kept)
     return judge_fix(&advice->trials, &advice->before, &alone).level != LEVEL_SAME;
 }
 
+/* Returns true if the other `kept` faults do as much harm without this entry. It then matters only
+ * because it kept another entry from helping, as a crash that blocks a reassignment does. */
+static bool is_harm_the_same_without(struct advice *advice, bool *kept, uint32_t item)
+{
+    struct trial_variant rest = {.without = WITHOUT_ANY_FAULT, .kept = kept};
+    kept[item] = false;
+    trials_run(&advice->trials, &rest, 1);
+    kept[item] = true;
+    return rest.scores->decided && reproduces_problem(advice, rest.scores) &&
+           !falls_by_a_tenth(advice->before.scores->amount, rest.scores->amount);
+}
+
 /* Reruns this seed with the `kept` faults and each of the `others` in turn. `others` has the first
- * fault of each entry, or NULL. */
+ * fault of each entry, in the order of time, and ends with NULL. */
 static void find_sufficient_faults(const struct explain *explain, struct advice *advice, bool *kept,
                                    const struct deed *const *others, uint64_t budget)
 {
     bool all_tested = true;
-    for (uint32_t i = 0; i < advice->scenario.item_count; i++) {
+    for (; *others; others++) {
         struct trial_variant alone = {.without = WITHOUT_ANY_FAULT, .kept = kept};
-        if (!others[i])
-            continue;
         if (advice->trials.spent >= budget)
             return;
-        kept[i] = true;
+        kept[(*others)->item] = true;
         trials_run(&advice->trials, &alone, 1);
-        kept[i] = false;
+        kept[(*others)->item] = false;
         all_tested &= alone.scores->decided;
         if (alone.scores->decided && reproduces_problem(advice, alone.scores))
-            name_as_cause(explain, advice, others[i], "", &advice->sufficient);
+            name_as_cause(explain, advice, *others, "", &advice->sufficient);
     }
     advice->needs_several = all_tested && !advice->sufficient.count;
 }
@@ -162,9 +183,11 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
 {
     const struct scenario *scenario = &advice->scenario;
     const struct fault_query any = {0};
-    bool *seen = allocate(scenario->item_count, sizeof *seen), any_fault = false, any_other = false;
+    bool *seen = allocate(scenario->item_count, sizeof *seen), any_fault = false;
     bool *kept = allocate(scenario->item_count, sizeof *kept);
-    const struct deed **others = allocate(scenario->item_count, sizeof(const struct deed *));
+    const struct deed **others = allocate(scenario->item_count + 1, sizeof(const struct deed *));
+    const struct deed **needed = allocate(scenario->item_count, sizeof(const struct deed *));
+    uint32_t other_count = 0, needed_count = 0;
     const struct episode *outages; /* outages[0] is the startup election */
     measures_episodes(run->measures, &outages);
     advice->preventions = (struct fixes){scenario, .run = run};
@@ -182,19 +205,27 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
         seen[fault->item] = any_fault = true;
         if (is_harm_gone_in_variant(advice, (struct trial_variant){.without = fault->item + 1},
                                     budget)) {
-            add_necessary_fault(explain, advice, fault, budget);
+            needed[needed_count++] = fault;
         } else if (!is_setup_entry(entry) && fault->action != entry->action->as_repair) {
             kept[fault->item] = false;
-            others[fault->item] = fault;
-            any_other = true;
+            others[other_count++] = fault;
+        }
+    }
+    for (uint32_t i = 0, left = needed_count; i < needed_count; i++) {
+        if (other_count && left > 1 && is_harm_the_same_without(advice, kept, needed[i]->item)) {
+            kept[needed[i]->item] = false;
+            left--;
+        } else {
+            add_necessary_fault(explain, advice, needed[i], budget);
         }
     }
     if (!advice->necessary.count)
         rerun_without_faults(advice, any_fault);
-    if (any_other && !advice->is_ordinary_failover && !advice->partly_known &&
+    if (other_count && !advice->is_ordinary_failover && !advice->partly_known &&
         (advice->necessary.count ? are_too_few_faults(advice, kept) : advice->needs_faults))
         find_sufficient_faults(explain, advice, kept, others, 2 * budget);
     free(seen);
     free(kept);
     free((void *)others);
+    free((void *)needed);
 }

@@ -35,8 +35,14 @@ static const char *sufficient_causes_text(const struct advice *advice)
     if (advice->needs_several)
         return str("Cause: %s, together with several %sfaults.", strs_and(all),
                    IF(!advice->needs_faults, "other "));
-    return str("Cause: %s, together with %s%s. No other fault is needed.", strs_and(all),
-               IF(any.count > 1, "any one of "), strs_and(any));
+    /* Once the first of them has struck, a later one may no longer matter in this run. */
+    struct strs later = {0};
+    for (size_t i = 1; i < any.count; i++)
+        strs_add(&later, any.items[i]);
+    return SENTENCES(str("Cause: %s, together with %s.", strs_and(all), any.items[0]),
+                     later.count ? str("Without the latter, %s would %shave had the same effect.",
+                                       strs_and(later), IF(later.count > 1, "each "))
+                                 : "No other fault is needed.");
 }
 
 static const char *causes_text(const struct advice *advice)
@@ -307,7 +313,12 @@ static const char *wait_change_text(const struct advice *advice, const struct fi
                    client_wait_text(before));
     bool falls = falls_by_a_tenth(before->client_wait_ns, after->client_wait_ns) &&
                  before->client_wait_ns > NS_PER_S && !ends_without_service(after);
+    const struct goal *goal = &advice->trials.goal;
+    bool outlasts_gain = (goal->gauge == GAUGE_LEADERLESS || goal->gauge == GAUGE_PARTITION) &&
+                         !falls && after->client_wait_ns > NS_PER_S &&
+                         after->client_wait_ns > 2 * problem_size_to_show(goal, after);
     return SENTENCES(
+        IF(counts && outlasts_gain, "Clients still wait %s.", client_wait_text(after)),
         IF(counts && (falls || is_gain_a_shorter_wait(advice, fix)),
            "Clients' longest wait: %s to %s.", client_wait_text(before), client_wait_text(after)),
         IF(wait_doubles(from_ns, to_ns), "In a typical other run, clients wait %s instead of %s.",
@@ -609,10 +620,13 @@ static const struct fix_kind *suggest_risk_reducing_action(const struct advice *
 /* Returns true if the fix may help, and so must not be listed among the changes that did not help.
  * An operator's intervention during the incident always counts, whatever its rating. The rating may
  * reflect only the longest wait, and an intervention that is too late for that wait can still
- * prevent later waits. */
+ * prevent later waits. So does a fix that ends this run's harms and shortens its longest wait. */
 static bool may_help(const struct advice *advice, const struct fix *fix)
 {
-    return fix->judgement.level != LEVEL_SAME || fix->judgement.other_faults ||
+    const struct score *before = advice->before.scores, *after = fix->variant.scores;
+    bool ends_harms = fix->variant.tried && before->harms && !after->harms &&
+                      falls_by_a_tenth(before->wait_ns, after->wait_ns);
+    return fix->judgement.level != LEVEL_SAME || fix->judgement.other_faults || ends_harms ||
            fix->effort == EFFORT_RESCUE ||
            (advice->before.scores[0].missed && fix->variant.tried &&
             !fix->variant.scores[0].missed);

@@ -352,6 +352,7 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .wait_ns =
             ends_waiting ? longest_wait_with_unended_ns(run, goal) : longest_wait_ns(run, &view),
         .client_wait_ns = metric_ns(run, "client.wait_ms"),
+        .lost = (uint64_t)run_metric(run, "data.lost"),
         .hides_outage = run->yardstick.hidden.count > 0,
         .catch_up_ns = longest_catch_up_ns(run, goal),
         .failover_ns = ordinary_failover_max_ns(&view, measures_of_topics(run->measures)),
@@ -394,6 +395,7 @@ struct goal goal_of(const struct run *run, enum gauge harmless)
                    : outage_duration_ns(run, &outages[0]) > ordinary_failover_max_ns(&view, false);
     goal.shows_catch_up = goal.harm == HARM_followers_behind && longest_catch_up_ns(run, &goal);
     goal.of_partitions = measures_of_topics(run->measures);
+    goal.of_controller = has_controller(run);
     goal.gauge = goal.harm == HARM_COUNT ? harmless : harm_gauges[goal.harm].gauge;
     if (goal.harm == HARM_long_outage && run->account.signs[goal.harm].subject)
         goal.gauge = GAUGE_PARTITION;
@@ -424,6 +426,8 @@ const char *goal_quantity_name(const struct goal *goal)
     enum gauge shown = shown_gauge(goal);
     if (goal->harm == HARM_data_lost && goal->of_partitions)
         return "the number of lost records";
+    if (shown == GAUGE_LEADERLESS && goal->of_controller)
+        return "the time without a controller";
     return names[shown] ? names[shown] : harm_gauges[goal->harm].name;
 }
 

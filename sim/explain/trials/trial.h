@@ -15,6 +15,7 @@ struct goal {
     enum gauge gauge;
     bool with_start;     /* the startup election counts as time without a leader */
     bool of_partitions;  /* the scenario has topics */
+    bool of_controller;  /* the Raft leader is the controller of those topics */
     bool shows_catch_up; /* lagging followers are shown as the time spent on snapshots */
     uint32_t finding;    /* GAUGE_LATENCY: position in the run's findings */
     /* The extra time of the explained run. Every score counts an outage that never ends until this
@@ -53,6 +54,7 @@ struct score {
      * Raft's clients use the first. May be 0 if the wait was shorter than LONG_WAIT_NS. */
     uint64_t fault_waits_ns[WAIT_GROUPS];
     uint64_t leaderless_ns, catch_up_ns;
+    uint64_t lost;           /* acknowledged records or entries that were lost */
     uint64_t client_wait_ns; /* the metric client.wait_ms, or 0 without a client */
     uint64_t wait_ns;    /* the longest time without service, even if no client was there to wait */
     uint64_t unended_ns; /* the longest wait that never ended, or 0 */

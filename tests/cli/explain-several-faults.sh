@@ -1,0 +1,55 @@
+# Tests the cause, the timeline and the advice of Kafka runs in which one fault changes what another one does.
+. tests/cli/lib/claims.sh
+
+explain() # min.insync.replicas, more keys of the producer, timeline, flags ...: b1 leads t/0, which is on b1, b2 and b3
+{
+    plan scenario '{"duration": "80s", "network": {"transport": "tcp", "latency": "1ms"}, "cluster": {"raft": {"preset": "kraft-4.1"},
+ "nodes": ["b1", "b2", "b3", "b4", "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"]}, "clients": [{"produce": {"topic": "t", "every": "500ms"'"$2"'}}],
+ "topics": [{"name": "t", "partitions": 1, "replication_factor": 3, "min_insync_replicas": '"$1"'}], "timeline": [
+'"$3"']}'
+    "$program" explain "$folder/scenario.json" --runs 1 --jobs 1 "${@:4}" >"$folder/out"
+}
+
+explain 2 '' '{"at": "5s", "do": "crash", "node": "b4", "for": "55s"},
+ {"at": "10s", "do": "reassign", "topic": "t", "partition": 0, "to": ["b4", "b2", "b3"]},
+ {"at": "20s", "do": "crash", "node": "b1", "for": "30s", "power": true}'
+holds "a crash that only held up a reassignment is no cause" eval 'says_like "Cause: [^.]*power loss on b1" && lacks "the crash of b4"'
+holds "  and the timeline says that the reassignment was stuck" says_like "The replicas did not become b2, b3 and b4 until 6[0-9.]+ s"
+
+explain 2 '' '{"at": "10s", "do": "reassign", "topic": "t", "partition": 0, "to": ["b1", "b2"]},
+ {"at": "15s", "do": "stop", "node": "b3"},
+ {"at": "20s", "do": "crash", "node": "b2", "for": "35s"}'
+tells "of two faults that each complete the cause, the earlier is named first" "The replicas became b1 and b2." \
+    "together with the reassignment of t/0 (line 4). Without the latter, the shutdown of b3 (line 5) would have had the same effect."
+
+explain 2 '' '{"at": "8s", "do": "pause", "node": "b1", "for": "6s"},
+ {"at": "25s", "do": "pause", "node": "b1", "for": "45s"},
+ {"at": "31s", "do": "crash", "node": "controller", "for": "20s"}'
+holds "a fault without which the run has no harm is a cause, although a shorter outage remains" \
+    says_like "Cause: [^.]*the process pause on b1 \(line 5\)"
+holds "a paused leader does not answer, and the producer waits for it after the failover" \
+    says_like "b1 did not answer the producer.* the producer still waited for the old leader b1 \(request.timeout.ms"
+
+explain 3 ', "timeout": "5s", "give_up": "10s"' '{"at": "10s", "do": "stop", "node": "b2", "for": "25s"}'
+holds "records that expired during a wait are counted" \
+    says_like "Producers gave up on ([0-9]+) records\..* in which the producer gave up on \1 records"
+
+explain 3 '' '{"at": "10s", "do": "stop", "node": "b4"}, {"at": "10s", "do": "stop", "node": "b1"},
+ {"at": "20s", "do": "stop", "node": ["b2", "b3"], "for": "20s"}, {"at": "45s", "do": "restart", "node": "b1"}'
+holds "a leader rejects writes only while it leads" eval 'says_like "For [0-9.]+ s, b2 rejected" && lacks -E "For [2-9][0-9][0-9.]* s, b2 rejected"'
+
+explain 2 '' '{"at": "10s", "do": "crash", "node": "zone:east", "for": "50s", "power": true},
+ {"at": "30s", "do": "elect", "topic": "t", "type": "unclean"}' \
+    --set 'cluster.zones={"east": ["b1", "c1", "c2"], "west": ["b2", "b3", "b4", "c3"]}'
+tells "an election cannot be requested without a controller" "changed nothing, because there was no active controller"
+holds "a fix that leaves a shorter wait under another harm's name is advised" advised Survive "Move a voter to a third site"
+
+explain 1 '' '{"at": "8s", "do": "stop", "node": ["b2", "b3"], "for": "30s"},
+ {"at": "25s", "do": "destroy", "node": "b1", "for": "20s"}' --set cluster.raft.preset=kraft-3.9
+holds "a fix that loses the same records without breaking a rule is not advised" \
+    eval 'says "acked-never-lost" "require one more in-sync replica" && lacks "most runs: the cluster lost acknowledged data"'
+
+explain 2 '' '{"at": "10s", "do": "stop", "node": "b2", "for": "45s"}, {"at": "25s", "do": "pause", "node": "b3", "for": "20s"}' \
+    --set 'cluster.nodes=["b1", "b2", "b3"]' --set cluster.controllers=null
+holds "a fix for the controller's outage says that clients still wait" \
+    says_like "Restart b2 [^.]*\. Time without a controller: [0-9.]+ s to 0 ms\. Clients still wait"
