@@ -111,7 +111,7 @@ void timeline_prepend_first_state(struct timeline *timeline)
     while (!state->metadata)
         state = timeline_previous_state(timeline, state);
     for (size_t i = 0; i < timeline->count; i++)
-        if (timeline->events[i].at_ns >= state->at_ns)
+        if (timeline->events[i].at_ns > state->at_ns)
             first_ns = min_u64(first_ns, timeline->events[i].at_ns);
     timeline_add_of_kind(timeline, "ISR", first_ns,
                          str("%s was the leader, and the ISR was %s",

@@ -44,12 +44,12 @@ explain 2 '' '{"at": "10s", "do": "crash", "node": "zone:east", "for": "50s", "p
 tells "an election cannot be requested without a controller" "changed nothing, because there was no active controller"
 holds "a fix that leaves a shorter wait under another harm's name is advised" advised Survive "Move a voter to a third site"
 
-explain 1 '' '{"at": "8s", "do": "stop", "node": ["b2", "b3"], "for": "30s"},
+explain 1 '' '{"at": "5s", "do": "isolate", "node": "b2", "for": "30s"}, {"at": "8s", "do": "stop", "node": "b3", "for": "27s"},
  {"at": "25s", "do": "destroy", "node": "b1", "for": "20s"}' --set cluster.raft.preset=kraft-3.9
 holds "a fix that loses the same records without breaking a rule is not advised" \
     eval 'says "acked-never-lost" "require one more in-sync replica" && lacks "most runs: the cluster lost acknowledged data"'
 
-explain 2 '' '{"at": "10s", "do": "stop", "node": "b2", "for": "45s"}, {"at": "25s", "do": "pause", "node": "b3", "for": "20s"}' \
-    --set 'cluster.nodes=["b1", "b2", "b3"]' --set cluster.controllers=null
+explain 2 '' '{"at": "10s", "do": "stop", "node": "b1", "for": "45s"}, {"at": "25s", "do": "pause", "node": "follower", "for": "20s"}' \
+    --set 'topics[0].partitions=3' --set 'cluster.nodes=["b1", "b2", "b3"]' --set cluster.controllers=null
 holds "a fix for the controller's outage says that clients still wait" \
-    says_like "Restart b2 [^.]*\. Time without a controller: [0-9.]+ s to 0 ms\. Clients still wait"
+    says_like "Restart b1 [^.]*\. Time without a controller: [0-9.]+ s to 0 ms\. Clients still wait"

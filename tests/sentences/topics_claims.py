@@ -630,6 +630,15 @@ def group_lagged(ctx, name, total, delay):
     return late and delay.low <= max(until - since for since, until in late) and total.low <= late[-1][1] - late[0][0]
 
 
+@checks(r"there was a backlog of requests to <p> for <d> \(the slowest request took <d>\)")
+def had_backlog(ctx, name, total, slowest):
+    ctx.told, partition = name, ctx.trace.number(name)
+    produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", partition=partition)}
+    late = [(produced[one["produced"]], one["at_ns"]) for one in ctx.trace.find("acked", partition=partition)
+            if one["at_ns"] - produced[one["produced"]] >= SECOND]
+    return any(slowest.has(until - since) for since, until in late) and total.low <= late[-1][1] - late[0][0]
+
+
 @checks("the cluster did not survive the fault: <p> (?:had too few replicas to accept writes|was stalled, without a failover,) for <d>")
 def not_survived(ctx, name, wait):
     ctx.told = name
