@@ -116,12 +116,13 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
     now.broker = (uint16_t)blockage.broker;
     now.sent_ns = blockage.request->sent_ns;
     /* A paused broker reads no request, although the network delivers it. */
-    if (blockage.request->stage < REQUEST_HANDLED && cluster->nodes[now.broker]->running &&
-        !broker_runs(cluster, now.broker))
-        now.stage = DELIVERY_RECEIVED;
-    else if (blockage.request->stage != REQUEST_HANDLED)
-        now.stage = blockage.request->stage < REQUEST_HANDLED ? DELIVERY_SENT : DELIVERY_REPLIED;
-    else if (!cluster->nodes[now.broker]->running)
+    bool is_up = cluster->nodes[now.broker]->running;
+    bool is_paused = is_up && !broker_runs(cluster, now.broker);
+    if (blockage.request->stage > REQUEST_HANDLED)
+        now.stage = DELIVERY_REPLIED;
+    else if (blockage.request->stage < REQUEST_HANDLED)
+        now.stage = is_paused ? DELIVERY_RECEIVED : DELIVERY_SENT;
+    else if (!is_up)
         now.stage = DELIVERY_RECEIVED;
     else
         classify_wait_at_broker(cluster, &now, blockage.request->awaited);
