@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/cluster/brokers/producer.h"
+#include "sim/observe/judge/partition_health.h"
 
 #define RESOLUTION_NS (20 * NS_PER_MS)
 
@@ -49,13 +50,26 @@ static uint16_t followers_behind(const struct cluster_state *cluster, uint32_t b
     return behind;
 }
 
+static bool waits_for_disk(const struct data_disk *disk, uint32_t record)
+{
+    for (size_t i = 0; i < disk->count; i++)
+        if (disk->items[i].record == record)
+            return true;
+    return false;
+}
+
 /* Sets now->stage to what a stuck Kafka record is waiting for at its broker, such as the disk or a
- * follower. The broker is busy with a record of `busy_partition`, which may be the stuck record's
+ * follower. The broker is busy with the record `awaited`, which may be of the stuck record's
  * own partition. If that work waits for a follower that is in the ISR of both partitions, the stuck
  * record counts as waiting for the follower, not as queued. */
 static void classify_wait_at_broker(const struct cluster_state *cluster, struct delivery *now,
-                                    uint32_t busy_partition)
+                                    uint32_t awaited)
 {
+    if (waits_for_disk(&cluster->brokers->items[now->broker].disk, awaited)) {
+        now->stage = DELIVERY_STORING;
+        return;
+    }
+    uint32_t busy_partition = produced_at(cluster->brokers, awaited)->partition;
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct replica *own = broker_replica(cluster, now->broker, now->partition);
     uint16_t behind = followers_behind(cluster, now->broker, busy_partition);
@@ -69,8 +83,6 @@ static void classify_wait_at_broker(const struct cluster_state *cluster, struct 
     }
     if (now->behind) {
         now->stage = DELIVERY_REPLICATING;
-    } else if (!behind && cluster->brokers->items[now->broker].disk.count) {
-        now->stage = DELIVERY_STORING;
     } else if (busy_partition == now->partition) {
         now->stage = DELIVERY_RECEIVED;
     } else {
@@ -88,7 +100,10 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
     uint32_t oldest = all->pending[partition].oldest;
     if (!oldest)
         return now;
-    const struct pending_record *record = get_or_add_pending_record(all, oldest);
+    struct pending_record *record = get_or_add_pending_record(all, oldest);
+    /* A rejection no longer holds a record up once that broker has stopped. */
+    if (record->stage == DELIVERY_REFUSED && !cluster->nodes[record->broker]->running)
+        record->stage = DELIVERY_UNSENT;
     now.client = produced_at(cluster->brokers, oldest)->client;
     now.sent_ns = record->sent_ns;
     now.broker = record->broker;
@@ -100,13 +115,17 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
         return now;
     now.broker = (uint16_t)blockage.broker;
     now.sent_ns = blockage.request->sent_ns;
-    if (blockage.request->stage != REQUEST_HANDLED)
-        now.stage = blockage.request->stage < REQUEST_HANDLED ? DELIVERY_SENT : DELIVERY_REPLIED;
-    else if (!cluster->nodes[now.broker]->running)
+    /* A paused broker reads no request, although the network delivers it. */
+    bool is_up = cluster->nodes[now.broker]->running;
+    bool is_paused = is_up && !broker_runs(cluster, now.broker);
+    if (blockage.request->stage > REQUEST_HANDLED)
+        now.stage = DELIVERY_REPLIED;
+    else if (blockage.request->stage < REQUEST_HANDLED)
+        now.stage = is_paused ? DELIVERY_RECEIVED : DELIVERY_SENT;
+    else if (!is_up)
         now.stage = DELIVERY_RECEIVED;
     else
-        classify_wait_at_broker(
-            cluster, &now, produced_at(cluster->brokers, blockage.request->awaited)->partition);
+        classify_wait_at_broker(cluster, &now, blockage.request->awaited);
     return now;
 }
 
@@ -185,6 +204,12 @@ static void observe_produce_event(void *state, const struct cluster_state *clust
                                   const struct record *record)
 {
     struct deliveries *all = state;
+    if (record->kind == RECORD_PRODUCE_GIVEN_UP) {
+        all->given_up = make_room(all->given_up, &all->given_up_room, all->given_up_count + 1,
+                                  sizeof *all->given_up);
+        all->given_up[all->given_up_count++] =
+            (struct given_up){record->at_ns, (uint32_t)record->index};
+    }
     if (record->kind == RECORD_SENT || record->kind == RECORD_DELIVERED)
         update_stage_from_message(get_or_add_pending_record(all, record->value), record);
     else if (record->kind != RECORD_PRODUCED)
@@ -198,7 +223,6 @@ static void observe_produce_event(void *state, const struct cluster_state *clust
 static void track_metadata_request(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {
-    enum { BACKOFF_MAX_S = 2 };
     struct deliveries *all = state;
     if (cluster->scenario->clients[record->index - 1].kind != CLIENT_PRODUCES)
         return;
@@ -210,10 +234,13 @@ static void track_metadata_request(void *state, const struct cluster_state *clus
         return;
     all->lookups[record->index - 1] = (struct metadata_request){
         record->at_ns, 0, record->value, (uint32_t)record->index, record->peer};
-    uint64_t due_ns = last.from_ns + cluster->scenario->clients[record->index - 1].timeout_ns;
-    if (!last.broker || record->at_ns < due_ns || record->at_ns > due_ns + BACKOFF_MAX_S * NS_PER_S)
+    if (!last.broker)
         return;
-    last.to_ns = record->at_ns;
+    /* A client gives up on a request by closing its connection. */
+    const struct network_client *client = cluster->brokers->clients[record->index - 1];
+    last.to_ns = client->links[last.broker].closed_ns;
+    if (last.to_ns < last.from_ns + client->plan->timeout_ns)
+        return;
     all->lookups = make_room(all->lookups, &all->lookup_room, all->lookup_count + 1, sizeof last);
     all->lookups[all->lookup_count++] = last;
 }
@@ -263,7 +290,17 @@ void deliveries_close(struct deliveries *all)
     free(all->items);
     free(all->pending);
     free(all->lookups);
+    free(all->given_up);
     packed_close(&all->records);
+}
+
+uint64_t count_given_up(const struct deliveries *all, uint32_t partition, uint64_t from_ns,
+                        uint64_t to_ns)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < all->given_up_count && all->given_up[i].at_ns <= to_ns; i++)
+        count += all->given_up[i].partition == partition && all->given_up[i].at_ns > from_ns;
+    return count;
 }
 
 const struct metadata_request *find_timed_out_metadata_request(const struct deliveries *all,

@@ -145,13 +145,9 @@ def controller_began(ctx, node):
     return any(new == node and ctx.at.has(until) for _, _, new, until in ctx.trace.controller_outages())
 
 
-def fencing_proposals(ctx, broker, why):
-    return ctx.now("broker_fenced", broker=broker) and ctx.trace.find("metadata_proposed", 0, ctx.at.high, why=why)
-
-
 @checks("The controller approved <n>'s shutdown")
 def shutdown_approved(ctx, broker):
-    return fencing_proposals(ctx, broker, "broker stops")
+    return ctx.now("broker_fenced", broker=broker) and ctx.trace.find("metadata_proposed", 0, ctx.at.high, why="broker stops")
 
 
 @checks(r"<n>'s session expired, <d> after (?:its last heartbeat|<n> was elected controller)"
@@ -166,8 +162,9 @@ def session_expired(ctx, broker, silence, elected, setting):
         return ctx.trace.find("delivered", 0, min([at - 1, *restarts]), "broker_heartbeat", node=controller, sender=broker)[-1:]
 
     return (silence.high >= session_timeout(ctx) and (not setting or setting.has(session_timeout(ctx))) and
+            ctx.trace.find("broker_fenced", ctx.at.low, broker=broker) and
             any(silence.has(proposal["at_ns"] - one["at_ns"])
-                for proposal in fencing_proposals(ctx, broker, "session lost") for one in renewals(proposal)))
+                for proposal in ctx.now("metadata_proposed", why="session lost") for one in renewals(proposal)))
 
 
 @checks("<n>'s heartbeat was still waiting for the old controller <n>")
@@ -252,6 +249,25 @@ def lagged(ctx, nodes, setting, result):
         after["why"] == "isr shrinks" and set(before["isr"]) - set(after["isr"]) == nodes for before, after in ctx.changes())
 
 
+def reassigned_at(ctx, target):
+    """The trace lists only the ISR. It holds exactly the target when a reassignment to these brokers completes."""
+    requested = [one for one in ctx.trace.find("action_begin", 0, ctx.at.high)
+                 if (entry := ctx.trace.scenario["timeline"][one["item"]])["do"] == "reassign" and set(entry["to"]) == target]
+    return requested and [one["at_ns"] for one in ctx.trace.find("partition_changed", requested[0]["at_ns"], partition=ctx.partition)
+                          if one["why"] in ("reassigned", "isr expands") and set(one["isr"]) <= target]
+
+
+@checks("The replicas became <ns>", "The replicas did not become <ns> until <t>")
+def replicas_became(ctx, target, until=None):
+    return any(map((until or ctx.at).has, reassigned_at(ctx, target)))
+
+
+@checks("The replicas never became <ns>")
+def replicas_never_became(ctx, target):
+    return not any(ctx.trace.find("action_end", item=one["item"]) for one in ctx.now("action_begin")
+                   if set(ctx.trace.scenario["timeline"][one["item"]].get("to", [])) == target)
+
+
 @checks("<n> took over as leader")
 def took_over(ctx, node):
     return ctx.now("partition_led", node=node, partition=ctx.partition)
@@ -316,6 +332,9 @@ def in_flight(ctx, kind, **ends):
 
 @checks("the producer's requests did not reach <n>")
 def requests_did_not_arrive(ctx, broker):
+    paused = ctx.trace.find("paused", 0, ctx.at.low, node=broker)[-1:]
+    if paused and not ctx.trace.find("resumed", paused[0]["at_ns"], ctx.at.high, node=broker):
+        return False  # The network is not at fault.
     return in_flight(ctx, "produce", to=broker) and not ctx.now("appended", node=broker, partition=ctx.partition)
 
 
@@ -334,7 +353,8 @@ def replies_did_not_arrive(ctx, broker):
 
 @checks("<n> did not answer the producer")
 def did_not_answer(ctx, broker):
-    return (ctx.trace.find("delivered", 0, ctx.at.low, "produce", node=broker)
+    return (ctx.trace.find("sent", 0, ctx.at.low, "produce", to=broker)
+            and (ctx.trace.find("delivered", 0, ctx.at.low, "produce", node=broker) or ctx.trace.find("paused", 0, ctx.at.low, node=broker))
             and not ctx.now("sent", kind="produce_reply", node=broker, index=ctx.partition, reject=False))
 
 
@@ -406,10 +426,18 @@ def lookup_timed_out(ctx, broker, timeout):
                for one in ctx.now("sent", kind="metadata", to=broker))
 
 
-@checks("A write was acknowledged, after a wait of <d>")
-def acknowledged(ctx, wait):
+@checks("A write was acknowledged, after a wait of <d>",
+        "A write was acknowledged, after <d> in which the producer gave up on <i> records?")
+def acknowledged(ctx, wait, given_up=0):
     return ctx.now("acked", partition=ctx.partition) and any(
-        ctx.at.has(until) and wait.has(until - since) for since, until in ctx.trace.producer_waits(ctx.partition))
+        ctx.at.has(until) and wait.has(until - since)
+        and len(ctx.trace.find("produce_given_up", since + 1, until, partition=ctx.partition)) == given_up
+        for since, until in ctx.trace.producer_waits(ctx.partition))
+
+
+@checks("Producers gave up on <i> records?")
+def gave_up(ctx, records):
+    return len(ctx.trace.find("produce_given_up")) == records
 
 
 @checks("Group billing waited <d> for its coordinator, the leader of <p>")
@@ -495,12 +523,30 @@ def had_no_leader(ctx, name, wait):
     return has_leaderless_period(ctx, name, wait, lambda append: True)
 
 
-@checks("<p> had no working leader for <d>, apart from a deposed one")
+@checks("<p> had no working leader for (?:the last )?<d>, apart from a deposed one")
 def had_only_deposed_leader(ctx, name, wait):
     def is_in_latest_epoch(append):
         return append["term"] == ctx.trace.find("partition_changed", 0, append["at_ns"], partition=append["partition"])[-1]["term"]
 
-    return has_leaderless_period(ctx, name, wait, is_in_latest_epoch)
+    return has_leaderless_period(ctx, name, wait, is_in_latest_epoch) and has_late_ack(ctx, name)
+
+
+def has_late_ack(ctx, name):
+    return any(ctx.trace.find("acked", since, until, partition=ctx.trace.number(name))
+               for _, since, until in ctx.trace.outages("writes", name))
+
+
+@checks("<p> (?:was unavailable for|could not acknowledge) writes for (?:the last )?<d>, "
+        "apart from some that a leader with stale metadata acknowledged")
+def was_unavailable_but_for_stale_leader(ctx, name, wait):
+    ctx.told, partition = name, ctx.trace.number(name)
+
+    def is_late(ack):
+        state = ctx.trace.find("partition_changed", 0, ack["at_ns"], partition=partition)[-1]
+        return state["leader"] != ack["node"] or len(state["isr"]) < ctx.trace.topic["min_insync_replicas"]
+
+    return has_period(ctx, [one for one in ctx.trace.outages("writes", name)
+                            if any(map(is_late, ctx.trace.find("acked", *one[1:], partition=partition)))], wait)
 
 
 @checks("<p> acknowledged no writes for (?:the last )?<d>")
@@ -554,6 +600,26 @@ def group_received_nothing(ctx, total, outages):
                for periods in lists for i in range(len(periods)))
 
 
+@checks("group billing could not commit offsets for (?:the last )?<d>(?: across <i> outages)?")
+def could_not_commit(ctx, total, outages):
+    """A wait lasts from a request to the group's coordinator until a coordinator next accepts one. Waits under a second apart are one."""
+    events = [*ctx.trace.find("sent", kind="group"), *ctx.trace.find("coordinator", why="found"),
+              *ctx.trace.find("coordinator", why="lost"), *ctx.trace.find("delivered", kind="group_reply", reject=False)]
+    periods: list = []
+    since, found = None, False
+    for one in sorted(events, key=lambda one: (one["at_ns"], one["record"] != "delivered")):
+        if one["record"] == "coordinator":
+            found = one["why"] == "found"
+        elif one["record"] == "sent":
+            since = since or one["at_ns"]
+        elif found and since:
+            if one["at_ns"] - since >= SECOND:
+                periods.append((periods.pop()[0] if periods and since - periods[-1][1] < SECOND else since, one["at_ns"]))
+            since = None
+    waits = [*(until - begin for begin, until in periods), ctx.trace.end - (since or ctx.trace.end)]
+    return any(total.has(sum(waits[i:i + (outages or 1)])) for i in range(len(waits)))
+
+
 @checks(r"group billing lagged behind <p> for <d> \(records arrived up to <d> late\)")
 def group_lagged(ctx, name, total, delay):
     """Checks that records took at least that long from the producer to the group, over at least that period."""
@@ -562,6 +628,15 @@ def group_lagged(ctx, name, total, delay):
     late = [(produced[one["produced"]], one["at_ns"]) for one in ctx.trace.find("consumed")
             if one["at_ns"] - produced.get(one["produced"], one["at_ns"]) >= SECOND]
     return late and delay.low <= max(until - since for since, until in late) and total.low <= late[-1][1] - late[0][0]
+
+
+@checks(r"there was a backlog of requests to <p> for <d> \(the slowest request took <d>\)")
+def had_backlog(ctx, name, total, slowest):
+    ctx.told, partition = name, ctx.trace.number(name)
+    produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", partition=partition)}
+    late = [(produced[one["produced"]], one["at_ns"]) for one in ctx.trace.find("acked", partition=partition)
+            if one["at_ns"] - produced[one["produced"]] >= SECOND]
+    return any(slowest.has(until - since) for since, until in late) and total.low <= late[-1][1] - late[0][0]
 
 
 @checks("the cluster did not survive the fault: <p> (?:had too few replicas to accept writes|was stalled, without a failover,) for <d>")
@@ -646,10 +721,11 @@ def startup_took(ctx, wait):
     return wait.has(ctx.trace.find("serving")[0]["at_ns"])
 
 
-@checks("(?:The longest outage began|The controller was lost once:) at <t>:? <n> (?:crashed|lost power)")
-def controller_crashed(ctx, at, node):
+@checks(r"(?:The longest outage began|The controller was lost once:) at <t>:? <n> (?:crashed|lost power)(?: \(line <i>\))?")
+def controller_crashed(ctx, at, node, line):
     old, since, _, _ = max(ctx.trace.controller_outages(), key=lambda one: one[3] - one[1])
-    return old == node and at.has(since) and ctx.trace.find("crashed", *at, node=node)
+    return old == node and at.has(since) and ctx.trace.find("crashed", *at, node=node) and (
+        not line or ctx.trace.find("action_begin", *at, item=line - 2, node=node))
 
 
 @checks("<n> took over <d> later")
