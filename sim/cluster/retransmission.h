@@ -1,4 +1,4 @@
-/* The constant of TCP that the network, Kafka's clients and the judging of faults share. */
+/* The constant of TCP that the network and Kafka's clients share. */
 #ifndef SIM_CLUSTER_RETRANSMISSION_H
 #define SIM_CLUSTER_RETRANSMISSION_H
 

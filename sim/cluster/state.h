@@ -156,7 +156,8 @@ struct cluster_state {
      * with processing time (`steppers`). Each array holds indexes into `deeds`. */
     uint32_t *senders, *writers, *steppers;
     uint32_t sender_count, writer_count, stepper_count;
-    uint64_t snapshot_sync_ns; /* longest delay that a snapshot has added to a log sync */
+    struct hindrances *hindrances; /* sim/cluster/hindrances.h */
+    uint64_t snapshot_sync_ns;     /* longest delay that a snapshot has added to a log sync */
     /* 1 + the position of the timeline entry that failed to find its required target, or 0. */
     uint32_t missed_item;
     bool missed_node_starts; /* that entry names a node that was still starting */

@@ -3,6 +3,8 @@
 
 holds "a slow disk causes term churn and backlogs in both forms" \
     python3 -B tests/drawn/slow_disk_law.py "$program" "$folder" 1 "$(few_or_all 12 100)"
+holds "a harmless fault excuses no term churn, and one that deposes the leader causes none" \
+    python3 -B tests/drawn/harmless_fault_law.py "$program" "$folder" 1 "$(few_or_all 6 114)"
 
 plan stalls '{"duration": "200s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
     "clients": [{"propose": {"every": "500ms"}, "timeout": "5s"}], "timeline": [{"at": "10s", "do": "disk-slow",
@@ -12,5 +14,7 @@ plan slow '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "k3s"}
 
 expect "a fault that stalls disks again and again fails --strict" 1 "$program" run "$folder/stalls.json" --strict
 tells "  with term churn" "that no new fault explains"
+expect "  also beside a harmless fault" 1 "$program" run "$folder/stalls.json" --strict \
+    --set 'chaos=[{"do": "slow", "node": "all", "factor": 2, "for": "5s", "every": "10s"}]'
 expect "slow disks fail --strict" 1 "$program" run "$folder/slow.json" --strict
 expect "  unless client-outage is expected" 0 "$program" run "$folder/slow.json" --strict --set 'expected_harms=["client-outage"]'

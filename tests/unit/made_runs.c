@@ -55,7 +55,8 @@ static double measured_in(const struct made_run *run, const char *metric)
                   {"outage.longest_ms", if_measured(run->longest_ms)},
                   {"client.failed_share", run->failed_share},
                   {"leaders.disrupted", run->disrupted},
-                  {"partition.spurious", run->spurious}};
+                  {"partition.spurious", run->spurious},
+                  {"elections.unnecessary", run->unnecessary}};
     for (size_t i = 0; i < countof(values); i++)
         if (strcmp(values[i].metric, metric) == 0)
             return values[i].value;

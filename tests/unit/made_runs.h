@@ -18,7 +18,7 @@ enum {
 /* One run. The default is a harmless run with a failover of 1 s, and no other measured time. */
 struct made_run {
     double failover_ms, wait_ms, downtime_ms, longest_ms, convergence_ms, failed_share;
-    uint32_t terms, failed_terms, disrupted, spurious, unplanned, partition_churn;
+    uint32_t terms, failed_terms, disrupted, spurious, unnecessary, unplanned, partition_churn;
     uint32_t unexcused;                /* Raft's unnecessary elections that are blamed on a fault */
     uint32_t harms, expected, unended; /* sets of harms */
     float amount, size, limit;         /* of every harm; see struct harm_amount */

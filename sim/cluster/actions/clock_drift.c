@@ -1,4 +1,5 @@
 #include "sim/cluster/actions/fields.h"
+#include "sim/cluster/hindrances.h"
 
 struct drift {
     struct targets node;
@@ -31,8 +32,14 @@ static void set_drift(struct world *world, uint32_t id)
     clock_drift(world, id, ppm);
 }
 
+/* The hindrance is what the clock gains or loses in one election timeout. */
 static void begin(struct world *world, struct deed *deed)
 {
+    const struct drift *drift = deed->params;
+    uint64_t ppm = (uint64_t)(drift->ppm < 0 ? -drift->ppm : drift->ppm);
+    hindrance_throughout(&world->state,
+                         (struct hindrance_place){.fault = deed, .kind = HINDRANCE_CLOCK},
+                         world->state.shortest_timeout_ns / 1000000 * ppm);
     deed_each(world, deed, set_drift);
 }
 

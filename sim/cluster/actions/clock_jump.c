@@ -1,4 +1,5 @@
 #include "sim/cluster/actions/fields.h"
+#include "sim/cluster/hindrances.h"
 
 struct clock_leap {
     struct targets node;
@@ -19,6 +20,8 @@ static const struct field fields[] = {
 static void begin(struct world *world, struct deed *deed)
 {
     const struct clock_leap *leap = deed->params;
+    hindrance_delay(&world->state, (struct hindrance_place){.fault = deed, .kind = HINDRANCE_CLOCK},
+                    (uint64_t)(leap->by_ns < 0 ? -leap->by_ns : leap->by_ns));
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         clock_jump(world, id, leap->by_ns);
 }

@@ -1,5 +1,4 @@
 #include "sim/cluster/actions/fields.h"
-#include "sim/cluster/occurrences.h"
 
 struct flap {
     struct targets node;
@@ -28,7 +27,8 @@ static const struct field fields[] = {
     {0},
 };
 
-uint64_t flap_phase_ns(const struct deed *deed, uint64_t phase)
+/* Phase 0 is up, and the odd ones are down. */
+static uint64_t flap_phase_ns(const struct deed *deed, uint64_t phase)
 {
     const struct flap *flap = deed->params;
     uint64_t bits = deed_draw(deed, 0, DRAW_TURN, phase);

@@ -2,7 +2,10 @@
 
 #include <string.h>
 
+#include "sim/cluster/hindrances.h"
 #include "sim/cluster/world/effect.h"
+
+#define EFFECTS_STOPPING (EFFECTS_ENDING_PROCESS | EFFECT(PAUSES) | EFFECT(HANGS_WRITES))
 
 uint64_t deed_draw(const struct deed *deed, uint64_t a, uint64_t b, uint64_t n)
 {
@@ -60,6 +63,7 @@ bool deed_covers_a_link(const struct world *world, const struct deed *deed)
 void deed_cut(struct world *world, struct deed *deed)
 {
     must(!deed_is_cut(deed));
+    hindrance_begin(&world->state, (struct hindrance_place){.fault = deed, .kind = HINDRANCE_LINK});
     deed->turns++;
     if (change_links(world, deed, link_cut))
         world_emit(world, (struct record){.kind = RECORD_LINKS});
@@ -69,6 +73,7 @@ void deed_mend(struct world *world, struct deed *deed)
 {
     if (!deed_is_cut(deed))
         return;
+    hindrance_end(&world->state, (struct hindrance_place){.fault = deed, .kind = HINDRANCE_LINK});
     deed->turns++;
     if (change_links(world, deed, link_mend))
         world_emit(world, (struct record){.kind = RECORD_LINKS});
@@ -130,8 +135,7 @@ static bool exceeds(const struct world *world, const struct deed *deed)
     const struct item *item = &world->state.scenario->items[deed->item];
     struct raft_set working = {0}, stopped = {0};
     uint32_t best = 0;
-    bool stops =
-        action_does(item->action, EFFECTS_ENDING_PROCESS | EFFECT(PAUSES) | EFFECT(HANGS_WRITES));
+    bool stops = action_does(item->action, EFFECTS_STOPPING);
     if (!item->chaos || item->max_down == 0 || !(stops || cuts_links(deed)))
         return false;
     if (stops)
@@ -227,6 +231,18 @@ static void emit(struct world *world, const struct deed *deed, enum record_kind 
                                       .value = deed->number});
 }
 
+static void note_hindrance(struct cluster_state *cluster, const struct deed *deed, bool is_live)
+{
+    const struct hindrance_place nodes = {.fault = deed, .kind = HINDRANCE_NODE};
+    const struct hindrance_place links = {.fault = deed, .kind = HINDRANCE_LINK};
+    if (action_does(deed->action, EFFECTS_STOPPING))
+        hindrance_begin(cluster, nodes);
+    else if (is_live && deed->action->on_send && !cuts_links(deed))
+        hindrance_unseen(cluster, links);
+    if (action_does(deed->action, EFFECT(KILLS)) && !action_does(deed->action, EFFECT(KEEPS_DOWN)))
+        hindrance_end(cluster, nodes); /* the process starts again at once */
+}
+
 bool deed_begin(struct world *world, struct deed *deed)
 {
     must(!deed->running);
@@ -240,6 +256,7 @@ bool deed_begin(struct world *world, struct deed *deed)
     if (deed->action->ends_by)
         enlist(world, deed);
     effect_begin(world, deed);
+    note_hindrance(&world->state, deed, world->processes != NULL);
     emit(world, deed, RECORD_ACTION_BEGIN);
     if (cuts_links(deed)) {
         const bool *reset = deed_param(world, deed, "reset", FIELD_BOOL);

@@ -179,7 +179,7 @@ static uint64_t sync_ns(struct world *world, const struct node *node, uint64_t n
     if (fsync->kind != DISTRIBUTION_CONSTANT)
         fsync_ns = distribution_sample(
             fsync, chance_draw(rng_key(world->seed, RNG_DISK, node->state.id, 0), number));
-    if (!(world->state.writer_count | world->state.snapshot_sync_ns))
+    if (!(world->state.deed_count | world->state.snapshot_sync_ns))
         return fsync_ns;
     return add_ns(plan_write_ns(world, node->state.id, number, fsync_ns),
                   snapshots_extra_log_sync_ns(world, node));

@@ -97,13 +97,18 @@ void effect_on_crash(struct world *world, uint32_t id)
         took_effect(&world->state.deeds[node->tears_by - 1]);
 }
 
+bool fault_applies_to(const struct deed *fault, const struct raft_message *message,
+                      const struct fate *fate)
+{
+    return action_does(fault->action, EFFECT(BLOCKS_DIALS))
+               ? fate->dials
+               : fault_hits_message_kinds(fault, (uint64_t)!fate->bare << message->kind);
+}
+
 void effect_on_message(struct deed *fault, const struct raft_message *message,
                        const struct fate *fate)
 {
-    bool applies = action_does(fault->action, EFFECT(BLOCKS_DIALS))
-                       ? fate->dials
-                       : fault_hits_message_kinds(fault, (uint64_t)!fate->bare << message->kind);
-    if (applies && fault->no_effect != NO_EFFECT_ZERO_SIZE)
+    if (fault_applies_to(fault, message, fate) && fault->no_effect != NO_EFFECT_ZERO_SIZE)
         took_effect(fault);
 }
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/hindrances.h"
 #include "sim/cluster/world/deed.h"
 #include "sim/cluster/world/effect.h"
 
@@ -38,6 +39,7 @@ void plan_open(struct world *world)
     const struct scenario *scenario = world->state.scenario;
     world->state.deed_count = world->active_count = 0;
     world->state.last_heal_ns = 0;
+    hindrances_open(&world->state);
     world->state.sender_count = world->state.writer_count = world->state.stepper_count = 0;
     world->item_turns = zeroed(world->item_turns, scenario->item_count);
     world->item_seen = zeroed(world->item_seen, scenario->item_count);
@@ -58,6 +60,7 @@ void plan_free(struct world *world)
         free(world->state.deeds[i].partitions);
     }
     free(world->state.deeds);
+    hindrances_close(&world->state);
     free(world->active);
     free(world->state.senders);
     free(world->state.writers);
@@ -212,6 +215,26 @@ void plan_observe(struct world *world, const struct record *record)
         world->until_met = world->stream.stopped = true;
 }
 
+/* Lets one fault act on a message. A fault that loses or keeps messages holds up their link until
+ * it lets one through. */
+static void apply_to_message(struct world *world, struct deed *fault,
+                             const struct raft_message *message, struct fate *fate)
+{
+    const uint64_t stops = EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES) | EFFECT(HOLDS_MESSAGES) |
+                           EFFECT(BLOCKS_DIALS);
+    const struct hindrance_place link = {fault, HINDRANCE_LINK, message->from, message->to};
+    uint64_t delay_ns = fate->delay_ns;
+    fault->action->on_send(fault, message, fate);
+    if ((RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT) >> message->kind & 1)
+        return;
+    if (!action_does(fault->action, stops))
+        hindrance_delay(&world->state, link, fate->delay_ns - delay_ns);
+    else if (fate->copies == 0 || fate->held == fault->number + 1)
+        hindrance_begin(&world->state, link);
+    else if (hindrance_lasts(&world->state, link) && fault_applies_to(fault, message, fate))
+        hindrance_end(&world->state, link);
+}
+
 void plan_send(struct world *world, const struct raft_message *message, struct fate *fate)
 {
     for (uint32_t i = 0; i < world->state.sender_count; i++) {
@@ -224,28 +247,41 @@ void plan_send(struct world *world, const struct raft_message *message, struct f
             continue;
         if (deed->no_effect)
             effect_on_message(deed, message, fate);
-        deed->action->on_send(deed, message, fate);
+        apply_to_message(world, deed, message, fate);
     }
 }
 
 uint64_t plan_write_ns(struct world *world, uint32_t node, uint64_t number, uint64_t fsync_ns)
 {
+    struct hindrance_place disk = {.kind = HINDRANCE_NODE, .node = node};
     for (uint32_t i = 0; i < world->state.writer_count; i++) {
         struct deed *deed = &world->state.deeds[world->state.writers[i]];
         if (!raft_set_has(&deed->nodes, node))
             continue;
         took_effect(deed);
         fsync_ns = deed->action->on_write(deed, node, number, fsync_ns);
+        disk.fault = deed;
     }
+    if (world->state.deed_count > 0)
+        hindrance_delay(&world->state, disk, fsync_ns);
     return fsync_ns;
 }
 
-uint64_t plan_step_ns(struct world *world, uint32_t node, uint64_t number, uint64_t step_ns)
+/* Each fault answers for what it would add alone, not for multiplying what another has added. */
+uint64_t plan_step_ns(struct world *world, uint32_t node, uint64_t number, uint64_t usual_ns)
 {
+    struct hindrance_place process = {.kind = HINDRANCE_NODE, .node = node};
+    uint64_t step_ns = usual_ns;
+    hindrance_delay(&world->state, process, usual_ns);
     for (uint32_t i = 0; i < world->state.stepper_count; i++) {
-        const struct deed *deed = &world->state.deeds[world->state.steppers[i]];
-        if (raft_set_has(&deed->nodes, node))
-            step_ns = deed->action->on_step(deed, node, number, step_ns);
+        const struct deed *deed = process.fault = &world->state.deeds[world->state.steppers[i]];
+        if (!raft_set_has(&deed->nodes, node))
+            continue;
+        uint64_t alone_ns = deed->action->on_step(deed, node, number, usual_ns);
+        step_ns =
+            step_ns == usual_ns ? alone_ns : deed->action->on_step(deed, node, number, step_ns);
+        if (alone_ns > usual_ns)
+            hindrance_work(&world->state, process, alone_ns - usual_ns);
     }
     return step_ns;
 }

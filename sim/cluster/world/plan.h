@@ -21,6 +21,6 @@ void plan_send(struct world *world, const struct raft_message *message, struct f
 /* How long the number-th write of the node takes, of which its disk says fsync_ns. */
 uint64_t plan_write_ns(struct world *world, uint32_t node, uint64_t number, uint64_t fsync_ns);
 /* How long the number-th step of the node takes. */
-uint64_t plan_step_ns(struct world *world, uint32_t node, uint64_t number, uint64_t step_ns);
+uint64_t plan_step_ns(struct world *world, uint32_t node, uint64_t number, uint64_t usual_ns);
 
 #endif

@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "sim/cluster/faults.h"
-#include "sim/cluster/occurrences.h"
+#include "sim/cluster/hindrances.h"
+#include "sim/cluster/sets.h"
 
 #define UNPLANNED_WITHIN_NS (3600 * NS_PER_S)
 
@@ -24,11 +24,11 @@ static void add_election(struct election_history *history, uint64_t at_ns)
 
 /* ---- each occurrence of a fault excuses one election of each leader ---- */
 
-/* How far the elections of `leader` have used up a fault. */
+/* How many elections of `leader` an occurrence of a fault has excused. */
 struct fault_use {
     uint32_t leader;
-    struct fault_occurrence current; /* earlier ones excuse nothing any more */
-    uint32_t elections;              /* how many `current` has excused */
+    uint32_t elections;
+    uint64_t occurrence;
 };
 
 /* Judges one leader after the other, and the elections of each in the order of time. */
@@ -37,154 +37,95 @@ struct excuses {
     uint64_t timeout_ns;    /* the silence after which such a leader is replaced */
     uint32_t leader;        /* identifies the one being judged; never 0 */
     struct fault_use *uses; /* for each fault */
+    struct longest_hindrances longest;
 };
 
 static struct excuses excuses_open(const struct cluster_state *cluster, uint64_t timeout_ns)
 {
-    return (struct excuses){cluster, timeout_ns, 1,
-                            allocate(cluster->deed_count + 1U, sizeof(struct fault_use))};
+    return (struct excuses){.cluster = cluster,
+                            .timeout_ns = timeout_ns,
+                            .leader = 1,
+                            .uses = allocate(cluster->deed_count + 1U, sizeof(struct fault_use))};
 }
 
-/* Returns the fault's use, moved on to its last occurrence that began by `at_ns`, if any did. */
-static struct fault_use *use_at(struct excuses *excuses, const struct deed *fault, uint64_t at_ns)
+static void excuses_close(struct excuses *excuses)
 {
-    struct fault_use *use = &excuses->uses[fault->number];
-    if (use->leader != excuses->leader)
-        *use = (struct fault_use){excuses->leader, fault_first_occurrence(fault), 0};
-    for (struct fault_occurrence next;
-         (next = fault_next_occurrence(fault, use->current)).from_ns <= at_ns;)
-        *use = (struct fault_use){excuses->leader, next, 0};
-    return use;
+    free(excuses->uses);
+    longest_hindrances_close(&excuses->longest);
 }
 
-/* Charges an election at `at_ns` to the occurrence's start or repair. Returns false if those that
- * have happened by then are used up. */
-static bool charge(struct fault_use *use, struct fault_occurrence occurrence, uint64_t at_ns)
+/* Charges an election at `at_ns` to the start or the repair of the occurrence behind `cause`.
+ * Returns false if there is no such fault, or if it has no excuse left. */
+static bool charge(struct excuses *excuses, const struct hindrance *cause, uint64_t at_ns)
 {
-    bool is_repaired = occurrence.from_ns < occurrence.to_ns && occurrence.to_ns <= at_ns;
-    uint32_t elections = occurrence.number == use->current.number ? use->elections : 0;
-    if (occurrence.from_ns > at_ns || elections >= 1U + is_repaired)
+    if (!cause->fault || cause->length_ns < noticeable_hindrance_ns(excuses->timeout_ns))
         return false;
-    *use = (struct fault_use){use->leader, occurrence, elections + 1};
+    struct fault_use *use = &excuses->uses[cause->fault->number];
+    if (use->leader != excuses->leader || use->occurrence != cause->occurrence)
+        *use = (struct fault_use){.leader = excuses->leader, .occurrence = cause->occurrence};
+    if (use->elections >= 1U + (cause->repaired_ns <= at_ns))
+        return false;
+    use->elections++;
     return true;
 }
 
-/* Returns true if the occurrence was still in effect at `from_ns`, and can silence the leader until
- * its timeout. Half of the timeout is enough, because TCP's backoff can double a silence. */
-static bool is_likely_cause(const struct excuses *excuses, const struct deed *fault,
-                            struct fault_occurrence occurrence, uint64_t from_ns)
+static const struct hindrance *longer(const struct hindrance *one, const struct hindrance *other)
 {
-    return occurrence.to_ns >= from_ns &&
-           occurrence_longest_delay_ns(fault, occurrence) >= excuses->timeout_ns / 2;
-}
-
-static uint32_t count_faults_until(const struct cluster_state *cluster, uint64_t at_ns)
-{
-    uint32_t low = 0, high = cluster->deed_count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (cluster->deeds[middle].began_ns <= at_ns)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
-}
-
-/* Returns true if the fault was of a kind that takes leaders down, and hit the node or its links.
- */
-static bool could_depose(const struct cluster_state *cluster, const struct deed *fault,
-                         uint32_t node, struct timespan during)
-{
-    const struct fault_query active = {.during = during,
-                                       .causes = ~(CAUSE_BIT(START) | CAUSE_BIT(TRANSFER))};
-    return (raft_set_has(&fault->hit, node) || raft_set_has(&fault->from, node) ||
-            raft_set_has(&fault->to, node) || fault->side_count) &&
-           fault_matches(cluster, fault, &active);
-}
-
-/* Iterates over the faults that may have taken down the leader `lost`, the latest first. */
-struct suspects {
-    uint32_t lost;
-    struct timespan during;
-    uint32_t item; /* the blamed timeline entry, counted from 1, or 0 */
-    uint32_t left; /* the number of faults that are still to be looked at */
-};
-
-/* The blamed fault is not the only suspect, because a lasting fault may get the blame for a brief
- * one's election, and the other way round. */
-static const struct deed *next_suspect(const struct cluster_state *cluster,
-                                       struct suspects *suspects)
-{
-    while (suspects->left > 0) {
-        const struct deed *fault = &cluster->deeds[--suspects->left];
-        if (fault->item + 1 == suspects->item) {
-            suspects->item = 0; /* the entry's earlier faults are like any other */
-            return fault;
-        }
-        if (could_depose(cluster, fault, suspects->lost, suspects->during))
-            return fault;
-    }
-    return NULL;
-}
-
-enum excuse { NO_CAUSE, USED_UP, EXCUSED };
-
-static enum excuse charge_likely_cause(struct excuses *excuses, struct suspects suspects)
-{
-    const struct timespan during = suspects.during;
-    enum excuse excuse = NO_CAUSE;
-    for (const struct deed *fault; (fault = next_suspect(excuses->cluster, &suspects));) {
-        struct fault_use *use = use_at(excuses, fault, during.from_ns);
-        for (struct fault_occurrence one = use->current; one.from_ns <= during.to_ns;
-             one = fault_next_occurrence(fault, one)) {
-            if (!is_likely_cause(excuses, fault, one, during.from_ns))
-                continue;
-            if (charge(use, one, during.to_ns))
-                return EXCUSED;
-            excuse = USED_UP;
-        }
-    }
-    return excuse;
-}
-
-/* Even a brief fault can depose a leader, for example if a connection is slow to come back. */
-static enum excuse charge_latest_occurrence(struct excuses *excuses, struct suspects suspects)
-{
-    enum excuse excuse = NO_CAUSE;
-    for (const struct deed *fault; (fault = next_suspect(excuses->cluster, &suspects));) {
-        struct fault_use *use = use_at(excuses, fault, suspects.during.to_ns);
-        if (charge(use, use->current, suspects.during.to_ns))
-            return EXCUSED;
-        excuse = USED_UP;
-    }
-    return excuse;
-}
-
-/* Returns true if faults took down the leader `lost`, but earlier elections have used up the
- * occurrences that can have done so. Otherwise uses up one. */
-static bool has_no_excuse_left(struct excuses *excuses, uint32_t lost, struct timespan during,
-                               uint32_t item)
-{
-    const struct suspects suspects = {lost, during, item,
-                                      count_faults_until(excuses->cluster, during.to_ns)};
-    enum excuse excuse = charge_likely_cause(excuses, suspects);
-    if (excuse == NO_CAUSE)
-        excuse = charge_latest_occurrence(excuses, suspects);
-    return excuse == USED_UP;
+    return hindrance_is_longer(other, one) ? other : one;
 }
 
 /* ---- Raft ---- */
+
+static const struct hindrance *hindrance_of_follower(const struct longest_hindrances *longest,
+                                                     uint32_t id)
+{
+    return longer(&longest->of_node[id], &longest->of_link[id]);
+}
+
+/* Returns the longest hindrance between the leader and the quorum that was held up least. So a
+ * fault of a follower that the leader could do without is no cause. */
+static const struct hindrance *hindrance_of_quorum(const struct longest_hindrances *longest,
+                                                   const struct episode *election)
+{
+    const struct hindrance *cause = &longest->of_node[election->lost];
+    struct raft_set left = election->followers;
+    for (uint32_t i = 0; i < election->followers_needed && !set_empty(&left); i++) {
+        uint32_t best = raft_set_next(&left, 0);
+        for (uint32_t id = best; (id = raft_set_next(&left, id));)
+            if (hindrance_is_longer(hindrance_of_follower(longest, best),
+                                    hindrance_of_follower(longest, id)))
+                best = id;
+        raft_set_remove(&left, best);
+        cause = longer(cause, hindrance_of_follower(longest, best));
+    }
+    return cause;
+}
+
+/* Returns true if the leader exited, or if an operator asked for another one. */
+static bool is_direct_loss(const struct cluster_state *cluster, const struct episode *election)
+{
+    const struct action *blamed = cluster->scenario->items[election->item - 1].action;
+    return (election->cause == CAUSE_CRASH && election->awaited == AWAITED_NOTHING) ||
+           election->cause == CAUSE_TRANSFER ||
+           action_does(blamed, EFFECTS_CHOOSING_LEADER | EFFECTS_ON_MEMBERS);
+}
 
 static bool is_unnecessary_raft_election(struct excuses *excuses, const struct episode *election)
 {
     if (!election->item || election->outcome == OUTCOME_RESUMED)
         return is_unplanned_election(election);
+    if (is_direct_loss(excuses->cluster, election))
+        return false;
     /* A follower's timeout may already have been running when the outage began. */
     uint64_t from_ns = election->begin_ns - min_u64(election->begin_ns, excuses->timeout_ns);
-    return election->cause != CAUSE_TRANSFER &&
-           has_no_excuse_left(excuses, election->lost, timespan(from_ns, election->noticed_ns),
-                              election->item);
+    uint64_t to_ns =
+        max_u64(election->noticed_ns, election->detect_ns == UINT64_MAX ? 0 : election->detect_ns);
+    find_longest_hindrances(excuses->cluster, election->lost, timespan(from_ns, to_ns),
+                            &excuses->longest);
+    const struct hindrance *cause = hindrance_of_quorum(&excuses->longest, election);
+    if (election->cause == CAUSE_CLOCK)
+        cause = longer(cause, &excuses->longest.of_clock);
+    return !charge(excuses, cause, to_ns);
 }
 
 bool *find_unnecessary_raft_elections(const struct cluster_state *cluster,
@@ -194,18 +135,18 @@ bool *find_unnecessary_raft_elections(const struct cluster_state *cluster,
     struct excuses excuses = excuses_open(cluster, cluster->shortest_timeout_ns);
     for (uint32_t i = 0; i < count; i++)
         unnecessary[i] = is_unnecessary_raft_election(&excuses, &elections[i]);
-    free(excuses.uses);
+    excuses_close(&excuses);
     return unnecessary;
 }
 
-static struct election_history raft_history(const struct harm_view *view)
+static struct election_history raft_history(const struct harm_view *view, uint64_t until_ns)
 {
     const struct episode *outages;
     uint32_t count = measures_episodes(view->measures, &outages);
     bool *unnecessary = find_unnecessary_raft_elections(view->cluster, outages, count);
     struct election_history history = {0};
     for (uint32_t i = 0; i < count; i++)
-        if (unnecessary[i])
+        if (unnecessary[i] && outages[i].begin_ns <= until_ns)
             add_election(&history, outages[i].begin_ns);
     free(unnecessary);
     return history;
@@ -213,7 +154,7 @@ static struct election_history raft_history(const struct harm_view *view)
 
 uint32_t count_unnecessary_raft_elections(const struct harm_view *view)
 {
-    return raft_history(view).count;
+    return raft_history(view, NS_MAX).count;
 }
 
 uint32_t raft_leader_churn(const struct harm_view *view)
@@ -221,7 +162,7 @@ uint32_t raft_leader_churn(const struct harm_view *view)
     const struct episode *outages;
     if (measures_episodes(view->measures, &outages) < UNPLANNED_LIMIT)
         return 0;
-    const struct election_history history = raft_history(view);
+    const struct election_history history = raft_history(view, NS_MAX);
     return history.churns ? history.count : 0;
 }
 
@@ -237,31 +178,48 @@ static struct timespan time_before_decision(const struct cluster_state *cluster,
     return timespan(min_u64(from_ns, election->begin_ns), max_u64(to_ns, election->begin_ns));
 }
 
+/* A broker that could be reached is excused only by a hindrance of its own: a lossy link makes a
+ * working leader look dead. For one that was cut off, any of its links may have led to the elector.
+ */
+static bool excuse_silent_broker(struct excuses *excuses, const struct partition_episode *election)
+{
+    const struct cluster_state *cluster = excuses->cluster;
+    const struct timespan during = time_before_decision(cluster, election);
+    const struct longest_hindrances *longest = &excuses->longest;
+    find_longest_hindrances(cluster, election->lost, during, &excuses->longest);
+    const struct hindrance *own = &longest->of_node[election->lost];
+    bool is_cut_off =
+        election->cause == PARTITION_LOST_ISOLATE || election->cause == PARTITION_LOST_STUCK;
+    bool has_longer_link = false;
+    for (uint32_t id = 1; id <= cluster->node_count && election->cause != PARTITION_LOST_PAUSE;
+         id++) {
+        if (!hindrance_is_longer(&longest->of_link[id], own))
+            continue;
+        if (is_cut_off && charge(excuses, &longest->of_link[id], during.to_ns))
+            return true;
+        has_longer_link |= is_voter(cluster, id);
+    }
+    return !has_longer_link && charge(excuses, own, during.to_ns);
+}
+
 static bool is_unnecessary_partition_election(struct excuses *excuses,
                                               const struct partition_episode *election)
 {
     if (election->outcome == PARTITION_RESUMED)
         return false;
-    struct fault_query stops = {.during = time_before_decision(excuses->cluster, election),
-                                .node = election->lost,
-                                .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
     switch ((enum partition_cause)election->cause) {
     case PARTITION_LOST_SPURIOUS:
         return true;
     case PARTITION_LOST_UNPLANNED: /* a new epoch without a decision is not an election */
         return election->outcome != PARTITION_KEPT;
-    case PARTITION_LOST_PAUSE: /* the scenario's normal hardware can block a broker too */
-        stops.causes |= CAUSE_BIT(DISK);
-        /* fall through */
+    case PARTITION_LOST_STUCK: /* unless a later fault struck, the leader was asked to hand over */
+        return election->struck_ns != UINT64_MAX && !excuse_silent_broker(excuses, election);
+    case PARTITION_LOST_PAUSE:
     case PARTITION_LOST_UNCLEAN:
-    case PARTITION_LOST_SESSION: /* a session can expire just after its broker has returned */
-        if (!fault_find(excuses->cluster, stops))
-            return true;
-        /* fall through */
-    case PARTITION_LOST_CRASH:
+    case PARTITION_LOST_SESSION:
     case PARTITION_LOST_ISOLATE:
-    case PARTITION_LOST_STUCK:
-        return has_no_excuse_left(excuses, election->lost, stops.during, 0);
+        return !excuse_silent_broker(excuses, election);
+    case PARTITION_LOST_CRASH:
     case PARTITION_LOST_START:
     case PARTITION_LOST_PREFERRED:
     case PARTITION_LOST_MANUAL:
@@ -292,7 +250,7 @@ bool *find_unnecessary_partition_elections(const struct cluster_state *cluster,
         for (uint32_t link = first[partition]; link; link = next[link - 1])
             unnecessary[link - 1] =
                 is_unnecessary_partition_election(&excuses, &elections[link - 1]);
-    free(excuses.uses);
+    excuses_close(&excuses);
     free(next);
     free(first);
     return unnecessary;
@@ -323,6 +281,7 @@ struct partition_churn partition_churn_until(const struct harm_view *view, uint6
     for (uint32_t partition = 0; histories && partition < partitions; partition++) {
         const struct election_history *history = &histories[partition];
         churn.partitions += history->churns;
+        churn.most = (uint32_t)max_u64(churn.most, history->count);
         if (history->churns && history->count > churn.elections) {
             churn.worst = partition;
             churn.elections = history->count;
@@ -331,3 +290,26 @@ struct partition_churn partition_churn_until(const struct harm_view *view, uint6
     free(histories);
     return churn;
 }
+
+/* ---- the metric ---- */
+
+static const struct metric unnecessary_metric = {
+    "elections.unnecessary",
+    "the most elections of one leader, of Raft or a partition, that no fault or operation excuses",
+    UNIT_COUNT, METRIC_RUN, WORSE_HIGHER};
+
+static struct value unnecessary_value(const void *state, const struct measures *measures,
+                                      uint32_t row, const struct period *period)
+{
+    (void)state, (void)row;
+    if (period->window > 0)
+        return (struct value){0};
+    const struct harm_view view = harm_view_of(measures_cluster(measures), measures);
+    return value_of((double)max_u64(raft_history(&view, period->to_ns).count,
+                                    partition_churn_until(&view, period->to_ns).most));
+}
+
+const struct family family_churn = {.metrics = &unnecessary_metric,
+                                    .count = 1,
+                                    .rows_at_duration = ALL_ROWS,
+                                    .value = unnecessary_value};

@@ -1,10 +1,9 @@
 /* Counts the unnecessary elections of each leader, whether of Raft or of a partition.
  *
- * An occurrence of a fault (occurrences.h) excuses one election of a leader that was lost while it
- * was in effect, or just after, and so does its repair. So repeated crashes are no churn, but a
- * lasting slowdown can be. An occurrence that is too slight to make the leader time out is no
- * excuse beside one that is not. Nor is a fault that only makes a working leader look dead.
- * Handovers and requested elections of partitions never count. */
+ * An election is charged to whatever held up the lost leader longest just before (hindrances.h).
+ * Each occurrence of a fault excuses one election of each leader, and so does its repair. So
+ * repeated crashes are no churn, but a lasting slowdown can be, whatever else happens meanwhile.
+ * Handovers and requested elections never count. */
 #ifndef SIM_OBSERVE_HARMS_CHURN_H
 #define SIM_OBSERVE_HARMS_CHURN_H
 
@@ -39,6 +38,7 @@ struct partition_churn {
     uint32_t partitions; /* how many reached the limit */
     uint32_t worst;      /* the one of those with the most unnecessary elections */
     uint32_t elections;  /* how many that partition had, or 0 if none reached the limit */
+    uint32_t most;       /* the most that any partition had */
 };
 
 /* Considers the elections that began by `until_ns`. */

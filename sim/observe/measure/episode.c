@@ -145,6 +145,15 @@ static void reopen(struct episodes *episodes, const struct cluster_state *cluste
     review_quorum(episodes, cluster);
 }
 
+static void note_followers(struct episode *episode, const struct cluster_state *cluster)
+{
+    const struct raft_set *voters = &health_members(cluster, episode->lost)->voters;
+    for (uint32_t id = 0; (id = raft_set_next(voters, id));)
+        if (id != episode->lost && cluster->nodes[id]->incarnation > 0)
+            raft_set_add(&episode->followers, id);
+    episode->followers_needed = raft_set_count(voters) / 2;
+}
+
 static void lose(struct episodes *episodes, const struct cluster_state *cluster, uint32_t leader,
                  uint64_t begin_ns)
 {
@@ -162,6 +171,8 @@ static void lose(struct episodes *episodes, const struct cluster_state *cluster,
     episode->awaited = cause_awaited(cluster);
     episode->noticed_ns = cluster->now_ns;
     episode->by = loss.node;
+    if (cluster->nodes[leader]->running)
+        note_followers(episode, cluster);
     attach_begun(episodes, cluster);
     review_quorum(episodes, cluster);
 }

@@ -125,6 +125,9 @@ struct episode {
     uint32_t terms;     /* real terms begun in it */
     uint32_t split_votes;
     uint32_t by; /* another node that deposed the leader, or whose fault did; 0: none, or unknown */
+    /* Of a lost leader that still ran: its voters that had ever started, and how many it needed. */
+    struct raft_set followers;
+    uint32_t followers_needed;
     bool followers_unseen; /* announced_ns cannot be observed, so convergence ends at end_ns */
     bool until_repaired;   /* see repair.h; set when the run ends */
 };

@@ -98,8 +98,9 @@ static void add_changes(cJSON *list, const struct change_verdict *verdict)
         for (enum phase phase = 0; c->has_phases && phase < PHASE_COUNT; phase++)
             add_supporting_metric(list, c, c->phases[phase]);
         add_supporting_metric(list, c, c->outages);
-        if (c->rates[RATE_SPURIOUS].sides[0].count)
-            add_rate(list, &c->rates[RATE_SPURIOUS]);
+        for (enum rate_row row = RATE_SPURIOUS; row < RATES; row++)
+            if (c->rates[row].sides[0].count)
+                add_rate(list, &c->rates[row]);
     }
 }
 

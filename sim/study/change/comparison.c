@@ -226,9 +226,13 @@ const char *rate_title(const char *name)
 
 void compare_rates(struct comparison *c)
 {
-    static const char *const names[RATES] = {
-        "took more than one term", "terms kept rising", "deposed a working leader",
-        "safety broken",           UNENDED_NAME,        "deposed a working partition leader"};
+    static const char *const names[RATES] = {"took more than one term",
+                                             "terms kept rising",
+                                             "deposed a working leader",
+                                             "safety broken",
+                                             UNENDED_NAME,
+                                             "deposed a working partition leader",
+                                             "had an unnecessary election"};
     for (int i = 0; i < RATES; i++) {
         struct rate *rate = &c->rates[i];
         rate->name = names[i];
@@ -261,6 +265,7 @@ static enum rating verdict_of_values(const struct comparison *c)
 {
     enum rating verdict = both(c->rates[RATE_DISRUPTED].judged, c->rates[RATE_RISING].judged);
     verdict = both(verdict, c->rates[RATE_SPURIOUS].judged);
+    verdict = both(verdict, c->rates[RATE_UNNECESSARY].judged);
     for (int i = CHANGE_P50; i <= CHANGE_MEAN; i++)
         verdict = both(verdict, c->changes[i].judged);
     if (verdict == RATING_SAME)
@@ -436,8 +441,9 @@ static void judge_rates(struct comparison *c)
         bool counts = !(is_churn && c->tolerance.without_churn) &&
                       !rate_is_tolerated(c, i, c->tolerance.share);
         c->rates[i].judged = counts ? c->rates[i].sure : RATING_SAME;
+        bool of_partitions = i >= RATE_SPURIOUS && c->spurious != UINT32_MAX;
         if (is_churn && i != RATE_TERMS)
-            note_size(c, c->rates[i].judged, churn_ms(c, i == RATE_SPURIOUS));
+            note_size(c, c->rates[i].judged, churn_ms(c, of_partitions));
     }
     note_size(c, c->rates[RATE_BROKEN].sure, INFINITY);
     note_size(c, c->rates[RATE_UNENDED].sure, INFINITY);

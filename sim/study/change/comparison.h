@@ -80,7 +80,8 @@ enum rate_row {
     RATE_DISRUPTED, /* a working Raft leader was replaced */
     RATE_BROKEN,
     RATE_UNENDED,
-    RATE_SPURIOUS, /* a working partition leader was; counted only if both sides measure that */
+    RATE_SPURIOUS,    /* a working partition leader was; counted only if both sides measure that */
+    RATE_UNNECESSARY, /* any leader had an election that counts towards term churn; likewise */
     RATES
 };
 /* A run's terms keep rising if so many elect nobody: one or two are an ordinary split vote. */
@@ -96,7 +97,8 @@ struct comparison {
     uint32_t sides[2]; /* A and B */
     uint32_t metric;   /* these are positions in runs */
     uint32_t terms, phases[PHASE_COUNT], disrupted;
-    uint32_t spurious;          /* UINT32_MAX without topics */
+    uint32_t spurious; /* UINT32_MAX without topics */
+    uint32_t unnecessary;
     bool has_terms, has_phases; /* the metric is about episodes; it is the sum of their phases */
     struct sample samples[2];   /* ascending */
     double *seed_gaps;          /* the mean change of each seed that has a pair */

@@ -36,6 +36,7 @@ uint32_t compare_ask(struct runs *runs, const char *metric)
         runs_ask(runs, name_beside(metric, "terms"));
     for (uint32_t i = 0; has_phases(ref) && i < PHASE_COUNT; i++)
         runs_ask(runs, name_beside(metric, str("%s_ms", phase_name(i))));
+    runs_ask(runs, "elections.unnecessary");
     if (any_side_has_topics(runs))
         runs_ask(runs, "partition.spurious");
     return position;
@@ -175,12 +176,15 @@ static void count_run(struct rate *rate, bool a, bool b)
     count_rate(rate, (const uint64_t[]){a, b}, (const uint64_t[]){1, 1});
 }
 
-/* A side without topics has no value, nor has a baseline of raftsim 0.8.0 or earlier. */
-static void count_spurious(struct comparison *c, uint64_t seed)
+/* A side may lack the metric: it has no topics, or is a baseline of raftsim 0.8.0 or earlier. */
+static void count_if_measured(struct comparison *c, enum rate_row row, uint32_t metric,
+                              uint64_t seed)
 {
-    double a = value_at(c, 0, c->spurious, seed, 0), b = value_at(c, 1, c->spurious, seed, 0);
+    if (c->until_failover || metric == UINT32_MAX)
+        return;
+    double a = value_at(c, 0, metric, seed, 0), b = value_at(c, 1, metric, seed, 0);
     if (!isnan(a) && !isnan(b))
-        count_run(&c->rates[RATE_SPURIOUS], a > 0, b > 0);
+        count_run(&c->rates[row], a > 0, b > 0);
 }
 
 static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_ns[2])
@@ -194,8 +198,8 @@ static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_
     if (!c->until_failover)
         count_run(&c->rates[RATE_DISRUPTED], value_at(c, 0, c->disrupted, seed, 0) > 0,
                   value_at(c, 1, c->disrupted, seed, 0) > 0);
-    if (!c->until_failover && c->spurious != UINT32_MAX)
-        count_spurious(c, seed);
+    count_if_measured(c, RATE_SPURIOUS, c->spurious, seed);
+    count_if_measured(c, RATE_UNNECESSARY, c->unnecessary, seed);
     count_run(&c->rates[RATE_BROKEN], a->broken, b->broken);
     count_run(&c->rates[RATE_UNENDED], a->leaderless, b->leaderless);
     count_run(&c->rates[RATE_RISING], a->failed_terms >= RISING_TERMS,
@@ -223,12 +227,14 @@ static void find_metrics(struct comparison *c)
     for (uint32_t i = 0; i < PHASE_COUNT; i++)
         c->phases[i] = find_beside(c->runs, c->metric, str("%s_ms", phase_name(i)));
     str_scope_end(scope);
-    c->outages = c->spurious = UINT32_MAX;
+    c->outages = c->spurious = c->unnecessary = UINT32_MAX;
     for (uint32_t i = 0; i < c->runs->metric_count; i++) {
         if (strcmp(c->runs->metrics[i].name, "leaders.disrupted") == 0)
             c->disrupted = i;
         else if (strcmp(c->runs->metrics[i].name, "partition.spurious") == 0)
             c->spurious = i;
+        else if (strcmp(c->runs->metrics[i].name, "elections.unnecessary") == 0)
+            c->unnecessary = i;
         else if (strcmp(c->runs->metrics[i].name, "outage.total_ms") == 0)
             c->outages = i;
     }

@@ -156,13 +156,14 @@ static const char *hits_of(const struct rate *rate, int which)
 /* "no leader is elected in 12 of 10,000 runs (0 under A)" */
 static const char *rate_text(const struct comparison *c, int row)
 {
-    static const char *const words[RATES] = {[RATE_TERMS] = "an election takes more than one term",
-                                             [RATE_RISING] = "terms keep rising",
-                                             [RATE_DISRUPTED] = "a working leader is replaced",
-                                             [RATE_BROKEN] = "B violates a safety rule",
-                                             [RATE_UNENDED] = "no leader is elected",
-                                             [RATE_SPURIOUS] =
-                                                 "a working partition leader is replaced"};
+    static const char *const words[RATES] = {
+        [RATE_TERMS] = "an election takes more than one term",
+        [RATE_RISING] = "terms keep rising",
+        [RATE_DISRUPTED] = "a working leader is replaced",
+        [RATE_BROKEN] = "B violates a safety rule",
+        [RATE_UNENDED] = "no leader is elected",
+        [RATE_SPURIOUS] = "a working partition leader is replaced",
+        [RATE_UNNECESSARY] = "a leader is replaced without a new fault"};
     const struct rate *rate = &c->rates[row];
     if (row == RATE_UNENDED && rate->sides[1].hits == 0)
         return str("all %s runs end with a leader (%s did not under A)",
@@ -170,6 +171,14 @@ static const char *rate_text(const struct comparison *c, int row)
     return str("%s in %s of %s %s (%s under A)",
                row == RATE_BROKEN && runs_failed_library(c->runs) ? "B fails" : words[row],
                hits_of(rate, 1), str_count(rate->sides[1].count), rate->of, hits_of(rate, 0));
+}
+
+/* A working leader's replacement is an unnecessary election too, and needs only one sentence. */
+static bool repeats_another_rate(const struct comparison *c, int row)
+{
+    enum rating rating = c->rates[row].sure;
+    return row == RATE_UNNECESSARY &&
+           (c->rates[RATE_DISRUPTED].sure == rating || c->rates[RATE_SPURIOUS].sure == rating);
 }
 
 static bool is_identical(const struct comparison *c)
@@ -237,9 +246,9 @@ static const char *outages_text(const struct comparison *c)
 static const char *changes_text(const struct comparison *c, enum rating rating)
 {
     struct strs changes = STRS(moves_text(c, rating));
-    static const int rows[] = {RATE_RISING, RATE_DISRUPTED, RATE_SPURIOUS};
+    static const int rows[] = {RATE_RISING, RATE_DISRUPTED, RATE_SPURIOUS, RATE_UNNECESSARY};
     for (size_t i = 0; i < countof(rows); i++)
-        if (c->rates[rows[i]].judged == rating)
+        if (c->rates[rows[i]].judged == rating && !repeats_another_rate(c, rows[i]))
             strs_add(&changes, rate_text(c, rows[i]));
     return strs_join(changes, "; ");
 }
@@ -303,7 +312,8 @@ static const char *notes_text(const struct comparison *c)
            "before the cluster recovered.",
            str_counted(open[1], "run"), str_count(open[0])),
         IF(c->tolerance.of_cold_start && keeps_leader &&
-               c->rates[RATE_SPURIOUS].judged == RATING_SAME,
+               c->rates[RATE_SPURIOUS].judged == RATING_SAME &&
+               c->rates[RATE_UNNECESSARY].judged == RATING_SAME,
            "No leader is lost under A or B, so these times refer to the first election."));
 }
 
@@ -311,7 +321,8 @@ const char *compare_worse_rates(const struct comparison *c)
 {
     struct strs sentences = {0};
     for (int row = 0; row < RATES; row++)
-        if (row != RATE_BROKEN && c->rates[row].sure == RATING_WORSE)
+        if (row != RATE_BROKEN && c->rates[row].sure == RATING_WORSE &&
+            !repeats_another_rate(c, row))
             strs_add(&sentences, str("Worse under B: %s.", rate_text(c, row)));
     return strs_join(sentences, " ");
 }

@@ -45,7 +45,7 @@ enum {
     PLACE_UNLISTED = PLACE_EXTRA + countof(extras),
     PLACE_SECONDARY,
     PLACE_APPENDED,
-    PLACE_LAST /* partition.spurious */
+    PLACE_LAST /* elections.unnecessary and partition.spurious */
 };
 
 static size_t place_of(const struct compare_report *report, uint32_t metric)
@@ -55,7 +55,8 @@ static size_t place_of(const struct compare_report *report, uint32_t metric)
     for (size_t i = 0; i < countof(appended) && !is_named; i++)
         if (strcmp(report->runs->metrics[metric].name, appended[i]) == 0)
             return PLACE_APPENDED;
-    if (!is_named && strcmp(report->runs->metrics[metric].name, "partition.spurious") == 0)
+    if (!is_named && metric_list_contains("elections.unnecessary partition.spurious",
+                                          report->runs->metrics[metric].name))
         return PLACE_LAST;
     uint32_t primary = report->criteria.primary_metrics;
     if (!primary || metric < primary)

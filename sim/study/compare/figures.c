@@ -92,7 +92,8 @@ static struct result_summary summarise_statistic(const struct comparison *c,
 struct result_summary summarise_metric_change(const struct comparison *c)
 {
     static const int statistics[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
-    static const int rates[] = {RATE_RISING, RATE_DISRUPTED, RATE_SPURIOUS, RATE_TERMS};
+    static const int rates[] = {RATE_RISING, RATE_DISRUPTED, RATE_SPURIOUS, RATE_UNNECESSARY,
+                                RATE_TERMS};
     if (c->rates[RATE_BROKEN].sides[1].hits)
         return summarise_rate(&c->rates[RATE_BROKEN]);
     if (c->by_outages)

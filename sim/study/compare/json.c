@@ -60,14 +60,14 @@ static cJSON *tree_of_hits(const struct rate *rate, int which)
 
 static cJSON *tree_of_rates(const struct comparison *c)
 {
-    static const char *const keys[RATES] = {"several_terms", "rising_terms",
-                                            "disrupted",     "safety_broken",
-                                            "never_elected", "partition_disrupted"};
+    static const char *const keys[RATES] = {"several_terms", "rising_terms",  "disrupted",
+                                            "safety_broken", "never_elected", "partition_disrupted",
+                                            "unnecessary"};
     cJSON *object = cJSON_CreateObject();
     for (int i = c->has_terms ? 0 : 1; i < RATES; i++) {
         const struct rate *rate = &c->rates[i];
         if ((i == RATE_DISRUPTED && c->until_failover) ||
-            (i == RATE_SPURIOUS && !rate->sides[0].count))
+            (i >= RATE_SPURIOUS && !rate->sides[0].count))
             continue;
         cJSON *one =
             OBJECT(KEY("of", rate->of), KEY("a", tree_of_hits(rate, 0)),

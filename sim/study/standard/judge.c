@@ -148,7 +148,8 @@ static uint64_t reference_seed_count(const struct fault_outcome *outcome)
 /* Runs the row's fault on another cluster, unless that gives the same scenario. */
 static struct fault_outcome run_on_cluster(const struct standard *standard,
                                            const struct standard_row *row,
-                                           const struct cluster_spec *cluster)
+                                           const struct cluster_spec *cluster,
+                                           const struct settings *changes)
 {
     const struct seeds_request seeds = {row->outcome.sweep.range.first,
                                         reference_seed_count(&row->outcome), standard->request.jobs,
@@ -157,7 +158,7 @@ static struct fault_outcome run_on_cluster(const struct standard *standard,
         describe_fault_for_cluster(cluster, row->fault.fault, row->fault.instance);
     struct fault_outcome outcome = {.complete = true};
     struct scenario scenario;
-    if (read_fault_scenario(&scenario, cluster, &fault, NULL))
+    if (read_fault_scenario(&scenario, cluster, &fault, changes))
         outcome = scenario.digest == row->scenario.digest ? row->outcome
                                                           : run_fault_scenario(&scenario, seeds);
     outcome.sweep.objectives.count = 0;
@@ -185,10 +186,14 @@ static enum standard_verdict judge_harms(const struct standard *standard,
         row->outcome.sweep.missed_failover)
         return STANDARD_FAILED;
     const struct cluster_spec redundant = reference_cluster_for(standard->cluster);
-    struct fault_outcome other = run_on_cluster(standard, row, &redundant);
+    struct fault_outcome other = run_on_cluster(standard, row, &redundant, NULL);
     /* With timeouts as long as chronik-head's, no failover is due before the fault ends. */
     if (other.sweep.missed_failover && lacked_partition_leader_until_repair(&row->outcome))
         return STANDARD_FAILED;
+    /* The outages of a reference that never fails over would excuse any slow failover. */
+    const struct settings sound_elector = {1, (const char *const[]){"elector.rules=fixed"}};
+    if (other.sweep.missed_failover)
+        other = run_on_cluster(standard, row, &redundant, &sound_elector);
     struct fault_outcome avoidable = row->outcome;
     if (fault_must_cause_churn(standard->cluster, &row->fault))
         avoidable.sweep.unexpected_news &= ~HARM_BIT(term_churn);
@@ -196,12 +201,12 @@ static enum standard_verdict judge_harms(const struct standard *standard,
         is_weakness_of_system(&avoidable, &other) || has_usual_outages(&avoidable, &other);
     if (is_weakness && cluster_lacks_redundancy(standard->cluster)) {
         const struct cluster_spec larger = cluster_with_sizes_of(standard->cluster, &redundant);
-        other = run_on_cluster(standard, row, &larger);
+        other = run_on_cluster(standard, row, &larger, NULL);
         is_weakness = !is_larger_cluster_much_faster(&row->outcome, &other);
     }
     if (is_weakness && settings_load_code(&row->changes) &&
         harms_have(row->outcome.sweep.unexpected_news, HARM_term_churn)) {
-        other = run_on_cluster(standard, row, standard->cluster);
+        other = run_on_cluster(standard, row, standard->cluster, NULL);
         is_weakness = row->outcome.new_terms.number <= 2 * other.new_terms.number;
     }
     return !other.complete ? STANDARD_UNDECIDED : is_weakness ? STANDARD_WEAKNESS : STANDARD_FAILED;

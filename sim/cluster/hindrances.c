@@ -1,0 +1,246 @@
+#include "sim/cluster/hindrances.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/map.h"
+
+enum { BLOCK = 64 };
+
+struct noted {
+    uint64_t from_ns, to_ns; /* to_ns is NS_MAX until hindrance_end */
+    uint64_t fixed_ns;       /* the length given to hindrance_throughout, or 0 */
+    uint32_t fault;          /* 1 + its number, or 0 for hardware */
+    uint32_t occurrence;
+    uint16_t node, peer;
+    uint8_t kind;
+};
+
+struct hindrances {
+    struct noted *items;
+    size_t count, room;
+    struct map latest; /* 1 + the position of the latest item in each place */
+};
+
+void hindrances_open(struct cluster_state *cluster)
+{
+    if (!cluster->hindrances)
+        cluster->hindrances = allocate(1, sizeof *cluster->hindrances);
+    cluster->hindrances->count = 0;
+    map_clear(&cluster->hindrances->latest);
+}
+
+void hindrances_close(struct cluster_state *cluster)
+{
+    if (!cluster->hindrances)
+        return;
+    free(cluster->hindrances->items);
+    map_close(&cluster->hindrances->latest);
+    free(cluster->hindrances);
+}
+
+/* ---- noting ---- */
+
+static uint64_t noticeable_by_any_leader_ns(const struct cluster_state *cluster)
+{
+    const struct scenario *scenario = cluster->scenario;
+    return noticeable_hindrance_ns(
+        min_u64(cluster->shortest_timeout_ns,
+                scenario->elector ? scenario->elector_options.timeout_ns : NS_MAX));
+}
+
+static uint32_t fault_key(struct hindrance_place place)
+{
+    return place.fault ? place.fault->number + 1 : 0;
+}
+
+static uint64_t node_key(struct hindrance_place place)
+{
+    return (uint64_t)place.kind << 32 | place.node << 16 | place.peer;
+}
+
+static struct noted *latest_in(const struct cluster_state *cluster, struct hindrance_place place)
+{
+    const uint64_t *at = map_find(&cluster->hindrances->latest, node_key(place), fault_key(place));
+    return at ? &cluster->hindrances->items[*at - 1] : NULL;
+}
+
+/* Replaces the latest hindrance of a single node or link if that was too brief to notice. */
+static struct noted *note(struct cluster_state *cluster, struct hindrance_place place,
+                          uint64_t to_ns)
+{
+    struct hindrances *hindrances = cluster->hindrances;
+    uint64_t *at = map_put(&hindrances->latest, node_key(place), fault_key(place), 0);
+    const struct noted *latest = *at ? &hindrances->items[*at - 1] : NULL;
+    if (!latest || !place.node ||
+        latest->to_ns - latest->from_ns >= noticeable_by_any_leader_ns(cluster)) {
+        hindrances->items = make_room(hindrances->items, &hindrances->room, hindrances->count + 1,
+                                      sizeof *hindrances->items);
+        *at = ++hindrances->count;
+    }
+    struct noted *noted = &hindrances->items[*at - 1];
+    *noted = (struct noted){.from_ns = cluster->now_ns,
+                            .to_ns = to_ns,
+                            .fault = fault_key(place),
+                            .occurrence = place.fault ? (uint32_t)(place.fault->turns / 2) : 0,
+                            .node = (uint16_t)place.node,
+                            .peer = (uint16_t)place.peer,
+                            .kind = (uint8_t)place.kind};
+    return noted;
+}
+
+bool hindrance_lasts(const struct cluster_state *cluster, struct hindrance_place place)
+{
+    const struct noted *latest = latest_in(cluster, place);
+    return latest && latest->to_ns == NS_MAX;
+}
+
+void hindrance_begin(struct cluster_state *cluster, struct hindrance_place place)
+{
+    if (!hindrance_lasts(cluster, place))
+        note(cluster, place, NS_MAX);
+}
+
+void hindrance_end(struct cluster_state *cluster, struct hindrance_place place)
+{
+    if (hindrance_lasts(cluster, place))
+        latest_in(cluster, place)->to_ns = cluster->now_ns;
+}
+
+/* A delay within an earlier one that is at least as long tells nothing new. */
+void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place, uint64_t delay_ns)
+{
+    if (delay_ns < noticeable_by_any_leader_ns(cluster))
+        return;
+    const struct noted *latest = latest_in(cluster, place);
+    if (!latest || latest->to_ns <= cluster->now_ns || latest->to_ns - latest->from_ns < delay_ns)
+        note(cluster, place, add_ns(cluster->now_ns, delay_ns));
+}
+
+void hindrance_work(struct cluster_state *cluster, struct hindrance_place place, uint64_t cost_ns)
+{
+    struct noted *latest = latest_in(cluster, place);
+    if (latest && latest->to_ns > cluster->now_ns)
+        latest->to_ns = add_ns(latest->to_ns, cost_ns);
+    else
+        note(cluster, place, add_ns(cluster->now_ns, cost_ns));
+}
+
+void hindrance_throughout(struct cluster_state *cluster, struct hindrance_place place,
+                          uint64_t length_ns)
+{
+    note(cluster, place, NS_MAX)->fixed_ns = max_u64(length_ns, 1);
+}
+
+void hindrance_unseen(struct cluster_state *cluster, struct hindrance_place place)
+{
+    const struct scenario *scenario = cluster->scenario;
+    uint64_t session_ns = scenario->elector ? scenario->elector_options.timeout_ns : 0;
+    hindrance_throughout(
+        cluster, place, noticeable_hindrance_ns(max_u64(cluster->shortest_timeout_ns, session_ns)));
+}
+
+/* ---- finding ---- */
+
+static uint64_t end_ns(const struct cluster_state *cluster, const struct noted *noted)
+{
+    return noted->to_ns == NS_MAX && noted->fault ? fault_end_ns(&cluster->deeds[noted->fault - 1])
+                                                  : noted->to_ns;
+}
+
+static void longest_hindrances_open(const struct cluster_state *cluster,
+                                    struct longest_hindrances *longest)
+{
+    const struct hindrances *hindrances = cluster->hindrances;
+    longest->of_node = allocate(cluster->node_count + 1U, sizeof *longest->of_node);
+    longest->of_link = allocate(cluster->node_count + 1U, sizeof *longest->of_link);
+    longest->flap_ns = allocate(cluster->scenario->item_count + 1U, sizeof *longest->flap_ns);
+    longest->spans = allocate(hindrances->count / BLOCK + 1, sizeof *longest->spans);
+    for (size_t i = 0; i < hindrances->count; i++) {
+        const struct noted *noted = &hindrances->items[i];
+        struct timespan *span = &longest->spans[i / BLOCK];
+        *span = timespan(min_u64(span->bounded ? span->from_ns : NS_MAX, noted->from_ns),
+                         max_u64(span->to_ns, end_ns(cluster, noted)));
+    }
+}
+
+void longest_hindrances_close(struct longest_hindrances *longest)
+{
+    free(longest->of_node);
+    free(longest->of_link);
+    free(longest->flap_ns);
+    free(longest->spans);
+}
+
+static void keep_longer(struct hindrance *longest, const struct hindrance *other)
+{
+    if (hindrance_is_longer(other, longest))
+        *longest = *other;
+}
+
+/* Offers a hindrance to each node or link on which its fault was in effect `during`. */
+static void keep_where_fault_hit(const struct cluster_state *cluster, uint32_t leader,
+                                 struct timespan during, struct hindrance hindrance,
+                                 struct longest_hindrances *longest)
+{
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct fault_query node = {.during = during, .node = id};
+        const struct fault_query link = {.during = during, .from = leader, .to = id, .both = true};
+        bool of_node = hindrance.kind == HINDRANCE_NODE;
+        if (fault_matches(cluster, hindrance.fault, of_node ? &node : &link))
+            keep_longer(of_node ? &longest->of_node[id] : &longest->of_link[id], &hindrance);
+    }
+}
+
+static void consider(const struct cluster_state *cluster, const struct noted *noted,
+                     uint32_t leader, struct timespan during, struct longest_hindrances *longest)
+{
+    const struct deed *fault = noted->fault ? &cluster->deeds[noted->fault - 1] : NULL;
+    uint64_t to_ns = end_ns(cluster, noted);
+    if (noted->from_ns > during.to_ns || to_ns < during.from_ns ||
+        (fault && action_changed(cluster, fault) == CHANGED_NOTHING))
+        return;
+    struct hindrance hindrance = {
+        .fault = fault,
+        .kind = noted->kind,
+        .occurrence = noted->occurrence,
+        .from_ns = noted->from_ns,
+        .repaired_ns =
+            fault && fault_end_ns(fault) > fault->began_ns ? fault_end_ns(fault) : NS_MAX,
+        .length_ns =
+            noted->fixed_ns ? noted->fixed_ns : to_ns - max_u64(noted->from_ns, during.from_ns)};
+    if (fault && action_does(fault->action, EFFECT(FLAPS_LINKS))) {
+        hindrance.repaired_ns = to_ns;
+        hindrance.length_ns = longest->flap_ns[fault->item] += hindrance.length_ns;
+    }
+    if (fault && !noted->node && action_does(fault->action, EFFECTS_ENDING_PROCESS))
+        hindrance.length_ns = NS_MAX;
+    if (noted->kind == HINDRANCE_CLOCK)
+        keep_longer(&longest->of_clock, &hindrance);
+    else if (fault && !noted->node)
+        keep_where_fault_hit(cluster, leader, during, hindrance, longest);
+    else if (noted->kind == HINDRANCE_NODE)
+        keep_longer(&longest->of_node[noted->node], &hindrance);
+    else if (noted->node == leader || noted->peer == leader)
+        keep_longer(&longest->of_link[noted->node == leader ? noted->peer : noted->node],
+                    &hindrance);
+}
+
+void find_longest_hindrances(const struct cluster_state *cluster, uint32_t leader,
+                             struct timespan during, struct longest_hindrances *longest)
+{
+    const struct hindrances *hindrances = cluster->hindrances;
+    if (!longest->spans)
+        longest_hindrances_open(cluster, longest);
+    memset(longest->of_node, 0, (cluster->node_count + 1U) * sizeof *longest->of_node);
+    memset(longest->of_link, 0, (cluster->node_count + 1U) * sizeof *longest->of_link);
+    memset(longest->flap_ns, 0, cluster->scenario->item_count * sizeof *longest->flap_ns);
+    longest->of_clock = (struct hindrance){0};
+    for (size_t first = 0; first < hindrances->count; first += BLOCK) {
+        const struct timespan *span = &longest->spans[first / BLOCK];
+        if (span->from_ns > during.to_ns || span->to_ns < during.from_ns)
+            continue;
+        for (size_t i = first; i < min_u64(first + BLOCK, hindrances->count); i++)
+            consider(cluster, &hindrances->items[i], leader, during, longest);
+    }
+}
