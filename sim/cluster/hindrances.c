@@ -114,16 +114,16 @@ void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place
         return;
     const struct noted *latest = latest_in(cluster, place);
     if (!latest || latest->to_ns <= cluster->now_ns || latest->to_ns - latest->from_ns < delay_ns)
-        note(cluster, place, add_ns(cluster->now_ns, delay_ns));
+        note(cluster, place, min_u64(cluster->now_ns + delay_ns, NS_MAX));
 }
 
 void hindrance_work(struct cluster_state *cluster, struct hindrance_place place, uint64_t cost_ns)
 {
     struct noted *latest = latest_in(cluster, place);
     if (latest && latest->to_ns > cluster->now_ns)
-        latest->to_ns = add_ns(latest->to_ns, cost_ns);
+        latest->to_ns = min_u64(latest->to_ns + cost_ns, NS_MAX);
     else
-        note(cluster, place, add_ns(cluster->now_ns, cost_ns));
+        note(cluster, place, min_u64(cluster->now_ns + cost_ns, NS_MAX));
 }
 
 void hindrance_throughout(struct cluster_state *cluster, struct hindrance_place place,

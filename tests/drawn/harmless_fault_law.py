@@ -21,7 +21,7 @@ from outside_judge import Json
 
 RUNS = 4
 ENOUGH_ELECTIONS = 8
-TIMEOUTS_MS = {"etcd-3.6": 1000, "etcd-3.4": 1000, "nomad": 1000, "k3s": 5000, "kraft-4.3": 9000}
+TIMEOUTS_MS = {"etcd-3.6": 1000, "etcd-3.5": 1000, "nomad": 1000, "k3s": 5000, "kraft-4.3": 9000}
 OF_TOPICS = ("produce-stop", "heartbeat-stop", "elect", "reassign")
 # These change the membership or lose data, so they cannot be repeated without effect.
 NOT_REPEATABLE = ("wipe", "destroy", "add-node", "remove-node", "replace-node")

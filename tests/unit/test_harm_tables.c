@@ -542,7 +542,6 @@ DECISIONS(term_churn_begins_at_four_elections_or_ten_terms, churn)
 #define ALL_HICCUP THEN("5s", "slow", ON("all") HICCUP("3s", "0.002"))
 #define EVERY_15S(action, rest) CHAOS("'every': '15s', 'do': '" action "', " rest FOR("4s"))
 #define OFTEN(action, rest) CHAOS("'every': '5s', 'do': '" action "', " rest)
-#define OVER_TCP ", 'network': {'transport': 'tcp'}"
 #define HARMLESS_DISKS THEN("6s", "disk-slow", ON("all") ", 'fsync': '2ms'")
 #define FLAP(node, down, up) AT("5s", "flap", ON(node) ", 'down': '" down "', 'up': '" up "'")
 #define N1_LEADS_AGAIN CHAOS("'every': '15s', 'do': 'transfer', 'to': 'n1'")
@@ -593,7 +592,7 @@ static const struct decision excuses[] = {
      CHAOS("'every': '5s', 'do': 'clock-drift', 'ppm': 10, " ON("all") FOR("4s")),
      "term-churn: * that no new fault explains)"},
     {"nor do blocked dials that nobody needs",
-     ETCD("200s") OVER_TCP LED(ALL_HICCUP) OFTEN("block-dial", "'from': 'all'" FOR("4s")),
+     ETCD("200s") LED(ALL_HICCUP) OFTEN("block-dial", "'from': 'all'" FOR("4s")),
      "term-churn: * that no new fault explains)"},
     {"nor do steps that take twice their 0.1 ms",
      ETCD("200s") LED(ALL_HICCUP) OFTEN("slow", ON("all") ", 'factor': 2" FOR("4s")),
@@ -604,7 +603,7 @@ static const struct decision excuses[] = {
      "term-churn: *"},
     {"a harmless fault does not excuse the hardware either",
      ETCD("200s") CLIENTS(WRITER) ", 'disk': {'fsync': {'mixture': [[1, '1ms'], [0.01, '3s']]}}"
-     LED("") OFTEN("slow", ON("all") ", 'factor': 2" FOR("5s")),
+     LED("") OFTEN("disk-lie", ON("all") FOR("4s")),
      "term-churn: * | elections.unplanned: 0..3"},
     {"each restart of both followers excuses one",
      ETCD("100s") LED(HARMLESS_DISKS) EVERY_15S("crash", ON("followers")),
@@ -617,7 +616,7 @@ static const struct decision excuses[] = {
      EVERY_15S("flap", ON("leader") ", 'down': '50ms', 'up': '1us'"),
      "leaders.count: 7 | term-churn: none"},
     {"each large jump of a clock excuses one",
-     ETCD("100s") LED(HARMLESS_DISKS)
+     RAFT("100s") LED(HARMLESS_DISKS)
      CHAOS("'every': '15s', 'do': 'clock-jump', 'by': '-4s', " ON("leader")),
      "leaders.count: 7 | term-churn: none"},
     {"each heavy loss excuses one, also beside a lasting fault",
