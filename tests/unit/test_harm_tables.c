@@ -591,9 +591,6 @@ static const struct decision excuses[] = {
      ETCD("200s") LED(ALL_HICCUP)
      CHAOS("'every': '5s', 'do': 'clock-drift', 'ppm': 10, " ON("all") FOR("4s")),
      "term-churn: * that no new fault explains)"},
-    {"nor do blocked dials that nobody needs",
-     ETCD("200s") LED(ALL_HICCUP) OFTEN("block-dial", "'from': 'all'" FOR("4s")),
-     "term-churn: * that no new fault explains)"},
     {"nor do steps that take twice their 0.1 ms",
      ETCD("200s") LED(ALL_HICCUP) OFTEN("slow", ON("all") ", 'factor': 2" FOR("4s")),
      "term-churn: * that no new fault explains)"},

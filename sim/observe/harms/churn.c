@@ -54,11 +54,16 @@ static void excuses_close(struct excuses *excuses)
     longest_hindrances_close(&excuses->longest);
 }
 
+static bool is_noticeable(const struct excuses *excuses, const struct hindrance *hindrance)
+{
+    return hindrance->length_ns >= noticeable_hindrance_ns(excuses->timeout_ns);
+}
+
 /* Charges an election at `at_ns` to the start or the repair of the occurrence behind `cause`.
  * Returns false if there is no such fault, or if it has no excuse left. */
 static bool charge(struct excuses *excuses, const struct hindrance *cause, uint64_t at_ns)
 {
-    if (!cause->fault || cause->length_ns < noticeable_hindrance_ns(excuses->timeout_ns))
+    if (!cause->fault || !is_noticeable(excuses, cause))
         return false;
     struct fault_use *use = &excuses->uses[cause->fault->number];
     if (use->leader != excuses->leader || use->occurrence != cause->occurrence)
@@ -123,7 +128,8 @@ static bool is_unnecessary_raft_election(struct excuses *excuses, const struct e
     find_longest_hindrances(excuses->cluster, election->lost, timespan(from_ns, to_ns),
                             &excuses->longest);
     const struct hindrance *cause = hindrance_of_quorum(&excuses->longest, election);
-    if (election->cause == CAUSE_CLOCK)
+    /* One follower's clock can depose the leader, so clocks are not ranked with the quorum. */
+    if (election->cause == CAUSE_CLOCK || !is_noticeable(excuses, cause))
         cause = longer(cause, &excuses->longest.of_clock);
     return !charge(excuses, cause, to_ns);
 }
