@@ -19,6 +19,14 @@ holds "  and lists the rate" says "deposed a working partition leader"
 expect "a comparison is written as CSV" 0 "$program" compare "$lossy" --runs 1 --matrix elector.timeout=5s --format csv
 holds "  with partition.spurious as its last column" grep -qE '^side,.*,elector.timeout,.*,"?partition.spurious"?.?$' "$folder/out"
 
+# ---- leaders that a lasting slowdown takes down ----
+plan hiccups "$(jq '.duration = "200s" | .elector.rebalance = "11s" | .timeline = [{"at": "5s", "do": "slow", "node": "b1", "add": {"mixture":
+    [[1, "0s"], [0.0006, {"uniform": ["9s", "12s"]}], [0.001, {"uniform": ["4s", "6s"]}]]}}]' "$lossy")"
+hiccups=("$folder/hiccups.json" --runs 24)
+expect "a session that expires whenever a slow broker stalls fails" 1 \
+    "$program" compare "${hiccups[@]}" --strict --set broker.session.timeout.ms=4000
+tells "  and the verdict says why" "a leader is replaced without a new fault in"
+
 # ---- clients that only one side has ----
 writer='{"propose": {"every": "100ms"}, "timeout": "5s"}' reader='{"read": {"every": "100ms"}, "timeout": "5s"}'
 plan writer '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},

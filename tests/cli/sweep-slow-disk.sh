@@ -15,7 +15,7 @@ plan slow '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "k3s"}
 expect "a fault that stalls disks again and again fails --strict" 1 "$program" run "$folder/stalls.json" --strict
 tells "  with term churn" "that no new fault explains"
 expect "  also while dials are often blocked" 1 "$program" run "$folder/stalls.json" --strict --set network.transport=tcp \
-    --set 'chaos=[{"do": "block-dial", "from": "all", "for": "5s", "every": "10s", "optional": true}]'
+    --set 'chaos=[{"do": "block-dial", "from": "all", "for": "5s", "every": "10s"}]'
 tells "  with the same churn" "that no new fault explains"
 expect "slow disks fail --strict" 1 "$program" run "$folder/slow.json" --strict
 expect "  unless client-outage is expected" 0 "$program" run "$folder/slow.json" --strict --set 'expected_harms=["client-outage"]'
