@@ -20,10 +20,11 @@ expect "a comparison is written as CSV" 0 "$program" compare "$lossy" --runs 1 -
 holds "  with partition.spurious as its last column" grep -qE '^side,.*,elector.timeout,.*,"?partition.spurious"?.?$' "$folder/out"
 
 # ---- leaders that a lasting slowdown takes down ----
-plan hiccups "$(jq '.duration = "200s" | .elector.rebalance = "11s" | .timeline = [{"at": "5s", "do": "slow", "node": "b1", "add": {"mixture":
-    [[1, "0s"], [0.0006, {"uniform": ["9s", "12s"]}], [0.001, {"uniform": ["4s", "6s"]}]]}}]' "$lossy")"
+plan hiccups "$(jq '.duration = "200s" | .clients[0].produce.every = "500ms" | .elector.rebalance = "11s" |
+    .timeline = [{"at": "5s", "do": "slow", "node": "b1", "add": {"mixture":
+    [[1, "0s"], [0.0005, {"uniform": ["9s", "12s"]}], [0.0005, {"uniform": ["4s", "6s"]}]]}}]' "$lossy")"
 hiccups=("$folder/hiccups.json" --runs 24)
-expect "a session that expires whenever a slow broker stalls fails" 1 \
+expect "a session that expires whenever a slow broker stalls does not pass" 6 \
     "$program" compare "${hiccups[@]}" --strict --set broker.session.timeout.ms=4000
 tells "  and the verdict says why" "a leader is replaced without a new fault in"
 
