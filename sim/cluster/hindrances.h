@@ -22,8 +22,7 @@ struct hindrance_place {
     uint32_t node, peer; /* a link leads from `node` to `peer` */
 };
 
-/* Returns the shortest hindrance that matters to a leader with this timeout: about one heartbeat.
- */
+/* Returns the shortest hindrance that matters with this timeout: about one heartbeat interval. */
 static inline uint64_t noticeable_hindrance_ns(uint64_t timeout_ns)
 {
     return max_u64(timeout_ns / 10, 1);
@@ -70,8 +69,7 @@ static inline bool hindrance_is_longer(const struct hindrance *one, const struct
 /* The longest hindrances around one leader. A zeroed value is ready for use in one run. */
 struct longest_hindrances {
     struct hindrance *of_node; /* for each node id: of that node itself */
-    struct hindrance
-        *of_link; /* for each node id: between it and the leader, in either direction */
+    struct hindrance *of_link; /* for each node id: between it and the leader, either way */
     struct hindrance of_clock; /* of any node */
     uint64_t *flap_ns;         /* for each timeline entry: the sum of its down phases */
     struct timespan *spans;    /* what each block of the run's hindrances covers */

@@ -73,7 +73,7 @@ def random_slowdown(chance: random.Random, preset: str) -> Json:
 
     if preset.startswith("kraft"):
         return {"timeline": [{"at": "5s", "do": "slow", "node": "b1", "add": stalls(0.004)}]}
-    forms = [{"timeline": [{"at": "0s", "do": "slow", "node": "all", "add": stalls(0.002)}]}]
+    forms: list[Json] = [{"timeline": [{"at": "0s", "do": "slow", "node": "all", "add": stalls(0.002)}]}]
     if preset != "nomad":  # its heartbeats do not wait for the disk
         forms += [{"disk": {"fsync": stalls(0.06)}},
                   {"timeline": [{"at": "0s", "do": "disk-slow", "node": "all", "fsync": stalls(0.06)}]}]
@@ -105,13 +105,13 @@ def violations(case: Case, action: str) -> Iterator[str]:
         if 2 * sum(runs) < len(runs):
             yield f"a repeated {action} leaves term-churn in only {sum(runs)} of {len(runs)} runs"
 
-    length = {"for": f"{3 * timeout_ms}ms"}
-    real = length | {"every": f"{8 * timeout_ms}ms"} | chance.choice(
+    real: Json = chance.choice(
         [{"do": name, "node": leader} for name in ("crash", "pause", "isolate")] +
         [{"do": "cut", "from": leader, "to": "others", "both": True},
          {"do": "flap", "node": leader, "up": "1ms", "down": f"{2 * timeout_ms}ms", "for": f"{2 * timeout_ms}ms"}])
-    lasting = chance.choice([{"do": "delay", "add": f"{timeout_ms // 50}ms"}, {"do": "slow", "node": "all", "factor": 2},
-                             {"do": "disk-slow", "node": "all", "fsync": f"{timeout_ms // 8}ms"}])
+    real = {"for": f"{3 * timeout_ms}ms", "every": f"{8 * timeout_ms}ms"} | real
+    lasting: Json = chance.choice([{"do": "delay", "add": f"{timeout_ms // 50}ms"}, {"do": "slow", "node": "all", "factor": 2},
+                                   {"do": "disk-slow", "node": "all", "fsync": f"{timeout_ms // 8}ms"}])
     for elections, churns in sweep(case, "real", cluster | {"timeline": [lasting | {"at": "0s"}], "chaos": [real]}, 1):
         case.counts["deposed"] += elections >= 4
         if churns:
