@@ -107,12 +107,12 @@ void hindrance_end(struct cluster_state *cluster, struct hindrance_place place)
         latest_in(cluster, place)->to_ns = cluster->now_ns;
 }
 
-/* A delay within an earlier one that is at least as long tells nothing new. */
 void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place, uint64_t delay_ns)
 {
     if (delay_ns < noticeable_by_any_leader_ns(cluster))
         return;
     const struct noted *latest = latest_in(cluster, place);
+    /* A delay within an earlier one that is at least as long tells nothing new. */
     if (!latest || latest->to_ns <= cluster->now_ns || latest->to_ns - latest->from_ns < delay_ns)
         note(cluster, place, min_u64(cluster->now_ns + delay_ns, NS_MAX));
 }
