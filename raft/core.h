@@ -230,6 +230,7 @@ void receive_message(struct core *core);
 void timer_open(struct core *core, uint64_t phase_ns);
 void timer_run(struct core *core);
 void timer_draw(struct core *core);
+void timer_restart_within(struct core *core, struct raft_range range);
 void timer_set(struct core *core, uint64_t timeout);
 void timer_arm(struct core *core);
 uint64_t timer_pass(struct core *core);

@@ -99,15 +99,19 @@ static void ask(struct core *core, uint32_t to, uint64_t term, bool transfer)
 static void campaign(struct core *core, enum raft_note_kind why)
 {
     bool transfer = why == RAFT_NOTE_CAMPAIGN_TRANSFER;
-    bool prevote = core->options.pre_vote && !transfer && why != RAFT_NOTE_CAMPAIGN_PREVOTE_WON;
+    bool retry = core->options.vote_timeout_ns.max && core->view.role == RAFT_CANDIDATE;
+    bool prevote =
+        core->options.pre_vote && !transfer && !retry && why != RAFT_NOTE_CAMPAIGN_PREVOTE_WON;
     must(core->view.role != RAFT_LEADER);
     if (why != RAFT_NOTE_CAMPAIGN_PREVOTE_WON)
         core->attempts++;
     core->saw_newer_log = false;
-    if (prevote)
+    if (prevote) {
         role_pre_candidate(core);
-    else
+    } else {
         role_candidate(core);
+        timer_restart_within(core, raft_vote_timeout(&core->options, retry));
+    }
     uint64_t term = core->view.term + prevote;
     core_note(core, (struct raft_note){.kind = (uint8_t)why, .prevote = prevote, .term = term});
     enum raft_role role = core->view.role;
@@ -271,6 +275,9 @@ void election_on_vote(struct core *core, const struct raft_message *request)
         note(core, why, request);
         refuse(core, request);
         commit_by_vote(core, request);
+        /* NATS (processVoteRequest): this node could win, so it campaigns soon. */
+        if (why == RAFT_NOTE_REFUSED_LOG && request->kind == RAFT_MSG_VOTE)
+            timer_restart_within(core, raft_newer_log_timeout(&core->options));
         return;
     }
     bool prevote = request->kind == RAFT_MSG_PREVOTE;

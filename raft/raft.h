@@ -269,6 +269,11 @@ enum raft_read_way { RAFT_READ_INDEX, RAFT_READ_LEASE, RAFT_READ_LOCAL };
  * the same, but silent for the whole timeout that ends (Ratis). */
 enum raft_election_timer { RAFT_TIMER_RESTART, RAFT_TIMER_POLL, RAFT_TIMER_POLL_WHOLE };
 
+/* A timeout is drawn from [min, max], both included. A max of 0 means that the range is not set. */
+struct raft_range {
+    uint64_t min, max;
+};
+
 /* The protocol's settings. Times are in units: ticks when tick_ns > 0, else nanoseconds. */
 struct raft_options {
     enum raft_flavor flavor;
@@ -298,13 +303,16 @@ struct raft_options {
                                (TiKV); 0: as long as check-quorum lets it lead (etcd) */
     bool sticky;            /* refuses votes within election_base of a leader's message,
                                whatever check_quorum says */
-    bool refuse_until_timeout; /* with check_quorum or sticky: refuses votes until its own election
-                                  timeout has run out, not only within election_base */
+    bool refuse_until_timeout; /* a voter that refuses candidates for its leader's sake does so
+                                  until its own timeout has run out, not for election_base */
     bool votes_for_own_leader; /* that refusal spares the leader itself, if it campaigns again */
     bool separate_heartbeats;  /* paper: heartbeats beside the appends, answered without a write */
     int64_t priority;          /* raft-rs */
     uint64_t inflight_max;     /* appends unacknowledged to one follower; 0: no limit */
     uint64_t entries_max;      /* entries in one append; 0: no limit */
+
+    struct raft_range vote_timeout_ns;      /* see raft_vote_timeout */
+    struct raft_range newer_log_timeout_ns; /* see raft_newer_log_timeout */
 };
 
 /* Does a leader step down when it is removed or demoted? The paper's does so by default. */
@@ -342,8 +350,14 @@ uint64_t raft_candidate_span(const struct raft_options *options, uint32_t attemp
 /* How much longer a candidate waits once a voter with a newer log has refused it, in units. This is
  * openraft's smaller_log_timeout, and 0 without stale_log_waits. */
 uint64_t raft_stale_log_wait(const struct raft_options *options);
-/* The longest that a follower or candidate may wait for an election, in units: the greater of
- * raft_longest_wait and the longest timeout of a candidate. */
+/* How long a candidate waits for votes, in units, if that differs from its wait for pre-votes. A
+ * `retry` follows a vote that timed out: it skips the pre-vote, and may wait longer by the shortest
+ * timeout of a pre-candidate. These are the short and medium timers of RabbitMQ's library, ra. */
+struct raft_range raft_vote_timeout(const struct raft_options *options, bool retry);
+/* The timeout of a follower that refuses a vote because its own log is newer, in units (NATS). */
+struct raft_range raft_newer_log_timeout(const struct raft_options *options);
+/* The longest that a follower or candidate may wait for an election, in units: the greatest of
+ * raft_longest_wait and all the timeouts above. */
 uint64_t raft_longest_timeout(const struct raft_options *options);
 
 struct raft_config {

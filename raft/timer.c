@@ -41,15 +41,10 @@ static uint64_t rounded(uint64_t timeout, uint64_t grain)
     return grains > 0 ? grains * grain : grain;
 }
 
-/* The range of the next timeout; a candidate's may be its own, and widens with each attempt. */
-void timer_draw(struct core *core)
+static inline void draw(struct core *core, uint64_t low, uint64_t span)
 {
     const struct raft_options *options = &core->options;
     struct timer *timer = &core->timer;
-    uint64_t low = options->election_min, span = options->election_max - low;
-    bool candidate = core->view.role == RAFT_CANDIDATE || core->view.role == RAFT_PRE_CANDIDATE;
-    if (candidate)
-        span = raft_candidate_span(options, core->attempts, &low);
     must(span <= timer->units_max);
     if (timer->draws == 0)
         timer->stream = chance_draw(core->input->chance_key, core->view.term);
@@ -59,6 +54,26 @@ void timer_draw(struct core *core)
         core->view.timeout = rounded(core->view.timeout, options->grain);
     timer->draw_start = timer_now(core);
     timer->changed = true;
+}
+
+/* The range of the next timeout; a candidate's may be its own, and widens with each attempt. */
+void timer_draw(struct core *core)
+{
+    const struct raft_options *options = &core->options;
+    uint64_t low = options->election_min, span = options->election_max - low;
+    bool candidate = core->view.role == RAFT_CANDIDATE || core->view.role == RAFT_PRE_CANDIDATE;
+    if (candidate)
+        span = raft_candidate_span(options, core->attempts, &low);
+    draw(core, low, span);
+}
+
+/* Restarts the timer with a timeout from this range. Does nothing if the range is not set. */
+void timer_restart_within(struct core *core, struct raft_range range)
+{
+    if (!range.max)
+        return;
+    timer_restart(core);
+    draw(core, range.min, range.max - range.min);
 }
 
 void timer_set(struct core *core, uint64_t timeout)

@@ -187,6 +187,9 @@ static const char *restart_text(const struct explain *explain, uint32_t campaign
     case RESTART_VOTED:
         return str("had voted for %s at %s and had not heard from a leader since.",
                    name_of(explain, restart->who), at);
+    case RESTART_REFUSED:
+        return str("had shortened its timeout at %s, when it rejected %s for having an older log.",
+                   at, name_of(explain, restart->who));
     case RESTART_TERM:
         return translated(
             explain, "had entered a new term at %s and had not heard from a leader since.", at);

@@ -169,14 +169,18 @@ static void note_start(struct watch *watch, const struct cluster_state *cluster,
     bool fetch_timeout = kraft && node->follows;
     bool retries =
         kraft ? !fetch_timeout : options->candidate_max && node->restart.how == RESTART_CAMPAIGN;
+    struct raft_range range = node->restart.range;
+    if (!range.max)
+        range = retries ? (struct raft_range){options->candidate_min, options->candidate_max}
+                        : (struct raft_range){options->election_min, options->election_max};
     watch->starts =
         make_room(watch->starts, &watch->start_room, watch->start_count + 1, sizeof *watch->starts);
     struct campaign_start *start = &watch->starts[watch->start_count++];
     *start = (struct campaign_start){
         .first = watch->ballot_count,
         .drawn = node->timeout,
-        .low = retries ? options->candidate_min : options->election_min,
-        .high = retries ? options->candidate_max : options->election_max,
+        .low = range.min,
+        .high = range.max,
         .unit_ns = timer_unit_ns(options),
         .restart = node->restart,
         .heard = node->heard,
@@ -202,6 +206,8 @@ static void note_start(struct watch *watch, const struct cluster_state *cluster,
         watch->start_count - 1;
     node->last = watch->start_count;
     restart(watch, record, RESTART_CAMPAIGN);
+    if (!record->prevote)
+        node->restart.range = raft_vote_timeout(options, node->is_candidate);
 }
 
 static void watch_commit(struct watch *watch, const struct cluster_state *cluster,
@@ -317,6 +323,11 @@ static void watch_refusal(struct watch *watch, const struct cluster_state *clust
             ? kraft_prevote_ballot(watch, record)
             : find_ballot(watch, record->peer, record->node, record->prevote, record->term);
     const struct node_state *node = cluster->nodes[record->node];
+    struct raft_range sooner = raft_newer_log_timeout(&node->options);
+    if (sooner.max && record->detail == RAFT_NOTE_REFUSED_LOG && !record->prevote) {
+        restart(watch, record, RESTART_REFUSED);
+        watch->nodes[record->node].restart.range = sooner;
+    }
     if (!record->peer || !ballot)
         return;
     ballot->refused = true;
@@ -560,6 +571,7 @@ static void note_timeouts(struct watch *watch)
         if (!state->running)
             continue;
         node->timeout = state->view->timeout;
+        node->is_candidate = state->view->role == RAFT_CANDIDATE;
         node->follows = state->view->role == RAFT_FOLLOWER && state->view->lead;
         if ((int64_t)(ahead_ns - node->ahead_ns) > 0 && node->started_ns < cluster->now_ns)
             node->skipped = (ahead_ns - node->ahead_ns) / timer_unit_ns(&state->options);

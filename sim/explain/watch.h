@@ -18,6 +18,7 @@ enum restart_how {
     RESTART_STARTED,
     RESTART_HEARD,
     RESTART_VOTED,
+    RESTART_REFUSED, /* it refused a vote to an older log, and has a newer_log_timeout */
     RESTART_TERM,
     RESTART_STEPPED_DOWN,
     RESTART_CAMPAIGN
@@ -26,7 +27,8 @@ enum restart_how {
 struct restart {
     enum restart_how how;
     uint64_t at_ns;
-    uint32_t who; /* the node that this node heard from or voted for */
+    uint32_t who;            /* the node that this node heard from, voted for or refused */
+    struct raft_range range; /* if set, the timeout was drawn from it, not from the role's range */
 };
 
 /* One voter's vote in one campaign. A time is NONE_NS if the event did not happen. */
@@ -186,7 +188,7 @@ struct watched_node {
     /* how far the node's Raft clock is ahead of its own clock: the ticks that the application
      * fast-forwarded, minus those missed while the node was blocked */
     uint64_t ahead_ns;
-    bool follows;
+    bool follows, is_candidate;
     struct restart restart;
     uint32_t heard;
     uint64_t heard_ns;   /* when it last heard from its leader */

@@ -163,7 +163,9 @@ static bool have_same_timers(const struct raft_options *a, const struct raft_opt
 {
     return SAME(tick_ns) && SAME(election_min) && SAME(election_max) && SAME(election_base) &&
            SAME(heartbeat) && SAME(candidate_min) && SAME(candidate_max) && SAME(backoff) &&
-           SAME(election_timer) && SAME(grain) && SAME(quorum_timeout) && SAME(read_lease_ns);
+           SAME(election_timer) && SAME(grain) && SAME(quorum_timeout) && SAME(read_lease_ns) &&
+           SAME(vote_timeout_ns.min) && SAME(vote_timeout_ns.max) &&
+           SAME(newer_log_timeout_ns.min) && SAME(newer_log_timeout_ns.max);
 }
 
 static bool have_same_protocol_options(const struct raft_options *a, const struct raft_options *b)

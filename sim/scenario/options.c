@@ -70,6 +70,17 @@ static void apply_candidate_timeout(struct node_options *options,
     options->raft.candidate_max = change->high / unit;
 }
 
+static void apply_vote_timeout(struct node_options *options, const struct option_change *change)
+{
+    options->raft.vote_timeout_ns = (struct raft_range){change->bits, change->high};
+}
+
+static void apply_newer_log_timeout(struct node_options *options,
+                                    const struct option_change *change)
+{
+    options->raft.newer_log_timeout_ns = (struct raft_range){change->bits, change->high};
+}
+
 static void apply_quorum_timeout(struct node_options *options, const struct option_change *change)
 {
     options->raft.quorum_timeout = change->bits / timer_unit_ns(&options->raft);
@@ -133,6 +144,16 @@ static void apply_snapshot(struct node_options *options, const struct option_cha
     must(change->high < SNAPSHOT_KEYS);
     memcpy((char *)&options->host.snapshot + snapshot_fields[change->high].offset, &change->bits,
            sizeof change->bits);
+}
+
+static bool has_vote_timeout(const struct node_options *options)
+{
+    return options->raft.vote_timeout_ns.max > 0;
+}
+
+static bool has_newer_log_timeout(const struct node_options *options)
+{
+    return options->raft.newer_log_timeout_ns.max > 0;
 }
 
 static bool has_ticks(const struct node_options *options)
@@ -286,6 +307,15 @@ static const struct option options_table[] = {
           "a separate election timeout for candidates, as [min, max]. If \"tick\" is set, both "
           "must be multiples of it",
           .field.exercise = &leader_loss),
+    VALUE("vote_timeout", FIELD_RANGE, WAY_ANY, APPLY(apply_vote_timeout),
+          "how long a candidate waits for votes, as [min, max]; candidate_timeout then applies "
+          "only to pre-votes. Retries skip the pre-vote, and wait up to min plus the shortest "
+          "candidate_timeout (RabbitMQ). [\"0s\", \"0s\"] turns it off",
+          .field.exercise = &split_vote, NOT_IN_KRAFT(has_vote_timeout)),
+    VALUE("newer_log_timeout", FIELD_RANGE, WAY_ANY, APPLY(apply_newer_log_timeout),
+          "a follower that rejects a vote because its own log is newer campaigns after this "
+          "timeout, as [min, max] (NATS). [\"0s\", \"0s\"] turns it off",
+          .field.exercise = &rejoining, NOT_IN_KRAFT(has_newer_log_timeout)),
     CHOICE("election_timer", election_timers, MEMBER(raft.election_timer),
            "how followers time out. With \"restart\", each message from the leader resets the "
            "timer. With \"poll\", the timer keeps running; when it fires, the follower campaigns "
@@ -318,8 +348,9 @@ static const struct option options_table[] = {
            "voters reject candidates while they hear from a leader, even without check_quorum",
            .field.exercise = &rejoining, NOT_IN_KRAFT(NULL)),
     SWITCH("refuse_until_timeout", MEMBER(raft.refuse_until_timeout),
-           "with check_quorum or sticky, a voter rejects candidates until its own random election "
-           "timeout expires, instead of the minimum timeout (hashicorp/raft, dqlite, Kafka 4)",
+           "a voter that rejects candidates while it hears from a leader does so until its own "
+           "random election timeout expires, instead of the minimum timeout (hashicorp/raft, "
+           "dqlite, NuRaft, Kafka 4)",
            .field.exercise = &rejoining, NOT_IN_KRAFT(refuses_unlike_kraft)),
     SWITCH("votes_for_own_leader", MEMBER(raft.votes_for_own_leader),
            "a voter that rejects other candidates can still vote for its current leader "
@@ -538,6 +569,8 @@ bool option_is_built_in_only(size_t index)
     const struct option *option = &options_table[index];
     if (option->target.apply)
         return option->target.apply == apply_candidate_timeout ||
+               option->target.apply == apply_vote_timeout ||
+               option->target.apply == apply_newer_log_timeout ||
                option->target.apply == apply_quorum_timeout ||
                option->target.apply == apply_async_storage;
     for (size_t i = 0; i < countof(passed); i++)
@@ -746,6 +779,10 @@ static bool check_times(const struct raft_options *raft, const struct option_cha
     }
     if (raft->candidate_max && raft->candidate_min == 0)
         return refuse(error, "\"candidate_timeout\" must be above 0");
+    if (raft->vote_timeout_ns.max && raft->vote_timeout_ns.min == 0)
+        return refuse(error, "\"vote_timeout\" must be above 0");
+    if (raft->newer_log_timeout_ns.max && raft->newer_log_timeout_ns.min == 0)
+        return refuse(error, "\"newer_log_timeout\" must be above 0");
     return true;
 }
 
@@ -756,6 +793,7 @@ static bool check_sizes(const struct raft_options *raft, struct error *error)
     uint64_t most =
         raft->election_max > raft->candidate_max ? raft->election_max : raft->candidate_max;
     uint64_t limit = (NS_MAX >> 4 >> raft->backoff) / unit;
+    most = max_u64(most, max_u64(raft->vote_timeout_ns.max, raft->newer_log_timeout_ns.max) / unit);
     if (most > limit || raft->heartbeat > limit || raft->quorum_timeout > limit)
         return refuse(error, "the timeouts are too long for raftsim to simulate");
     return true;

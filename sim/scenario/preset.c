@@ -47,10 +47,7 @@ static const struct preset_gap gaps[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
-/* Systems in which each part of the data elects its own leader, without a controller. */
-static const struct groups {
-    const char *systems, *unit; /* what the system calls such a part */
-} groups[] = {
+static const struct preset_groups groups[] = {
 #define GROUPS(...) {.systems = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
 };
@@ -149,9 +146,14 @@ const struct preset_gap *preset_gap_of(const char *preset)
     return preset ? preset_row_in(gaps, preset, INHERITS_BEHAVIOUR) : NULL;
 }
 
+const struct preset_groups *preset_groups_of(const char *preset)
+{
+    return preset ? preset_row_in(groups, preset, INHERITS_BEHAVIOUR) : NULL;
+}
+
 const char *preset_group_unit(const char *preset)
 {
-    const struct groups *row = preset ? preset_row_in(groups, preset, INHERITS_BEHAVIOUR) : NULL;
+    const struct preset_groups *row = preset_groups_of(preset);
     return row ? row->unit : NULL;
 }
 

@@ -45,6 +45,16 @@ struct preset_gap {
     bool is_in_library; /* the gap is in the Raft library, so a backend does not have it */
 };
 
+/* Systems in which each part of the data elects its own leader, without a controller. */
+struct preset_groups {
+    const char *systems;
+    const char *unit; /* what the system calls such a part */
+    /* Each group times out by its own random timer. False if one failure detector serves all the
+     * groups of a node, or if idle groups sleep. */
+    bool independent;
+    bool contend; /* simultaneous elections are known to slow each other down */
+};
+
 /* A name that moves on to the newest version. */
 struct preset_alias {
     const char *preset, *name;
@@ -60,6 +70,8 @@ const struct preset_host *preset_host_next(const char *preset, const struct pres
 const struct preset_times *preset_times_of(const char *preset);
 /* Returns NULL if the preset has no GAP row. `preset` may be NULL. */
 const struct preset_gap *preset_gap_of(const char *preset);
+/* Returns NULL if the preset has no GROUPS row. `preset` may be NULL. */
+const struct preset_groups *preset_groups_of(const char *preset);
 /* What has a Raft group of its own in this system, such as "region"; NULL: the system has one
  * group. `preset` may be NULL. */
 const char *preset_group_unit(const char *preset);

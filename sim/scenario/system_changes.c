@@ -16,6 +16,11 @@ static struct node_options preset_with_raft_options(const char *preset,
 
 /* ---- what differs ---- */
 
+static bool ranges_differ(struct raft_range a, struct raft_range b)
+{
+    return a.min != b.min || a.max != b.max;
+}
+
 /* Returns true if `a` and `b` differ in one of these options, which no SETTING row of
  * systems/systems.def controls. */
 static bool unconfigurable_options_differ(const struct raft_options *a,
@@ -25,6 +30,8 @@ static bool unconfigurable_options_differ(const struct raft_options *a,
            a->leader_writes_first != b->leader_writes_first ||
            a->candidates_refuse != b->candidates_refuse ||
            a->stale_log_waits != b->stale_log_waits ||
+           ranges_differ(a->vote_timeout_ns, b->vote_timeout_ns) ||
+           ranges_differ(a->newer_log_timeout_ns, b->newer_log_timeout_ns) ||
            a->votes_for_own_leader != b->votes_for_own_leader ||
            a->separate_heartbeats != b->separate_heartbeats ||
            a->pre_vote_ignores_log != b->pre_vote_ignores_log ||

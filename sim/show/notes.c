@@ -169,11 +169,18 @@ static const char *describe_what_flavor_lacks(const struct scenario *scenario)
     return strs_join(sentences, " ");
 }
 
-/* Notes that the results are for one Raft group, if the system has many and there are no topics. */
+/* Notes that the results are for one Raft group, if the system has many and there are no topics.
+ * The median of the slowest of k independent failovers is the quantile 0.5^(1/k) of one. */
 static const char *describe_multi_raft_caveat(const struct scenario *scenario)
 {
-    const char *unit = scenario->elector ? NULL : preset_group_unit(scenario->preset);
-    return IF(unit, "These results are for one %s; the last of many recovers later.", unit);
+    const struct preset_groups *groups = preset_groups_of(scenario->preset);
+    if (!groups || scenario->elector)
+        return "";
+    if (!groups->independent)
+        return str("These results are for one %s; the last of many recovers later.", groups->unit);
+    return str("These results are for one %s. If 7 lose their leaders at once, the slowest has a "
+               "median failover of %sone %s's p90. For 70, read the p99.",
+               groups->unit, IF(groups->contend, "at least "), groups->unit);
 }
 
 static bool runs_built_in_raft(const struct scenario *scenario)

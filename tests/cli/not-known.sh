@@ -23,8 +23,8 @@ holds "a hung disk gets a note if the preset has no source for it" is_noted naco
 holds "  but not if the fault says what it blocks" is_not_noted nacos "$stall"', "blocks": "node"'
 holds "  or the disk does" is_not_noted nacos "$stall" --set disk.blocks=loop
 holds "  or the scenario chooses the default" is_not_noted nacos "$stall" --set cluster.raft.sync_blocks=writes
-holds "a graceful stop gets a note" is_noted nacos "$stop"
-holds "  unless the scenario sets the handover" is_not_noted nacos "$stop" --set cluster.raft.stop_hands_over=false
+holds "a graceful stop gets a note" is_noted rabbitmq "$stop"
+holds "  unless the scenario sets the handover" is_not_noted rabbitmq "$stop" --set cluster.raft.stop_hands_over=false
 holds "etcd's hung disk gets no note" is_not_noted etcd "$stall"
 holds "rabbitmq covers a crash" is_not_noted rabbitmq "$crash"
 holds "  but not a pause" is_noted rabbitmq "$pause"

@@ -24,9 +24,16 @@ TEST(systems_that_were_compared_with_real_servers_are_known_throughout)
 TEST(a_default_that_no_row_confirms_is_unknown)
 {
     ck_assert(!is_known("nacos", BEHAVIOUR_DISK));
-    ck_assert(!is_known("nacos", BEHAVIOUR_HANDOVER));
     ck_assert(!is_known("nacos", BEHAVIOUR_DURABILITY));
     ck_assert(is_known("swarm", BEHAVIOUR_HANDOVER));
+}
+
+TEST(what_a_stopping_leader_does_is_known_where_the_source_settles_it)
+{
+    static const char *const presets[] = {"cowsql", "dqlite", "nacos", "nuraft", "keeper"};
+    for (size_t i = 0; i < countof(presets); i++)
+        ck_assert_msg(is_known(presets[i], BEHAVIOUR_HANDOVER), "%s", presets[i]);
+    ck_assert(!is_known("rabbitmq", BEHAVIOUR_HANDOVER));
 }
 
 TEST(each_rabbitmq_preset_covers_one_kind_of_failure)

@@ -92,6 +92,8 @@ static const struct trial {
     {"election_timeout", "['3s', '3s']", elections, NULL},
     {"heartbeat", "'300ms'", silent_leader, NULL},
     {"candidate_timeout", "['5s', '7s']", elections, NULL},
+    {"vote_timeout", "['5s', '7s']", lost_votes, NULL},
+    {"newer_log_timeout", "['10ms', '20ms']", stale_log, "'pre_vote': false"},
     {"election_timer", "'poll'", elections, NULL},
     {"election_timer", "'poll-whole'", elections, "'election_timer': 'poll'"},
     {"timeout_grain", "'100ms'", elections, NULL},

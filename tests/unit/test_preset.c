@@ -225,6 +225,8 @@ TEST(options_that_make_no_sense_together_are_refused)
         {"paper", "{'missed_ticks': 'burst'}", "require \"tick\""},
         {"paper", "{'read': 'lease'}", "requires \"check_quorum\": true"},
         {"paper", "{'candidate_timeout': ['0s', '1s']}", "\"candidate_timeout\" must be above 0"},
+        {"paper", "{'vote_timeout': ['0s', '1s']}", "\"vote_timeout\" must be above 0"},
+        {"paper", "{'newer_log_timeout': ['0s', '1s']}", "\"newer_log_timeout\" must be above 0"},
         {"paper", "{'election_timeout': ['2s', '1s']}", "max is below min"},
         {"paper", "{'election_timeout': ['1s', '999999h']}",
          "the timeouts are too long for raftsim to simulate"},

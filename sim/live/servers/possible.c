@@ -111,6 +111,8 @@ const char *first_differing_option(const struct node_options *a, const struct no
         {ticks ? "max_election_ticks" : "election_timeout", DIFFERS(raft.election_max)},
         {ticks ? "heartbeat_ticks" : "heartbeat", DIFFERS(raft.heartbeat)},
         {"candidate_timeout", DIFFERS(raft.candidate_min) || DIFFERS(raft.candidate_max)},
+        {"vote_timeout", DIFFERS(raft.vote_timeout_ns.max)},
+        {"newer_log_timeout", DIFFERS(raft.newer_log_timeout_ns.max)},
         {"election_timer", DIFFERS(raft.election_timer)},
         {"timeout_grain", DIFFERS(raft.grain)},
         {"backoff", DIFFERS(raft.backoff)},
