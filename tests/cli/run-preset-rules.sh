@@ -1,0 +1,70 @@
+# Tests the rules of real systems that decide how long a failover takes, each through its preset.
+. tests/cli/lib/claims.sh
+
+# Sweeps three nodes through some faults. Arguments: preset, timeline entries, flags.
+sweep_preset()
+{
+    plan case '{"duration": "50s", "network": {"latency": "1ms"}, "disk": {"fsync": "1ms"},
+        "cluster": {"nodes": 3, "raft": {"preset": "'"$1"'"}}, "clients": [{"propose": {"every": "500ms"}}],
+        "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}, '"$2"']}'
+    "$program" sweep "$folder/case.json" --runs 20 --format csv "${@:3}" >"$folder/runs.csv" || true
+}
+# Succeeds if a Python condition holds of `ms`, the sorted failovers of the last sweep, one for each run.
+failovers()
+{
+    python3 -c "import csv, sys
+ms = sorted(float(row['failover_ms']) for row in csv.DictReader(open('$folder/runs.csv')))
+sys.exit(0 if len(ms) == 20 and ($1) else str(ms))"
+}
+crash='{"at": "20s", "do": "crash", "node": "n1"}'
+
+for preset in dqlite nacos; do
+    sweep_preset $preset '{"at": "20s", "do": "stop", "node": "n1"}'
+    holds "a stopping $preset leader hands over" failovers "ms[-1] < 100"
+done
+
+late="$crash"', {"at": "20010ms", "do": "set-timeout", "node": "n3", "to": "5s"}'
+for preset in nuraft keeper; do
+    sweep_preset $preset "$late"
+    holds "a $preset follower rejects pre-votes until its own timer fires" failovers "ms[0] > 4000"
+done
+
+stale='{"at": "20s", "do": "pause", "node": "n2", "for": "10s"}'
+sweep_preset nats "$stale"
+holds "NATS soon elects a leader after a stale follower deposed one" failovers "ms[0] > 100 and ms[10] < 800"
+sweep_preset nats "$stale" --set 'cluster.raft.newer_log_timeout=["0s", "0s"]'
+holds "  but not without newer_log_timeout" failovers "ms[10] > 2000"
+
+tie="$crash"', {"at": "20050ms", "do": "campaign", "node": "followers"}'
+sweep_preset rabbitmq "$tie" --set duration=30s
+holds "a split vote costs RabbitMQ less than a second" failovers "ms[0] > 150 and ms[10] < 700"
+unanswered="$crash"', {"at": "20s", "do": "isolate", "node": "n3", "for": "1s"}'
+sweep_preset rabbitmq "$unanswered" --set duration=30s
+holds "an unanswered pre-vote costs RabbitMQ its poll interval" failovers "ms[0] > 4000 and ms[-1] < 7000"
+sweep_preset rabbitmq "$unanswered" --set duration=35s --set raft.adaptive_failure_detector.poll_interval=10000
+holds "  which users can set" failovers "ms[0] > 9000"
+
+plan refused '{"duration": "30s", "network": {"latency": "1ms"},
+    "cluster": {"nodes": 5, "raft": {"preset": "nats", "newer_log_timeout": ["100ms", "200ms"]}},
+    "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"},
+        {"at": "10s", "do": "partition", "sides": [["n1", "n2", "n3"], ["n5"]]},
+        {"at": "10100ms", "do": "propose", "node": "n1"}, {"at": "11300ms", "do": "campaign", "node": "n5"}]}'
+expect "explain describes a campaign that followed a rejected vote" 0 "$program" explain "$folder/refused.json" -v
+tells "  with the reason for its short timeout" "n4 had shortened its timeout at 11.301 s, when it rejected n5"
+
+# ---- the note on many groups ----
+
+# Succeeds if the note contains these words. Arguments: preset, words.
+group_note_has()
+{
+    plan idle '{"duration": "1s", "cluster": {"nodes": 3, "raft": {"preset": "'"$1"'"}}}'
+    { "$program" run "$folder/idle.json" --format json || true; } |
+        jq -e --arg words "$2" 'any(.notes[]; .name == "one-group" and (.text | contains($words)))' >/dev/null
+}
+for preset in nats redpanda kudu yugabytedb mongodb; do
+    holds "the note on $preset says which percentile to read" group_note_has $preset "median failover of one"
+done
+holds "for rabbitmq, that percentile is a lower bound" group_note_has rabbitmq "at least one queue's p90"
+for preset in rabbitmq-silent tikv cockroachdb-23.2 cockroachdb-25.2; do
+    holds "the note on $preset names no percentile" group_note_has $preset "the last of many recovers later"
+done
