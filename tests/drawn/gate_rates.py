@@ -17,7 +17,7 @@ SLOWER = {
     "etcd-3.6": ["election-timeout=1150", "heartbeat-interval=115"],
     "nomad": ['cluster.raft.election_timeout=["1150ms", "2300ms"]'],
     "etcd-3.4": ["election-timeout=1150", "heartbeat-interval=115"],
-    "nuraft": ['cluster.raft.election_timeout=["303ms", "553ms"]'],
+    "nuraft": ['cluster.raft.election_timeout=["312ms", "562ms"]'],
     "kraft-4.3": ["broker.session.timeout.ms=10300"],
 }
 # The pauses end before the crash, which would find no leader during one.
