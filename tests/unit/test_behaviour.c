@@ -30,7 +30,9 @@ TEST(a_default_that_no_row_confirms_is_unknown)
 
 TEST(what_a_stopping_leader_does_is_known_where_the_source_settles_it)
 {
-    static const char *const presets[] = {"cowsql", "dqlite", "nacos", "nuraft", "keeper"};
+    static const char *const presets[] = {"cowsql",   "dqlite",   "nacos", "nuraft",
+                                          "keeper",   "logcabin", "ratis", "ozone-om",
+                                          "redpanda", "scylladb", "kudu",  "yugabytedb"};
     for (size_t i = 0; i < countof(presets); i++)
         ck_assert_msg(is_known(presets[i], BEHAVIOUR_HANDOVER), "%s", presets[i]);
     ck_assert(!is_known("rabbitmq", BEHAVIOUR_HANDOVER));
