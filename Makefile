@@ -185,6 +185,7 @@ regress: $(BUILD)/raftsim ## test scenarios/, into build/junit.xml and reports/o
 	@$< test scenarios/ --strict --junit build/junit.xml --out reports/out/regress
 bless: $(BUILD)/raftsim ## accept goldens, docs and instruction count as they are now
 	@scripts/checks/golden $< accept
+	@scripts/measure/presets $< accept
 	@scripts/docs/readme $< accept
 	@scripts/docs/examples $< accept
 	@scripts/checks/gate $< accept $(call quoted,$(built_by))
