@@ -163,13 +163,14 @@ def outcomes_of_groups(row: dict[str, str]) -> list[Outcome]:
 
 def groups_one_by_one() -> Iterator[Series]:
     """A NATS stream has its own timer, so each stream that loses its leader is a sample. RabbitMQ's queues share a
-    failure detector, and a stopping server hands over all its groups in one burst, so these give one sample per fault."""
+    failure detector, and a stopping server hands over all its groups in one burst, so these give one per fault."""
     rows = read_rows("groups.csv")
     faults = []
     for row in rows:
         preset, outcomes = preset_of_groups(row), outcomes_of_groups(row)
         if SERIES_OF_FAULT[row["fault"]] == LOST:
-            faults += [(preset, row["ran"], row["fault"], outcome) for outcome in outcomes[:None if preset == "nats" else 1]]
+            independent = outcomes if preset == "nats" else outcomes[:1]
+            faults += [(preset, row["ran"], row["fault"], outcome) for outcome in independent]
         elif row["groups"] == "1":
             faults.append((preset, row["ran"], row["fault"], outcomes[0]))
     for series in series_on_loopback(faults):

@@ -36,6 +36,11 @@ static const struct {
 #include "sim/scenario/systems/systems.def"
 };
 
+static const char *const measured_presets[] = {
+#define MEASURED(preset, ...) preset,
+#include "sim/scenario/systems/systems.def"
+};
+
 static const struct system_logs logs[] = {
 #define LOGS(...) {.system = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
@@ -94,6 +99,9 @@ TEST(every_reference_to_a_preset_names_a_known_preset)
     for (size_t i = 0; profile_at(i); i++)
         ck_assert_msg(is_preset_and_not_alias(profile_at(i)->preset), "profile %s: unknown preset",
                       profile_at(i)->word);
+    for (size_t i = 0; i < countof(measured_presets); i++)
+        ck_assert_msg(is_preset_and_not_alias(measured_presets[i]), "measured %s: unknown preset",
+                      measured_presets[i]);
     for (size_t i = 0; i < countof(logs); i++)
         ck_assert_msg(is_preset_and_not_alias(logs[i].preset), "logs of %s: unknown preset",
                       logs[i].system);
