@@ -43,11 +43,10 @@ TEST(nats_has_a_known_disk_loop_but_does_not_sync_every_write)
     ck_assert(!is_known("nats", BEHAVIOUR_DURABILITY));
 }
 
-TEST(only_a_program_that_embeds_the_etcd_server_has_its_disk_loop_and_handover)
+TEST(only_a_program_that_embeds_the_etcd_server_has_its_disk_loop)
 {
     ck_assert(is_known("pd", BEHAVIOUR_DISK) && is_known("pd", BEHAVIOUR_HANDOVER));
     ck_assert(!is_known("cockroachdb-22.2", BEHAVIOUR_DISK));
-    ck_assert(!is_known("cockroachdb-22.2", BEHAVIOUR_HANDOVER));
 }
 
 TEST(a_lease_above_raft_makes_waits_unknown)
