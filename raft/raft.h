@@ -257,7 +257,13 @@ enum raft_flavor { RAFT_ETCD, RAFT_RAFT_RS, RAFT_PAPER };
 /* The ordinary Raft of raft/core.h, or KRaft as one of these versions of Kafka has it. KRaft takes
  * election_min as its fetch timeout, the candidates' range as its election timeout, and `heartbeat`
  * as the interval of its idle records. */
-enum raft_protocol { RAFT_ORDINARY, RAFT_KRAFT_3_9, RAFT_KRAFT_4_0, RAFT_KRAFT_4_3 };
+enum raft_protocol {
+    RAFT_ORDINARY,
+    RAFT_KRAFT_3_9,
+    RAFT_KRAFT_4_0,
+    RAFT_KRAFT_4_1,
+    RAFT_KRAFT_4_3
+};
 
 /* How reads are answered (thesis section 6.4). LEASE: while the leader may believe that it leads,
  * and like INDEX when not. LOCAL: by any node, from what it has applied. */

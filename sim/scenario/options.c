@@ -180,11 +180,9 @@ static const char *const flavors[] = {[RAFT_ETCD] = "etcd",
                                       [RAFT_RAFT_RS] = "raft-rs",
                                       [RAFT_PAPER] = "paper",
                                       [RAFT_PAPER + 1] = NULL};
-static const char *const protocols[] = {[RAFT_ORDINARY] = "raft",
-                                        [RAFT_KRAFT_3_9] = "kraft-3.9",
-                                        [RAFT_KRAFT_4_0] = "kraft-4.0",
-                                        [RAFT_KRAFT_4_3] = "kraft-4.3",
-                                        [RAFT_KRAFT_4_3 + 1] = NULL};
+static const char *const protocols[] = {
+    [RAFT_ORDINARY] = "raft",       [RAFT_KRAFT_3_9] = "kraft-3.9", [RAFT_KRAFT_4_0] = "kraft-4.0",
+    [RAFT_KRAFT_4_1] = "kraft-4.1", [RAFT_KRAFT_4_3] = "kraft-4.3", [RAFT_KRAFT_4_3 + 1] = NULL};
 static const char *const election_timers[] = {[RAFT_TIMER_RESTART] = "restart",
                                               [RAFT_TIMER_POLL] = "poll",
                                               [RAFT_TIMER_POLL_WHOLE] = "poll-whole",
