@@ -14,10 +14,10 @@ static uint32_t random_voter(struct kraft *kraft)
 }
 
 /* Returns the node to fetch from. After a failed fetch from the leader, a follower tries another
- * voter once. Before Kafka 4.3, an observer also picks a random voter after its fetch timeout. */
+ * voter once. Before Kafka 4.2, an observer also picks a random voter after its fetch timeout. */
 static uint32_t fetch_target(struct kraft *kraft)
 {
-    bool expired = kraft->options.protocol < RAFT_KRAFT_4_3 &&
+    bool expired = !kraft->release->observer_keeps_leader &&
                    kraft->now_ns >= kraft->since_ns + kraft->view.timeout;
     if (kraft->state == KRAFT_FOLLOWER && kraft->fetch_failed != kraft->leader && !expired)
         return kraft->leader;

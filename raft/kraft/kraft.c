@@ -239,6 +239,7 @@ static void *open_backend(void *memory, const struct raft_config *config,
     memset(kraft, 0, offsetof(struct kraft, log));
     kraft->id = config->id;
     kraft->options = config->options;
+    kraft->release = kraft_release_of(config->options.protocol);
     kraft->base = *config->members;
     kraft->voter_count = 0;
     kraft->snapshot_bytes = config->snapshot_bytes;

@@ -10,7 +10,8 @@
  *   leader.c     appends, fetches that wait for records, the high watermark, check quorum
  *   follower.c   fetches, and truncation by epoch
  *   snapshot.c   compaction, and FetchSnapshot
- *   voters.c     the voters, which change one at a time */
+ *   voters.c     the voters, which change one at a time
+ *   releases.c   the rules that differ between Kafka's releases */
 #ifndef RAFT_KRAFT_KRAFT_H
 #define RAFT_KRAFT_KRAFT_H
 
@@ -28,8 +29,30 @@
 #define KRAFT_RETRY_NS MS_TO_NS(DEFAULT_QUORUM_RETRY_MS)
 #define KRAFT_RECONNECT_NS (50 * KRAFT_MS) /* first wait after a failed connection; doubles */
 #define KRAFT_RECONNECT_MAX_NS (500 * KRAFT_MS)
-#define KRAFT_BACKOFF_STEP_NS (100 * KRAFT_MS) /* unit of the back-off after a lost election */
 #define KRAFT_BACKOFF_MAX_NS MS_TO_NS(DEFAULT_QUORUM_BACKOFF_MAX_MS)
+
+/* The wait after a candidate's n-th consecutive defeat is a random number of steps, from
+ * `least_steps` to 2^n - 1. It is at most KRAFT_BACKOFF_MAX_NS plus a jitter. */
+struct kraft_backoff {
+    uint64_t step_ns; /* 0: the candidate waits for its election timeout instead */
+    uint64_t least_steps;
+    uint64_t doublings_max; /* the largest n */
+    uint64_t jitter_ms;     /* the largest jitter; 0: none */
+};
+
+/* The rules of one release of Kafka. The other files read these, and never `options.protocol`. */
+struct kraft_release {
+    uint64_t chunk_bytes; /* how much of a snapshot a follower requests at a time */
+    struct kraft_backoff backoff;
+    /* A resigned leader that learns of a later epoch keeps its running election timer. */
+    bool resigned_keeps_timer;
+    /* A leader answers fetches as soon as it has a newer high watermark, even without records. */
+    bool sends_commits;
+    /* A leader sends no BeginQuorumEpoch to voters that have fetched recently. */
+    bool skips_active_voters;
+    /* An observer keeps fetching from its leader after the fetch timeout. */
+    bool observer_keeps_leader;
+};
 
 enum kraft_state {
     KRAFT_UNATTACHED,  /* follows no leader, and may have voted */
@@ -99,6 +122,7 @@ struct kraft {
     const struct raft_input *input; /* input of the current step */
     struct raft_output *output;
     uint64_t now_ns;
+    const struct kraft_release *release;
     uint32_t id;
     enum kraft_state state;
     uint32_t leader; /* this epoch's leader, even if not followed; RAFT_NONE if unknown */
@@ -268,5 +292,9 @@ struct kraft_voter *kraft_voter(const struct kraft *kraft, uint32_t id);
 /* Reloads the voters from the latest membership change in the log, committed or not. */
 void kraft_reload_voters(struct kraft *kraft);
 bool kraft_allows_change(const struct kraft *kraft, uint64_t id);
+
+/* ---- releases.c ---- */
+
+const struct kraft_release *kraft_release_of(enum raft_protocol protocol);
 
 #endif

@@ -98,7 +98,7 @@ static uint64_t expire_parked_fetches(struct kraft *kraft)
 /* ---- the high watermark ---- */
 
 /* Advances the high watermark to the index that a majority holds, but only to a record of this
- * epoch (Raft paper, figure 8). From Kafka 4.3 on, parked fetches are answered at once, so that
+ * epoch (Raft paper, figure 8). From Kafka 4.1 on, parked fetches are answered at once, so that
  * followers learn of the commit. In older versions, parked fetches wait for the next record or
  * for their timeout. */
 void kraft_update_high_watermark(struct kraft *kraft)
@@ -110,7 +110,7 @@ void kraft_update_high_watermark(struct kraft *kraft)
     if (held < kraft->epoch_start || held <= kraft->view.commit)
         return;
     kraft->view.commit = held;
-    if (kraft->options.protocol >= RAFT_KRAFT_4_3)
+    if (kraft->release->sends_commits)
         answer_parked_fetches(kraft);
     if (!kraft->votes && held >= kraft->view.configured)
         kraft_resign(kraft, RAFT_NONE);
@@ -152,7 +152,7 @@ void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
         raft_set_add(&kraft->caught_up, request->from);
     fetch.commit = high_watermark(kraft);
     if (request->index < kraft->log.last ||
-        (kraft->options.protocol >= RAFT_KRAFT_4_3 && request->commit < fetch.commit))
+        (kraft->release->sends_commits && request->commit < fetch.commit))
         send_records(kraft, &fetch);
     else
         park_fetch(kraft, &fetch);
@@ -227,14 +227,14 @@ void kraft_end_epoch(struct kraft *kraft)
     kraft->parked_first = kraft->parked_count = kraft->batch_count = 0;
 }
 
-/* Schedules BeginQuorumEpoch for the other voters, twice per fetch timeout. Kafka 4.3 skips voters
- * that have fetched recently. */
+/* Schedules BeginQuorumEpoch for the other voters, twice per fetch timeout. From Kafka 4.2 on,
+ * voters that have fetched recently are skipped. */
 static void announce_epoch(struct kraft *kraft)
 {
     for (uint32_t i = 0; i < kraft->voter_count; i++) {
         struct kraft_voter *voter = &kraft->voters[i];
-        voter->due = voter->id != kraft->id && (kraft->options.protocol < RAFT_KRAFT_4_3 ||
-                                                kraft->now_ns >= voter->active_ns);
+        voter->due = voter->id != kraft->id &&
+                     (!kraft->release->skips_active_voters || kraft->now_ns >= voter->active_ns);
     }
     kraft->requests_ns = 0;
     kraft->begin_ns = kraft->now_ns + (kraft->options.election_min + 1) / 2;

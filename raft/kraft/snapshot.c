@@ -14,13 +14,6 @@
 
 #include "raft/kraft/kraft.h"
 
-/* Returns the largest chunk size (controller.quorum.fetch.snapshot.max.bytes, KIP-1219). Before
- * Kafka 4.3 there is no limit, so the whole snapshot must arrive within the request timeout. */
-static uint64_t max_chunk_bytes(const struct kraft *kraft)
-{
-    return kraft->options.protocol >= RAFT_KRAFT_4_3 ? DEFAULT_SNAPSHOT_CHUNK_BYTES : INT32_MAX;
-}
-
 void kraft_compact(struct kraft *kraft, uint64_t index)
 {
     must(index >= kraft->log.first && index <= kraft->view.applied);
@@ -59,7 +52,7 @@ static void send_chunk(struct kraft *kraft, const struct raft_message *request,
 {
     struct raft_members members = kraft->base;
     uint64_t position = kraft_min(request->commit, kraft->snapshot_bytes);
-    uint64_t size = kraft_min(kraft->snapshot_bytes - position, max_chunk_bytes(kraft));
+    uint64_t size = kraft_min(kraft->snapshot_bytes - position, kraft->release->chunk_bytes);
     bool last = position + size == kraft->snapshot_bytes;
     struct raft_message *chunk = kraft_new_message(kraft, RAFT_MSG_SNAPSHOT, request->from,
                                                    request_number, last ? sizeof members : 0);

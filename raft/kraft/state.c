@@ -87,7 +87,7 @@ static void become_follower(struct kraft *kraft, uint32_t leader)
 static void become_unattached(struct kraft *kraft)
 {
     bool kept = kraft->state != KRAFT_FOLLOWER && kraft->state != KRAFT_LEADER &&
-                (kraft->state != KRAFT_RESIGNED || kraft->options.protocol > RAFT_KRAFT_3_9);
+                (kraft->state != KRAFT_RESIGNED || kraft->release->resigned_keeps_timer);
     if (kraft->backs_off)
         kraft_set_timer(kraft,
                         kraft->election_end_ns - kraft_min(kraft->election_end_ns, kraft->now_ns));
@@ -190,12 +190,15 @@ static enum quorum_verdict vote_result(const struct kraft *kraft)
  * attempt. */
 static void begin_election_backoff(struct kraft *kraft)
 {
-    enum { DOUBLINGS_MAX = 21 };
-    uint64_t range = UINT64_C(1) << kraft_min(kraft->attempts, DOUBLINGS_MAX);
-    uint64_t wait_ns = KRAFT_BACKOFF_STEP_NS * kraft_random_between(kraft, 0, range - 1);
+    const struct kraft_backoff *backoff = &kraft->release->backoff;
+    uint64_t range = UINT64_C(1) << kraft_min(kraft->attempts, backoff->doublings_max);
+    uint64_t steps = kraft_random_between(kraft, backoff->least_steps, range - 1);
+    uint64_t max_ns = KRAFT_BACKOFF_MAX_NS;
+    if (backoff->jitter_ms)
+        max_ns += KRAFT_MS * kraft_random_between(kraft, 0, backoff->jitter_ms);
     kraft->backs_off = true;
     kraft->election_end_ns = kraft_timer_end_ns(kraft);
-    kraft_set_timer(kraft, kraft_min(wait_ns, KRAFT_BACKOFF_MAX_NS));
+    kraft_set_timer(kraft, kraft_min(steps * backoff->step_ns, max_ns));
 }
 
 static void stop_vote_requests(struct kraft *kraft)
@@ -218,7 +221,7 @@ static void give_up_prevote(struct kraft *kraft, bool refused)
         kraft_set_election_timer(kraft);
 }
 
-/* Acts on the votes received so far. From Kafka 4.3 on, a candidate that has lost waits for its
+/* Acts on the votes received so far. From Kafka 4.1 on, a candidate that has lost waits for its
  * election timeout instead of backing off. */
 void kraft_count_votes(struct kraft *kraft)
 {
@@ -231,7 +234,7 @@ void kraft_count_votes(struct kraft *kraft)
         give_up_prevote(kraft, true);
     } else if (result == QUORUM_LOST && !kraft->backs_off) {
         stop_vote_requests(kraft);
-        if (kraft->options.protocol < RAFT_KRAFT_4_3)
+        if (kraft->release->backoff.step_ns)
             begin_election_backoff(kraft);
     }
 }

@@ -23,6 +23,11 @@ tells "  and lists it" "replica.fetch.backoff.ms (line 7: not simulated"
 echo 'controller: {replicaCount: 3}' | tee a.yaml >b.yaml
 echo 'overrideConfiguration: {replica: {fetch: {backoff: {ms: 9}}}}' >>b.yaml
 expect "a chart may nest the parts of its name" 6 gate kraft a.yaml b.yaml
+write_broker b.properties controller.quorum.auto.join.enable=true
+for preset in kraft-4.1 kraft-4.3; do
+    expect "a setting of Kafka 4.2 is undecided with $preset" 6 gate $preset a.properties b.properties --brokers 3
+done
+expect "  and passes with kraft-4.0, which lacks it" 0 gate kraft-4.0 a.properties b.properties --brokers 3
 
 write_broker b.properties replica.fetch.backoff.ms=
 refused "an empty number is refused" 'b.properties:7: invalid value for replica.fetch.backoff.ms: ""' \

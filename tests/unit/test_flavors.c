@@ -163,7 +163,8 @@ static const struct subject {
 } subjects[] = {
     {FLAVOR_ETCD, "'flavor': 'etcd', " RANGES},   {FLAVOR_RAFT_RS, "'flavor': 'raft-rs', " RANGES},
     {FLAVOR_PAPER, "'flavor': 'paper', " RANGES}, {FLAVOR_KRAFT, "'preset': 'kraft-3.9'"},
-    {FLAVOR_KRAFT, "'preset': 'kraft-4.0'"},      {FLAVOR_KRAFT, "'preset': 'kraft-4.3'"},
+    {FLAVOR_KRAFT, "'preset': 'kraft-4.1'"},      {FLAVOR_KRAFT, "'preset': 'kraft-4.0'"},
+    {FLAVOR_KRAFT, "'preset': 'kraft-4.3'"},
 };
 
 /* Puts these members into the object, in place of those with the same keys. */

@@ -297,7 +297,7 @@ TEST(a_refused_candidate_of_a_later_epoch_deposes_the_leader)
     close_bench(&bench);
 }
 
-TEST_EACH(a_candidate_that_a_majority_refuses_backs_off_except_in_4_3, RAFT_KRAFT_3_9,
+TEST_EACH(a_candidate_that_a_majority_refuses_backs_off_only_before_4_1, RAFT_KRAFT_3_9,
           RAFT_KRAFT_4_3 + 1)
 {
     enum raft_protocol protocol = (enum raft_protocol)_i;
@@ -312,9 +312,40 @@ TEST_EACH(a_candidate_that_a_majority_refuses_backs_off_except_in_4_3, RAFT_KRAF
                            expect_sent(&bench, RAFT_MSG_VOTE, 3)};
     answer_vote_request(&bench, &asked[0], true);
     answer_vote_request(&bench, &asked[1], true);
-    wait_until(&bench, KRAFT_BACKOFF_STEP_NS);
+    wait_until(&bench, MS(100));
     bool waits = bench.view->role == RAFT_CANDIDATE && bench.view->term == 1;
-    ck_assert(waits == (protocol == RAFT_KRAFT_4_3));
+    ck_assert(waits == (protocol >= RAFT_KRAFT_4_1));
+    close_bench(&bench);
+}
+
+/* Returns the back-off of node 1 after both voters have granted its pre-vote and refused its vote.
+ */
+static uint64_t lose_election(struct bench *bench)
+{
+    struct sent prevote = expect_sent(bench, RAFT_MSG_PREVOTE, 2);
+    answer_vote_request(bench, &prevote, false);
+    struct sent asked[] = {expect_sent(bench, RAFT_MSG_VOTE, 2),
+                           expect_sent(bench, RAFT_MSG_VOTE, 3)};
+    answer_vote_request(bench, &asked[0], true);
+    answer_vote_request(bench, &asked[1], true);
+    ck_assert_int_eq(bench->view->role, RAFT_CANDIDATE);
+    return bench->deadline_ns - bench->now_ns;
+}
+
+TEST(the_back_off_of_4_0_grows_from_50_ms_to_a_second_with_jitter)
+{
+    struct bench bench;
+    uint64_t longest_ns = 0;
+    start_node(&bench, RAFT_KRAFT_4_0, 3, empty);
+    step_and_complete_writes(&bench, (struct raft_input){.kind = RAFT_CAMPAIGN});
+    for (uint32_t defeats = 1; defeats <= 20; defeats++) {
+        uint64_t wait_ns = lose_election(&bench);
+        ck_assert_uint_ge(wait_ns, MS(50));
+        ck_assert_uint_le(wait_ns, MS(50) * ((UINT64_C(1) << defeats) - 1));
+        longest_ns = max_u64(longest_ns, wait_ns);
+        wait_until(&bench, bench.deadline_ns);
+    }
+    ck_assert(longest_ns > MS(1000) && longest_ns < MS(1050));
     close_bench(&bench);
 }
 
@@ -334,7 +365,7 @@ TEST(a_waiting_fetch_is_answered_when_the_leader_appends_its_idle_record)
     close_bench(&bench);
 }
 
-TEST_EACH(a_new_high_watermark_answers_the_fetch_of_an_observer_only_in_4_3, RAFT_KRAFT_3_9,
+TEST_EACH(a_new_high_watermark_answers_the_fetch_of_an_observer_since_4_1, RAFT_KRAFT_3_9,
           RAFT_KRAFT_4_3 + 1)
 {
     struct bench bench;
@@ -343,7 +374,20 @@ TEST_EACH(a_new_high_watermark_answers_the_fetch_of_an_observer_only_in_4_3, RAF
     ck_assert_uint_eq(bench.view->commit, 0);
     deliver_fetch_from(&bench, 2, 1);
     const struct sent *reply = last_message_sent_to(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 4);
-    ck_assert((reply && reply->label.commit == 1) == (_i == RAFT_KRAFT_4_3));
+    ck_assert((reply && reply->label.commit == 1) == (_i >= RAFT_KRAFT_4_1));
+    close_bench(&bench);
+}
+
+TEST_EACH(a_leader_announces_its_epoch_to_a_fetching_voter_except_in_4_3, RAFT_KRAFT_3_9,
+          RAFT_KRAFT_4_3 + 1)
+{
+    struct bench bench;
+    start_as_leader(&bench, (enum raft_protocol)_i, empty);
+    wait_until(&bench, MS(1900));
+    deliver_fetch_from(&bench, 2, 1);
+    wait_until(&bench, MS(2000));
+    expect_sent(&bench, RAFT_MSG_BEGIN_EPOCH, 3);
+    ck_assert(!last_message_sent_to(&bench, RAFT_MSG_BEGIN_EPOCH, 2) == (_i == RAFT_KRAFT_4_3));
     close_bench(&bench);
 }
 

@@ -31,22 +31,53 @@ static bool n3_has_caught_up(const struct stage *stage)
     return cluster->nodes[3]->applied + 2 >= cluster->nodes[1]->applied;
 }
 
-TEST_EACH(kafka_4_0_sends_a_snapshot_whole_and_4_3_in_chunks_of_a_mebibyte, 0, 2)
+static const struct {
+    const char *preset;
+    uint32_t chunk_mib;
+} releases[] = {{"kraft-3.9", 8}, {"kraft-4.0", 8}, {"kraft-4.1", 8}, {"kraft-4.3", 1}};
+
+TEST_EACH(a_snapshot_is_sent_in_chunks_of_8_mib_before_4_3_and_of_1_mib_since, 0, countof(releases))
 {
     struct stage stage;
-    run_snapshot_scenario(&stage, _i ? "kraft-4.3" : "kraft-4.0", "2.5MiB", "");
+    run_snapshot_scenario(&stage, releases[_i].preset, "24MiB", "");
     ck_assert(n3_has_caught_up(&stage) && stage.run->cluster->nodes[3]->view->first > 60);
-    ck_assert(run_metric(stage.run, "messages.snapshot.sent") == (_i ? 3 : 1));
+    ck_assert_double_eq(run_metric(stage.run, "messages.snapshot.sent") * releases[_i].chunk_mib,
+                        24);
     stage_close(&stage);
 }
 
-/* Sending 20 MB takes 4 s on this link, which is twice the request timeout. */
-TEST_EACH(a_snapshot_crosses_a_slow_link_only_if_it_is_sent_in_chunks, 0, 2)
+/* n3 starts after the others have compacted their logs, and fetches 40 MB over a slow link. */
+static void join_over(struct stage *stage, const char *preset, const char *bandwidth)
+{
+    struct error error;
+    const char *plan =
+        str("{'duration': '100s', 'cluster': {'nodes': 3, 'raft': {'preset': '%s', 'snapshot': "
+            "{'keep': 0, 'interval': '60s', 'size': '40MB'}}, 'overrides': {'n3': {'start': "
+            "'70s'}}}, 'network': {'latency': '1ms', 'links': [{'from': ['n1', 'n2'], 'to': "
+            "'n3', 'both': false, 'bandwidth': '%s'}]}}",
+            preset, bandwidth);
+    ck_assert_msg(quoted_read(plan, &stage->scenario, &error), "%s", error.text);
+    stage->run = run_new();
+    stage_run(stage);
+    ck_assert_double_ge(run_metric(stage->run, "messages.snapshot.sent"), 1);
+}
+
+/* The whole snapshot takes 3.2 s, which is more than the request timeout of 2 s. */
+TEST_EACH(a_snapshot_crosses_100_mbit_in_chunks_and_deposes_no_leader, 0, countof(releases))
 {
     struct stage stage;
-    run_snapshot_scenario(&stage, _i ? "kraft-4.3" : "kraft-4.0", "20MB",
-                          ", 'network': {'bandwidth': '40Mbit/s'}");
-    ck_assert(n3_has_caught_up(&stage) == (_i == 1));
+    join_over(&stage, releases[_i].preset, "100Mbit/s");
+    ck_assert(n3_has_caught_up(&stage));
+    ck_assert_double_eq(run_metric(stage.run, "outage.count"), 0);
+    stage_close(&stage);
+}
+
+/* A chunk of 8 MiB takes 3.4 s. */
+TEST_EACH(a_snapshot_crosses_20_mbit_only_in_chunks_of_1_mib, 0, countof(releases))
+{
+    struct stage stage;
+    join_over(&stage, releases[_i].preset, "20Mbit/s");
+    ck_assert(n3_has_caught_up(&stage) == (releases[_i].chunk_mib == 1));
     stage_close(&stage);
 }
 

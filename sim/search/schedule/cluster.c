@@ -180,7 +180,7 @@ static void put_snapshots(struct draft *draft)
     cJSON *snapshot = OBJECT(KEY("every", every), KEY("keep", keep));
     if (!offer_option(draft, "snapshot", snapshot))
         return;
-    /* KRaft fetches a snapshot in chunks of 1 MiB. Over TCP so many packets would take too long. */
+    /* Kafka 4.3 fetches this in three chunks. Over TCP so many packets would take too long. */
     if (scenario_is_kraft(&draft->cluster) && !draft->cluster.tcp && once_in(draft, 2))
         draft_try_set(draft, snapshot, "size", cJSON_CreateString("3MiB"));
     draft_randomise_some_fields(draft, snapshot, snapshot_fields, slow_of(draft) / 4);
