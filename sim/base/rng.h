@@ -39,6 +39,7 @@ enum rng_purpose {
     RNG_RECONNECT = 26,     /* number of the client, node */
     RNG_ELECTOR = 27,       /* node, incarnation */
     RNG_LAG_PHASE = 28,     /* node */
+    RNG_RESUME = 29,        /* node, the sender of a request << 8 | its kind */
 };
 
 /* All streams of a purpose. */

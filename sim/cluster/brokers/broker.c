@@ -250,6 +250,15 @@ static void elector_due(struct world *world, struct node *node, uint64_t number)
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_TIMEOUT});
 }
 
+/* A timeout fences one broker, and sets the next deadline. */
+static void run_overdue_timers(struct world *world, struct node *node, uint64_t number)
+{
+    const struct broker *broker = broker_of(world, node->state.id);
+    elector_due(world, node, number);
+    while (broker->deadline_own_ns <= clock_own(world, node))
+        elector_due(world, node, broker->timer);
+}
+
 /* In the order in which they were decided: each builds on those before it. A node that was slow may
  * come to its later events first. */
 static void propose_next(struct world *world, struct node *node)
@@ -273,6 +282,9 @@ static void happen(struct world *world, struct node *node, const struct event *e
     switch ((enum broker_timer)event->input) {
     case BROKER_ELECTOR:
         elector_due(world, node, event->number);
+        break;
+    case BROKER_OVERDUE:
+        run_overdue_timers(world, node, event->number);
         break;
     case BROKER_BEAT:
         lifecycle_on_beat(world, node, event->number);
@@ -410,6 +422,7 @@ const struct broker_hooks broker_hooks = {
     .close = free_brokers,
     .start = broker_start,
     .stop = broker_stop,
+    .resume = controller_order_inbox,
     .wipe = broker_wipe,
     .apply = broker_apply,
     .role = broker_role,

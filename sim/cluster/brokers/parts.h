@@ -19,6 +19,7 @@ enum broker_timer {
     BROKER_WRITTEN, /* the data disk has done a write; number: which */
     BROKER_CHANNEL, /* a channel to the controller has work; number: enum controller_api */
     BROKER_REGISTRATION, /* the broker must be registered by now */
+    BROKER_OVERDUE, /* like BROKER_ELECTOR, but also runs all further deadlines that have passed */
 };
 
 /* What has become of a client's request (event.input of EVENT_PRODUCE and EVENT_METADATA). */
@@ -111,6 +112,11 @@ void broker_tell(struct world *world, struct node *node, struct elector_input in
 
 /* BROKER_PROPOSE. */
 void broker_propose(struct world *world, struct node *node, uint64_t id);
+
+/* ---- sim/cluster/brokers/controller_resume.c ---- */
+
+/* Puts the events that waited for a paused Kafka controller in the order in which it runs them. */
+void controller_order_inbox(struct world *world, struct node *node);
 
 /* ---- sim/cluster/brokers/lifecycle.c ---- */
 

@@ -14,6 +14,8 @@ struct broker_hooks {
     void (*close)(struct world *world);
     void (*start)(struct world *world, struct node *node);
     void (*stop)(struct world *world, struct node *node);
+    /* Called when a held node resumes, before it handles its inbox. May reorder the inbox. */
+    void (*resume)(struct world *world, struct node *node);
     void (*wipe)(struct world *world, uint32_t id);
     /* Called when the node's applied index has moved from `from` to `to`. If `discarded` is set, a
      * simulated bug (discard_light_ready) has marked those entries as applied without executing

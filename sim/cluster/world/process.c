@@ -492,6 +492,8 @@ void node_release(struct world *world, uint32_t id)
     host_go_on(world, node);
     node_rearm(world, id);
     node_persisted(world, node);
+    if (world->state.brokers)
+        world->broker_hooks->resume(world, node);
     open_inbox(world, node);
 }
 
