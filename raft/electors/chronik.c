@@ -31,7 +31,6 @@ void chronik_close(void *self)
     free(chronik->watch);
     free(chronik->watched);
     free(chronik->due);
-    free(chronik->beat_ns);
     free(chronik);
 }
 

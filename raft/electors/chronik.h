@@ -25,8 +25,6 @@ struct chronik {
     uint32_t *due; /* of one round */
     uint32_t due_count;
     size_t due_room;
-    uint64_t *beat_ns; /* [broker]: streams' last heartbeat frame; 0: none */
-    size_t beat_room;
 };
 
 #define CHRONIK_NEVER UINT64_MAX

@@ -142,7 +142,7 @@ const struct elector_rules elector_chronik_2_2_0 = {
     .name = "chronik-2.2.0",
     .help = "periodically checks that each leader still serves produce requests. It runs on every "
             "node that knows a Raft leader",
-    .source = "Chronik Stream 6d322e7, leader_election.rs",
+    .source = "Chronik Stream v2.2.0, leader_election.rs",
     .liveness = ELECTOR_BY_PRODUCE,
     .gate = ELECTOR_WHO_KNOWS_A_LEADER,
     .options = {.check_ns = UINT64_C(3000000000), .timeout_ns = UINT64_C(10000000000)},
@@ -158,7 +158,7 @@ const struct elector_rules elector_chronik_2_2_3 = {
     .name = "chronik-2.2.3",
     .help = "periodically checks that each leader still serves produce requests. It runs only on "
             "the Raft leader",
-    .source = "Chronik Stream b45d8c0, leader_election.rs",
+    .source = "Chronik Stream v2.2.3, leader_election.rs",
     .liveness = ELECTOR_BY_PRODUCE,
     .gate = ELECTOR_WHO_LEADS,
     .options = {.check_ns = UINT64_C(3000000000), .timeout_ns = UINT64_C(10000000000)},

@@ -1,7 +1,5 @@
-/* v2.2.7 and later: no polling; a follower whose replication stream falls silent has a leader
- * elected, once, if that follower happens to be the Raft leader. */
-#include <string.h>
-
+/* Chronik's electors since v2.2.7. A follower that receives no records of a partition for the
+ * timeout starts one election, which succeeds only if that follower is the Raft leader. */
 #include "raft/electors/chronik.h"
 #include "raft/room.h"
 
@@ -11,22 +9,19 @@ static void need(struct chronik *chronik)
     if (chronik->opened)
         return;
     const struct metadata_layout *layout = chronik->config.metadata->layout;
-    size_t brokers = (size_t)layout->broker_count + 1;
     silence_open(&chronik->heard, layout->partition_count, layout->broker_count + 1);
-    chronik->beat_ns =
-        room_for(chronik->beat_ns, &chronik->beat_room, brokers, sizeof *chronik->beat_ns);
-    memset(chronik->beat_ns, 0, brokers * sizeof *chronik->beat_ns);
     chronik->opened = true;
 }
 
+/* The receiver discards heartbeat frames (handle_connection in wal_replication.rs), so an idle
+ * partition times out although its leader is healthy. */
 static void on_frame(struct chronik *chronik, const struct elector_input *input)
 {
+    if (input->partition == ELECTOR_ALL)
+        return;
     need(chronik);
     must(input->broker <= chronik->config.metadata->layout->broker_count);
-    if (input->partition != ELECTOR_ALL)
-        silence_heard(&chronik->heard, input->partition, input->broker, input->now_ns);
-    else if (chronik->config.rules->stream_refresh)
-        chronik->beat_ns[input->broker] = input->now_ns;
+    silence_heard(&chronik->heard, input->partition, input->broker, input->now_ns);
 }
 
 static bool is_late(const struct chronik *chronik, uint64_t since_ns, uint64_t now_ns)
@@ -39,8 +34,6 @@ static bool is_late(const struct chronik *chronik, uint64_t since_ns, uint64_t n
 static void check_broker(struct chronik *chronik, uint32_t broker,
                          const struct elector_input *input, struct elector_output *output)
 {
-    if (!is_late(chronik, chronik->beat_ns[broker], input->now_ns))
-        return;
     uint32_t partition;
     while ((partition = silence_first(&chronik->heard, broker)) != SILENCE_NONE) {
         if (!is_late(chronik, silence_since(&chronik->heard, partition), input->now_ns))
@@ -72,8 +65,11 @@ void chronik_stream_step(void *self, const struct elector_input *input,
 
 const struct elector_rules elector_chronik_2_2_7 = {
     .name = "chronik-2.2.7",
-    .help = "starts one election when a replication stream carries no records or heartbeats",
-    .source = "Chronik Stream 0e9782b and 6285215, leader_election.rs and wal_replication.rs",
+    .help = "starts one election when a partition's replication stream carries no records, and "
+            "ignores heartbeats. This is the elector as it ran in 2.2.8; in 2.2.7 it never "
+            "elected a leader",
+    .source = "Chronik Stream v2.2.8, leader_election.rs and wal_replication.rs. v2.2.7 does not "
+              "await the election, and its monitor deadlocks at the first timeout",
     .liveness = ELECTOR_BY_STREAM,
     .gate = ELECTOR_WHO_LEADS,
     .options = {.check_ns = UINT64_C(5000000000),
@@ -81,7 +77,6 @@ const struct elector_rules elector_chronik_2_2_7 = {
                 .heartbeat_ns = UINT64_C(10000000000)},
     .prefers_leader = true,
     .proposes = true,
-    .stream_refresh = true,
     .isr_order = true,
     .open = chronik_stream_open,
     .step = chronik_stream_step,
@@ -90,9 +85,9 @@ const struct elector_rules elector_chronik_2_2_7 = {
 
 const struct elector_rules elector_chronik_head = {
     .name = "chronik-head",
-    .help = "like chronik-2.2.7, but ignores heartbeats. It picks the first replica, and never "
-            "proposes that choice to Raft",
-    .source = "Chronik Stream 1129dbe and later, leader_election.rs and wal_replication.rs",
+    .help = "like chronik-2.2.7, but picks the first replica, and never proposes that choice to "
+            "Raft",
+    .source = "Chronik Stream v2.2.9 to v2.10.4, leader_election.rs and wal_replication.rs",
     .liveness = ELECTOR_BY_STREAM,
     .gate = ELECTOR_WHO_LEADS,
     .options = {.check_ns = UINT64_C(5000000000),

@@ -179,7 +179,6 @@ struct elector_rules {
     bool local_fallback; /* a broker that knows no leader of a partition serves it itself */
     bool prefers_leader; /* a new partition is led by the Raft leader, if that is a replica */
     bool proposes;       /* false: decides, says so, and proposes nothing (chronik-head) */
-    bool stream_refresh; /* a stream's heartbeat counts for its partitions, else only data does */
     bool takes_over;     /* a broker that starts anew ends its old session at once */
     bool controller;     /* the Raft leader alone decides, and Kafka calls it the controller */
     bool racks;          /* replicas are spread over racks, the zones of a scenario */

@@ -32,9 +32,10 @@ TEST(a_follower_that_notices_is_refused_and_nobody_tries_again)
     desk_ends(desk, "");
 }
 
-TEST_EACH(an_idle_stream_is_kept_by_heartbeats_in_2_2_7_and_lost_at_head, 0, 2)
+TEST_EACH(an_idle_stream_times_out_although_heartbeats_arrive, 0, 2)
 {
-    static const char *const stories[] = {"", "35000 not proposed (stream silent) p0 n1\n"};
+    static const char *const stories[] = {"35000 leader (stream silent) p0 n1\n",
+                                          "35000 not proposed (stream silent) p0 n1\n"};
     struct desk *desk = desk_leading(_i ? "chronik-head" : "chronik-2.2.7", 3, 2);
     desk_stream(desk, 2, 0);
     for (uint64_t ms = 10000; ms <= 60000; ms += 10000) {
@@ -44,14 +45,14 @@ TEST_EACH(an_idle_stream_is_kept_by_heartbeats_in_2_2_7_and_lost_at_head, 0, 2)
     desk_ends(desk, stories[_i]);
 }
 
-TEST(heartbeats_of_one_broker_do_not_keep_anothers_streams)
+TEST(records_refresh_only_their_own_partition)
 {
     struct desk *desk = desk_leading("chronik-2.2.7", 3, 2);
     desk_stream(desk, 2, 0);
-    desk_stream(desk, 3, 1);
+    desk_stream(desk, 2, 1);
     for (uint64_t ms = 10000; ms <= 40000; ms += 10000) {
         desk_run_to(desk, ms);
-        desk_stream(desk, 2, ELECTOR_ALL);
+        desk_stream(desk, 2, 0);
     }
     ck_assert_str_eq(desk_story(desk), "35000 leader (stream silent) p1 n2\n");
     desk_run_to(desk, 75000);
