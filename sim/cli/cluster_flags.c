@@ -70,6 +70,7 @@ bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, 
     const struct preset *system = word ? preset_find(word) : flags->preset;
     if (!system)
         return true;
+    flags->alias = preset_alias_find(word);
     const char *preset = system->name;
     int left = 1;
     for (int i = 1; i < *argc; i++) {

@@ -9,6 +9,7 @@
 /* A field is 0 or NULL if its flag was not given. */
 struct cluster_flags {
     const struct preset *preset;
+    const struct preset_alias *alias; /* by which --preset named it */
     uint64_t nodes, brokers, replicas, together;
     const char *const *more_files; /* the arguments of --settings after the first, then NULL */
     const char *storage, *zones, *rtt, *metrics, *client;

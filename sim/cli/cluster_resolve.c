@@ -72,7 +72,8 @@ static bool read_settings_file(struct resolved_cluster *cluster, const char *fil
 bool cluster_read_settings(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                            const char *file, struct error *error)
 {
-    *cluster = (struct resolved_cluster){.cluster_spec = {flags->preset, .file = file}};
+    *cluster =
+        (struct resolved_cluster){.cluster_spec = {flags->preset, flags->alias, .file = file}};
     struct cluster_spec *cluster_spec = &cluster->cluster_spec;
     struct spec_origin *origin = &cluster_spec->origins[SPEC_TIMERS];
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};

@@ -256,6 +256,8 @@ static bool read_raft(struct reader *reader, const cJSON *value, void *member)
     if (ok && (changes.preset || timers_differ(&options.raft, &before.raft))) {
         free(scenario->preset);
         scenario->preset = changes.preset ? copy_text(changes.preset->name) : NULL;
+        scenario->preset_alias =
+            preset_alias_find(cJSON_GetStringValue(json_member(value, "preset")));
     }
     options_close(&changes);
     return ok;

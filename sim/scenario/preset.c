@@ -208,11 +208,25 @@ const struct preset_alias *preset_alias_at(size_t index)
     return &aliases[index];
 }
 
+const struct preset_alias *preset_alias_find(const char *name)
+{
+    for (size_t i = 0; name && i < countof(aliases); i++)
+        if (strcmp(aliases[i].name, name) == 0)
+            return &aliases[i];
+    return NULL;
+}
+
+const char *preset_alias_describe_newer(const struct preset_alias *alias)
+{
+    return IF(alias && alias->newer, "%s means %s; the newest preset is %s.", alias->name,
+              alias->preset, alias->newer);
+}
+
 const struct preset *preset_find(const char *name)
 {
-    for (size_t i = 0; i < countof(aliases); i++)
-        if (strcmp(aliases[i].name, name) == 0)
-            name = aliases[i].preset;
+    const struct preset_alias *alias = preset_alias_find(name);
+    if (alias)
+        name = alias->preset;
     for (size_t i = 0; i < countof(presets); i++)
         if (strcmp(presets[i].name, name) == 0)
             return &presets[i];

@@ -48,12 +48,17 @@ struct preset_gap {
 /* A name that moves on to the newest version. */
 struct preset_alias {
     const char *preset, *name;
+    const char *newer; /* the newest preset, if this alias must not move on; or NULL */
 };
 
 size_t preset_count(void);
 const struct preset *preset_at(size_t index);
 size_t preset_alias_count(void);
 const struct preset_alias *preset_alias_at(size_t index);
+/* Returns NULL if `name` is NULL or no alias. */
+const struct preset_alias *preset_alias_find(const char *name);
+/* Returns a sentence that names the newer preset, or "" if there is none. `alias` may be NULL. */
+const char *preset_alias_describe_newer(const struct preset_alias *alias);
 /* The preset's host option after `previous`, or the first for NULL; NULL: there are no more. */
 const struct preset_host *preset_host_next(const char *preset, const struct preset_host *previous);
 /* Never NULL; `preset` may be. */

@@ -275,8 +275,9 @@ struct scenario {
     uint32_t step_in;                  /* enum step_scope, as the scenario gives it */
     uint64_t backend_jitter_ns;
     bool has_election_step, startup_of_preset;
-    bool warm_start;                      /* nodes that start at 0 need no `startup` */
-    const struct metadata_topic *offsets; /* one of `topics`; NULL: there is no consumer */
+    const struct preset_alias *preset_alias; /* by which the preset was named, or NULL */
+    bool warm_start;                         /* nodes that start at 0 need no `startup` */
+    const struct metadata_topic *offsets;    /* one of `topics`; NULL: there is no consumer */
     uint32_t client_count, consumer_count;
     struct client_plan *clients;
     bool any_reads;      /* some client reads: the answers of clients are judged */

@@ -154,6 +154,11 @@ const char *idle_leader_warning(const struct scenario *scenario)
     return "";
 }
 
+static const char *describe_newer_preset(const struct scenario *scenario)
+{
+    return preset_alias_describe_newer(scenario->preset_alias);
+}
+
 static const char *describe_what_flavor_lacks(const struct scenario *scenario)
 {
     struct strs sentences =
@@ -312,6 +317,7 @@ static const struct note {
     {"zone-holds-quorum", warn_if_quorum_needs_one_zone},
     {"topics-not-of-system", describe_unsupported_topics},
     {"default-elector", describe_default_elector},
+    {"newer-preset", describe_newer_preset},
     {"rare-heartbeats", idle_leader_warning},
     {"not-in-flavor", describe_what_flavor_lacks},
     {"behaviour-not-known", describe_unknown_behaviours},

@@ -125,6 +125,7 @@ TEST(presets_say_what_their_systems_do)
         {"cockroachdb-23.2", RAFT_ETCD, 500, 4, 7, 2, true, true, false, false},
         {"raft-rs-0.7", RAFT_RAFT_RS, 100, 20, 39, 2, false, false, false, true},
         {"chronik-2.2.3", RAFT_RAFT_RS, 100, 10, 19, 3, false, false, false, true},
+        {"chronik-2.10", RAFT_RAFT_RS, 100, 20, 39, 3, false, false, false, true},
         {"tikv", RAFT_RAFT_RS, 1000, 10, 19, 2, true, true, false, false},
         {"paper", RAFT_PAPER, 0, 150000000, 300000000, 75000000, false, false, false, false},
         {"dqlite", RAFT_PAPER, 0, 3250000000, 6250000000, 500000000, true, false, false, false},

@@ -37,6 +37,9 @@ static const struct flag flags[] = {
 /* What the user should know before the first run. */
 static void print_notes(const struct cluster_spec *given, const struct cluster_fault *row)
 {
+    const char *newer = preset_alias_describe_newer(given->alias);
+    if (*newer)
+        fprintf(stderr, "raftsim new: %s\n", newer);
     uint64_t lost = count_voters_in_zone(given, row->instance);
     if (starts_with(row->name, "zone") && row->loses_quorum)
         fprintf(stderr,

@@ -123,8 +123,10 @@ static bool read_row_scenario(const struct standard *standard, struct standard_r
 {
     if (!write_fault_scenario(&row->text, standard->cluster, &row->fault, SCENARIO_TO_TEST, error))
         return false;
-    if (variant_read(&row->scenario, row->fault.name, text_of(&row->text), &row->changes, error))
+    if (variant_read(&row->scenario, row->fault.name, text_of(&row->text), &row->changes, error)) {
+        row->scenario.preset_alias = standard->cluster->alias; /* the text has the full name */
         return true;
+    }
     const char *lacked = row->scenario.unsupported;
     return *lacked && (row > standard->rows || refuse(error, "%s", lacked));
 }

@@ -54,8 +54,9 @@ struct spec_topic {
  * be copied. */
 struct cluster_spec {
     const struct preset *preset;
-    uint64_t nodes, brokers; /* brokers: 0 if the cluster has no topics */
-    bool combined;           /* the first brokers are also the controllers */
+    const struct preset_alias *alias; /* by which the preset was named, or NULL */
+    uint64_t nodes, brokers;          /* brokers: 0 if the cluster has no topics */
+    bool combined;                    /* the first brokers are also the controllers */
     uint64_t replicas, min_isr, offsets_replicas;
     struct spec_topic topics[SHAPE_TOPICS_MAX];
     uint32_t topic_count;
