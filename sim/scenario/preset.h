@@ -12,8 +12,6 @@ struct preset {
     const char *settings;      /* a JSON object of raft options */
     const char *names;         /* "heartbeat-interval = 100 ms -> tick", a line each */
     const char *source;        /* where it was read */
-    const char *measured;      /* against what, and where the figures are; NULL: never */
-    bool stand_in;             /* what was measured is another version or program than the system */
     /* For a version without pre-vote: the first version that has it, and that version's preset. */
     const char *pre_vote_since, *pre_vote_preset;
     const char *elector; /* the rules that elect its partition leaders; NULL: it has no brokers */
