@@ -12,8 +12,6 @@ struct preset {
     const char *settings;      /* a JSON object of raft options */
     const char *names;         /* "heartbeat-interval = 100 ms -> tick", a line each */
     const char *source;        /* where it was read */
-    const char *measured;      /* against what, and where the figures are; NULL: never */
-    bool stand_in;             /* what was measured is another version or program than the system */
     /* For a version without pre-vote: the first version that has it, and that version's preset. */
     const char *pre_vote_since, *pre_vote_preset;
     const char *elector; /* the rules that elect its partition leaders; NULL: it has no brokers */
@@ -45,21 +43,38 @@ struct preset_gap {
     bool is_in_library; /* the gap is in the Raft library, so a backend does not have it */
 };
 
+/* Systems in which each part of the data elects its own leader, without a controller. */
+struct preset_groups {
+    const char *systems;
+    const char *unit; /* what the system calls such a part */
+    /* Each group times out by its own random timer. False if one failure detector serves all the
+     * groups of a node, or if idle groups sleep. */
+    bool independent;
+    bool contend; /* simultaneous elections are known to slow each other down */
+};
+
 /* A name that moves on to the newest version. */
 struct preset_alias {
     const char *preset, *name;
+    const char *newer; /* the newest preset, if this alias must not move on; or NULL */
 };
 
 size_t preset_count(void);
 const struct preset *preset_at(size_t index);
 size_t preset_alias_count(void);
 const struct preset_alias *preset_alias_at(size_t index);
+/* Returns NULL if `name` is NULL or no alias. */
+const struct preset_alias *preset_alias_find(const char *name);
+/* Returns a sentence that names the newer preset, or "" if there is none. `alias` may be NULL. */
+const char *preset_alias_describe_newer(const struct preset_alias *alias);
 /* The preset's host option after `previous`, or the first for NULL; NULL: there are no more. */
 const struct preset_host *preset_host_next(const char *preset, const struct preset_host *previous);
 /* Never NULL; `preset` may be. */
 const struct preset_times *preset_times_of(const char *preset);
 /* Returns NULL if the preset has no GAP row. `preset` may be NULL. */
 const struct preset_gap *preset_gap_of(const char *preset);
+/* Returns NULL if the preset has no GROUPS row. `preset` may be NULL. */
+const struct preset_groups *preset_groups_of(const char *preset);
 /* What has a Raft group of its own in this system, such as "region"; NULL: the system has one
  * group. `preset` may be NULL. */
 const char *preset_group_unit(const char *preset);
