@@ -198,6 +198,24 @@ static void add_fencing(struct timeline *timeline, const struct record *fenced)
             timeline, find_worst_message_delay(&explain->watch->waits, heartbeats), fencing->at_ns);
 }
 
+/* Tells an unfencing only if the broker is down or was just fenced. Both happen when a controller
+ * resumes after a pause. */
+static void add_unfencing(struct timeline *timeline, const struct record *unfenced)
+{
+    const struct brokers_seen *seen = &timeline->explain->watch->brokers;
+    bool just_fenced = false;
+    for (size_t i = (size_t)(unfenced - seen->events);
+         i-- > 0 && seen->events[i].at_ns == unfenced->at_ns;)
+        just_fenced |=
+            seen->events[i].kind == RECORD_BROKER_FENCED && seen->events[i].peer == unfenced->peer;
+    const char *broker = name_of(timeline->explain, unfenced->peer);
+    if (node_was_down(seen, unfenced->peer, unfenced->at_ns))
+        timeline_add(timeline, unfenced->at_ns,
+                     str("A heartbeat from before %s went down unfenced it", broker));
+    else if (just_fenced)
+        timeline_add(timeline, unfenced->at_ns, str("%s's heartbeat unfenced it", broker));
+}
+
 static bool is_without_controller(const struct explain *explain, uint64_t at_ns)
 {
     for (uint32_t i = 0; i < explain->page.episode_count; i++)
@@ -239,6 +257,8 @@ void timeline_add_broker_events(struct timeline *timeline)
             timeline_add(timeline, event->at_ns, process_text(timeline, event));
         else if (event->kind == RECORD_BROKER_FENCED && of_replica)
             add_fencing(timeline, event);
+        else if (event->kind == RECORD_BROKER_UNFENCED && of_replica)
+            add_unfencing(timeline, event);
         else if (event->kind == RECORD_REGISTRATION_REFUSED && of_replica)
             timeline_add(
                 timeline, event->at_ns,

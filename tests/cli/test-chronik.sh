@@ -38,6 +38,9 @@ expect "Chronik's leader gets SIGTERM" 0 "$program" run "$folder/fault.json" --f
 holds "  and does not hand over" json_has "$is_known and .episodes[1].total_ms > 1700"
 expect "a starter has brokers" 0 "$program" new --preset chronik-2.10 --brokers 3
 holds "  with the current elector" json_has '.elector.rules == "chronik-head"'
+expect "that elector fails a broker's crash, although it is the preset's default" 1 \
+    "$program" test --preset chronik-2.10 --brokers 3 --only crash --runs 1
+holds "  because the partition has no leader until the repair" judged FAIL "only after the repair"
 
 # ---- SIGTERM in other users of raft-rs ----
 

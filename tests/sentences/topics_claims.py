@@ -167,6 +167,21 @@ def session_expired(ctx, broker, silence, elected, setting):
                 for proposal in ctx.now("metadata_proposed", why="session lost") for one in renewals(proposal)))
 
 
+@checks("The controller fenced <n>")
+def fenced(ctx, broker):
+    return ctx.now("broker_fenced", broker=broker)
+
+
+@checks("<n>'s heartbeat unfenced it")
+def unfenced(ctx, broker):
+    return any(not ctx.trace.is_down(broker, one["at_ns"]) for one in ctx.now("broker_unfenced", broker=broker))
+
+
+@checks("A heartbeat from before <n> went down unfenced it")
+def unfenced_while_down(ctx, broker):
+    return any(ctx.trace.is_down(broker, one["at_ns"]) for one in ctx.now("broker_unfenced", broker=broker))
+
+
 @checks("<n>'s heartbeat was still waiting for the old controller <n>")
 def heartbeat_went_to_old_controller(ctx, broker, old):
     sent = [one for kind in ("broker_heartbeat", "broker_versions")
@@ -223,7 +238,8 @@ def nobody_elected(ctx, why):
     is_true = {None: True, "the replication factor is 1": topic["replication_factor"] == 1,
                "unclean.leader.election.enable is false": not topic.get("unclean_leader_election") and any(
                    one["broker"] not in after["isr"] and not ctx.trace.is_down(one["broker"], ctx.at.high)
-                   and not ctx.trace.find("broker_fenced", one["at_ns"], ctx.at.high, broker=one["broker"])
+                   and len(ctx.trace.find("broker_fenced", 0, ctx.at.high, broker=one["broker"]))
+                   < len(ctx.trace.find("broker_unfenced", 0, ctx.at.high, broker=one["broker"]))
                    for _, after in ctx.changes() for one in ctx.trace.find("broker_unfenced", 0, ctx.at.high))}[why]
     return is_true and any(before["leader"] and not after["leader"] for before, after in ctx.changes())
 

@@ -188,11 +188,14 @@ static enum standard_verdict judge_harms(const struct standard *standard,
     const struct cluster_spec redundant = reference_cluster_for(standard->cluster);
     struct fault_outcome other = run_on_cluster(standard, row, &redundant, NULL);
     /* With timeouts as long as chronik-head's, no failover is due before the fault ends. */
-    if (other.sweep.missed_failover && lacked_partition_leader_until_repair(&row->outcome))
+    bool never_fails_over =
+        other.sweep.missed_failover ||
+        (redundant.brokers && !elector_find(redundant.preset->elector)->proposes);
+    if (never_fails_over && lacked_partition_leader_until_repair(&row->outcome))
         return STANDARD_FAILED;
     /* The outages of a reference that never fails over would excuse any slow failover. */
     const struct settings sound_elector = {1, (const char *const[]){"elector.rules=fixed"}};
-    if (other.sweep.missed_failover)
+    if (never_fails_over)
         other = run_on_cluster(standard, row, &redundant, &sound_elector);
     struct fault_outcome avoidable = row->outcome;
     if (fault_must_cause_churn(standard->cluster, &row->fault))
