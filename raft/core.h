@@ -60,6 +60,7 @@ struct timer {
     uint64_t stream;            /* the stream of this term's draws */
     uint64_t draws;             /* draws made in this term; the stream is opened at the first */
     bool changed;
+    bool is_one_off; /* view.timeout comes from timer_restart_within, for one wait only */
 };
 
 /* Votes counted in one candidacy, for both halves of a joint configuration. */
@@ -262,7 +263,7 @@ static inline bool timer_polls(const struct core *core)
 static inline void timer_heard(struct core *core)
 {
     timer_restart(core);
-    if (core->options.flavor == RAFT_PAPER && !timer_polls(core))
+    if ((core->options.flavor == RAFT_PAPER && !timer_polls(core)) || core->timer.is_one_off)
         timer_draw(core);
 }
 

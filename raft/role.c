@@ -62,7 +62,8 @@ void role_pre_candidate(struct core *core)
     clear_votes(core);
     if (options->flavor == RAFT_PAPER)
         timer_restart(core);
-    if (options->flavor == RAFT_PAPER || options->candidate_max || options->backoff)
+    if (options->flavor == RAFT_PAPER || options->candidate_max || options->backoff ||
+        core->timer.is_one_off)
         timer_draw(core);
 }
 

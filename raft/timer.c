@@ -53,6 +53,7 @@ static inline void draw(struct core *core, uint64_t low, uint64_t span)
     if (options->grain)
         core->view.timeout = rounded(core->view.timeout, options->grain);
     timer->draw_start = timer_now(core);
+    timer->is_one_off = false;
     timer->changed = true;
 }
 
@@ -74,6 +75,7 @@ void timer_restart_within(struct core *core, struct raft_range range)
         return;
     timer_restart(core);
     draw(core, range.min, range.max - range.min);
+    core->timer.is_one_off = true;
 }
 
 void timer_set(struct core *core, uint64_t timeout)
