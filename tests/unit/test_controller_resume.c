@@ -31,18 +31,19 @@ static void subscribe(void *fences, const struct cluster_state *cluster)
                       (struct subscription){.observe = count_fence, .state = fences});
 }
 
-/* The only controller is paused until 25 s. n2 crashes at 24 s, after it has sent a heartbeat. */
-static struct resumptions resume_after(const char *preset, uint32_t pause_s)
+/* The fault holds n4, the only controller, until 25 s. n2 crashes at 24 s, after it has sent a
+ * heartbeat. */
+static struct resumptions resume_from(const char *preset, const char *fsync, const char *fault)
 {
     struct resumptions seen = {0};
     struct stage stage;
-    stage_open(&stage, str("'duration': '26s', 'cluster': {'nodes': 4, 'controllers': 1, 'raft': "
-                           "{'preset': '%s'}}, "
+    stage_open(&stage, str("'duration': '26s', 'disk': {'fsync': '%s'}, "
+                           "'cluster': {'nodes': 4, 'controllers': 1, 'raft': {'preset': '%s'}}, "
                            "'topics': [{'name': 'a', 'partitions': 1, "
-                           "'unclean_leader_election': true}], 'timeline': [{'at': '%us', 'do': "
-                           "'pause', 'node': 'n4', "
-                           "'for': '%us'}, {'at': '24s', 'do': 'crash', 'node': 'n2'}]",
-                           preset, 25 - pause_s, pause_s));
+                           "'unclean_leader_election': true}], "
+                           "'timeline': [{'node': 'n4', %s}, "
+                           "{'at': '24s', 'do': 'crash', 'node': 'n2'}]",
+                           fsync, preset, fault));
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         struct fences fences = {0};
         run_execute(stage.run, &stage.scenario, seed,
@@ -59,6 +60,12 @@ static struct resumptions resume_after(const char *preset, uint32_t pause_s)
     return seen;
 }
 
+static struct resumptions resume_after(const char *preset, uint32_t pause_s)
+{
+    return resume_from(preset, "0s",
+                       str("'at': '%us', 'do': 'pause', 'for': '%us'", 25 - pause_s, pause_s));
+}
+
 TEST(kafka_3_9_fences_all_brokers_and_their_heartbeats_unfence_them_in_any_order)
 {
     struct resumptions seen = resume_after("kraft-3.9", 16);
@@ -72,11 +79,28 @@ static const char *const presets[] = {"kraft-3.9", "kraft-4.0", "kraft-4.1", "kr
 TEST_EACH(kafka_4_fences_one_broker_unless_all_heartbeats_precede_the_check, 1, countof(presets))
 {
     struct resumptions seen = resume_after(presets[_i], 16);
-    ck_assert(seen.by_fences[0] > 0 && seen.by_fences[1] > 0);
+    ck_assert(seen.by_fences[0] > 0 && seen.by_fences[1] > SEEDS / 2);
     ck_assert_uint_eq(seen.by_fences[0] + seen.by_fences[1], SEEDS);
 }
 
 TEST_EACH(a_pause_in_which_no_session_ends_fences_no_broker, 0, countof(presets))
 {
     ck_assert_uint_eq(resume_after(presets[_i], 6).by_fences[0], SEEDS);
+}
+
+/* A sync takes 100 ms, and an idle record is written every 500 ms. So one of these pauses begins
+ * during a sync, which ends when the controller resumes. */
+TEST_EACH(a_sync_that_ends_with_the_pause_does_not_change_the_order, 0, 5)
+{
+    const char *pause =
+        str("'at': '%dms', 'do': 'pause', 'for': '%dms'", 9050 + 100 * _i, 15950 - 100 * _i);
+    ck_assert_uint_eq(resume_from("kraft-3.9", "100ms", pause).by_fences[BROKERS], SEEDS);
+    struct resumptions seen = resume_from("kraft-4.3", "100ms", pause);
+    ck_assert(seen.by_fences[0] > 0 && seen.by_fences[1] > SEEDS / 2);
+}
+
+TEST(a_controller_that_its_disk_has_blocked_resumes_like_a_paused_one)
+{
+    const char *stall = "'at': '9s', 'do': 'disk-stall', 'for': '16s', 'blocks': 'node'";
+    ck_assert_uint_eq(resume_from("kraft-3.9", "2ms", stall).by_fences[BROKERS], SEEDS);
 }

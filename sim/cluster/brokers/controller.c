@@ -73,6 +73,10 @@ static void arm_elector(struct world *world, struct node *node, uint64_t deadlin
     if (broker->deadline_own_ns == deadline_own_ns && deadline_own_ns != UINT64_MAX)
         return;
     broker->deadline_own_ns = deadline_own_ns;
+    /* A timer that is still overdue keeps its place in the inbox of a resumed controller. */
+    if (deadline_own_ns != UINT64_MAX && node->inbox_first < node->inbox_count &&
+        deadline_own_ns <= clock_own(world, node) && controller_waiting_timer(world, node))
+        return;
     broker->timer++;
     if (deadline_own_ns != UINT64_MAX)
         broker_timer(world, node, BROKER_ELECTOR, clock_when(world, node, deadline_own_ns),

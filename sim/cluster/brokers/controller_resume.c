@@ -21,8 +21,10 @@ struct ranked_event {
     struct event event;
 };
 
-static struct event *find_elector_timer(const struct world *world, struct node *node)
+struct event *controller_waiting_timer(const struct world *world, struct node *node)
 {
+    if (!world->state.brokers->is_kafka)
+        return NULL;
     for (size_t i = node->inbox_first; i < node->inbox_count; i++) {
         struct event *event = &node->inbox[i];
         if (event->kind == EVENT_BROKER && event->input == BROKER_ELECTOR &&
@@ -58,7 +60,7 @@ static uint64_t rank_of(const struct world *world, const struct node *node,
 void controller_order_inbox(struct world *world, struct node *node)
 {
     const struct brokers *brokers = world->state.brokers;
-    struct event *timer = brokers->is_kafka ? find_elector_timer(world, node) : NULL;
+    struct event *timer = controller_waiting_timer(world, node);
     if (!timer)
         return;
     uint64_t timer_rank = 0;

@@ -115,6 +115,8 @@ void broker_propose(struct world *world, struct node *node, uint64_t id);
 
 /* ---- sim/cluster/brokers/controller_resume.c ---- */
 
+/* Returns the event of a Kafka controller's current timer if it waits in the inbox, or NULL. */
+struct event *controller_waiting_timer(const struct world *world, struct node *node);
 /* Puts the events that waited for a paused Kafka controller in the order in which it runs them. */
 void controller_order_inbox(struct world *world, struct node *node);
 
