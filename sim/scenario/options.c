@@ -307,8 +307,9 @@ static const struct option options_table[] = {
           .field.exercise = &leader_loss),
     VALUE("vote_timeout", FIELD_RANGE, WAY_ANY, APPLY(apply_vote_timeout),
           "how long a candidate waits for votes, as [min, max]; candidate_timeout then applies "
-          "only to pre-votes. Retries skip the pre-vote, and wait up to min plus the shortest "
-          "candidate_timeout (RabbitMQ). [\"0s\", \"0s\"] turns it off",
+          "only to pre-votes (RabbitMQ). A retry skips the pre-vote, and can wait longer than max: "
+          "up to min plus the minimum candidate_timeout (or election_timeout). [\"0s\", \"0s\"] "
+          "turns it off",
           .field.exercise = &split_vote, NOT_IN_KRAFT(has_vote_timeout)),
     VALUE("newer_log_timeout", FIELD_RANGE, WAY_ANY, APPLY(apply_newer_log_timeout),
           "a follower that rejects a vote because its own log is newer campaigns after this "

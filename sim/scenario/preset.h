@@ -53,7 +53,7 @@ struct preset_groups {
     bool contend; /* simultaneous elections are known to slow each other down */
 };
 
-/* A name that moves on to the newest version. */
+/* Another name for a preset. It moves on to the newest version, unless `newer` is set. */
 struct preset_alias {
     const char *preset, *name;
     const char *newer; /* the newest preset, if this alias must not move on; or NULL */

@@ -183,9 +183,9 @@ static const char *describe_multi_raft_caveat(const struct scenario *scenario)
         return "";
     if (!groups->independent)
         return str("These results are for one %s; the last of many recovers later.", groups->unit);
-    return str("These results are for one %s. If 7 lose their leaders at once, the slowest has a "
-               "median failover of %sone %s's p90. For 70, read the p99.",
-               groups->unit, IF(groups->contend, "at least "), groups->unit);
+    return str("These results are for one %s. If 7 lose their leaders at once, expect the last to "
+               "take %sthe p90 failover time; if 70, the p99.",
+               groups->unit, IF(groups->contend, "at least "));
 }
 
 static bool runs_built_in_raft(const struct scenario *scenario)

@@ -11,7 +11,6 @@ run_fault()
         "timeline": [{"at": "30s", "node": "leader", "for": "30s", '"$2"'}]}'
     "$program" run "$file" --format json "${@:3}" >"$folder/out" || true
 }
-json_has() { jq -e "$1" "$folder/out" >/dev/null; }
 is_noted() { run_fault "$@" && json_has 'any(.notes[]; .name == "behaviour-not-known")'; }
 is_not_noted() { run_fault "$@" && json_has 'all(.notes[]; .name != "behaviour-not-known")'; }
 says_once() { [ "$(tr -s ' \n' ' ' <"$folder/out" | grep -oF -- "$1" | wc -l)" = 1 ]; }

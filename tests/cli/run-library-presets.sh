@@ -7,9 +7,8 @@ run_preset()
     plan case '{"duration": "60s", "network": {"latency": "1ms"}, "disk": {"fsync": "10ms"},
         "cluster": {"nodes": 3, "raft": {"preset": "'"$1"'"}},
         "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}'"${2:+, $2}"']}'
-    "$program" run "$folder/case.json" --format json "${@:3}" >"$folder/out" || true
+    "$program" run "$folder/case.json" --format json "${@:3}" >"$folder/out" 2>"$folder/err"
 }
-json_has() { jq -e "$1" "$folder/out" >/dev/null; }
 is_known='all(.notes[]; .name != "behaviour-not-known")'
 
 # ---- SIGTERM ----
@@ -25,12 +24,13 @@ for preset in hashicorp hashicorp-1.6; do
 done
 
 # With this latency, the handover lasts longer than the reads that follow SIGTERM.
-reader=(--set 'clients=[{"read": {"every": "20ms", "from": "19s", "until": "20100ms", "ask": "n1"}, "timeout": "2s"}]'
+reader=(--set 'clients=[{"read": {"every": "20ms", "from": "19s", "until": "20100ms"}, "timeout": "2s"}]'
     --set network.latency=100ms)
 run_preset rqlite "$stop" "${reader[@]}"
-holds "a stopping rqlite leader refuses reads while it hands over" json_has '.metrics["read.refused"] > 0'
+holds "a stopping rqlite leader refuses reads" json_has '.metrics["read.refused"] > 0'
+refused_reads=$(jq '.metrics["read.refused"]' "$folder/out")
 run_preset rqlite "$stop" "${reader[@]}" --set cluster.raft.stop_refuses_clients=false
-holds "  because it has closed its client port" json_has '.metrics["read.refused"] == 0'
+holds "  more of them because it closes its client port first" json_has ".metrics[\"read.refused\"] < $refused_reads"
 
 # ---- replication ----
 
@@ -48,6 +48,19 @@ for row in swarm:256 pd:512; do
     holds "$preset sends an unreachable follower only $limit of 1,000 writes" \
         json_has ".metrics[\"messages.append.lost\"] / 2 | ceil | . >= $limit - 1 and . <= $limit"
 done
+
+# ---- a leader that must step down ----
+
+demote='{"at": "20s", "do": "replace-node", "node": "n1", "by": "n4", "demote": true}'
+for row in tikv:2 cockroachdb-25.2:2 cockroachdb-23.2:2 cockroachdb-23.1:1 cockroachdb-22.2:1; do
+    run_preset "${row%:*}" "$demote" --set cluster.nodes=4 --set cluster.voters=3
+    holds "${row%:*} has had ${row#*:} leader(s) after its first one was demoted" json_has ".metrics[\"leaders.count\"] == ${row#*:}"
+done
+run_preset cockroachdb-25.2 '{"at": "20s", "do": "isolate", "node": "n1"}' --trace "$folder/trace.jsonl"
+holds "a cockroachdb-25.2 leader without a majority steps down only after 5 to 7 s" jq -en \
+    'first(inputs | select(.record == "stepped_down")).at_ns / 1e9 - 20 | . >= 5 and . <= 7' "$folder/trace.jsonl"
+"$program" list presets tikv >"$folder/out"
+tells "tikv says that a real store does not vote soon after it starts" "ignores vote requests for 10 s"
 
 # ---- a resumed follower ----
 

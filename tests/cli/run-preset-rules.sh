@@ -34,6 +34,34 @@ sweep_preset nats "$stale"
 holds "NATS soon elects a leader after a stale follower deposed one" failovers "ms[0] > 100 and ms[10] < 800"
 sweep_preset nats "$stale" --set 'cluster.raft.newer_log_timeout=["0s", "0s"]'
 holds "  but not without newer_log_timeout" failovers "ms[10] > 2000"
+"$program" list presets nats >"$folder/out"
+tells "  and the preset says that the real outage is longer, and why" "real outage is then longer" "needs to catch up"
+
+# n3 rejects n2, whose log is older, but n2 wins with the other votes.
+plan outvoted '{"duration": "30s", "network": {"latency": "1ms"}, "disk": {"fsync": "1ms"},
+    "cluster": {"nodes": 5, "raft": {"preset": "nats"}},
+    "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"},
+        {"at": "9s", "do": "cut", "from": "n1", "to": ["n2", "n4", "n5"], "for": "1500ms"},
+        {"at": "9500ms", "do": "propose", "node": "n1"}, {"at": "10s", "do": "crash", "node": "n1"},
+        {"at": "10100ms", "do": "campaign", "node": "n2"}]}'
+for flavor in paper etcd raft-rs; do
+    "$program" run "$folder/outvoted.json" --format json --set cluster.raft.flavor=$flavor >"$folder/out"
+    holds "with the $flavor flavor, the new leader's heartbeat ends the short timeout" json_has '.metrics["leaders.count"] == 2'
+done
+
+plan behind '{"duration": "40s", "network": {"latency": "1ms"}, "cluster": {"nodes": 3, "raft": {"preset": "keeper"}},
+    "timeline": [{"at": "9500ms", "do": "isolate", "node": "follower", "for": "501ms"},
+        {"at": "9900ms", "do": "propose", "node": "leader"}, {"at": "10s", "do": "crash", "node": "leader"}]}'
+behind=("$program" sweep "$folder/behind.json" --runs 200 --objective 'failover_ms.max<=7s')
+expect "a Keeper follower that is behind delays an election only briefly" 0 "${behind[@]}"
+expect "  but for several timeouts if voters restart their timers, as real ones do" 1 "${behind[@]}" \
+    --set 'cluster.raft.newer_log_timeout=["1s", "2s"]'
+"$program" list presets keeper >"$folder/out"
+tells "  which the preset says" "restarts its timer when it rejects a vote" "set newer_log_timeout"
+
+expect "Redpanda is tested with a silent leader, and can miss an objective there" 1 "$program" test --preset redpanda \
+    --nodes 3 --only power --runs 5 --set 'objectives={"client.wait_ms": "<=8s"}'
+tells "  with a note on the real delay" "takes up to 3 s longer"
 
 tie="$crash"', {"at": "20050ms", "do": "campaign", "node": "followers"}'
 sweep_preset rabbitmq "$tie" --set duration=30s
@@ -64,13 +92,13 @@ tells "  with the reason for its short timeout" "n4 had shortened its timeout at
 group_note_has()
 {
     plan idle '{"duration": "1s", "cluster": {"nodes": 3, "raft": {"preset": "'"$1"'"}}}'
-    { "$program" run "$folder/idle.json" --format json || true; } |
-        jq -e --arg words "$2" 'any(.notes[]; .name == "one-group" and (.text | contains($words)))' >/dev/null
+    "$program" run "$folder/idle.json" --format json >"$folder/out"
+    json_has 'any(.notes[]; .name == "one-group" and (.text | contains($words)))' --arg words "$2"
 }
 for preset in nats redpanda kudu yugabytedb mongodb; do
-    holds "the note on $preset says which percentile to read" group_note_has $preset "median failover of one"
+    holds "the note on $preset says which percentile to read" group_note_has $preset "to take the p90 failover time"
 done
-holds "for rabbitmq, that percentile is a lower bound" group_note_has rabbitmq "at least one queue's p90"
+holds "for rabbitmq, that percentile is a lower bound" group_note_has rabbitmq "at least the p90"
 for preset in rabbitmq-silent tikv cockroachdb-23.2 cockroachdb-25.2; do
     holds "the note on $preset names no percentile" group_note_has $preset "the last of many recovers later"
 done

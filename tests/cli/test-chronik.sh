@@ -1,7 +1,6 @@
 # Tests the presets of Chronik and TiKV against what their sources say.
 . tests/cli/lib/claims.sh
 
-json_has() { jq -e "$1" "$folder/out" >/dev/null; }
 
 # ---- the alias ----
 

@@ -48,6 +48,7 @@ refused() # name, what the sentence holds, words of raftsim ...: one sentence, a
 }
 
 # What holds of the last command that was expected.
+json_has() { jq -en "${@:2}" "input | ($1)" "$folder/out" >/dev/null; } # condition, flags of jq. Empty output fails.
 said() { grep -q -- "$1" "$folder/out"; }
 # The output as one line. Where a printed command wraps depends on the length of its paths.
 unwrapped() { sed 's/ \\$//' "$folder/out" | tr -s ' \n' ' '; }
