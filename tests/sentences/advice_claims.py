@@ -184,7 +184,8 @@ class Case:
             entry.sets = values_of(shlex.split(command["text"]), "--set")
         if entry.sets is None:
             named = [fix for fix in self.explained["advice"] if not fix["helps"] and all(
-                re.split(r": |\. | \(", part)[0][1:] in entry.text for part in fix["does"].split("In addition, "))]
+                re.split(r": |\. | \(", re.sub(r"^If [^,]*, ", "", part))[0][1:] in entry.text
+                for part in fix["does"].split("In addition, "))]
             entry.sets = self.base + tuple(max(named, key=lambda fix: "In addition" in fix["does"])["set"])
         return entry.sets
 
@@ -537,6 +538,14 @@ def no_fix(case: Case, _: Entry) -> bool:
 @claim(r"^No setting that raftsim tried helped without a drawback\.$")
 def no_setting(case: Case, _: Entry) -> bool:
     return all(fix.heading == "Remove the cause:" for fix in case.fixes)
+
+
+@claim(rf'^A timeout of {FIGURE} would be too short, because the scenario\'s "pause" fault delayed heartbeats by {FIGURE}\.$')
+def pause_delayed_heartbeats(case: Case, _: Entry, _timeout: str, delay: str) -> bool | None:
+    """Checks only that a pause lasted that long."""
+    lengths = [re.fullmatch(r"([\d.]+)(m?s)", str(one.get("for"))) for one in case.tree.get("timeline", []) if one["do"] == "pause"]
+    number, unit = delay.split()
+    return any(found and float(found[1]) * UNITS[found[2]] >= float(number) * UNITS[unit] for found in lengths) or None
 
 
 @claim(r"^Th(?:ese changes|is change) did not help: (.*)\.$")

@@ -630,11 +630,12 @@ def group_lagged(ctx, name, total, delay):
     return late and delay.low <= max(until - since for since, until in late) and total.low <= late[-1][1] - late[0][0]
 
 
-@checks(r"there was a backlog of requests to <p> for <d> \(the slowest request took <d>\)")
+@checks(r"(?:Also, )?there was a backlog of requests (?:to <p>|from client 1|from the client) for <d> \(the slowest request took <d>\)")
 def had_backlog(ctx, name, total, slowest):
-    ctx.told, partition = name, ctx.trace.number(name)
-    produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", partition=partition)}
-    late = [(produced[one["produced"]], one["at_ns"]) for one in ctx.trace.find("acked", partition=partition)
+    ctx.told = ctx.told or name
+    partition = {"partition": ctx.trace.number(name)} if name else {}
+    produced = {one["produced"]: one["at_ns"] for one in ctx.trace.find("produced", **partition)}
+    late = [(produced[one["produced"]], one["at_ns"]) for one in ctx.trace.find("acked", **partition)
             if one["at_ns"] - produced[one["produced"]] >= SECOND]
     return any(slowest.has(until - since) for since, until in late) and total.low <= late[-1][1] - late[0][0]
 
