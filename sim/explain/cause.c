@@ -123,7 +123,7 @@ static const char *leadership_transfer_text(const struct explain *explain,
                *transferee = name_of(explain, former->transferee);
     const char *stop =
         fault_has_any_effect(fault_causing_outage(explain, outage), EFFECT(SHUTS_DOWN))
-            ? "was shut down and "
+            ? "got SIGTERM and "
             : "";
     if (former->transferee && scenario_is_kraft(explain->page.scenario))
         return str("%s %sresigned, naming %s as its preferred successor", lost, stop, transferee);

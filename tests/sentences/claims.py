@@ -246,10 +246,10 @@ def started_without_leader(ctx):
     return ctx.begin == 0
 
 
-@checks_sentence("[Aa]t {t}:? {n} was shut down and ")
-def was_shut_down(ctx, at, node):
-    """Checks that the node's process ended after `at`, and that a shutdown had begun in that process by then."""
-    return ctx.facts.find("crashed", at.low, node=node) and was_taken_down_by(ctx, node, "was shut down", *at)
+@checks_sentence("[Aa]t {t}:? {n} got SIGTERM and (?!began to leave)")
+def got_sigterm(ctx, at, node):
+    """Checks that a shutdown had begun in the node's process by then."""
+    return was_taken_down_by(ctx, node, "was shut down", *at)
 
 
 @checks_sentence("^The disks of {ns} were wiped")
@@ -415,8 +415,8 @@ def could_reach_quorum(ctx, node):
     return any(len(state.reachable_from(node) - state.hung) >= ctx.facts.quorum for state in ctx.states_at_loss())
 
 
-@checks_sentence("[Aa]t {t}:? {n} (?:was shut down and )?(?:transferred|began to transfer) leadership to {n}",
-                 "[Aa]t {t}:? {n} (?:was shut down and )?resigned, naming {n} as")
+@checks_sentence("[Aa]t {t}:? {n} (?:got SIGTERM and )?(?:transferred|began to transfer) leadership to {n}",
+                 "[Aa]t {t}:? {n} (?:got SIGTERM and )?resigned, naming {n} as")
 def transferred_leadership(ctx, at, node, heir):
     return ctx.facts.find("transferring", 0, at.high, node=node, to=heir, term=ctx.term)
 
