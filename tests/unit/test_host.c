@@ -334,6 +334,18 @@ TEST(a_leader_that_is_told_to_stop_hands_over_if_its_host_does)
     }
 }
 
+TEST(a_leader_that_hands_over_exits_even_if_its_stop_ends_first)
+{
+    struct rig rig;
+    rig_open_whole(&rig, "'duration': '9s', 'cluster': " LED(
+                             ", 'stop_hands_over': true") ", 'timeline': [" CAMPAIGN
+                                                          ", {'at': '5s', 'do': 'stop', 'node': "
+                                                          "'leader', 'for': '50ms'}]");
+    ck_assert_str_eq(rig_run(&rig, 1, KINDS(RECORD_CRASHED)), "5100 crashed n1\n");
+    ck_assert(rig.world->nodes[1].state.running);
+    rig_close(&rig);
+}
+
 TEST(a_removed_leader_exits_if_its_host_does_and_starts_again_when_it_is_added)
 {
     static const char *const rows[][2] = {

@@ -268,7 +268,8 @@ void host_stopping(struct world *world, const struct event *event)
 /* A user's elector may rely on the contract that a stopping incarnation never carries on. */
 static bool stop_takes_time(const struct world *world, const struct node *node)
 {
-    return node->state.backend.fetches || node->state.host.parting_ns > 0 ||
+    return node->state.hands_over || node->state.backend.fetches ||
+           node->state.host.parting_ns > 0 ||
            distribution_high(&world->state.scenario->shutdown) > 0 ||
            scenario_has_own_controller(world->state.scenario);
 }
