@@ -65,6 +65,8 @@ static uint64_t link_bits_per_second(const struct world *world, size_t link)
  * is scaled in two steps to avoid overflow. */
 static uint64_t sending_ns(uint64_t bytes, uint64_t rate)
 {
+    if (bytes <= UINT64_MAX / (8 * NS_PER_S)) /* one division, as this runs for every packet */
+        return 8 * NS_PER_S * bytes / rate;
     uint64_t seconds = min_u64(8 * bytes / rate, NS_MAX / NS_PER_S);
     uint64_t rest = 8 * bytes % rate * 1000;
     return seconds * NS_PER_S + rest / rate * NS_PER_MS + rest % rate * NS_PER_MS / rate;
