@@ -52,6 +52,25 @@ static const char *election_text(const struct timeline *timeline, const struct i
     return str("%s was elected%s", name_of(explain, change->agreed), how);
 }
 
+/* Says which replicas a partition without a leader waits for, whenever that changes. */
+static const char *eligible_replicas_text(const struct timeline *timeline,
+                                          const struct isr_change *before,
+                                          const struct isr_change *change)
+{
+    const struct metadata_layout *layout = &timeline->explain->page.scenario->layout;
+    uint16_t eligible = change->isr | change->elr;
+    if (!before || change->agreed || metadata_topic(layout, timeline->partition)->unclean)
+        return "";
+    uint16_t dropped = before->elr & (uint16_t)~eligible;
+    if (dropped && !before->agreed)
+        return str("%s left the eligible leader replicas (ELR)%s",
+                   timeline_replica_names(timeline, dropped),
+                   IF(change->reason == METADATA_FENCED, " after an unclean shutdown"));
+    return IF(before->agreed && eligible && eligible != change->replicas,
+              "Only %s %s eligible to lead", timeline_replica_names(timeline, eligible),
+              metadata_count(eligible) == 1 ? "was" : "were");
+}
+
 static const char *isr_change_text(const struct timeline *timeline, const struct isr_change *before,
                                    const struct isr_change *change)
 {
@@ -98,6 +117,10 @@ void timeline_add_partition_changes(struct timeline *timeline)
         timeline_add(timeline, change->at_ns, election_text(timeline, before, change));
         timeline_add_of_kind(timeline, "ISR", change->at_ns,
                              isr_change_text(timeline, before, change));
+        timeline_add_event(timeline, (struct timeline_event){
+                                         .at_ns = change->at_ns,
+                                         .text = eligible_replicas_text(timeline, before, change),
+                                         .essential = true});
         timeline_add(timeline, change->at_ns, takeover_text(timeline, before, change));
     }
 }

@@ -96,16 +96,30 @@ static void add_wait_for_old_leader(struct timeline *timeline, const struct deli
                             str_duration(timeout_ns))));
 }
 
+/* Returns until when, during the wait, its broker kept running. */
+static uint64_t running_until_ns(const struct timeline *timeline, const struct delivery *stuck)
+{
+    const struct brokers_seen *seen = &timeline->explain->watch->brokers;
+    if (node_was_down(seen, stuck->broker, stuck->from_ns))
+        return stuck->from_ns;
+    for (size_t i = 0; stuck->stage == DELIVERY_RECEIVED && i < seen->event_count; i++)
+        if (seen->events[i].kind == RECORD_CRASHED && seen->events[i].node == stuck->broker &&
+            seen->events[i].at_ns > stuck->from_ns)
+            return min_u64(seen->events[i].at_ns, stuck->to_ns);
+    return stuck->to_ns;
+}
+
 static void add_stuck_record(struct timeline *timeline, const struct delivery *stuck)
 {
     /* A producer that knows no leader keeps its last error, but sends nothing. */
     uint64_t to_ns =
         stuck->stage == DELIVERY_REFUSED ? leader_until_ns(timeline, stuck) : stuck->to_ns;
-    uint64_t length_ns = to_ns - stuck->from_ns;
-    if (length_ns < LONG_WAIT_NS || !overlaps_period(timeline->period, stuck->from_ns, to_ns))
+    if (to_ns - stuck->from_ns < LONG_WAIT_NS ||
+        !overlaps_period(timeline->period, stuck->from_ns, to_ns))
         return;
     /* The rows of a broker that was down explain why it did not answer. */
-    if (!node_was_down(&timeline->explain->watch->brokers, stuck->broker, stuck->from_ns)) {
+    uint64_t length_ns = min_u64(to_ns, running_until_ns(timeline, stuck)) - stuck->from_ns;
+    if (length_ns >= LONG_WAIT_NS) {
         const char *place = stuck_record_text(timeline, stuck);
         timeline_add(timeline, stuck->from_ns,
                      IF(*place, "For %s, %s", str_span(length_ns), place));

@@ -228,6 +228,27 @@ def nobody_elected(ctx, why):
     return is_true and any(before["leader"] and not after["leader"] for before, after in ctx.changes())
 
 
+def next_clean_leader(ctx):
+    """Returns the next leader after the current row, unless there is none or its election is unclean."""
+    later = [one for one in ctx.trace.find("partition_changed", ctx.at.high, partition=ctx.partition) if one["leader"]]
+    return later[0]["leader"] if later and later[0]["why"] not in ("unclean", "forced") else None
+
+
+@checks(r"Only <ns> (?:was|were) eligible to lead")
+def only_eligible(ctx, brokers):
+    """The trace has no ELR. So checks that these include the last ISR, and the next leader of a clean election."""
+    return next_clean_leader(ctx) in {None, *brokers} and any(
+        before["leader"] and not after["leader"] and set(after["isr"] or before["isr"]) <= brokers
+        for before, after in ctx.changes())
+
+
+@checks(r"<ns> left the eligible leader replicas \(ELR\)(?: after <w>)?")
+def left_elr(ctx, brokers, why):
+    return any(not before["leader"] and not after["leader"] and not brokers & set(after["isr"])
+               for before, after in ctx.changes()) and (
+        why is None or all(ctx.trace.find("crashed", 0, ctx.at.high, node=broker) for broker in brokers))
+
+
 @checks("The ISR became empty")
 def isr_emptied(ctx):
     return any(before["isr"] and not after["isr"] for before, after in ctx.changes())

@@ -265,13 +265,29 @@ static void open_end_section(const struct explain *explain)
     section(explain, "NO LEADER AT THE END", lines);
 }
 
+/* Returns the story of the partition whose lost records violated a safety rule, if any. */
+static struct story story_of_violation(const struct explain *explain)
+{
+    const struct records_lost *lost = largest_loss_of_records(explain);
+    const struct cluster_state *cluster = explain->cluster;
+    if (!cluster->stream->judge.broken || !lost || lost->at_ns != cluster->stream->judge.at_ns)
+        return (struct story){0};
+    const struct story story = partition_story(explain);
+    return story.is_of_verdict ? story : (struct story){0};
+}
+
 /* What is worst comes first, and what would have helped against it next. */
 static void all_of_it(const struct explain *explain, const struct advice *advice)
 {
+    const struct story story = story_of_violation(explain);
     head(explain, advice);
     if (explain->cluster->stream->blamed.node) {
         DOC_SECTION(explain->page.doc, "HOW THE RULE WAS BROKEN");
         page_blamed_answer(&explain->page);
+    } else if (is_brief(explain) && story.found &&
+               explain->page.scenario->elector == &elector_kraft) {
+        /* Kafka's rules are known, so the faults explain more than the messages do. */
+        story_section(explain, &story);
     } else {
         section(explain, "HOW THE RULE WAS BROKEN", violation_lines(explain));
     }
