@@ -143,7 +143,7 @@ holds "the ISR cannot shrink without a controller" \
     said 'lost its controller.* 12[0-9][.0-9]* s n[5-7] became the controller.* 1[23][0-9][.0-9]* s [^:]*ISR shrank'
 holds "controllers that came back are not to be removed" lacks 'remove-controller'
 apart explain '{"at": "20s", "do": "stop", "node": "leader"}'
-holds "a controller that is stopped has not crashed" said 'was shut down'
+holds "a controller that is stopped has not crashed" said 'got SIGTERM and resigned'
 apart run '{"at": "138s", "do": "crash", "node": "n1", "power": true}'
 holds "records that followers hold are not lost when the run ends before the failover" said 'unknown, 0 lost'
 # A shutdown times out after 5 minutes, during which the brokers keep taking records.
