@@ -28,6 +28,7 @@ HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader"
          "had many failed requests": "requests-failed", "had records that a producer gave up on": "records-dropped",
          "ended with a replica that did not rejoin the ISR": "replica-out-of-sync",
          "had an operator action that never completed": "step-unfinished",
+         "had followers that did not catch up or apply entries": "followers-behind",
          "had a fault that never fired": "fault-not-fired"}
 HARM = f"({'|'.join(HARMS)})"
 ENDLESS = {"no-leader", "partitions-down", "clients-unserved"}
@@ -53,7 +54,7 @@ INSTRUCTIONS = {
     "(shorten|lengthen) the clients' request|give the clients a request": r"clients\[\d+\]\S*timeout=",
     r"restart \S+.* of downtime|start .* together with": r"\.for=|\.start=", "stop the faulty node": r'"do": "crash"', "leave out": r"\]=null",
     "fix the (network|path)|give the servers enough|use faster": r"for=0s|=null|network\.|disk\.|step=",
-    "keep the disks from filling": r"for=0s|=null",
+    "keep the clocks": r"for=0s|=null|drift_ppm=0", "keep the disks from filling": r"for=0s|=null",
     "take one step at a time": r'\.(at|every)=|"at"', "stop servers with SIGTERM": r"\.do=stop",
     "transfer leadership": r"transfer|hands_over|\.to=", "turn pre-vote on": r"pre_vote=true",
     "turn check-quorum on": r"check_quorum=true", "upgrade to": r"cluster\.raft\.", r"run \d+ ": r"cluster\.nodes=",
@@ -321,10 +322,19 @@ def causes_with_companions(case: Case, entry: Entry, necessary: str, others: str
     return all_known([causes(case, entry, necessary), min(share_of_harm(case, kept), default=0) < 0.9, *named])
 
 
-@claim(r"^(?:No other fault is needed|Without the latter, .* have had the same effect)\.$")
+@claim(r"^(?:No other fault is needed|Without the latter, .* have had a similar effect)\.$")
 def no_other_fault(case: Case, entry: Entry) -> bool | None:
     necessary, others = (named_paths(case, part) for part in entry.text.split(", together with "))
     return all_known([is_enough(case, [*necessary, path]) for path in others])
+
+
+@claim(r"^The clients' longest wait was made longer by (.*)\.$")
+def aggravating(case: Case, _: Entry, listed: str) -> bool | None:
+    def lengthens_wait(path: str | None) -> bool:
+        return any(metric(case.run(case.base + (f"{path}=null",), offset), "client.wait_ms")
+                   < 0.9 * metric(case.run(case.base, offset), "client.wait_ms") for offset in range(2))
+    named = [is_named_fault(case, phrase, int(line)) for phrase, line in re.findall(r"the ([^()]*) \(line (\d+)", listed)]
+    return all_known([*named, *(path is not None and lengthens_wait(path) for path in named_paths(case, listed))])
 
 
 @claim(r"^None of them does as much harm alone, and ")

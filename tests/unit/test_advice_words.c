@@ -65,7 +65,7 @@ static const struct {
     {{OUTAGE, .needs_faults = true, CAUSES("the faults", "y"), .sufficient = ONE("x")},
      "Cause: y, together with x. ... !the faults ... !Avoiding"},
     {{OUTAGE, CAUSES("x"), .sufficient = {(const char *[]){"y", "z"}, 2}},
-     "Cause: x, together with y. Without the latter, z would have had the same effect."},
+     "Cause: x, together with y. Without the latter, z would have had a similar effect."},
     {{OUTAGE, CAUSES("x"), .needs_several = true}, "x, together with several other faults."},
     {{OUTAGE, .needs_no_fault = true}, "also occurs without them"},
     {{OUTAGE}, "could not trace"},

@@ -49,6 +49,11 @@ struct advice {
      * other fault that does, when it is added to them. `needs_several`: no single one does. */
     struct strs sufficient;
     bool needs_several;
+    /* Set only if the necessary faults do reproduce the problem: each other fault without which
+     * clients wait much less. */
+    struct strs aggravating;
+    /* The paths of the entries that matter only because they kept another entry from helping */
+    struct strs incidental;
     /* The removal of each named fault that no advised fix removes. These are measured, but not
      * advised: nobody chooses to have a crash. */
     struct fixes preventions;
@@ -85,6 +90,9 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
 /* Rates a fix by comparing runs of the same seeds with and without it (judge.c). */
 struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
                             const struct fix *fix);
+/* Returns `before`, with an amount that can be compared with that of `after`. */
+struct score comparable_baseline(const struct goal *goal, const struct score *before,
+                                 const struct score *after);
 /* Says whether luck could explain the gain of a fix, by a paired sign test at 2.5 %. */
 enum gain_evidence { EVIDENCE_TOO_FEW_RUNS, EVIDENCE_CHANCE, EVIDENCE_CONFIRMED };
 enum gain_evidence evidence_of(const struct fix_result *judgement);

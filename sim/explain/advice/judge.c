@@ -175,6 +175,18 @@ enum gain_evidence evidence_of(const struct fix_result *judgement)
     return sign_test_rejects(0, judgement->harmed, tail) ? EVIDENCE_CHANCE : EVIDENCE_TOO_FEW_RUNS;
 }
 
+struct score comparable_baseline(const struct goal *goal, const struct score *before,
+                                 const struct score *after)
+{
+    /* Without this harm, a run's amount is its longest wait. That may be a different wait, which is
+     * longer than the harm, and which the run without the fix has too. */
+    struct score baseline = *before;
+    if (goal->harm == HARM_client_outage && !harms_have(after->harms, goal->harm) &&
+        after->amount > before->amount)
+        baseline.amount = max_u64(before->amount, before->wait_ns);
+    return baseline;
+}
+
 struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
                             const struct fix *fix)
 {
@@ -184,7 +196,9 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     struct sums sums = {0};
     uint32_t count = before->tried < after->tried ? before->tried : after->tried, unlike = 0;
     for (uint32_t i = 0; i < count; i++) {
-        const struct score *const scores[] = {&before->scores[i], &after->scores[i]};
+        const struct score baseline =
+            comparable_baseline(goal, &before->scores[i], &after->scores[i]);
+        const struct score *const scores[] = {&baseline, &after->scores[i]};
         bool same_faults = scores[1]->seen.fired >= scores[0]->seen.fired ||
                            !scores[1]->seen.skipped || broke_safety_rule(scores[1]) ||
                            fix->traits & REMOVES_FAULTS;

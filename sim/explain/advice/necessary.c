@@ -18,12 +18,11 @@ static bool is_harmless_in_all_runs(const struct trial_variant *variant)
 
 /* Reruns the scenario with one fault or one of its target nodes left out, as `variant` says.
  * Returns true if the harm disappears. */
-static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant variant,
+static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant *variant,
                                     uint64_t budget)
 {
-    struct fix fix = {.variant = variant, .traits = REMOVES_FAULTS | MOVES_LEADER};
-    struct trial_variant *const variants[] = {&fix.variant};
-    run_variants_against_baseline(&advice->trials, variants, 1, &advice->before, budget);
+    run_variants_against_baseline(&advice->trials, &variant, 1, &advice->before, budget);
+    const struct fix fix = {.variant = *variant, .traits = REMOVES_FAULTS | MOVES_LEADER};
     advice->partly_known |= !fix.variant.scores->decided;
     struct fix_result judgement = judge_fix(&advice->trials, &advice->before, &fix);
     /* The harm does not count as gone while a more serious harm remains, because the serious harm
@@ -51,28 +50,31 @@ static struct raft_set necessary_nodes(struct advice *advice, const struct deed 
         raft_set_remove(&others, id);
         fix_set(&fewer, "%s.node=%s", timeline_entry_path(scenario, entry),
                 node_list_json(scenario, &others));
-        if (is_harm_gone_in_variant(advice, fewer.variant, budget))
+        if (is_harm_gone_in_variant(advice, &fewer.variant, budget))
             raft_set_add(&necessary, id);
     }
     return necessary;
 }
+
+static const struct fix_kind leave_out = {EFFORT_FORGO, REMOVES_FAULTS | MOVES_LEADER,
+                                          .does = "Leave out an operation",
+                                          .price = "you lose what the operation was meant for"};
+
+#define EFFECTS_OF_REQUESTS                                                                        \
+    (EFFECTS_ON_MEMBERS | EFFECT(TRANSFERS) | EFFECT(REASSIGNS) | EFFECT(ELECTS))
 
 /* Proposes to undo a timeline entry that is named as a `cause`. An operator's request that the
  * cluster can do without is left out, and any other fault is prevented. */
 static void propose_undoing_cause(struct advice *advice, const struct item *entry,
                                   const char *cause)
 {
-    static const struct fix_kind kind = {EFFORT_FORGO, REMOVES_FAULTS | MOVES_LEADER,
-                                         .does = "Leave out an operation",
-                                         .price = "you lose what the operation was meant for"};
     if (advice->is_ordinary_failover)
         return;
-    if (!action_does(entry->action,
-                     EFFECTS_ON_MEMBERS | EFFECT(TRANSFERS) | EFFECT(REASSIGNS) | EFFECT(ELECTS))) {
+    if (!action_does(entry->action, EFFECTS_OF_REQUESTS)) {
         propose_preventing_fault(&advice->preventions, entry, cause);
         return;
     }
-    struct fix *fix = fix_add(&advice->undoings, &kind);
+    struct fix *fix = fix_add(&advice->undoings, &leave_out);
     fix_set(fix, "%s=null", timeline_entry_path(&advice->scenario, entry));
     fix->does = str("Leave out %s", cause);
     fix->undone = name_hash(entry->id);
@@ -120,8 +122,8 @@ static bool reproduces_problem(const struct advice *advice, const struct score *
            score->amount >= before->amount - before->amount / 3;
 }
 
-/* Returns true if the `kept` faults alone do clearly less harm. Other seeds must agree, because
- * leaving out any fault also changes the run's random numbers. */
+/* Returns true if the `kept` faults alone do clearly less harm. Most other seeds must agree,
+ * because leaving out any fault also changes the run's random numbers. */
 static bool are_too_few_faults(struct advice *advice, const bool *kept)
 {
     struct fix alone = {.variant = {.without = WITHOUT_ANY_FAULT, .kept = kept},
@@ -130,7 +132,8 @@ static bool are_too_few_faults(struct advice *advice, const bool *kept)
     if (!alone.variant.scores->decided || reproduces_problem(advice, alone.variant.scores))
         return false;
     trials_run(&advice->trials, &alone.variant, advice->before.tried);
-    return judge_fix(&advice->trials, &advice->before, &alone).level != LEVEL_SAME;
+    const struct fix_result result = judge_fix(&advice->trials, &advice->before, &alone);
+    return result.level != LEVEL_SAME && (!result.pairs || result.wins * 2 > result.pairs);
 }
 
 /* Returns true if the other `kept` faults do as much harm without this entry. It then matters only
@@ -145,24 +148,66 @@ static bool is_harm_the_same_without(struct advice *advice, bool *kept, uint32_t
            !falls_by_a_tenth(advice->before.scores->amount, rest.scores->amount);
 }
 
+/* Returns true if the harm is an outage, and the variant shortens the clients' longest wait: by a
+ * quarter on this seed, and noticeably on most of the others. */
+static bool shortens_wait(const struct advice *advice, const struct trial_variant *variant)
+{
+    const uint32_t outages = HARM_BIT(long_outage) | HARM_BIT(client_outage);
+    const struct score *before = advice->before.scores, *after = variant->scores;
+    uint32_t shorter = 0;
+    for (uint32_t i = 1; i < variant->tried; i++)
+        shorter +=
+            after[i].decided && falls_by_a_tenth(before[i].client_wait_ns, after[i].client_wait_ns);
+    return harms_have(outages, advice->trials.goal.harm) && shorter * 2 >= variant->tried &&
+           after->decided && after->client_wait_ns < before->client_wait_ns / 4 * 3;
+}
+
+/* If each of several entries completes the cause, only removing them all can help. Proposes that if
+ * they are an operator's requests and shutdowns. */
+static void propose_undoing_sufficient_faults(struct advice *advice, const bool *is_sufficient)
+{
+    const struct scenario *scenario = &advice->scenario;
+    struct fix all = {0};
+    bool any_request = false;
+    /* Go backwards, because removing an entry shifts the later ones. */
+    for (uint32_t i = scenario->item_count; i-- > 0;) {
+        const struct item *entry = &scenario->items[i];
+        if (!is_sufficient[i])
+            continue;
+        if (!action_does(entry->action, EFFECTS_OF_REQUESTS | EFFECT(SHUTS_DOWN)))
+            return;
+        any_request |= action_does(entry->action, EFFECTS_OF_REQUESTS);
+        fix_set(&all, "%s=null", timeline_entry_path(scenario, entry));
+    }
+    if (!any_request || advice->sufficient.count < 2)
+        return;
+    struct fix *fix = fix_add(&advice->undoings, &leave_out);
+    fix->variant = all.variant;
+    fix->does = str("Leave out %s", strs_and(advice->sufficient));
+    fix->undone = name_hash(fix->does);
+}
+
 /* Reruns this seed with the `kept` faults and each of the `others` in turn. `others` has the first
  * fault of each entry, in the order of time, and ends with NULL. */
 static void find_sufficient_faults(const struct explain *explain, struct advice *advice, bool *kept,
                                    const struct deed *const *others, uint64_t budget)
 {
     bool all_tested = true;
-    for (; *others; others++) {
+    bool *is_sufficient = allocate(advice->scenario.item_count, sizeof *is_sufficient);
+    for (; *others && advice->trials.spent < budget; others++) {
         struct trial_variant alone = {.without = WITHOUT_ANY_FAULT, .kept = kept};
-        if (advice->trials.spent >= budget)
-            return;
         kept[(*others)->item] = true;
         trials_run(&advice->trials, &alone, 1);
         kept[(*others)->item] = false;
         all_tested &= alone.scores->decided;
-        if (alone.scores->decided && reproduces_problem(advice, alone.scores))
-            name_as_cause(explain, advice, *others, "", &advice->sufficient);
+        if (!alone.scores->decided || !reproduces_problem(advice, alone.scores))
+            continue;
+        is_sufficient[(*others)->item] = true;
+        name_as_cause(explain, advice, *others, "", &advice->sufficient);
     }
-    advice->needs_several = all_tested && !advice->sufficient.count;
+    advice->needs_several = all_tested && !*others && !advice->sufficient.count;
+    propose_undoing_sufficient_faults(advice, is_sufficient);
+    free(is_sufficient);
 }
 
 /* Tests whether the harm disappears without any faults. */
@@ -185,6 +230,7 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
     const struct fault_query any = {0};
     bool *seen = allocate(scenario->item_count, sizeof *seen), any_fault = false;
     bool *kept = allocate(scenario->item_count, sizeof *kept);
+    bool *aggravates = allocate(scenario->item_count, sizeof *aggravates); /* of `others` */
     const struct deed **others = allocate(scenario->item_count + 1, sizeof(const struct deed *));
     const struct deed **needed = allocate(scenario->item_count, sizeof(const struct deed *));
     uint32_t other_count = 0, needed_count = 0;
@@ -203,17 +249,20 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
         if (stages)
             continue;
         seen[fault->item] = any_fault = true;
-        if (is_harm_gone_in_variant(advice, (struct trial_variant){.without = fault->item + 1},
-                                    budget)) {
+        struct trial_variant without = {.without = fault->item + 1};
+        if (is_harm_gone_in_variant(advice, &without, budget)) {
             needed[needed_count++] = fault;
         } else if (!is_setup_entry(entry) && fault->action != entry->action->as_repair) {
             kept[fault->item] = false;
+            aggravates[other_count] = shortens_wait(advice, &without);
             others[other_count++] = fault;
         }
     }
     for (uint32_t i = 0, left = needed_count; i < needed_count; i++) {
         if (other_count && left > 1 && is_harm_the_same_without(advice, kept, needed[i]->item)) {
             kept[needed[i]->item] = false;
+            strs_add(&advice->incidental,
+                     timeline_entry_path(scenario, &scenario->items[needed[i]->item]));
             left--;
         } else {
             add_necessary_fault(explain, advice, needed[i], budget);
@@ -221,9 +270,15 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
     }
     if (!advice->necessary.count)
         rerun_without_faults(advice, any_fault);
-    if (other_count && !advice->is_ordinary_failover && !advice->partly_known &&
-        (advice->necessary.count ? are_too_few_faults(advice, kept) : advice->needs_faults))
-        find_sufficient_faults(explain, advice, kept, others, 2 * budget);
+    if (other_count && !advice->is_ordinary_failover && !advice->partly_known) {
+        if (advice->necessary.count ? are_too_few_faults(advice, kept) : advice->needs_faults)
+            find_sufficient_faults(explain, advice, kept, others, 2 * budget);
+        else
+            for (uint32_t i = 0; advice->necessary.count && i < other_count; i++)
+                if (aggravates[i])
+                    name_as_cause(explain, advice, others[i], "", &advice->aggravating);
+    }
+    free(aggravates);
     free(seen);
     free(kept);
     free((void *)others);

@@ -7,6 +7,7 @@
 
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
+#include "sim/explain/long_wait.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
 #include "sim/study/batch/batch.h"
@@ -119,24 +120,44 @@ static bool reproduces_original_problem(const struct run *run, const struct goal
            !score_of(run, &goal).ordinary;
 }
 
-/* Builds a shorter variant of a long scenario, so that reruns are cheaper. It ends 60 election
- * timeouts after the last fault or the first few leader losses, whichever is later. Returns false
- * if that would save little. */
-static bool make_shortened_variant(const struct search *search, struct trial_variant *shorter)
+/* Builds a shorter variant of a long scenario, so that reruns are cheaper. It ends `timeouts`
+ * election timeouts after `end_ns`, the last fault or the first few leader losses, whichever is
+ * later. Returns false if that would save little. */
+static bool make_shortened_variant(const struct search *search, uint64_t end_ns, uint64_t timeouts,
+                                   struct trial_variant *shorter)
 {
-    enum { LOSSES = 3, TIMEOUTS = 60, SHARE = 200 };
+    enum { LOSSES = 3, SHARE = 200 };
     const struct run *original = search->explain->run;
     const struct page *page = &search->explain->page;
-    uint64_t end_ns = page->episodes[min_u64(LOSSES, page->episode_count - 1)].begin_ns;
+    end_ns = max_u64(end_ns, page->episodes[min_u64(LOSSES, page->episode_count - 1)].begin_ns);
     for (const struct deed *fault = NULL;
          (fault = fault_next(original->cluster, &(struct fault_query){0}, fault));)
         if (!original->scenario->items[fault->item].chaos)
             end_ns = max_u64(end_ns,
                              fault_end_ns(fault) < NS_MAX ? fault_end_ns(fault) : fault->began_ns);
-    end_ns = round_up(end_ns + TIMEOUTS * longest_timeout_ns(original->scenario), 2);
+    end_ns = round_up(end_ns + timeouts * longest_timeout_ns(original->scenario), 2);
     if (run_cost(original) < search->budget / SHARE || end_ns * 2 > original->duration_ns)
         return false;
     variant_add_override(shorter, "duration=%s", duration_write(end_ns).text);
+    return true;
+}
+
+/* Bases the advice on the beginning of a long run, if that reproduces the problem. A run for which
+ * even a minimal search would exceed the budget may also end soon after the clients' longest wait.
+ * That at least halves the run, so half the budget then pays for as many reruns. */
+static bool try_basing_advice_on_beginning(struct search *search)
+{
+    enum { TIMEOUTS = 60, FEW_TIMEOUTS = 5, RUNS_OF_MINIMAL_SEARCH = 24 };
+    const struct run *original = search->explain->run;
+    const struct service_wait *wait = longest_unexplained_wait(original);
+    struct trial_variant shorter = {0};
+    if (make_shortened_variant(search, 0, TIMEOUTS, &shorter))
+        return try_basing_advice_on(search, shorter, reproduces_original_problem);
+    if (!wait || run_cost(original) < search->budget / RUNS_OF_MINIMAL_SEARCH ||
+        !make_shortened_variant(search, wait->to_ns, FEW_TIMEOUTS, &shorter) ||
+        !try_basing_advice_on(search, shorter, reproduces_original_problem))
+        return false;
+    search->budget /= 2;
     return true;
 }
 
@@ -157,10 +178,9 @@ static bool choose_run_to_advise_on(struct search *search)
 {
     const struct run *original = search->explain->run;
     const struct goal goal = search->goal;
-    struct trial_variant probe = {0}, fault_free = {0}, shorter = {0};
+    struct trial_variant probe = {0}, fault_free = {0};
     enum subject *subject = &search->advice->subject;
-    if (goal.gauge != GAUGE_NOTHING && make_shortened_variant(search, &shorter) &&
-        try_basing_advice_on(search, shorter, reproduces_original_problem))
+    if (goal.gauge != GAUGE_NOTHING && try_basing_advice_on_beginning(search))
         *subject = SUBJECT_BEGINNING;
     else if (goal.harm == HARM_COUNT && original->scenario->duration_given &&
              run_cost(original) < search->budget / RUNS_LEAST &&
@@ -233,6 +253,19 @@ static bool shortens_timeout_too_much(struct advice *advice, const struct fix *f
     return why != NULL;
 }
 
+/* Returns true if the fix only changes a fault that is no cause, but held up a helpful operation.
+ * Such a fix helps only if that operation happens to be in progress next time too. */
+static bool changes_only_incidental_faults(const struct advice *advice, const struct fix *fix)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < fix->variant.sets.count; i++)
+        for (size_t k = 0; k < advice->incidental.count; k++) {
+            const char *path = advice->incidental.items[k];
+            count += strncmp(fix->variant.sets.items[i], path, strlen(path)) == 0;
+        }
+    return count && count == fix->variant.sets.count;
+}
+
 /* Returns true if the fix is not worth a rerun. Only a harm justifies giving up a
  * protection, and an ordinary failover is no reason to remove its fault or a server. Shorter
  * timeouts are skipped if they are risky, or if a running leader was already deposed with the
@@ -242,6 +275,7 @@ static bool should_skip_fix(struct advice *advice, const struct fix *fix)
     return (advice->trials.goal.harm == HARM_COUNT && fix->effort == EFFORT_RISKY) ||
            (advice->is_ordinary_failover && fix->traits & (REMOVES_FAULTS | LOSES_SERVER) &&
             !fix->condition) ||
+           changes_only_incidental_faults(advice, fix) ||
            shortens_timeout_too_much(advice, fix, true) ||
            (fix->shortens && advice->before.scores[0].deposed);
 }
@@ -390,7 +424,8 @@ static bool reduces_harm(const struct advice *advice, const struct fix *fix)
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     bool gone = judgement->level == LEVEL_GONE;
     if (judgement->level == LEVEL_SAME || judgement->single_voter || judgement->other_faults ||
-        adds_more_serious_harm(after, before) || after->amount > before->amount)
+        adds_more_serious_harm(after, before) ||
+        after->amount > comparable_baseline(&advice->trials.goal, before, after).amount)
         return false;
     if (advice->trials.goal.harm == HARM_safety)
         return judgement->better >= min_u64(BROKEN_LEAST, advice->trials.count / 2);

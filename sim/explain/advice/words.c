@@ -40,7 +40,7 @@ static const char *sufficient_causes_text(const struct advice *advice)
     for (size_t i = 1; i < any.count; i++)
         strs_add(&later, any.items[i]);
     return SENTENCES(str("Cause: %s, together with %s.", strs_and(all), any.items[0]),
-                     later.count ? str("Without the latter, %s would %shave had the same effect.",
+                     later.count ? str("Without the latter, %s would %shave had a similar effect.",
                                        strs_and(later), IF(later.count > 1, "each "))
                                  : "No other fault is needed.");
 }
@@ -80,7 +80,10 @@ const char *necessary_causes_text(const struct advice *advice)
                         "raftsim added a client that waits for its writes, and found a problem "
                         "that this run does not show."),
                      IF(advice->subject == SUBJECT_FAULT_FREE, "%s.", fault_free_run_text(advice)),
-                     causes_text(advice));
+                     causes_text(advice),
+                     IF(advice->aggravating.count,
+                        "The clients' longest wait was made longer by %s.",
+                        strs_and(advice->aggravating)));
 }
 
 const char *cause_paragraph(const struct explain *explain, const struct advice *advice)
@@ -170,8 +173,9 @@ static const char *fix_effect_text(const struct advice *advice, const struct fix
         return str("With %s, the run no longer ends in an outage.", changes_phrase(fix));
     if (ends_in_outage(goal, after))
         return "This run still ends in an outage.";
+    const struct score baseline = comparable_baseline(goal, before, after);
     return str("In this run, %s goes from %s to %s%s.", quantity_name(advice),
-               quantity_to_reduce_text(goal, before), quantity_to_reduce_text(goal, after),
+               quantity_to_reduce_text(goal, &baseline), quantity_to_reduce_text(goal, after),
                IF(after->terms != before->terms && goal->gauge != GAUGE_TERMS,
                   ", with %s instead of %u",
                   str_counted(after->terms, translate_raft_terms(&advice->scenario, "term").text),
@@ -339,8 +343,10 @@ static const char *quantity_label(const struct advice *advice)
 /* Returns the fix's gain in this run, or the median gain if only the other runs show one. */
 static const char *gain_text(const struct advice *advice, const struct fix *fix)
 {
-    const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct goal *goal = &advice->trials.goal;
+    const struct score *after = fix->variant.scores;
+    const struct score baseline = comparable_baseline(goal, advice->before.scores, after);
+    const struct score *before = &baseline;
     const struct fix_result *judgement = &fix->judgement;
     if (!judgement->other_roles) {
         if (is_gain_a_shorter_wait(advice, fix))
