@@ -28,6 +28,7 @@ HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader"
          "had many failed requests": "requests-failed", "had records that a producer gave up on": "records-dropped",
          "ended with a replica that did not rejoin the ISR": "replica-out-of-sync",
          "had an operator action that never completed": "step-unfinished",
+         "had followers that did not catch up or apply entries": "followers-behind",
          "had a fault that never fired": "fault-not-fired"}
 HARM = f"({'|'.join(HARMS)})"
 ENDLESS = {"no-leader", "partitions-down", "clients-unserved"}
@@ -53,7 +54,7 @@ INSTRUCTIONS = {
     "(shorten|lengthen) the clients' request|give the clients a request": r"clients\[\d+\]\S*timeout=",
     r"restart \S+.* of downtime|start .* together with": r"\.for=|\.start=", "stop the faulty node": r'"do": "crash"', "leave out": r"\]=null",
     "fix the (network|path)|give the servers enough|use faster": r"for=0s|=null|network\.|disk\.|step=",
-    "keep the disks from filling": r"for=0s|=null",
+    "keep the clocks": r"for=0s|=null|drift_ppm=0", "keep the disks from filling": r"for=0s|=null",
     "take one step at a time": r'\.(at|every)=|"at"', "stop servers with SIGTERM": r"\.do=stop",
     "transfer leadership": r"transfer|hands_over|\.to=", "turn pre-vote on": r"pre_vote=true",
     "turn check-quorum on": r"check_quorum=true", "upgrade to": r"cluster\.raft\.", r"run \d+ ": r"cluster\.nodes=",
@@ -184,7 +185,8 @@ class Case:
             entry.sets = values_of(shlex.split(command["text"]), "--set")
         if entry.sets is None:
             named = [fix for fix in self.explained["advice"] if not fix["helps"] and all(
-                re.split(r": |\. | \(", part)[0][1:] in entry.text for part in fix["does"].split("In addition, "))]
+                re.split(r": |\. | \(", re.sub(r"^If [^,]*, ", "", part))[0][1:] in entry.text
+                for part in fix["does"].split("In addition, "))]
             entry.sets = self.base + tuple(max(named, key=lambda fix: "In addition" in fix["does"])["set"])
         return entry.sets
 
@@ -320,10 +322,19 @@ def causes_with_companions(case: Case, entry: Entry, necessary: str, others: str
     return all_known([causes(case, entry, necessary), min(share_of_harm(case, kept), default=0) < 0.9, *named])
 
 
-@claim(r"^(?:No other fault is needed|Without the latter, .* have had the same effect)\.$")
+@claim(r"^(?:No other fault is needed|Without the latter, .* have had a similar effect)\.$")
 def no_other_fault(case: Case, entry: Entry) -> bool | None:
     necessary, others = (named_paths(case, part) for part in entry.text.split(", together with "))
     return all_known([is_enough(case, [*necessary, path]) for path in others])
+
+
+@claim(r"^The clients' longest wait was made longer by (.*)\.$")
+def aggravating(case: Case, _: Entry, listed: str) -> bool | None:
+    def lengthens_wait(path: str | None) -> bool:
+        return any(metric(case.run(case.base + (f"{path}=null",), offset), "client.wait_ms")
+                   < 0.9 * metric(case.run(case.base, offset), "client.wait_ms") for offset in range(2))
+    named = [is_named_fault(case, phrase, int(line)) for phrase, line in re.findall(r"the ([^()]*) \(line (\d+)", listed)]
+    return all_known([*named, *(path is not None and lengthens_wait(path) for path in named_paths(case, listed))])
 
 
 @claim(r"^None of them does as much harm alone, and ")
@@ -537,6 +548,14 @@ def no_fix(case: Case, _: Entry) -> bool:
 @claim(r"^No setting that raftsim tried helped without a drawback\.$")
 def no_setting(case: Case, _: Entry) -> bool:
     return all(fix.heading == "Remove the cause:" for fix in case.fixes)
+
+
+@claim(rf'^A timeout of {FIGURE} would be too short, because the scenario\'s "pause" fault delayed heartbeats by {FIGURE}\.$')
+def pause_delayed_heartbeats(case: Case, _: Entry, _timeout: str, delay: str) -> bool | None:
+    """Checks only that a pause lasted that long."""
+    lengths = [re.fullmatch(r"([\d.]+)(m?s)", str(one.get("for"))) for one in case.tree.get("timeline", []) if one["do"] == "pause"]
+    number, unit = delay.split()
+    return any(found and float(found[1]) * UNITS[found[2]] >= float(number) * UNITS[unit] for found in lengths) or None
 
 
 @claim(r"^Th(?:ese changes|is change) did not help: (.*)\.$")
