@@ -89,7 +89,7 @@ static struct noted *note(struct cluster_state *cluster, struct hindrance_place 
     return noted;
 }
 
-bool hindrance_lasts(const struct cluster_state *cluster, struct hindrance_place place)
+static bool hindrance_lasts(const struct cluster_state *cluster, struct hindrance_place place)
 {
     const struct noted *latest = latest_in(cluster, place);
     return latest && latest->to_ns == NS_MAX;
@@ -115,6 +115,35 @@ void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place
     /* A delay within an earlier one that is at least as long tells nothing new. */
     if (!latest || latest->to_ns <= cluster->now_ns || latest->to_ns - latest->from_ns < delay_ns)
         note(cluster, place, min_u64(cluster->now_ns + delay_ns, NS_MAX));
+}
+
+static bool is_between_nodes(const struct raft_message *message)
+{
+    return message->from && message->to &&
+           !((RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT) >> message->kind & 1);
+}
+
+static struct hindrance_place link_of(const struct deed *fault, const struct raft_message *message)
+{
+    return (struct hindrance_place){fault, HINDRANCE_LINK, message->from, message->to};
+}
+
+void hindrance_message_delayed(struct cluster_state *cluster, const struct deed *fault,
+                               const struct raft_message *message, uint64_t delay_ns)
+{
+    if (delay_ns >= noticeable_by_any_leader_ns(cluster) && is_between_nodes(message))
+        hindrance_delay(cluster, link_of(fault, message), delay_ns);
+}
+
+void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
+                               const struct raft_message *message, bool stopped)
+{
+    if (!is_between_nodes(message))
+        return;
+    if (stopped)
+        hindrance_begin(cluster, link_of(fault, message));
+    else
+        hindrance_end(cluster, link_of(fault, message));
 }
 
 void hindrance_work(struct cluster_state *cluster, struct hindrance_place place, uint64_t cost_ns)

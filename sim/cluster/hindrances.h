@@ -1,6 +1,6 @@
-/* What the faults of a run have really held up, and for how long: a node, or the messages on a
- * link. The world notes each hindrance where the fault takes effect. Hindrances are not hashed, and
- * nothing is noted before a run's first fault.
+/* What the faults and the hardware of a run have really held up, and for how long: a node, or the
+ * messages on a link. The world notes each hindrance where it takes effect. Hindrances are not
+ * hashed, and nothing is noted before a run's first fault.
  *
  * On real processes, the kernel delays and drops the packets, unseen. Such a fault is assumed to
  * hold up its links just long enough to be noticed, so any hindrance that was seen is longer. */
@@ -36,10 +36,15 @@ void hindrances_close(struct cluster_state *cluster);
 /* A hindrance lasts from its first hindrance_begin until hindrance_end, or until its fault ends. */
 void hindrance_begin(struct cluster_state *cluster, struct hindrance_place place);
 void hindrance_end(struct cluster_state *cluster, struct hindrance_place place);
-bool hindrance_lasts(const struct cluster_state *cluster, struct hindrance_place place);
 /* Notes that a message or write takes this long from now. */
 void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place,
                      uint64_t delay_ns);
+/* Notes what a fault, or the network itself if `fault` is NULL, does to a message between nodes. A
+ * message that is lost or held holds up its link until the next one gets through. */
+void hindrance_message_delayed(struct cluster_state *cluster, const struct deed *fault,
+                               const struct raft_message *message, uint64_t delay_ns);
+void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
+                               const struct raft_message *message, bool stopped);
 /* Notes this much work, which queues behind the earlier work of the same fault. */
 void hindrance_work(struct cluster_state *cluster, struct hindrance_place place, uint64_t cost_ns);
 /* Notes a hindrance of this length that may come at any time while its fault lasts. */

@@ -542,6 +542,8 @@ DECISIONS(term_churn_begins_at_four_elections_or_ten_terms, churn)
 #define ALL_HICCUP THEN("5s", "slow", ON("all") HICCUP("3s", "0.002"))
 #define EVERY_15S(action, rest) CHAOS("'every': '15s', 'do': '" action "', " rest FOR("4s"))
 #define OFTEN(action, rest) CHAOS("'every': '5s', 'do': '" action "', " rest)
+#define NETWORK(keys) ", 'network': {" keys "}"
+#define BRIEF_PAUSES CHAOS("'every': '2s', 'do': 'pause', " ON("leader") FOR("200ms"))
 #define HARMLESS_DISKS THEN("6s", "disk-slow", ON("all") ", 'fsync': '2ms'")
 #define FLAP(node, down, up) AT("5s", "flap", ON(node) ", 'down': '" down "', 'up': '" up "'")
 #define N1_LEADS_AGAIN CHAOS("'every': '15s', 'do': 'transfer', 'to': 'n1'")
@@ -602,6 +604,21 @@ static const struct decision excuses[] = {
      ETCD("200s") CLIENTS(WRITER) ", 'disk': {'fsync': {'mixture': [[1, '1ms'], [0.01, '3s']]}}"
      LED("") OFTEN("disk-lie", ON("all") FOR("4s")),
      "term-churn: * | elections.unplanned: 0..3"},
+    {"nor does a brief pause excuse a lossy network",
+     ETCD("200s") NETWORK("'transport': 'tcp', 'loss': 0.3") LED("") BRIEF_PAUSES,
+     "term-churn: * | elections.unnecessary: 10..100"},
+    {"or its spikes of latency",
+     ETCD("200s") NETWORK("'transport': 'tcp', 'latency': {'mixture': [[1, '1ms'], [0.02, '3s']]}")
+     LED("") BRIEF_PAUSES,
+     "term-churn: * | elections.unnecessary: 20..100"},
+    {"or its lack of bandwidth",
+     ETCD("200s") NETWORK("'bandwidth': '2Mbit/s'")
+     CLIENTS("{'propose': {'every': '15s', 'size': '1MB'}}") LED("") BRIEF_PAUSES,
+     "term-churn: * | elections.unnecessary: 10..100"},
+    {"each pause excuses one on a slow and lossy network too",
+     ETCD("100s") NETWORK("'latency': '110ms', 'loss': 0.1") LED("")
+     EVERY_15S("pause", ON("leader")),
+     "leaders.count: 7 | elections.unnecessary: 0"},
     {"each restart of both followers excuses one",
      ETCD("100s") LED(HARMLESS_DISKS) EVERY_15S("crash", ON("followers")),
      "leaders.count: 7 | term-churn: none"},

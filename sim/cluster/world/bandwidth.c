@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/hindrances.h"
+
 static const struct row_type size_type = {.size = sizeof(uint32_t)};
 
 /* Clears the command sizes and the links' queues for a new run. */
@@ -94,5 +96,7 @@ bool bandwidth_enqueue(struct world *world, const struct raft_message *label, ui
         *queues[i].idle_ns = world->state.now_ns + wait_ns;
         fate->queued_ns = max_u64(fate->queued_ns, wait_ns);
     }
+    if (world->state.deed_count > 0)
+        hindrance_message_delayed(&world->state, NULL, label, fate->queued_ns);
     return true;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/hindrances.h"
 #include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/node.h"
@@ -160,10 +161,15 @@ static inline const struct link_class *class_of(const struct world *world, size_
     return world->links[link].class;
 }
 
-static inline bool is_lost_by_chance(const struct world *world, const struct link_class *class,
+static inline bool is_lost_by_chance(struct world *world, const struct link_class *class,
                                      const struct raft_message *label, uint64_t number)
 {
-    return class->loss && rng_chance(link_draw(world->loss_base, label, number), class->loss);
+    if (!class->loss)
+        return false;
+    bool lost = rng_chance(link_draw(world->loss_base, label, number), class->loss);
+    if (world->state.deed_count > 0)
+        hindrance_message_stopped(&world->state, NULL, label, lost);
+    return lost;
 }
 
 /* The message's number among those of its kind on its link. */
@@ -229,10 +235,14 @@ static bool decide_fate(struct world *world, const struct raft_message *label, s
     return !fate->cut && fate->copies > 0;
 }
 
-static inline uint64_t latency_ns(const struct world *world, const struct link_class *class,
+static inline uint64_t latency_ns(struct world *world, const struct link_class *class,
                                   const struct raft_message *label, uint64_t number)
 {
-    return distribution_sample(&class->latency, link_draw(world->latency_base, label, number));
+    uint64_t takes_ns =
+        distribution_sample(&class->latency, link_draw(world->latency_base, label, number));
+    if (world->state.deed_count > 0)
+        hindrance_message_delayed(&world->state, NULL, label, takes_ns);
+    return takes_ns;
 }
 
 /* The copy of a duplicate takes a time of its own: its draws are numbered apart. */

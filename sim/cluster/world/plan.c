@@ -215,24 +215,19 @@ void plan_observe(struct world *world, const struct record *record)
         world->until_met = world->stream.stopped = true;
 }
 
-/* Lets one fault act on a message. A fault that loses or keeps messages holds up their link until
- * it lets one through. */
+/* Lets one fault act on a message, and notes how that holds up the link. */
 static void apply_to_message(struct world *world, struct deed *fault,
                              const struct raft_message *message, struct fate *fate)
 {
     const uint64_t stops = EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES) | EFFECT(HOLDS_MESSAGES) |
                            EFFECT(BLOCKS_DIALS);
-    const struct hindrance_place link = {fault, HINDRANCE_LINK, message->from, message->to};
     uint64_t delay_ns = fate->delay_ns;
     fault->action->on_send(fault, message, fate);
-    if ((RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT) >> message->kind & 1)
-        return;
+    bool stopped = fate->copies == 0 || fate->held == fault->number + 1;
     if (!action_does(fault->action, stops))
-        hindrance_delay(&world->state, link, fate->delay_ns - delay_ns);
-    else if (fate->copies == 0 || fate->held == fault->number + 1)
-        hindrance_begin(&world->state, link);
-    else if (hindrance_lasts(&world->state, link) && fault_applies_to(fault, message, fate))
-        hindrance_end(&world->state, link);
+        hindrance_message_delayed(&world->state, fault, message, fate->delay_ns - delay_ns);
+    else if (stopped || fault_applies_to(fault, message, fate))
+        hindrance_message_stopped(&world->state, fault, message, stopped);
 }
 
 void plan_send(struct world *world, const struct raft_message *message, struct fate *fate)
