@@ -14,6 +14,7 @@ struct noted {
     uint32_t occurrence;
     uint16_t node, peer;
     uint8_t kind;
+    bool awaits_message; /* it ends with the next message that gets through */
 };
 
 struct hindrances {
@@ -140,10 +141,11 @@ void hindrance_message_stopped(struct cluster_state *cluster, const struct deed 
 {
     if (!is_between_nodes(message))
         return;
-    if (stopped)
-        hindrance_begin(cluster, link_of(fault, message));
-    else
-        hindrance_end(cluster, link_of(fault, message));
+    const struct hindrance_place link = link_of(fault, message);
+    if (!stopped)
+        hindrance_end(cluster, link);
+    else if (!hindrance_lasts(cluster, link))
+        note(cluster, link, NS_MAX)->awaits_message = true;
 }
 
 void hindrance_work(struct cluster_state *cluster, struct hindrance_place place, uint64_t cost_ns)
@@ -229,6 +231,9 @@ static void consider(const struct cluster_state *cluster, const struct noted *no
     if (noted->from_ns > during.to_ns || to_ns < during.from_ns ||
         (fault && action_changed(cluster, fault) == CHANGED_NOTHING))
         return;
+    /* Otherwise a message that is lost just before a pause or a cut would outlast that fault. */
+    if (noted->awaits_message)
+        to_ns = min_u64(to_ns, during.to_ns);
     struct hindrance hindrance = {
         .fault = fault,
         .kind = noted->kind,

@@ -81,7 +81,8 @@ struct longest_hindrances {
 };
 
 /* Considers the hindrances that were under way at some time `during`, without their time before
- * that. The down phases of a flap add up. The end of a process is longer than all else. */
+ * that. Lost and held messages do not count after it either. The down phases of a flap add up. The
+ * end of a process is longer than all else. */
 void find_longest_hindrances(const struct cluster_state *cluster, uint32_t leader,
                              struct timespan during, struct longest_hindrances *longest);
 void longest_hindrances_close(struct longest_hindrances *longest);

@@ -13,7 +13,8 @@ void rig_read(struct scenario *scenario, const char *plan)
 {
     struct text text = {0};
     struct error error;
-    text_add(&text, "{'network': {'latency': '1ms'}, %s}", plan);
+    text_add(&text, "{%s%s}", strstr(plan, "'network':") ? "" : "'network': {'latency': '1ms'}, ",
+             plan);
     *scenario = (struct scenario){0};
     bool ok = quoted_read(text_of(&text), scenario, &error);
     ck_assert_msg(ok, "%s", error.text);

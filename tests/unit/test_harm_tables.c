@@ -549,6 +549,7 @@ DECISIONS(term_churn_begins_at_four_elections_or_ten_terms, churn)
 #define N1_LEADS_AGAIN CHAOS("'every': '15s', 'do': 'transfer', 'to': 'n1'")
 #define REBALANCING(duration) \
     KAFKA_WITH(duration, "'partitions': 3", SESSIONS ", 'rebalance': '11s'")
+#define LOSSY_BROKER NETWORK("'links': [{'from': 'n1', 'to': 'n4', 'loss': 0.7}]")
 #define EVERY_35S(action) CHAOS("'every': '35s', 'do': '" action "', " ON("n1") FOR("14s"))
 
 static const struct decision excuses[] = {
@@ -654,7 +655,18 @@ static const struct decision excuses[] = {
      REBALANCING("600s")
      TIMELINE(AT("5s", "slow", ON("n1") HICCUP("12s", "0.003")) ", " FLAP("n1", "20ms", "10s")),
      "term-churn: t/0 had term churn *"},
-    {"a flapping one is excused, and so are the returns to the preferred leader",
+    {"a broker on a lossy link is not excused by brief cuts",
+     REBALANCING("900s") LOSSY_BROKER OFTEN("isolate", ON("n1") FOR("1s")),
+     "term-churn: t/0 had term churn *"},
+    {"nor by brief pauses",
+     REBALANCING("900s") LOSSY_BROKER
+     CHAOS("'every': '3s', 'do': 'pause', " ON("n1") FOR("1500ms")),
+     "term-churn: t/0 had term churn *"},
+    {"a message that is lost just before a long pause is not its cause",
+     REBALANCING("900s") NETWORK("'links': [{'from': 'n4', 'to': 'n1', 'loss': 0.1}]")
+     EVERY_35S("pause"),
+     "partition.leader_changes: 40..52 | elections.unnecessary: 0"},
+    {"a flapping broker is excused, and so are the returns to the preferred leader",
      REBALANCING("300s") TIMELINE(FLAP("n1", "14s", "25s")),
      "partition.leader_changes: 14..16 | term-churn: none"},
     {"so is one that is cut off repeatedly",

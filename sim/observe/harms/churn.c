@@ -184,28 +184,17 @@ static struct timespan time_before_decision(const struct cluster_state *cluster,
     return timespan(min_u64(from_ns, election->begin_ns), max_u64(to_ns, election->begin_ns));
 }
 
-/* A broker that could be reached is excused only by a hindrance of its own: a lossy link makes a
- * working leader look dead. For one that was cut off, any of its links may have led to the elector.
- */
+/* Charges the election to what held up the broker, or its link to the elector, longest. A broker
+ * that ran and could be reached is not excused by its link: it was a working leader. */
 static bool excuse_silent_broker(struct excuses *excuses, const struct partition_episode *election)
 {
-    const struct cluster_state *cluster = excuses->cluster;
-    const struct timespan during = time_before_decision(cluster, election);
-    const struct longest_hindrances *longest = &excuses->longest;
-    find_longest_hindrances(cluster, election->lost, during, &excuses->longest);
-    const struct hindrance *own = &longest->of_node[election->lost];
-    bool is_cut_off =
-        election->cause == PARTITION_LOST_ISOLATE || election->cause == PARTITION_LOST_STUCK;
-    bool has_longer_link = false;
-    for (uint32_t id = 1; id <= cluster->node_count && election->cause != PARTITION_LOST_PAUSE;
-         id++) {
-        if (!hindrance_is_longer(&longest->of_link[id], own))
-            continue;
-        if (is_cut_off && charge(excuses, &longest->of_link[id], during.to_ns))
-            return true;
-        has_longer_link |= is_voter(cluster, id);
-    }
-    return !has_longer_link && charge(excuses, own, during.to_ns);
+    const struct timespan during = time_before_decision(excuses->cluster, election);
+    find_longest_hindrances(excuses->cluster, election->lost, during, &excuses->longest);
+    const struct hindrance *own = &excuses->longest.of_node[election->lost];
+    const struct hindrance *cause = longer(own, &excuses->longest.of_link[election->elector]);
+    bool was_working =
+        election->cause == PARTITION_LOST_SESSION || election->cause == PARTITION_LOST_UNCLEAN;
+    return (cause == own || !was_working) && charge(excuses, cause, during.to_ns);
 }
 
 static bool is_unnecessary_partition_election(struct excuses *excuses,

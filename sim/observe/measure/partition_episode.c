@@ -57,6 +57,7 @@ static void begin_decided(struct partition_episodes *episodes, uint32_t partitio
           state->agreed == state->leader ? state->decided_ns
                                          : min_u64(fault_ns, state->decided_ns));
     last(episodes, partition)->decided_ns = state->decided_ns;
+    last(episodes, partition)->elector = state->elector;
     state->decided_ns = UINT64_MAX;
 }
 
@@ -254,8 +255,10 @@ static void decided(struct partition_episodes *episodes, const struct cluster_st
     episodes->tally.now[COUNT_UNCLEAN] += metadata_reason_unclean(record->detail);
     if (state->stopped) {
         struct partition_episode *episode = last(episodes, partition);
-        if (episode->decided_ns == UINT64_MAX)
+        if (episode->decided_ns == UINT64_MAX) {
             episode->decided_ns = cluster->now_ns;
+            episode->elector = (uint16_t)record->node;
+        }
         return;
     }
     enum partition_cause cause = cause_of_decision(cluster, state->leader, record);
@@ -273,6 +276,7 @@ static void decided(struct partition_episodes *episodes, const struct cluster_st
     if (state->open && !state->stuck)
         return;
     state->decided_ns = cluster->now_ns;
+    state->elector = (uint16_t)record->node;
     state->fault_ns = fault_ns;
     state->decided_cause = (uint8_t)cause;
 }
@@ -333,8 +337,10 @@ static void changed(struct partition_episodes *episodes, const struct cluster_st
     if (!state->open)
         begin_decided(episodes, partition, cluster->now_ns);
     struct partition_episode *episode = last(episodes, partition);
-    if (episode->decided_ns == UINT64_MAX)
+    if (episode->decided_ns == UINT64_MAX && state->decided_ns != UINT64_MAX) {
         episode->decided_ns = state->decided_ns;
+        episode->elector = state->elector;
+    }
     state->decided_ns = UINT64_MAX;
     if (!record->peer)
         return;

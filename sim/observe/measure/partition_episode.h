@@ -71,6 +71,7 @@ struct partition_episode {
     uint64_t acked_ns;     /* a client got the first acknowledgement after the end */
     uint32_t partition;
     uint16_t lost, leader; /* brokers; 0: none */
+    uint16_t elector;      /* the node that decided at decided_ns; 0: none */
     uint8_t cause;         /* enum partition_cause */
     uint8_t outcome;       /* enum partition_outcome */
     bool brokers_unseen;   /* published_ns cannot be observed, so convergence ends at end_ns */
@@ -125,6 +126,7 @@ struct partition_state {
     uint16_t replicas, isr, min_insync; /* by the metadata */
     uint16_t leader;                    /* the broker that took it over last; 0: none yet */
     uint16_t agreed;                    /* whom the metadata names */
+    uint16_t elector;                   /* the node that decided at decided_ns */
     uint8_t decided_cause;              /* enum partition_cause */
     bool led;                           /* that broker has not left it */
     bool open, stopped;                 /* in an episode; it is not led */
