@@ -184,6 +184,7 @@ static void longest_hindrances_open(const struct cluster_state *cluster,
 {
     const struct hindrances *hindrances = cluster->hindrances;
     longest->of_node = allocate(cluster->node_count + 1U, sizeof *longest->of_node);
+    longest->of_disk = allocate(cluster->node_count + 1U, sizeof *longest->of_disk);
     longest->of_link = allocate(cluster->node_count + 1U, sizeof *longest->of_link);
     longest->flap_ns = allocate(cluster->scenario->item_count + 1U, sizeof *longest->flap_ns);
     longest->spans = allocate(hindrances->count / BLOCK + 1, sizeof *longest->spans);
@@ -198,15 +199,22 @@ static void longest_hindrances_open(const struct cluster_state *cluster,
 void longest_hindrances_close(struct longest_hindrances *longest)
 {
     free(longest->of_node);
+    free(longest->of_disk);
     free(longest->of_link);
     free(longest->flap_ns);
     free(longest->spans);
 }
 
-static void keep_longer(struct hindrance *longest, const struct hindrance *other)
+/* `id` is the node that was held up, or the far end of the leader's link. */
+static void keep_if_longest(struct longest_hindrances *longest, uint32_t id,
+                            const struct hindrance *hindrance)
 {
-    if (hindrance_is_longer(other, longest))
-        *longest = *other;
+    struct hindrance *const kept[] = {[HINDRANCE_NODE] = &longest->of_node[id],
+                                      [HINDRANCE_DISK] = &longest->of_disk[id],
+                                      [HINDRANCE_LINK] = &longest->of_link[id],
+                                      [HINDRANCE_CLOCK] = &longest->of_clock};
+    if (hindrance_is_longer(hindrance, kept[hindrance->kind]))
+        *kept[hindrance->kind] = *hindrance;
 }
 
 /* Offers a hindrance to each node or link on which its fault was in effect `during`. */
@@ -217,9 +225,9 @@ static void keep_where_fault_hit(const struct cluster_state *cluster, uint32_t l
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         const struct fault_query node = {.during = during, .node = id};
         const struct fault_query link = {.during = during, .from = leader, .to = id, .both = true};
-        bool of_node = hindrance.kind == HINDRANCE_NODE;
-        if (fault_matches(cluster, hindrance.fault, of_node ? &node : &link))
-            keep_longer(of_node ? &longest->of_node[id] : &longest->of_link[id], &hindrance);
+        if (fault_matches(cluster, hindrance.fault,
+                          hindrance.kind == HINDRANCE_LINK ? &link : &node))
+            keep_if_longest(longest, id, &hindrance);
     }
 }
 
@@ -249,15 +257,12 @@ static void consider(const struct cluster_state *cluster, const struct noted *no
     }
     if (fault && !noted->node && action_does(fault->action, EFFECTS_ENDING_PROCESS))
         hindrance.length_ns = NS_MAX;
-    if (noted->kind == HINDRANCE_CLOCK)
-        keep_longer(&longest->of_clock, &hindrance);
-    else if (fault && !noted->node)
+    if (fault && !noted->node && noted->kind != HINDRANCE_CLOCK)
         keep_where_fault_hit(cluster, leader, during, hindrance, longest);
-    else if (noted->kind == HINDRANCE_NODE)
-        keep_longer(&longest->of_node[noted->node], &hindrance);
-    else if (noted->node == leader || noted->peer == leader)
-        keep_longer(&longest->of_link[noted->node == leader ? noted->peer : noted->node],
-                    &hindrance);
+    else if (noted->kind != HINDRANCE_LINK || noted->peer == leader)
+        keep_if_longest(longest, noted->node, &hindrance);
+    else if (noted->node == leader)
+        keep_if_longest(longest, noted->peer, &hindrance);
 }
 
 void find_longest_hindrances(const struct cluster_state *cluster, uint32_t leader,
@@ -267,6 +272,7 @@ void find_longest_hindrances(const struct cluster_state *cluster, uint32_t leade
     if (!longest->spans)
         longest_hindrances_open(cluster, longest);
     memset(longest->of_node, 0, (cluster->node_count + 1U) * sizeof *longest->of_node);
+    memset(longest->of_disk, 0, (cluster->node_count + 1U) * sizeof *longest->of_disk);
     memset(longest->of_link, 0, (cluster->node_count + 1U) * sizeof *longest->of_link);
     memset(longest->flap_ns, 0, cluster->scenario->item_count * sizeof *longest->flap_ns);
     longest->of_clock = (struct hindrance){0};

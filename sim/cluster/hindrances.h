@@ -10,7 +10,8 @@
 #include "sim/cluster/faults.h"
 
 enum hindrance_kind {
-    HINDRANCE_NODE, /* the node was down or paused, or waited for a write or a step */
+    HINDRANCE_NODE, /* the node was down or paused, or waited for a step */
+    HINDRANCE_DISK, /* its writes were slow or hung */
     HINDRANCE_LINK, /* messages were late or lost */
     HINDRANCE_CLOCK /* the node's clock gained or lost time */
 };
@@ -74,6 +75,7 @@ static inline bool hindrance_is_longer(const struct hindrance *one, const struct
 /* The longest hindrances around one leader. A zeroed value is ready for use in one run. */
 struct longest_hindrances {
     struct hindrance *of_node; /* for each node id: of that node itself */
+    struct hindrance *of_disk; /* for each node id: of its disk */
     struct hindrance *of_link; /* for each node id: between it and the leader, either way */
     struct hindrance of_clock; /* of any node */
     uint64_t *flap_ns;         /* for each timeline entry: the sum of its down phases */

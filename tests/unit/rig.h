@@ -13,7 +13,8 @@ struct rig {
     enum run_end end;
 };
 
-/* Reads a plan written with ' for ", with a latency of 1 ms. It must be sound. */
+/* Reads a plan written with ' for ", with a latency of 1 ms unless it has a network. It must be
+ * sound. */
 void rig_read(struct scenario *scenario, const char *plan);
 /* Three nodes for 10 s: node 1 is made leader at 1 s and nobody else campaigns. `more` are further
  * members of the plan, each with a comma after it; `timeline` is what else happens. */

@@ -549,6 +549,11 @@ DECISIONS(term_churn_begins_at_four_elections_or_ten_terms, churn)
 #define N1_LEADS_AGAIN CHAOS("'every': '15s', 'do': 'transfer', 'to': 'n1'")
 #define REBALANCING(duration) \
     KAFKA_WITH(duration, "'partitions': 3", SESSIONS ", 'rebalance': '11s'")
+#define KRAFT(duration) \
+    "'duration': '" duration "', 'cluster': {'nodes': 4, 'controllers': 1, 'raft': {'preset': " \
+    "'kraft-4.1'}}, 'topics': [{'name': 't', 'partitions': 1}], " \
+    "'elector': {'rules': 'kraft', 'rebalance': '11s'}" \
+    CLIENTS("{'produce': {'topic': 't', 'every': '2s'}}")
 #define LOSSY_BROKER NETWORK("'links': [{'from': 'n1', 'to': 'n4', 'loss': 0.7}]")
 #define EVERY_35S(action) CHAOS("'every': '35s', 'do': '" action "', " ON("n1") FOR("14s"))
 
@@ -655,6 +660,14 @@ static const struct decision excuses[] = {
      REBALANCING("600s")
      TIMELINE(AT("5s", "slow", ON("n1") HICCUP("12s", "0.003")) ", " FLAP("n1", "20ms", "10s")),
      "term-churn: t/0 had term churn *"},
+    {"or if its disk stalls, which its heartbeats do not wait for",
+     KRAFT("900s") TIMELINE(AT("5s", "slow", ON("n1") HICCUP("12s", "0.003")))
+     CHAOS("'every': '16s', 'do': 'disk-stall', " ON("n1") FOR("15s")),
+     "term-churn: t/0 had term churn *"},
+    {"each stall that blocks the broker excuses one",
+     KRAFT("300s")
+     CHAOS("'every': '35s', 'do': 'disk-stall', 'blocks': 'node', " ON("n1") FOR("14s")),
+     "partition.leader_changes: 14..16 | elections.unnecessary: 0"},
     {"a broker on a lossy link is not excused by brief cuts",
      REBALANCING("900s") LOSSY_BROKER OFTEN("isolate", ON("n1") FOR("1s")),
      "term-churn: t/0 had term churn *"},

@@ -235,7 +235,9 @@ static void note_hindrance(struct cluster_state *cluster, const struct deed *dee
 {
     const struct hindrance_place nodes = {.fault = deed, .kind = HINDRANCE_NODE};
     const struct hindrance_place links = {.fault = deed, .kind = HINDRANCE_LINK};
-    if (action_does(deed->action, EFFECTS_STOPPING))
+    if (action_does(deed->action, EFFECT(HANGS_WRITES)))
+        hindrance_begin(cluster, (struct hindrance_place){.fault = deed, .kind = HINDRANCE_DISK});
+    else if (action_does(deed->action, EFFECTS_STOPPING))
         hindrance_begin(cluster, nodes);
     else if (is_live && deed->action->on_send && !cuts_links(deed))
         hindrance_unseen(cluster, links);

@@ -248,7 +248,7 @@ void plan_send(struct world *world, const struct raft_message *message, struct f
 
 uint64_t plan_write_ns(struct world *world, uint32_t node, uint64_t number, uint64_t fsync_ns)
 {
-    struct hindrance_place disk = {.kind = HINDRANCE_NODE, .node = node};
+    struct hindrance_place disk = {.kind = HINDRANCE_DISK, .node = node};
     for (uint32_t i = 0; i < world->state.writer_count; i++) {
         struct deed *deed = &world->state.deeds[world->state.writers[i]];
         if (!raft_set_has(&deed->nodes, node))

@@ -79,12 +79,18 @@ static const struct hindrance *longer(const struct hindrance *one, const struct 
     return hindrance_is_longer(other, one) ? other : one;
 }
 
+static const struct hindrance *hindrance_of_node_or_disk(const struct longest_hindrances *longest,
+                                                         uint32_t id)
+{
+    return longer(&longest->of_node[id], &longest->of_disk[id]);
+}
+
 /* ---- Raft ---- */
 
 static const struct hindrance *hindrance_of_follower(const struct longest_hindrances *longest,
                                                      uint32_t id)
 {
-    return longer(&longest->of_node[id], &longest->of_link[id]);
+    return longer(hindrance_of_node_or_disk(longest, id), &longest->of_link[id]);
 }
 
 /* Returns the longest hindrance between the leader and the quorum that was held up least. So a
@@ -92,7 +98,7 @@ static const struct hindrance *hindrance_of_follower(const struct longest_hindra
 static const struct hindrance *hindrance_of_quorum(const struct longest_hindrances *longest,
                                                    const struct episode *election)
 {
-    const struct hindrance *cause = &longest->of_node[election->lost];
+    const struct hindrance *cause = hindrance_of_node_or_disk(longest, election->lost);
     struct raft_set left = election->followers;
     for (uint32_t i = 0; i < election->followers_needed && !set_empty(&left); i++) {
         uint32_t best = raft_set_next(&left, 0);
@@ -190,7 +196,10 @@ static bool excuse_silent_broker(struct excuses *excuses, const struct partition
 {
     const struct timespan during = time_before_decision(excuses->cluster, election);
     find_longest_hindrances(excuses->cluster, election->lost, during, &excuses->longest);
-    const struct hindrance *own = &excuses->longest.of_node[election->lost];
+    /* A disk delays a broker's heartbeats only if it pauses the whole process. */
+    const struct hindrance *own = election->cause == PARTITION_LOST_PAUSE
+                                      ? hindrance_of_node_or_disk(&excuses->longest, election->lost)
+                                      : &excuses->longest.of_node[election->lost];
     const struct hindrance *cause = longer(own, &excuses->longest.of_link[election->elector]);
     bool was_working =
         election->cause == PARTITION_LOST_SESSION || election->cause == PARTITION_LOST_UNCLEAN;
