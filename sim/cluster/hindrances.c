@@ -20,14 +20,15 @@ struct noted {
 struct hindrances {
     struct noted *items;
     size_t count, room;
-    struct map latest; /* 1 + the position of the latest item in each place */
+    struct map latest;    /* 1 + the position of the latest item in each place */
+    size_t stopped_links; /* items that still await a message; most messages need no look-up */
 };
 
 void hindrances_open(struct cluster_state *cluster)
 {
     if (!cluster->hindrances)
         cluster->hindrances = allocate(1, sizeof *cluster->hindrances);
-    cluster->hindrances->count = 0;
+    cluster->hindrances->count = cluster->hindrances->stopped_links = 0;
     map_clear(&cluster->hindrances->latest);
 }
 
@@ -115,7 +116,7 @@ void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place
     const struct noted *latest = latest_in(cluster, place);
     /* A delay within an earlier one that is at least as long tells nothing new. */
     if (!latest || latest->to_ns <= cluster->now_ns || latest->to_ns - latest->from_ns < delay_ns)
-        note(cluster, place, min_u64(cluster->now_ns + delay_ns, NS_MAX));
+        note(cluster, place, min_u64(cluster->now_ns + delay_ns, NS_MAX - 1));
 }
 
 static bool is_between_nodes(const struct raft_message *message)
@@ -139,13 +140,19 @@ void hindrance_message_delayed(struct cluster_state *cluster, const struct deed 
 void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
                                const struct raft_message *message, bool stopped)
 {
-    if (!is_between_nodes(message))
+    struct hindrances *hindrances = cluster->hindrances;
+    if ((!stopped && hindrances->stopped_links == 0) || !is_between_nodes(message))
         return;
     const struct hindrance_place link = link_of(fault, message);
-    if (!stopped)
-        hindrance_end(cluster, link);
-    else if (!hindrance_lasts(cluster, link))
+    if (stopped == hindrance_lasts(cluster, link))
+        return;
+    if (stopped) {
         note(cluster, link, NS_MAX)->awaits_message = true;
+        hindrances->stopped_links++;
+    } else {
+        hindrance_end(cluster, link);
+        hindrances->stopped_links--;
+    }
 }
 
 void hindrance_work(struct cluster_state *cluster, struct hindrance_place place, uint64_t cost_ns)
