@@ -13,15 +13,18 @@ struct noted {
     uint32_t fault;          /* 1 + its number, or 0 for hardware */
     uint32_t occurrence;
     uint16_t node, peer;
-    uint8_t kind;
+    uint8_t kind, heartbeats;
     bool awaits_message; /* it ends with the next message that gets through */
 };
 
 struct hindrances {
     struct noted *items;
     size_t count, room;
-    struct map latest;    /* 1 + the position of the latest item in each place */
-    size_t stopped_links; /* items that still await a message; most messages need no look-up */
+    struct map latest;     /* 1 + the position of the latest item in each place */
+    size_t stopped_links;  /* items that still await a message; most messages need no look-up */
+    uint64_t packet_kinds; /* valid while `in_packet` */
+    bool in_packet;
+    bool incomplete;
 };
 
 void hindrances_open(struct cluster_state *cluster)
@@ -29,6 +32,7 @@ void hindrances_open(struct cluster_state *cluster)
     if (!cluster->hindrances)
         cluster->hindrances = allocate(1, sizeof *cluster->hindrances);
     cluster->hindrances->count = cluster->hindrances->stopped_links = 0;
+    cluster->hindrances->in_packet = cluster->hindrances->incomplete = false;
     map_clear(&cluster->hindrances->latest);
 }
 
@@ -58,7 +62,8 @@ static uint32_t fault_key(struct hindrance_place place)
 
 static uint64_t node_key(struct hindrance_place place)
 {
-    return (uint64_t)place.kind << 32 | place.node << 16 | place.peer;
+    return (uint64_t)place.heartbeats << 40 | (uint64_t)place.kind << 32 | place.node << 16 |
+           place.peer;
 }
 
 static struct noted *latest_in(const struct cluster_state *cluster, struct hindrance_place place)
@@ -87,7 +92,8 @@ static struct noted *note(struct cluster_state *cluster, struct hindrance_place 
                             .occurrence = place.fault ? (uint32_t)(place.fault->turns / 2) : 0,
                             .node = (uint16_t)place.node,
                             .peer = (uint16_t)place.peer,
-                            .kind = (uint8_t)place.kind};
+                            .kind = (uint8_t)place.kind,
+                            .heartbeats = (uint8_t)place.heartbeats};
     return noted;
 }
 
@@ -119,22 +125,103 @@ void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place
         note(cluster, place, min_u64(cluster->now_ns + delay_ns, NS_MAX - 1));
 }
 
+/* ---- messages ---- */
+
+uint64_t raft_heartbeat_kinds(const struct node_state *node)
+{
+    const uint64_t appends = RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(APPEND_REPLY);
+    bool uses_appends = node->backend.build ||
+                        (node->options.flavor == RAFT_PAPER && !node->options.separate_heartbeats);
+    return RAFT_MSG_BIT(HEARTBEAT) | RAFT_MSG_BIT(HEARTBEAT_REPLY) | RAFT_MSG_BIT(METADATA_FETCH) |
+           RAFT_MSG_BIT(METADATA_FETCH_REPLY) | (uses_appends ? appends : 0);
+}
+
+/* Returns the message kinds that end a silence. */
+static uint64_t signs_of_life(enum heartbeats heartbeats)
+{
+    return heartbeats == HEARTBEATS_OF_RAFT ? RAFT_MSGS_OF_LEADER | RAFT_MSGS_OF_FOLLOWER
+                                            : RAFT_MSGS_OF_SESSION | RAFT_MSGS_TO_SESSION;
+}
+
+void hindrance_packet_begins(struct cluster_state *cluster, uint64_t kinds)
+{
+    cluster->hindrances->packet_kinds = kinds;
+    cluster->hindrances->in_packet = true;
+}
+
+void hindrance_packet_ends(struct cluster_state *cluster)
+{
+    cluster->hindrances->in_packet = false;
+}
+
+static uint64_t kinds_of(const struct cluster_state *cluster, const struct raft_message *message)
+{
+    return cluster->hindrances->in_packet ? cluster->hindrances->packet_kinds
+                                          : UINT64_C(1) << message->kind;
+}
+
 static bool is_between_nodes(const struct raft_message *message)
 {
     return message->from && message->to &&
            !((RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT) >> message->kind & 1);
 }
 
+static bool share_a_connection(const struct connections *connections, uint64_t kinds,
+                               uint64_t others)
+{
+    uint32_t channels = 0;
+    for (; kinds; kinds &= kinds - 1)
+        channels |= 1U << connections->channel_of[__builtin_ctzll(kinds)];
+    for (; others; others &= others - 1)
+        if (channels >> connections->channel_of[__builtin_ctzll(others)] & 1)
+            return true;
+    return false;
+}
+
+/* Returns true if the message is a heartbeat, or if it `blocks` those that are sent behind it. */
+static bool holds_up_heartbeats(const struct cluster_state *cluster, struct hindrance_place link,
+                                const struct raft_message *message, bool blocks)
+{
+    uint64_t kinds = kinds_of(cluster, message);
+    uint64_t heartbeats = link.heartbeats == HEARTBEATS_OF_RAFT
+                              ? raft_heartbeat_kinds(cluster->nodes[link.node])
+                              : signs_of_life(link.heartbeats);
+    return kinds & heartbeats ||
+           (blocks && (!cluster->tcp ||
+                       share_a_connection(&cluster->scenario->connections, kinds, heartbeats)));
+}
+
 static struct hindrance_place link_of(const struct deed *fault, const struct raft_message *message)
 {
-    return (struct hindrance_place){fault, HINDRANCE_LINK, message->from, message->to};
+    return (struct hindrance_place){fault, HINDRANCE_LINK, message->from, message->to,
+                                    HEARTBEATS_OF_RAFT};
+}
+
+static enum heartbeats last_heartbeats(const struct cluster_state *cluster)
+{
+    return cluster->scenario->elector ? HEARTBEATS_OF_BROKER : HEARTBEATS_OF_RAFT;
 }
 
 void hindrance_message_delayed(struct cluster_state *cluster, const struct deed *fault,
                                const struct raft_message *message, uint64_t delay_ns)
 {
-    if (delay_ns >= noticeable_by_any_leader_ns(cluster) && is_between_nodes(message))
-        hindrance_delay(cluster, link_of(fault, message), delay_ns);
+    if (delay_ns < noticeable_by_any_leader_ns(cluster) || !is_between_nodes(message))
+        return;
+    const struct scenario *scenario = cluster->scenario;
+    size_t at = (size_t)message->from * cluster->stride + message->to;
+    bool in_order = cluster->tcp || scenario->classes[scenario->link_classes[at]].fifo;
+    for (struct hindrance_place link = link_of(fault, message);
+         link.heartbeats <= last_heartbeats(cluster); link.heartbeats++)
+        if (holds_up_heartbeats(cluster, link, message, in_order))
+            hindrance_delay(cluster, link, delay_ns);
+}
+
+/* Returns true if a fault spares this TCP packet, but not the earlier ones that it waits for. */
+static bool is_behind_stopped_packet(const struct cluster_state *cluster, const struct deed *fault,
+                                     const struct raft_message *message)
+{
+    return fault && !fault_hits_message_kinds(fault, UINT64_C(1) << message->kind) &&
+           fault_hits_message_kinds(fault, kinds_of(cluster, message));
 }
 
 void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
@@ -143,17 +230,23 @@ void hindrance_message_stopped(struct cluster_state *cluster, const struct deed 
     struct hindrances *hindrances = cluster->hindrances;
     if ((!stopped && hindrances->stopped_links == 0) || !is_between_nodes(message))
         return;
-    const struct hindrance_place link = link_of(fault, message);
-    if (stopped == hindrance_lasts(cluster, link))
-        return;
-    if (stopped) {
-        note(cluster, link, NS_MAX)->awaits_message = true;
-        hindrances->stopped_links++;
-    } else {
-        hindrance_end(cluster, link);
-        hindrances->stopped_links--;
+    bool blocks = cluster->tcp && !(fault && action_does(fault->action, EFFECT(DROPS_MESSAGES)));
+    for (struct hindrance_place link = link_of(fault, message);
+         link.heartbeats <= last_heartbeats(cluster); link.heartbeats++) {
+        if (stopped && holds_up_heartbeats(cluster, link, message, blocks) &&
+            !hindrance_lasts(cluster, link)) {
+            note(cluster, link, NS_MAX)->awaits_message = true;
+            hindrances->stopped_links++;
+        } else if (!stopped && kinds_of(cluster, message) & signs_of_life(link.heartbeats) &&
+                   hindrance_lasts(cluster, link) &&
+                   !is_behind_stopped_packet(cluster, fault, message)) {
+            hindrance_end(cluster, link);
+            hindrances->stopped_links--;
+        }
     }
 }
+
+/* ---- work, and what is known only by its size ---- */
 
 void hindrance_work(struct cluster_state *cluster, struct hindrance_place place, uint64_t cost_ns)
 {
@@ -170,12 +263,40 @@ void hindrance_throughout(struct cluster_state *cluster, struct hindrance_place 
     note(cluster, place, NS_MAX)->fixed_ns = max_u64(length_ns, 1);
 }
 
-void hindrance_unseen(struct cluster_state *cluster, struct hindrance_place place)
+static bool has_unseen_hardware(const struct cluster_state *cluster)
 {
     const struct scenario *scenario = cluster->scenario;
-    uint64_t session_ns = scenario->elector ? scenario->elector_options.timeout_ns : 0;
-    hindrance_throughout(
-        cluster, place, noticeable_hindrance_ns(max_u64(cluster->shortest_timeout_ns, session_ns)));
+    for (uint32_t from = 1; from <= cluster->node_count; from++)
+        for (uint32_t to = 1; to <= cluster->node_count; to++) {
+            const struct link_class *class =
+                &scenario->classes[scenario->link_classes[(size_t)from * cluster->stride + to]];
+            if (from != to &&
+                (class->loss || bandwidth_is_limited(cluster, from, to) ||
+                 distribution_high(&class->latency) >= noticeable_by_any_leader_ns(cluster)))
+                return true;
+        }
+    return false;
+}
+
+void hindrance_on_real_links(struct cluster_state *cluster, const struct deed *fault)
+{
+    const struct link_effect effect = fault->action->link_effect
+                                          ? fault->action->link_effect(fault->params)
+                                          : (struct link_effect){0};
+    uint64_t least_ns = effect.delay ? distribution_min(effect.delay) : 0;
+    uint64_t most_ns = effect.delay ? distribution_high(effect.delay) : 0;
+    if (least_ns)
+        hindrance_throughout(
+            cluster, (struct hindrance_place){.fault = fault, .kind = HINDRANCE_LINK}, least_ns);
+    /* A loss of all packets is a cut, which is noted like any other. */
+    cluster->hindrances->incomplete |=
+        (effect.loss && effect.loss != UINT64_MAX) || effect.blocks_dials ||
+        most_ns - least_ns >= noticeable_by_any_leader_ns(cluster) || has_unseen_hardware(cluster);
+}
+
+bool hindrances_are_incomplete(const struct cluster_state *cluster)
+{
+    return cluster->hindrances && cluster->hindrances->incomplete;
 }
 
 /* ---- finding ---- */
@@ -192,6 +313,7 @@ static void longest_hindrances_open(const struct cluster_state *cluster,
     const struct hindrances *hindrances = cluster->hindrances;
     longest->of_node = allocate(cluster->node_count + 1U, sizeof *longest->of_node);
     longest->of_disk = allocate(cluster->node_count + 1U, sizeof *longest->of_disk);
+    longest->of_wait = allocate(cluster->node_count + 1U, sizeof *longest->of_wait);
     longest->of_link = allocate(cluster->node_count + 1U, sizeof *longest->of_link);
     longest->flap_ns = allocate(cluster->scenario->item_count + 1U, sizeof *longest->flap_ns);
     longest->spans = allocate(hindrances->count / BLOCK + 1, sizeof *longest->spans);
@@ -207,6 +329,7 @@ void longest_hindrances_close(struct longest_hindrances *longest)
 {
     free(longest->of_node);
     free(longest->of_disk);
+    free(longest->of_wait);
     free(longest->of_link);
     free(longest->flap_ns);
     free(longest->spans);
@@ -218,6 +341,7 @@ static void keep_if_longest(struct longest_hindrances *longest, uint32_t id,
 {
     struct hindrance *const kept[] = {[HINDRANCE_NODE] = &longest->of_node[id],
                                       [HINDRANCE_DISK] = &longest->of_disk[id],
+                                      [HINDRANCE_WAIT] = &longest->of_wait[id],
                                       [HINDRANCE_LINK] = &longest->of_link[id],
                                       [HINDRANCE_CLOCK] = &longest->of_clock};
     if (hindrance_is_longer(hindrance, kept[hindrance->kind]))
@@ -273,13 +397,15 @@ static void consider(const struct cluster_state *cluster, const struct noted *no
 }
 
 void find_longest_hindrances(const struct cluster_state *cluster, uint32_t leader,
-                             struct timespan during, struct longest_hindrances *longest)
+                             enum heartbeats heartbeats, struct timespan during,
+                             struct longest_hindrances *longest)
 {
     const struct hindrances *hindrances = cluster->hindrances;
     if (!longest->spans)
         longest_hindrances_open(cluster, longest);
     memset(longest->of_node, 0, (cluster->node_count + 1U) * sizeof *longest->of_node);
     memset(longest->of_disk, 0, (cluster->node_count + 1U) * sizeof *longest->of_disk);
+    memset(longest->of_wait, 0, (cluster->node_count + 1U) * sizeof *longest->of_wait);
     memset(longest->of_link, 0, (cluster->node_count + 1U) * sizeof *longest->of_link);
     memset(longest->flap_ns, 0, cluster->scenario->item_count * sizeof *longest->flap_ns);
     longest->of_clock = (struct hindrance){0};
@@ -288,6 +414,11 @@ void find_longest_hindrances(const struct cluster_state *cluster, uint32_t leade
         if (span->from_ns > during.to_ns || span->to_ns < during.from_ns)
             continue;
         for (size_t i = first; i < min_u64(first + BLOCK, hindrances->count); i++)
-            consider(cluster, &hindrances->items[i], leader, during, longest);
+            if (hindrances->items[i].heartbeats == HEARTBEATS_ALL ||
+                hindrances->items[i].heartbeats == heartbeats)
+                consider(cluster, &hindrances->items[i], leader, during, longest);
     }
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        longest->of_disk[id].length_ns =
+            min_u64(longest->of_disk[id].length_ns, longest->of_wait[id].length_ns);
 }

@@ -1,9 +1,7 @@
-/* What the faults and the hardware of a run have really held up, and for how long: a node, or the
- * messages on a link. The world notes each hindrance where it takes effect. Hindrances are not
- * hashed, and nothing is noted before a run's first fault.
- *
- * On real processes, the kernel delays and drops the packets, unseen. Such a fault is assumed to
- * hold up its links just long enough to be noticed, so any hindrance that was seen is longer. */
+/* For how long the faults and the hardware of a run have held up heartbeats. A leader is deposed by
+ * silence, so a slow write or a lost message counts only if heartbeats wait for it. The world notes
+ * each hindrance where it takes effect. Hindrances are not hashed, and nothing is noted before a
+ * run's first fault. */
 #ifndef SIM_CLUSTER_HINDRANCES_H
 #define SIM_CLUSTER_HINDRANCES_H
 
@@ -12,15 +10,20 @@
 enum hindrance_kind {
     HINDRANCE_NODE, /* the node was down or paused, or waited for a step */
     HINDRANCE_DISK, /* its writes were slow or hung */
-    HINDRANCE_LINK, /* messages were late or lost */
+    HINDRANCE_WAIT, /* its heartbeats waited for a write; the disk counts for at most that long */
+    HINDRANCE_LINK, /* heartbeats or their replies were late or lost */
     HINDRANCE_CLOCK /* the node's clock gained or lost time */
 };
+
+/* Raft's heartbeats keep its leader in office, and a broker's keep its partitions with it. */
+enum heartbeats { HEARTBEATS_ALL, HEARTBEATS_OF_RAFT, HEARTBEATS_OF_BROKER };
 
 /* A fault of NULL is the scenario's own hardware. A node of 0 is all that the fault hit. */
 struct hindrance_place {
     const struct deed *fault;
     enum hindrance_kind kind;
     uint32_t node, peer; /* a link leads from `node` to `peer` */
+    enum heartbeats heartbeats;
 };
 
 /* Returns the shortest hindrance that matters with this timeout: about one heartbeat interval. */
@@ -41,20 +44,30 @@ void hindrance_end(struct cluster_state *cluster, struct hindrance_place place);
 void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place,
                      uint64_t delay_ns);
 /* Notes what a fault, or the network itself if `fault` is NULL, does to a message between nodes. A
- * message that is lost or held holds up its link until the next one gets through. */
+ * heartbeat that is lost or held holds up its link until the next sign of life gets through. */
 void hindrance_message_delayed(struct cluster_state *cluster, const struct deed *fault,
                                const struct raft_message *message, uint64_t delay_ns);
 void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
                                const struct raft_message *message, bool stopped);
+/* Between these calls, the message is a TCP packet that messages of these kinds wait for. */
+void hindrance_packet_begins(struct cluster_state *cluster, uint64_t kinds);
+void hindrance_packet_ends(struct cluster_state *cluster);
+/* Returns the message kinds that this node sends as Raft's heartbeats, or as replies to them. */
+uint64_t raft_heartbeat_kinds(const struct node_state *node);
 /* Notes this much work, which queues behind the earlier work of the same fault. */
 void hindrance_work(struct cluster_state *cluster, struct hindrance_place place, uint64_t cost_ns);
 /* Notes a hindrance of this length that may come at any time while its fault lasts. */
 void hindrance_throughout(struct cluster_state *cluster, struct hindrance_place place,
                           uint64_t length_ns);
-/* Notes a fault that acts on real packets. */
-void hindrance_unseen(struct cluster_state *cluster, struct hindrance_place place);
+/* Notes a fault that begins on real processes, where the kernel delays and drops packets unseen.
+ * Only what is certain counts: the least delay that it adds. */
+void hindrance_on_real_links(struct cluster_state *cluster, const struct deed *fault);
 
 /* ---- for observers ---- */
+
+/* Returns true if a fault may be blamed wrongly, because real links had losses or varying delays.
+ */
+bool hindrances_are_incomplete(const struct cluster_state *cluster);
 
 struct hindrance {
     const struct deed *fault;
@@ -76,6 +89,7 @@ static inline bool hindrance_is_longer(const struct hindrance *one, const struct
 struct longest_hindrances {
     struct hindrance *of_node; /* for each node id: of that node itself */
     struct hindrance *of_disk; /* for each node id: of its disk */
+    struct hindrance *of_wait; /* for each node id: the wait of its heartbeats for that disk */
     struct hindrance *of_link; /* for each node id: between it and the leader, either way */
     struct hindrance of_clock; /* of any node */
     uint64_t *flap_ns;         /* for each timeline entry: the sum of its down phases */
@@ -86,7 +100,8 @@ struct longest_hindrances {
  * that. Lost and held messages do not count after it either. The down phases of a flap add up. The
  * end of a process is longer than all else. */
 void find_longest_hindrances(const struct cluster_state *cluster, uint32_t leader,
-                             struct timespan during, struct longest_hindrances *longest);
+                             enum heartbeats heartbeats, struct timespan during,
+                             struct longest_hindrances *longest);
 void longest_hindrances_close(struct longest_hindrances *longest);
 
 #endif

@@ -549,11 +549,16 @@ DECISIONS(term_churn_begins_at_four_elections_or_ten_terms, churn)
 #define N1_LEADS_AGAIN CHAOS("'every': '15s', 'do': 'transfer', 'to': 'n1'")
 #define REBALANCING(duration) \
     KAFKA_WITH(duration, "'partitions': 3", SESSIONS ", 'rebalance': '11s'")
-#define KRAFT(duration) \
+#define KRAFT(duration) KRAFT_WITH(duration, "")
+#define KRAFT_WITH(duration, elector) \
     "'duration': '" duration "', 'cluster': {'nodes': 4, 'controllers': 1, 'raft': {'preset': " \
     "'kraft-4.1'}}, 'topics': [{'name': 't', 'partitions': 1}], " \
-    "'elector': {'rules': 'kraft', 'rebalance': '11s'}" \
+    "'elector': {'rules': 'kraft', 'rebalance': '11s'" elector "}" \
     CLIENTS("{'produce': {'topic': 't', 'every': '2s'}}")
+#define EVERY_8S(action, rest) CHAOS("'every': '8s', 'do': '" action "', " rest FOR("7s"))
+#define CONSUL_HICCUPS \
+    CLUSTER("900s", 3, "'preset': 'consul'") NETWORK("'transport': 'tcp', 'latency': '1ms'") \
+    CLIENTS("{'propose': {'every': '500ms'}, 'timeout': '5s'}") TIMELINE(AT("5s", "slow", ON("all") HICCUP("3s", "0.002")))
 #define LOSSY_BROKER NETWORK("'links': [{'from': 'n1', 'to': 'n4', 'loss': 0.7}]")
 #define EVERY_35S(action) CHAOS("'every': '35s', 'do': '" action "', " ON("n1") FOR("14s"))
 
@@ -625,6 +630,21 @@ static const struct decision excuses[] = {
      ETCD("100s") NETWORK("'latency': '110ms', 'loss': 0.1") LED("")
      EVERY_15S("pause", ON("leader")),
      "leaders.count: 7 | elections.unnecessary: 0"},
+    {"slow writes excuse nothing if heartbeats do not wait for them",
+     CONSUL_HICCUPS EVERY_8S("disk-slow", ON("all") ", 'fsync': '5s'"),
+     "term-churn: * | elections.unnecessary: 8..100"},
+    {"nor do dropped appends",
+     CONSUL_HICCUPS EVERY_8S("drop", "'kinds': ['append'], 'from': 'leader'"),
+     "term-churn: * | elections.unnecessary: 8..100"},
+    {"nor does the stall of a disk that has nothing to write",
+     ETCD("200s") LED(ALL_HICCUP) EVERY_8S("disk-stall", ON("leader")),
+     "term-churn: * | elections.unnecessary: 8..100"},
+    {"each stall that heartbeats wait for excuses one",
+     ETCD("100s") CLIENTS(WRITER) LED(HARMLESS_DISKS) EVERY_15S("disk-stall", ON("leader")),
+     "leaders.count: 7 | elections.unnecessary: 0"},
+    {"so does each drop of appends that serve as heartbeats",
+     RAFT("100s") LED(HARMLESS_DISKS) EVERY_15S("drop", "'kinds': ['append'], 'from': 'leader'"),
+     "leaders.count: 7 | elections.unnecessary: 0"},
     {"each restart of both followers excuses one",
      ETCD("100s") LED(HARMLESS_DISKS) EVERY_15S("crash", ON("followers")),
      "leaders.count: 7 | term-churn: none"},
@@ -664,6 +684,10 @@ static const struct decision excuses[] = {
      KRAFT("900s") TIMELINE(AT("5s", "slow", ON("n1") HICCUP("12s", "0.003")))
      CHAOS("'every': '16s', 'do': 'disk-stall', " ON("n1") FOR("15s")),
      "term-churn: t/0 had term churn *"},
+    {"also if it is stuck before its slowness pauses it",
+     REBALANCING("600s") TIMELINE(AT("5s", "slow", ON("n1") HICCUP("12s", "0.003")))
+     CHAOS("'every': '16s', 'do': 'disk-stall', 'blocks': 'writes', " ON("n1") FOR("15s")),
+     "term-churn: t/0 had term churn * | elections.unnecessary: 8..100"},
     {"each stall that blocks the broker excuses one",
      KRAFT("300s")
      CHAOS("'every': '35s', 'do': 'disk-stall', 'blocks': 'node', " ON("n1") FOR("14s")),
@@ -674,6 +698,11 @@ static const struct decision excuses[] = {
     {"nor by brief pauses",
      REBALANCING("900s") LOSSY_BROKER
      CHAOS("'every': '3s', 'do': 'pause', " ON("n1") FOR("1500ms")),
+     "term-churn: t/0 had term churn *"},
+    {"a lost heartbeat counts until it arrives, whatever other connections deliver",
+     KRAFT_WITH("500s", ", 'timeout': '3s'")
+     NETWORK("'transport': 'tcp', 'links': [{'from': 'n1', 'to': 'n4', 'loss': 0.4}]")
+     CHAOS("'every': '2s', 'do': 'pause', " ON("n1") FOR("500ms")),
      "term-churn: t/0 had term churn *"},
     {"a message that is lost just before a long pause is not its cause",
      REBALANCING("900s") NETWORK("'links': [{'from': 'n4', 'to': 'n1', 'loss': 0.1}]")

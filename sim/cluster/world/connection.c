@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "sim/cluster/hindrances.h"
 #include "sim/cluster/world/net.h"
 
 /* ---- messages ---- */
@@ -183,6 +184,19 @@ static struct packet *build_packet(struct world *world, const struct connection 
     return packet;
 }
 
+/* Returns the kinds of the messages that cannot arrive before this packet has, for hindrances.h. */
+static uint64_t kinds_awaiting_packet(const struct connection_end *end, const struct wire *wire)
+{
+    uint64_t kinds = 0;
+    if (wire->tcp.kind == TCP_SYN || wire->tcp.kind == TCP_SYN_ACK)
+        return UINT64_MAX >> (64 - RAFT_MSG_KINDS);
+    for (const struct packet *message = end->messages.first;
+         message && message->stream_end - message->bytes < wire->tcp.data.to;
+         message = message->next)
+        kinds |= UINT64_C(1) << message->label.kind;
+    return kinds;
+}
+
 /* Sends one TCP packet. If it is lost or waits for bandwidth, notes that on the messages that it
  * delays. If a fault refuses it, the sender gets a reset one round trip later. */
 static void transmit_packet(struct world *world, struct connection *connection,
@@ -193,6 +207,8 @@ static void transmit_packet(struct world *world, struct connection *connection,
                         .packet = true,
                         .dials = wire->tcp.kind == TCP_SYN,
                         .number = chance_draw(connection->id, from->packets++)};
+    if (world->state.deed_count > 0)
+        hindrance_packet_begins(&world->state, kinds_awaiting_packet(from, wire));
     if (from->loses_next) {
         from->loses_next = false;
         record_packet_loss(connection, wire);
@@ -210,6 +226,7 @@ static void transmit_packet(struct world *world, struct connection *connection,
                    (struct event){.kind = EVENT_DELIVER,
                                   .packet = build_packet(world, connection, &reset, &fate)});
     }
+    hindrance_packet_ends(&world->state);
 }
 
 static void record_first_failure(struct connection *connection, enum disconnect failure)

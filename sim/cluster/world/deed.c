@@ -234,13 +234,12 @@ static void emit(struct world *world, const struct deed *deed, enum record_kind 
 static void note_hindrance(struct cluster_state *cluster, const struct deed *deed, bool is_live)
 {
     const struct hindrance_place nodes = {.fault = deed, .kind = HINDRANCE_NODE};
-    const struct hindrance_place links = {.fault = deed, .kind = HINDRANCE_LINK};
     if (action_does(deed->action, EFFECT(HANGS_WRITES)))
         hindrance_begin(cluster, (struct hindrance_place){.fault = deed, .kind = HINDRANCE_DISK});
     else if (action_does(deed->action, EFFECTS_STOPPING))
         hindrance_begin(cluster, nodes);
-    else if (is_live && deed->action->on_send && !cuts_links(deed))
-        hindrance_unseen(cluster, links);
+    if (is_live)
+        hindrance_on_real_links(cluster, deed);
     if (action_does(deed->action, EFFECT(KILLS)) && !action_does(deed->action, EFFECT(KEEPS_DOWN)))
         hindrance_end(cluster, nodes); /* the process starts again at once */
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/backends/ability.h"
+#include "sim/cluster/hindrances.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/database.h"
 #include "sim/cluster/world/effect.h"
@@ -198,11 +199,42 @@ static enum sync_blocks blocks(const struct world *world, const struct node *nod
     return sync_blocks_of(world->state.scenario, &node->state.host);
 }
 
+static struct hindrance_place wait_of(const struct node *node, enum heartbeats heartbeats)
+{
+    return (struct hindrance_place){
+        .kind = HINDRANCE_WAIT, .node = node->state.id, .heartbeats = heartbeats};
+}
+
+/* Notes that these heartbeats of the node wait for the sync in progress. */
+static void note_wait(struct world *world, const struct node *node, enum heartbeats heartbeats)
+{
+    const struct disk *disk = &node->state.disk;
+    if (disk->stalls > 0)
+        hindrance_begin(&world->state, wait_of(node, heartbeats));
+    else if (world->state.deed_count > 0 && disk->due_ns > world->state.now_ns)
+        hindrance_delay(&world->state, wait_of(node, heartbeats),
+                        disk->due_ns - world->state.now_ns);
+}
+
+static void end_waits(struct world *world, const struct node *node)
+{
+    hindrance_end(&world->state, wait_of(node, HEARTBEATS_ALL));
+    hindrance_end(&world->state, wait_of(node, HEARTBEATS_OF_RAFT));
+}
+
+/* A broker sends its heartbeats from outside the loop around Raft. */
+static void note_blocking(struct world *world, const struct node *node, enum sync_blocks what)
+{
+    if (what != SYNC_BLOCKS_WRITES)
+        note_wait(world, node, what == SYNC_BLOCKS_NODE ? HEARTBEATS_ALL : HEARTBEATS_OF_RAFT);
+}
+
 static void hold_node(struct world *world, struct node *node)
 {
     struct disk *disk = &node->state.disk;
     enum sync_blocks what = blocks(world, node);
     bool holds = what == SYNC_BLOCKS_NODE;
+    note_blocking(world, node, what);
     if (node->state.blocked != (what == SYNC_BLOCKS_LOOP))
         host_block(world, node, !node->state.blocked);
     if (holds == disk->holds_node)
@@ -323,6 +355,7 @@ static void sync_again(struct world *world, struct node *node)
     queue_push(&world->queue, disk->due_ns,
                (struct event){.kind = EVENT_DURABLE, .node = node->state.id, .number = disk->sync});
     watch_sync(world, node);
+    note_blocking(world, node, blocks(world, node));
 }
 
 static void end_sync(struct world *world, struct node *node)
@@ -439,8 +472,11 @@ void disk_told(struct disk *disk)
     disk->count--;
 }
 
-void disk_wait(struct disk *disk, uint64_t ticket, struct packet *packet)
+void disk_wait(struct world *world, struct node *node, uint64_t ticket, struct packet *packet)
 {
+    struct disk *disk = &node->state.disk;
+    if (world->state.deed_count > 0 && raft_heartbeat_kinds(&node->state) >> packet->label.kind & 1)
+        note_wait(world, node, HEARTBEATS_OF_RAFT);
     for (size_t i = disk->count; i-- > 0;) {
         struct pending *pending = at(disk, i);
         if (pending->write.ticket != ticket)
@@ -475,6 +511,8 @@ void disk_changed(struct world *world, uint32_t id)
     struct disk *disk = &node->state.disk;
     if (world->processes) /* their driver looks at the deeds itself */
         return;
+    if (disk->stalls == 0)
+        end_waits(world, node);
     if (disk->lies > 0 && disk->count > 0) {
         lie_of_pending(world, node);
     } else if (disk->overdue && disk->stalls == 0) {
@@ -618,8 +656,26 @@ void disk_synced(struct world *world, struct node *node, uint64_t ticket)
     }
 }
 
+/* A real process does not tell what waits for its sync, but its options do. A follower stores what
+ * it has received before it replies, unless its heartbeats or its writes go their own way. */
+static void note_real_wait(struct world *world, const struct node *node, bool syncs)
+{
+    const struct raft_options *options = &node->state.options;
+    enum sync_blocks what = sync_blocks_of(world->state.scenario, &node->state.host);
+    bool sends_after_write = !options->separate_heartbeats && !options->async_storage &&
+                             (node->state.role != RAFT_LEADER || options->leader_writes_first);
+    if (syncs && (what != SYNC_BLOCKS_WRITES || sends_after_write))
+        hindrance_begin(
+            &world->state,
+            wait_of(node, what == SYNC_BLOCKS_NODE ? HEARTBEATS_ALL : HEARTBEATS_OF_RAFT));
+    else
+        end_waits(world, node);
+}
+
 uint64_t disk_waits(struct world *world, struct node *node, uint64_t since_ns)
 {
+    if (world->state.deed_count > 0)
+        note_real_wait(world, node, since_ns != NS_MAX);
     uint64_t hangs_ns = since_ns == NS_MAX ? NS_MAX : since_ns + world->state.shortest_timeout_ns;
     bool hung = hangs_ns <= world->state.now_ns;
     if (hung && !node->state.disk.hung)

@@ -24,7 +24,7 @@ struct pending *disk_untold(const struct disk *disk);
 void disk_told(struct disk *disk);
 
 /* A message that may leave when the write of this ticket is durable. Takes the packet. */
-void disk_wait(struct disk *disk, uint64_t ticket, struct packet *packet);
+void disk_wait(struct world *world, struct node *node, uint64_t ticket, struct packet *packet);
 
 /* EVENT_DURABLE. */
 void disk_event(struct world *world, const struct event *event);

@@ -97,8 +97,9 @@ void effect_on_crash(struct world *world, uint32_t id)
         took_effect(&world->state.deeds[node->tears_by - 1]);
 }
 
-bool fault_applies_to(const struct deed *fault, const struct raft_message *message,
-                      const struct fate *fate)
+/* Returns true if a fault on the link of this message or packet has a chance to affect it. */
+static bool fault_applies_to(const struct deed *fault, const struct raft_message *message,
+                             const struct fate *fate)
 {
     return action_does(fault->action, EFFECT(BLOCKS_DIALS))
                ? fate->dials

@@ -29,9 +29,6 @@ static inline void took_effect(struct deed *deed)
 void effect_on_node(struct world *world, uint32_t id, uint64_t effects);
 /* The node crashes with a disk that was set to lose or tear its pending writes. */
 void effect_on_crash(struct world *world, uint32_t id);
-/* Returns true if a fault on the link of this message or packet has a chance to affect it. */
-bool fault_applies_to(const struct deed *fault, const struct raft_message *message,
-                      const struct fate *fate);
 /* A message or packet is about to pass a fault on its link. */
 void effect_on_message(struct deed *fault, const struct raft_message *message,
                        const struct fate *fate);

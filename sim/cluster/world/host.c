@@ -334,7 +334,7 @@ static void send_one(struct world *world, struct node *node, const struct raft_m
     packet->id = due_ns;
     if (message->wait > node->state.disk.durable_ticket &&
         !host_has(&node->state, HOST_PERSIST_AFTER_SEND))
-        disk_wait(&node->state.disk, message->wait, packet);
+        disk_wait(world, node, message->wait, packet);
     else
         host_release(world, node, packet);
 }

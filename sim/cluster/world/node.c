@@ -233,7 +233,7 @@ static void send_messages(struct world *world, struct node *node)
         if (message->wait <= node->state.disk.durable_ticket)
             net_send(world, message, body);
         else
-            disk_wait(&node->state.disk, message->wait, packet_new(world, message, body));
+            disk_wait(world, node, message->wait, packet_new(world, message, body));
     }
 }
 

@@ -226,7 +226,7 @@ static void apply_to_message(struct world *world, struct deed *fault,
     bool stopped = fate->copies == 0 || fate->held == fault->number + 1;
     if (!action_does(fault->action, stops))
         hindrance_message_delayed(&world->state, fault, message, fate->delay_ns - delay_ns);
-    else if (stopped || fault_applies_to(fault, message, fate))
+    else
         hindrance_message_stopped(&world->state, fault, message, stopped);
 }
 

@@ -85,13 +85,13 @@ static const struct hindrance *hindrance_of_node_or_disk(const struct longest_hi
     return longer(&longest->of_node[id], &longest->of_disk[id]);
 }
 
-/* ---- Raft ---- */
-
-static const struct hindrance *hindrance_of_follower(const struct longest_hindrances *longest,
-                                                     uint32_t id)
+static const struct hindrance *hindrance_of_peer(const struct longest_hindrances *longest,
+                                                 uint32_t id)
 {
     return longer(hindrance_of_node_or_disk(longest, id), &longest->of_link[id]);
 }
+
+/* ---- Raft ---- */
 
 /* Returns the longest hindrance between the leader and the quorum that was held up least. So a
  * fault of a follower that the leader could do without is no cause. */
@@ -103,11 +103,11 @@ static const struct hindrance *hindrance_of_quorum(const struct longest_hindranc
     for (uint32_t i = 0; i < election->followers_needed && !set_empty(&left); i++) {
         uint32_t best = raft_set_next(&left, 0);
         for (uint32_t id = best; (id = raft_set_next(&left, id));)
-            if (hindrance_is_longer(hindrance_of_follower(longest, best),
-                                    hindrance_of_follower(longest, id)))
+            if (hindrance_is_longer(hindrance_of_peer(longest, best),
+                                    hindrance_of_peer(longest, id)))
                 best = id;
         raft_set_remove(&left, best);
-        cause = longer(cause, hindrance_of_follower(longest, best));
+        cause = longer(cause, hindrance_of_peer(longest, best));
     }
     return cause;
 }
@@ -131,8 +131,8 @@ static bool is_unnecessary_raft_election(struct excuses *excuses, const struct e
     uint64_t from_ns = election->begin_ns - min_u64(election->begin_ns, excuses->timeout_ns);
     uint64_t to_ns =
         max_u64(election->noticed_ns, election->detect_ns == UINT64_MAX ? 0 : election->detect_ns);
-    find_longest_hindrances(excuses->cluster, election->lost, timespan(from_ns, to_ns),
-                            &excuses->longest);
+    find_longest_hindrances(excuses->cluster, election->lost, HEARTBEATS_OF_RAFT,
+                            timespan(from_ns, to_ns), &excuses->longest);
     const struct hindrance *cause = hindrance_of_quorum(&excuses->longest, election);
     /* One follower's clock can depose the leader, so clocks are not ranked with the quorum. */
     if (election->cause == CAUSE_CLOCK || !is_noticeable(excuses, cause))
@@ -190,17 +190,16 @@ static struct timespan time_before_decision(const struct cluster_state *cluster,
     return timespan(min_u64(from_ns, election->begin_ns), max_u64(to_ns, election->begin_ns));
 }
 
-/* Charges the election to what held up the broker, or its link to the elector, longest. A broker
- * that ran and could be reached is not excused by its link: it was a working leader. */
+/* Charges the election to what held up the broker, its link or the elector longest. A broker that
+ * ran and could be reached is excused only by its own hindrance: it was a working leader. */
 static bool excuse_silent_broker(struct excuses *excuses, const struct partition_episode *election)
 {
     const struct timespan during = time_before_decision(excuses->cluster, election);
-    find_longest_hindrances(excuses->cluster, election->lost, during, &excuses->longest);
-    /* A disk delays a broker's heartbeats only if it pauses the whole process. */
-    const struct hindrance *own = election->cause == PARTITION_LOST_PAUSE
-                                      ? hindrance_of_node_or_disk(&excuses->longest, election->lost)
-                                      : &excuses->longest.of_node[election->lost];
-    const struct hindrance *cause = longer(own, &excuses->longest.of_link[election->elector]);
+    const struct longest_hindrances *longest = &excuses->longest;
+    find_longest_hindrances(excuses->cluster, election->lost, HEARTBEATS_OF_BROKER, during,
+                            &excuses->longest);
+    const struct hindrance *own = hindrance_of_node_or_disk(longest, election->lost);
+    const struct hindrance *cause = longer(own, hindrance_of_peer(longest, election->elector));
     bool was_working =
         election->cause == PARTITION_LOST_SESSION || election->cause == PARTITION_LOST_UNCLEAN;
     return (cause == own || !was_working) && charge(excuses, cause, during.to_ns);

@@ -1,4 +1,5 @@
 #include "sim/observe/harms/harm.h"
+#include "sim/cluster/hindrances.h"
 #include "sim/observe/measure/outage.h"
 
 #include <string.h>
@@ -59,7 +60,7 @@ struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view)
 
 uint32_t harms_not_checked(const struct cluster_state *cluster)
 {
-    uint32_t set = 0;
+    uint32_t set = hindrances_are_incomplete(cluster) ? HARM_BIT(term_churn) : 0;
     for (enum harm_id id = 0; cluster->knows != KNOWS_ALL && id < HARM_COUNT; id++)
         if (!cluster_knows(cluster, harms[id]->needs | harms[id]->needs_for_all) &&
             (!harms[id]->of_topics || cluster->scenario->layout.partition_count))

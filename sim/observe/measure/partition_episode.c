@@ -231,6 +231,11 @@ static bool is_spurious(enum partition_cause cause)
            cause == PARTITION_LOST_UNCLEAN;
 }
 
+static bool is_handover(enum partition_cause cause)
+{
+    return !partition_cause_is_fault(cause) && !is_spurious(cause);
+}
+
 static void count_spurious(struct partition_episodes *episodes, struct partition_state *state,
                            uint64_t now_ns)
 {
@@ -255,6 +260,11 @@ static void decided(struct partition_episodes *episodes, const struct cluster_st
     episodes->tally.now[COUNT_UNCLEAN] += metadata_reason_unclean(record->detail);
     if (state->stopped) {
         struct partition_episode *episode = last(episodes, partition);
+        /* A stopped leader that has not left its partition is paused. */
+        if (state->stuck && state->led &&
+            !is_handover(cause_of_decision(cluster, state->leader, record)))
+            name_cause(episodes, partition, PARTITION_LOST_PAUSE,
+                       cluster->nodes[state->leader]->held_since_ns);
         if (episode->decided_ns == UINT64_MAX) {
             episode->decided_ns = cluster->now_ns;
             episode->elector = (uint16_t)record->node;
