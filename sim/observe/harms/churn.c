@@ -79,29 +79,35 @@ static const struct hindrance *longer(const struct hindrance *one, const struct 
     return hindrance_is_longer(other, one) ? other : one;
 }
 
-/* ---- Raft ---- */
-
-static const struct hindrance *hindrance_of_follower(const struct longest_hindrances *longest,
-                                                     uint32_t id)
+static const struct hindrance *hindrance_of_node_or_disk(const struct longest_hindrances *longest,
+                                                         uint32_t id)
 {
-    return longer(&longest->of_node[id], &longest->of_link[id]);
+    return longer(&longest->of_node[id], &longest->of_disk[id]);
 }
+
+static const struct hindrance *hindrance_of_peer(const struct longest_hindrances *longest,
+                                                 uint32_t id)
+{
+    return longer(hindrance_of_node_or_disk(longest, id), &longest->of_link[id]);
+}
+
+/* ---- Raft ---- */
 
 /* Returns the longest hindrance between the leader and the quorum that was held up least. So a
  * fault of a follower that the leader could do without is no cause. */
 static const struct hindrance *hindrance_of_quorum(const struct longest_hindrances *longest,
                                                    const struct episode *election)
 {
-    const struct hindrance *cause = &longest->of_node[election->lost];
+    const struct hindrance *cause = hindrance_of_node_or_disk(longest, election->lost);
     struct raft_set left = election->followers;
     for (uint32_t i = 0; i < election->followers_needed && !set_empty(&left); i++) {
         uint32_t best = raft_set_next(&left, 0);
         for (uint32_t id = best; (id = raft_set_next(&left, id));)
-            if (hindrance_is_longer(hindrance_of_follower(longest, best),
-                                    hindrance_of_follower(longest, id)))
+            if (hindrance_is_longer(hindrance_of_peer(longest, best),
+                                    hindrance_of_peer(longest, id)))
                 best = id;
         raft_set_remove(&left, best);
-        cause = longer(cause, hindrance_of_follower(longest, best));
+        cause = longer(cause, hindrance_of_peer(longest, best));
     }
     return cause;
 }
@@ -125,8 +131,8 @@ static bool is_unnecessary_raft_election(struct excuses *excuses, const struct e
     uint64_t from_ns = election->begin_ns - min_u64(election->begin_ns, excuses->timeout_ns);
     uint64_t to_ns =
         max_u64(election->noticed_ns, election->detect_ns == UINT64_MAX ? 0 : election->detect_ns);
-    find_longest_hindrances(excuses->cluster, election->lost, timespan(from_ns, to_ns),
-                            &excuses->longest);
+    find_longest_hindrances(excuses->cluster, election->lost, HEARTBEATS_OF_RAFT,
+                            timespan(from_ns, to_ns), &excuses->longest);
     const struct hindrance *cause = hindrance_of_quorum(&excuses->longest, election);
     /* One follower's clock can depose the leader, so clocks are not ranked with the quorum. */
     if (election->cause == CAUSE_CLOCK || !is_noticeable(excuses, cause))
@@ -184,28 +190,19 @@ static struct timespan time_before_decision(const struct cluster_state *cluster,
     return timespan(min_u64(from_ns, election->begin_ns), max_u64(to_ns, election->begin_ns));
 }
 
-/* A broker that could be reached is excused only by a hindrance of its own: a lossy link makes a
- * working leader look dead. For one that was cut off, any of its links may have led to the elector.
- */
+/* Charges the election to what held up the broker, its link or the elector longest. A broker that
+ * ran and could be reached is excused only by its own hindrance: it was a working leader. */
 static bool excuse_silent_broker(struct excuses *excuses, const struct partition_episode *election)
 {
-    const struct cluster_state *cluster = excuses->cluster;
-    const struct timespan during = time_before_decision(cluster, election);
+    const struct timespan during = time_before_decision(excuses->cluster, election);
     const struct longest_hindrances *longest = &excuses->longest;
-    find_longest_hindrances(cluster, election->lost, during, &excuses->longest);
-    const struct hindrance *own = &longest->of_node[election->lost];
-    bool is_cut_off =
-        election->cause == PARTITION_LOST_ISOLATE || election->cause == PARTITION_LOST_STUCK;
-    bool has_longer_link = false;
-    for (uint32_t id = 1; id <= cluster->node_count && election->cause != PARTITION_LOST_PAUSE;
-         id++) {
-        if (!hindrance_is_longer(&longest->of_link[id], own))
-            continue;
-        if (is_cut_off && charge(excuses, &longest->of_link[id], during.to_ns))
-            return true;
-        has_longer_link |= is_voter(cluster, id);
-    }
-    return !has_longer_link && charge(excuses, own, during.to_ns);
+    find_longest_hindrances(excuses->cluster, election->lost, HEARTBEATS_OF_BROKER, during,
+                            &excuses->longest);
+    const struct hindrance *own = hindrance_of_node_or_disk(longest, election->lost);
+    const struct hindrance *cause = longer(own, hindrance_of_peer(longest, election->elector));
+    bool was_working =
+        election->cause == PARTITION_LOST_SESSION || election->cause == PARTITION_LOST_UNCLEAN;
+    return (cause == own || !was_working) && charge(excuses, cause, during.to_ns);
 }
 
 static bool is_unnecessary_partition_election(struct excuses *excuses,
