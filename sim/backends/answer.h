@@ -1,5 +1,5 @@
 /* Parses the answers of a user's Raft program. Each answer is one line of JSON, read in one pass.
- * docs/own-raft.md describes the keys. */
+ * docs/reference.md describes the keys. */
 #ifndef SIM_BACKENDS_ANSWER_H
 #define SIM_BACKENDS_ANSWER_H
 

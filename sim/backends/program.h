@@ -1,5 +1,5 @@
 /* Runs a user's Raft implementation in any language: a program that answers each line of JSON with
- * one line. docs/own-raft.md describes the calls. */
+ * one line. docs/reference.md describes the calls. */
 #ifndef SIM_BACKENDS_PROGRAM_H
 #define SIM_BACKENDS_PROGRAM_H
 

@@ -100,7 +100,7 @@ expect "strict does not get in the way of settings" 1 run_action \
 
 at_full_speed || exit 0
 mkdir repository && cd repository && ln -s ../action . || exit 1
-guide_yaml_block 3 >../steps.yml
+guide_yaml_block 1 >../steps.yml
 raftsim() { "$RAFTSIM" "$@"; }
 # Runs the script of the shipped GitLab job.
 run_gitlab_job() { RAFTSIM_SOURCE=action JUNIT=junit/raftsim.xml sh -c "$(sed -n '/^  script:/{n;s/^ *- //p}' "$top/scripts/ci/gitlab.yml")"; }
@@ -135,7 +135,7 @@ base=$(commit_all)
 echo 'election-timeout: 2000' >deploy/etcd.yaml
 commit_all >/dev/null
 git clone -q --depth 1 "file://$PWD" ../clone && cd ../clone && ln -s ../action . || exit 1
-guide_yaml_block 1 >../steps.yml
+guide_yaml_block 2 >../steps.yml
 write_stub ../few-seeds "[ \$1 = new ] || set -- \"\$@\" --runs 20 --only crash; exec '$RAFTSIM' \"\$@\""
 RAFTSIM=$PWD/../few-seeds
 BASE_SHA=$base expect "a pull request is compared with its base" 1 run_workflow ../steps.yml pull_request

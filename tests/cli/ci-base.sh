@@ -16,7 +16,7 @@ export JUNIT=junit/raftsim.xml RAFTSIM_PRESET=etcd-3.6 RAFTSIM_SETTINGS=deploy/e
 awk '/^```/ { inside = /yaml/ && ++seen } inside { print >("guide" seen ".yml") }' "$top/docs/ci.md"
 
 # Runs a step of the guide. Arguments: event, its base, the step's number.
-github() { BASE_SHA=$2 python3 "$top/tests/cli/lib/workflow.py" "../guide${3:-1}.yml" "$1"; }
+github() { BASE_SHA=$2 python3 "$top/tests/cli/lib/workflow.py" "../guide${3:-2}.yml" "$1"; }
 # Arguments: the pipeline's variables.
 gitlab() { env CI_COMMIT_SHA="$(git rev-parse HEAD)" "$@" ../action/scripts/ci/raftsim-check; }
 commit_all() { git add . && git commit -q --allow-empty -m "$1" && git rev-parse HEAD; }
@@ -74,7 +74,7 @@ compares "it fails as that push to GitLab" 1 "$start" gitlab CI_COMMIT_BEFORE_SH
 compares "it fails as a merge request" 1 "$start" gitlab "$request" CI_COMMIT_BEFORE_SHA="${start//?/0}"
 compares "it fails in a fast-forward train" 1 "$start" gitlab "$request" "$target=$start"
 compares "it fails as a forced push whose base remains" 1 "$harmless" github push "$harmless"
-compares "it fails in the guide's Helm step" 1 "$start" github push "$start" 2
+compares "it fails in the guide's Helm step" 1 "$start" github push "$start" 3
 
 # Arguments: claim, reason, command.
 tests_alone()
@@ -86,7 +86,7 @@ gone=${start//?/1}
 GITHUB_REF=refs/heads/release GITHUB_REF_PROTECTED=true tests_alone "a new protected branch" "new protected branch" github push "${start//?/0}"
 tests_alone "a forced push whose base is gone" "cannot fetch the base commit $gone" github push "$gone"
 tests_alone "an untracked file on a push" "not tracked" gitlab CI_COMMIT_BEFORE_SHA="$start" RAFTSIM_SETTINGS=new.yaml
-tests_alone "a new chart" "cannot be rendered" github pull_request "$empty" 2
+tests_alone "a new chart" "cannot be rendered" github pull_request "$empty" 3
 expect "a merge request whose base is gone is refused" 2 gitlab CI_MERGE_REQUEST_DIFF_BASE_SHA="$gone"
 expect "so is its untracked file" 2 gitlab "$request" RAFTSIM_SETTINGS=new.yaml
 expect "a failed render does not test a stale file" 2 gitlab RAFTSIM_SETTINGS=new.yaml RAFTSIM_RENDER=false

@@ -8,7 +8,6 @@ cp scenarios/split-vote.json "$tree/scenarios"
 ln -s "$PWD"/{Makefile,raft,sim} "$tree"
 printf '# The `--set` flag, again\n## Twice\n## Twice\n```\n# Fenced\n```\n' >"$tree/docs/a.md"
 : >"$tree/reports/out/made.html"
-: >"$tree/reports/methods.md"
 # Writes the arguments as the lines of the README, then runs the documentation check on it.
 check_readme()
 {
@@ -42,11 +41,11 @@ expect "  which must be the real one" 1 check_readme '```' '$ raftsim run split-
 expect "a README of 900 words passes" 0 check_readme {1..900}
 expect "  and a longer one fails" 1 check_readme {1..901}
 
-seq $((27600 - $(wc -w <"$tree/docs/a.md"))) | tee "$tree/docs/reference.md" >"$tree/docs/long.md"
-expect "27,600 words pass, not counting the reference" 0 check_readme ''
-echo more >>"$tree/reports/methods.md"
+seq $((17000 - $(wc -w <"$tree/docs/a.md"))) | tee "$tree/docs/reference.md" >"$tree/docs/long.md"
+expect "17,000 words pass, not counting the reference" 0 check_readme ''
+echo more >>"$tree/docs/long.md"
 expect "one more word fails" 1 check_readme ''
-tells "  with the count" "have 27,601 words"
+tells "  with the count" "have 17,001 words"
 rm "$tree"/docs/{long,reference}.md
 
 touch "$tree"/docs/{1..22}.md

@@ -1,4 +1,4 @@
-# Tests the limits in docs/scenario.md: input just above a limit must be refused with an error that states the limit.
+# Tests the limits in docs/reference.md: input just above a limit must be refused with an error that states the limit.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit 1

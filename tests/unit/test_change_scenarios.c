@@ -89,7 +89,7 @@ TEST_EACH(a_client_is_matched_with_the_most_similar_one, 0, countof(decoys))
     scenario_close(&b);
 }
 
-/* ---- criteria: the table under "The verdict" in docs/sweep.md ---- */
+/* ---- criteria: the table under "The criteria" in reports/methods.md ---- */
 
 #define TIMEOUT(ms) "cluster.raft={'election_timeout': ['" #ms "ms', '9s'], 'heartbeat': '10ms'}"
 #define NO_ACKS "clients[0].produce.acks=0"

@@ -1,5 +1,5 @@
 /* Checks that a partition gets a leader if it has a healthy in-sync replica and a working
- * controller. See "When a partition needs a leader" in docs/measures.md. */
+ * controller. See "When a partition needs a leader" in reports/methods.md. */
 #ifndef SIM_OBSERVE_RUN_PARTITION_LIVENESS_H
 #define SIM_OBSERVE_RUN_PARTITION_LIVENESS_H
 
