@@ -20,9 +20,9 @@ struct noted {
 struct hindrances {
     struct noted *items;
     size_t count, room;
-    struct map latest;     /* 1 + the position of the latest item in each place */
-    size_t stopped_links;  /* items that still await a message; most messages need no look-up */
-    uint64_t packet_kinds; /* valid while `in_packet` */
+    struct map latest;         /* 1 + the position of the latest item in each place */
+    size_t stopped_links;      /* items that still await a message; most messages need no look-up */
+    struct packet_load packet; /* valid while `in_packet` */
     bool in_packet;
     bool incomplete;
 };
@@ -143,9 +143,9 @@ static uint64_t signs_of_life(enum heartbeats heartbeats)
                                             : RAFT_MSGS_OF_SESSION | RAFT_MSGS_TO_SESSION;
 }
 
-void hindrance_packet_begins(struct cluster_state *cluster, uint64_t kinds)
+void hindrance_packet_begins(struct cluster_state *cluster, struct packet_load load)
 {
-    cluster->hindrances->packet_kinds = kinds;
+    cluster->hindrances->packet = load;
     cluster->hindrances->in_packet = true;
 }
 
@@ -154,10 +154,12 @@ void hindrance_packet_ends(struct cluster_state *cluster)
     cluster->hindrances->in_packet = false;
 }
 
-static uint64_t kinds_of(const struct cluster_state *cluster, const struct raft_message *message)
+static struct packet_load load_of(const struct cluster_state *cluster,
+                                  const struct raft_message *message)
 {
-    return cluster->hindrances->in_packet ? cluster->hindrances->packet_kinds
-                                          : UINT64_C(1) << message->kind;
+    uint64_t kind = UINT64_C(1) << message->kind;
+    return cluster->hindrances->in_packet ? cluster->hindrances->packet
+                                          : (struct packet_load){kind, kind};
 }
 
 static bool is_between_nodes(const struct raft_message *message)
@@ -178,17 +180,16 @@ static bool share_a_connection(const struct connections *connections, uint64_t k
     return false;
 }
 
-/* Returns true if the message is a heartbeat, or if it `blocks` those that are sent behind it. */
+/* Returns true if the message is a heartbeat, or if it `blocks` a connection that carries them. */
 static bool holds_up_heartbeats(const struct cluster_state *cluster, struct hindrance_place link,
                                 const struct raft_message *message, bool blocks)
 {
-    uint64_t kinds = kinds_of(cluster, message);
+    uint64_t kinds = load_of(cluster, message).awaited_by;
     uint64_t heartbeats = link.heartbeats == HEARTBEATS_OF_RAFT
                               ? raft_heartbeat_kinds(cluster->nodes[link.node])
                               : signs_of_life(link.heartbeats);
     return kinds & heartbeats ||
-           (blocks && (!cluster->tcp ||
-                       share_a_connection(&cluster->scenario->connections, kinds, heartbeats)));
+           (blocks && share_a_connection(&cluster->scenario->connections, kinds, heartbeats));
 }
 
 static struct hindrance_place link_of(const struct deed *fault, const struct raft_message *message)
@@ -209,10 +210,14 @@ void hindrance_message_delayed(struct cluster_state *cluster, const struct deed 
         return;
     const struct scenario *scenario = cluster->scenario;
     size_t at = (size_t)message->from * cluster->stride + message->to;
-    bool in_order = cluster->tcp || scenario->classes[scenario->link_classes[at]].fifo;
+    /* A late message holds up all of an ordered link. A late acknowledgement slows its connection
+     * later, when it may have heartbeats to carry. */
+    bool holds_up_all = cluster->hindrances->in_packet
+                            ? !cluster->hindrances->packet.awaited_by
+                            : scenario->classes[scenario->link_classes[at]].fifo;
     for (struct hindrance_place link = link_of(fault, message);
          link.heartbeats <= last_heartbeats(cluster); link.heartbeats++)
-        if (holds_up_heartbeats(cluster, link, message, in_order))
+        if (holds_up_all || holds_up_heartbeats(cluster, link, message, cluster->tcp))
             hindrance_delay(cluster, link, delay_ns);
 }
 
@@ -221,7 +226,7 @@ static bool is_behind_stopped_packet(const struct cluster_state *cluster, const 
                                      const struct raft_message *message)
 {
     return fault && !fault_hits_message_kinds(fault, UINT64_C(1) << message->kind) &&
-           fault_hits_message_kinds(fault, kinds_of(cluster, message));
+           fault_hits_message_kinds(fault, load_of(cluster, message).awaited_by);
 }
 
 void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
@@ -237,7 +242,8 @@ void hindrance_message_stopped(struct cluster_state *cluster, const struct deed 
             !hindrance_lasts(cluster, link)) {
             note(cluster, link, NS_MAX)->awaits_message = true;
             hindrances->stopped_links++;
-        } else if (!stopped && kinds_of(cluster, message) & signs_of_life(link.heartbeats) &&
+        } else if (!stopped &&
+                   load_of(cluster, message).delivers & signs_of_life(link.heartbeats) &&
                    hindrance_lasts(cluster, link) &&
                    !is_behind_stopped_packet(cluster, fault, message)) {
             hindrance_end(cluster, link);

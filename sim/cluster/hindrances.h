@@ -26,6 +26,11 @@ struct hindrance_place {
     enum heartbeats heartbeats;
 };
 
+/* What a TCP packet means to the messages of its connection. Both are sets of message kinds. */
+struct packet_load {
+    uint64_t awaited_by, delivers;
+};
+
 /* Returns the shortest hindrance that matters with this timeout: about one heartbeat interval. */
 static inline uint64_t noticeable_hindrance_ns(uint64_t timeout_ns)
 {
@@ -49,8 +54,8 @@ void hindrance_message_delayed(struct cluster_state *cluster, const struct deed 
                                const struct raft_message *message, uint64_t delay_ns);
 void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
                                const struct raft_message *message, bool stopped);
-/* Between these calls, the message is a TCP packet that messages of these kinds wait for. */
-void hindrance_packet_begins(struct cluster_state *cluster, uint64_t kinds);
+/* Between these calls, the message is a TCP packet. */
+void hindrance_packet_begins(struct cluster_state *cluster, struct packet_load load);
 void hindrance_packet_ends(struct cluster_state *cluster);
 /* Returns the message kinds that this node sends as Raft's heartbeats, or as replies to them. */
 uint64_t raft_heartbeat_kinds(const struct node_state *node);

@@ -5,6 +5,8 @@
 #include "sim/base/json.h"
 #include "sim/cluster/brokers/broker.h"
 #include "sim/cluster/faults.h"
+#include "sim/cluster/hindrances.h"
+#include "sim/observe/harms/harm.h"
 #include "sim/show/terminal/page.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/rig.h"
@@ -187,6 +189,41 @@ TEST_EACH(an_action_that_only_causes_delays_is_marked_as_a_background_fault, 0, 
     const struct action *action = action_at((size_t)_i);
     ck_assert_msg(action_does(action, ~delaying_effects) || action->traits & ACTION_BACKGROUND,
                   "%s lacks ACTION_BACKGROUND", action->name);
+}
+
+static const struct {
+    const char *network, *fault;
+    uint64_t counts_ms;
+    bool is_unchecked;
+} real_faults[] = {
+    {"'latency': '1ms'", "'delay', 'add': '1ms'", 1, false},
+    {"'latency': '1ms'", "'delay', 'add': '3s'", 3000, false},
+    {"'latency': '1ms'", "'delay', 'add': {'uniform': ['2s', '4s']}", 2000, true},
+    {"'latency': '1ms'", "'loss', 'probability': 0.001", 0, true},
+    {"'latency': '1ms', 'transport': 'tcp'", "'block-dial'", 0, true},
+    {"'latency': '1ms', 'loss': 0.3", "'pause', 'node': 'n3'", 0, true},
+    {"'latency': '1ms'", "'pause', 'node': 'n3'", 0, false},
+};
+
+TEST_EACH(on_real_links_only_a_certain_delay_counts_and_the_rest_is_reported_as_unchecked, 0,
+          (int)countof(real_faults))
+{
+    struct rig rig;
+    struct longest_hindrances longest = {0};
+    rig_open(&rig, str("'duration': '1s', 'network': {%s}, 'timeline': [{'at': '1ms', 'do': %s}]",
+                       real_faults[_i].network, real_faults[_i].fault));
+    rig_begin(&rig, 1, RIG_DEEDS);
+    rig_run_to(&rig, 2); /* before the first message */
+    struct cluster_state *cluster = &rig.world->state;
+    ck_assert(!harms_have(harms_not_checked(cluster), HARM_term_churn));
+    cluster->deeds[0].no_effect = 0; /* real links cannot tell that no message met the fault */
+    hindrance_on_real_links(cluster, &cluster->deeds[0]);
+    find_longest_hindrances(cluster, 1, HEARTBEATS_OF_RAFT, timespan(0, NS_PER_S), &longest);
+    ck_assert_uint_eq(longest.of_link[2].length_ns, real_faults[_i].counts_ms * NS_PER_MS);
+    ck_assert(harms_have(harms_not_checked(cluster), HARM_term_churn) ==
+              real_faults[_i].is_unchecked);
+    longest_hindrances_close(&longest);
+    rig_close(&rig);
 }
 
 /* Otherwise the action would be reported as having had an effect, whatever it found. */

@@ -184,17 +184,32 @@ static struct packet *build_packet(struct world *world, const struct connection 
     return packet;
 }
 
-/* Returns the kinds of the messages that cannot arrive before this packet has, for hindrances.h. */
-static uint64_t kinds_awaiting_packet(const struct connection_end *end, const struct wire *wire)
+/* Returns the kinds of this end's undelivered messages that begin before the byte `to`. */
+static uint64_t undelivered_kinds(const struct connection_end *end, uint64_t to)
 {
     uint64_t kinds = 0;
-    if (wire->tcp.kind == TCP_SYN || wire->tcp.kind == TCP_SYN_ACK)
-        return UINT64_MAX >> (64 - RAFT_MSG_KINDS);
     for (const struct packet *message = end->messages.first;
-         message && message->stream_end - message->bytes < wire->tcp.data.to;
-         message = message->next)
+         message && message->stream_end - message->bytes < to; message = message->next)
         kinds |= UINT64_C(1) << message->label.kind;
     return kinds;
+}
+
+/* A packet delivers nothing if an earlier one is lost, or if its data has arrived before. */
+static struct packet_load load_of(const struct connection *connection, const struct wire *wire)
+{
+    const struct connection_end *from = &connection->ends[!wire->to],
+                                *to = &connection->ends[wire->to];
+    const struct tcp_range data = wire->tcp.data;
+    if (wire->tcp.kind == TCP_SYN || wire->tcp.kind == TCP_SYN_ACK)
+        return (struct packet_load){.awaited_by = UINT64_MAX >> (64 - RAFT_MSG_KINDS)};
+    if (data.to == 0)
+        return (struct packet_load){.awaited_by = undelivered_kinds(to, UINT64_MAX)};
+    if (data.to <= to->tcp.received)
+        return (struct packet_load){.awaited_by = undelivered_kinds(from, UINT64_MAX)};
+    uint64_t kinds = undelivered_kinds(from, data.to);
+    bool is_behind =
+        kinds && data.from > to->tcp.received && from->messages.first->stall.losses > 0;
+    return (struct packet_load){.awaited_by = kinds, .delivers = is_behind ? 0 : kinds};
 }
 
 /* Sends one TCP packet. If it is lost or waits for bandwidth, notes that on the messages that it
@@ -208,7 +223,7 @@ static void transmit_packet(struct world *world, struct connection *connection,
                         .dials = wire->tcp.kind == TCP_SYN,
                         .number = chance_draw(connection->id, from->packets++)};
     if (world->state.deed_count > 0)
-        hindrance_packet_begins(&world->state, kinds_awaiting_packet(from, wire));
+        hindrance_packet_begins(&world->state, load_of(connection, wire));
     if (from->loses_next) {
         from->loses_next = false;
         record_packet_loss(connection, wire);
