@@ -136,11 +136,15 @@ uint64_t raft_heartbeat_kinds(const struct node_state *node)
            RAFT_MSG_BIT(METADATA_FETCH_REPLY) | (uses_appends ? appends : 0);
 }
 
-/* Returns the message kinds that end a silence. */
+/* The message kinds that end a silence. */
+static const uint64_t signs_of_leader = RAFT_MSGS_OF_LEADER,
+                      signs_of_follower = RAFT_MSGS_OF_FOLLOWER;
+#define SIGNS_OF_RAFT (signs_of_leader | signs_of_follower)
+#define SIGNS_OF_BROKER (RAFT_MSGS_OF_SESSION | RAFT_MSGS_TO_SESSION)
+
 static uint64_t signs_of_life(enum heartbeats heartbeats)
 {
-    return heartbeats == HEARTBEATS_OF_RAFT ? RAFT_MSGS_OF_LEADER | RAFT_MSGS_OF_FOLLOWER
-                                            : RAFT_MSGS_OF_SESSION | RAFT_MSGS_TO_SESSION;
+    return heartbeats == HEARTBEATS_OF_RAFT ? SIGNS_OF_RAFT : SIGNS_OF_BROKER;
 }
 
 void hindrance_packet_begins(struct cluster_state *cluster, struct packet_load load)
@@ -229,11 +233,13 @@ static bool is_behind_stopped_packet(const struct cluster_state *cluster, const 
            fault_hits_message_kinds(fault, load_of(cluster, message).awaited_by);
 }
 
-void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
-                               const struct raft_message *message, bool stopped)
+__attribute__((noinline)) static void stop_or_resume_link(struct cluster_state *cluster,
+                                                          const struct deed *fault,
+                                                          const struct raft_message *message,
+                                                          bool stopped)
 {
     struct hindrances *hindrances = cluster->hindrances;
-    if ((!stopped && hindrances->stopped_links == 0) || !is_between_nodes(message))
+    if (!is_between_nodes(message))
         return;
     bool blocks = cluster->tcp && !(fault && action_does(fault->action, EFFECT(DROPS_MESSAGES)));
     for (struct hindrance_place link = link_of(fault, message);
@@ -250,6 +256,17 @@ void hindrance_message_stopped(struct cluster_state *cluster, const struct deed 
             hindrances->stopped_links--;
         }
     }
+}
+
+/* Most messages get through and end no silence, so that case is kept short. */
+void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
+                               const struct raft_message *message, bool stopped)
+{
+    const struct hindrances *hindrances = cluster->hindrances;
+    const uint64_t signs = SIGNS_OF_RAFT | SIGNS_OF_BROKER;
+    if (stopped ||
+        (hindrances->stopped_links > 0 && (hindrances->in_packet || signs >> message->kind & 1)))
+        stop_or_resume_link(cluster, fault, message, stopped);
 }
 
 /* ---- work, and what is known only by its size ---- */

@@ -558,7 +558,8 @@ DECISIONS(term_churn_begins_at_four_elections_or_ten_terms, churn)
 #define EVERY_8S(action, rest) CHAOS("'every': '8s', 'do': '" action "', " rest FOR("7s"))
 #define CONSUL_HICCUPS \
     CLUSTER("900s", 3, "'preset': 'consul'") NETWORK("'transport': 'tcp', 'latency': '1ms'") \
-    CLIENTS("{'propose': {'every': '500ms'}, 'timeout': '5s'}") TIMELINE(AT("5s", "slow", ON("all") HICCUP("3s", "0.002")))
+    CLIENTS("{'propose': {'every': '500ms'}, 'timeout': '5s'}") \
+    TIMELINE(AT("5s", "slow", ON("all") HICCUP("3s", "0.002")))
 #define LOSSY_BROKER NETWORK("'links': [{'from': 'n1', 'to': 'n4', 'loss': 0.7}]")
 #define EVERY_35S(action) CHAOS("'every': '35s', 'do': '" action "', " ON("n1") FOR("14s"))
 
@@ -703,6 +704,10 @@ static const struct decision excuses[] = {
      KRAFT_WITH("500s", ", 'timeout': '3s'")
      NETWORK("'transport': 'tcp', 'links': [{'from': 'n1', 'to': 'n4', 'loss': 0.4}]")
      CHAOS("'every': '2s', 'do': 'pause', " ON("n1") FOR("500ms")),
+     "term-churn: t/0 had term churn *"},
+    {"brief pauses of a broker do not excuse a slow controller",
+     REBALANCING("900s") TIMELINE(AT("5s", "slow", ON("n4") HICCUP("12s", "0.003")))
+     CHAOS("'every': '3s', 'do': 'pause', " ON("n1") FOR("1500ms")),
      "term-churn: t/0 had term churn *"},
     {"a message that is lost just before a long pause is not its cause",
      REBALANCING("900s") NETWORK("'links': [{'from': 'n4', 'to': 'n1', 'loss': 0.1}]")
