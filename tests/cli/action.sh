@@ -115,6 +115,7 @@ check_all_pipelines()
 check_all_pipelines "an empty repository fails" 2
 expect "the guide's baseline example ends with a regression" 1 eval "$(sed -n '/^## Scenarios as/,/^### /s/^\$ //p' "$top/docs/ci.md")"
 check_all_pipelines "the files that it leaves pass" 0
+sed -i "s/1\.\.400/1..$(few_or_all 30 400)/" scenarios/mine.json && raftsim baseline save scenarios/mine.json >/dev/null
 sed -i 's/"preset": "etcd-3.6"/&, "election_ticks": 20/' scenarios/mine.json
 check_all_pipelines "a doubled timeout fails" 1
 holds "  as worse" says 'worse than the baseline'
@@ -136,7 +137,7 @@ echo 'election-timeout: 2000' >deploy/etcd.yaml
 commit_all >/dev/null
 git clone -q --depth 1 "file://$PWD" ../clone && cd ../clone && ln -s ../action . || exit 1
 guide_yaml_block 1 >../steps.yml
-write_stub ../few-seeds "[ \$1 = new ] || set -- \"\$@\" --runs 20 --only crash; exec '$RAFTSIM' \"\$@\""
+write_stub ../few-seeds "[ \$1 = new ] || set -- \"\$@\" --runs $(few_or_all 14 20) --only crash; exec '$RAFTSIM' \"\$@\""
 RAFTSIM=$PWD/../few-seeds
 BASE_SHA=$base expect "a pull request is compared with its base" 1 run_workflow ../steps.yml pull_request
 holds "  and the summary names the change" grep -q '1000 ms → 2000 ms' step.md

@@ -5,13 +5,13 @@ sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/
 from_logs=$folder/night.json
 expect "diagnose writes a scenario" 0 "$program" diagnose "$folder/etcd.log" --scenario "$from_logs"
 holds "whose members talk over tcp" grep -q '"transport": "tcp"' "$from_logs"
-expect "explain takes it" 0 "$program" explain -v "$from_logs"
+expect "explain takes it" 0 "$program" explain -v "$from_logs" --runs "$(few_or_all 4 20)"
 holds "and advises pre-vote" says "--set cluster.raft.pre_vote=true"
 holds "but tries no shorter timeout on its invented delays" lacks -E "[Hh]alve"
 holds "and says so" says "not tried Shorter server timeouts are not advised. The delays in this scenario are invented"
 
 # Runs a short `tune` on the scenario that diagnose wrote. Arguments: flags.
-tune_scenario_from_logs() { "$program" tune "$from_logs" --runs 200 --budget 20ms "$@"; }
+tune_scenario_from_logs() { "$program" tune "$from_logs" --runs "$(few_or_all 50 200)" --budget 20ms "$@"; }
 expect "tune takes invented delays" 0 tune_scenario_from_logs
 holds "and keeps the timeout" judged PASS "on assumed delays, keep"
 holds "without vouching for it" says "these results may not apply to your cluster"
@@ -199,7 +199,7 @@ holds "no timer of the servers is tried against lost data" eval 'lacks "_timeout
 holds "a seed that never elects a leader counts as leaderless throughout" says "median goes from 20 s to"
 
 holds "no advice shortens a timeout where a live leader was deposed, nor lengthens the outage" \
-    python3 tests/cli/lib/harmless_advice.py "$program" "$folder"
+    python3 tests/cli/lib/harmless_advice.py "$program" "$folder" "$(few_or_all 8 20)"
 
 # Succeeds if explain gives the same advice with one worker and with five. Arguments: scenario.
 advice_ignores_job_count()

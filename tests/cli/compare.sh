@@ -18,7 +18,7 @@ holds "the page fits 80 columns" fits
 # Every write 1/3 ms slower: 3 of them lie on the way to a new leader's first commit.
 slower=(--format json --set 'disk.fsync={"uniform": ["1.334ms", "4.334ms"]}')
 if at_full_speed; then
-    compare "a millisecond is found" 0 --seeds 1..10000 "${slower[@]}"
+    compare "a millisecond is found" 0 --runs "$(few_or_all 2000 10000)" "${slower[@]}"
     holds "the change of the median is 1 ms" json "0.8 <= c['changes']['p50']['change'] <= 1.2"
     holds "by pairs it is significant" json "0 < c['changes']['p50']['low'] and c['changes']['p50']['high'] < 2"
     holds "without pairs it would not be" \
@@ -199,7 +199,7 @@ holds "  calls no vetoed setting better" says_like ' 500 (PASS|WARN) .* not advi
 "$program" baseline save "$folder/far.json" --runs 30 >/dev/null
 expect "a baseline holds with the shorter timeout" 0 "$program" baseline check "$folder/far.json" --set election-timeout=500
 tells "  but the check objects" "WARN" "A shorter timeout is not advised. The delays"
-expect "test passes with it too" 0 "$program" test "$folder/far.json" --runs 400 --set election-timeout=500 \
+expect "test passes with it too" 0 "$program" test "$folder/far.json" --runs "$(few_or_all 60 400)" --set election-timeout=500 \
     --junit "$folder/far.xml" --summary "$folder/far.md"
 tells "  and objects in the same words" "WARN" "A shorter timeout is not advised. The delays" "which is not advised"
 holds "  also in both summaries" test "$(cat "$folder/far.xml" "$folder/far.md" | grep -c 'A shorter timeout is not')" -eq 2

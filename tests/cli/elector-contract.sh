@@ -7,7 +7,7 @@ example=examples/own-elector/elector.py
 # Arguments: bug name, rule, scenario name, text expected in the first ten lines of the failure, flags.
 check_bug_breaks_rule()
 {
-    expect "the mistake $1 is caught" 3 "$program" test "scenarios/elector/elector-$3.json" --runs 4 \
+    expect "the mistake $1 is caught" 3 "$program" test "scenarios/elector/elector-$3.json" --runs "$(few_or_all 1 4)" \
         --elector "$(write_buggy_elector "$1")" "${@:5}"
     head -n 10 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
     tells "  by $2, and the first lines have the call and the answer" "rule $2," "$4" '{"call":' "answer {"
@@ -53,7 +53,7 @@ holds "  and there are some" test -s "$folder/rules"
 expect "explain" 0 "$program" explain scenarios/elector/elector-broker-stays-down.json --elector "$(write_buggy_elector no-epoch)"
 tells "  shows the call and the answer too" '{"call":"time"' '"do":"fence"' "Fix the elector first"
 expect "a rule can be accepted" 0 "$program" explain scenarios/elector/elector-broker-stays-down.json \
-    --elector "$(write_buggy_elector long-session)" --set accept=fence-on-time
+    --elector "$(write_buggy_elector long-session)" --set accept=fence-on-time --runs 1
 holds "  and the explanation has the session's measured length" says_like 'session expired, 6(\.[0-9]+)? s after'
 
 # ---- valid policies ----
@@ -96,7 +96,7 @@ for mode in stream produce; do
     expect "the $mode example passes random schedules" 0 "$program" test swarm --runs 8 --elector examples/own-elector/$mode.py
 done
 for mistake in keeps-dropped text-incarnation; do
-    expect "random schedules find the mistake $mistake" 3 "$program" test swarm --runs 40 --elector "$(write_buggy_elector $mistake)"
+    expect "random schedules find the mistake $mistake" 3 "$program" test swarm --runs "$(few_or_all 10 40)" --elector "$(write_buggy_elector $mistake)"
 done
 printf '#!/bin/sh\ntee -a "%s" | %s\n' "$folder/calls" "$(write_elector_variant ends 's/"takes": \["elect"/&, "log_ends"/')" >"$folder/spy"
 chmod +x "$folder/spy"

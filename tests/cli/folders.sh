@@ -171,6 +171,7 @@ refused "  unless it was edited" "swarm-3.json, which was changed" test --schedu
 # ---- folders that were copied, or checked out of git ----
 
 faults=(test --preset etcd --nodes 3 --runs 1)
+[ -n "${THOROUGH-}" ] || faults+=(--only "crash,pause")
 run_without_gnuplot "${faults[@]}" --out original &>/dev/null
 # Succeeds if `test` runs this many scenarios. Arguments: count, folder.
 tests_scenarios() { "$program" test --quick "$2" --format json | jq -e ".rows | length == $1"; }

@@ -29,7 +29,9 @@ proposer='"clients": [{"propose": {"every": "200ms"}}]'
 # With these times in a "chaos" entry, a fault fires in about 5 % of the seeds.
 rarely='"every": {"exponential": "20s"}, "from": "5s", "until": "6s"'
 
-# ---- each harm must be found when it occurs in only 5 % of 400 seeds ----
+# ---- each harm must be found when it occurs in only 5 % of the seeds ----
+
+seeds=$(few_or_all 141..380 1..400) # The fault fires in 13 or 25 of them.
 
 # Writes a scenario for testing one harm. Sets `change` to a --set value that causes this harm and no worse one.
 # Arguments: harm name.
@@ -112,7 +114,7 @@ write_case_for_harm()
             \"chaos\": [{$rarely, \"do\": \"drop\", \"kinds\": [\"prevote\", \"snapshot\"], \"for\": \"1h\"}]" ;; # "snapshot" gives the drop a possible target even without pre-vote.
     *) return 1 ;;
     esac
-    plan "$1" "{$body, \"sweep\": {\"seeds\": \"1..400\"}}"
+    plan "$1" "{$body, \"sweep\": {\"seeds\": \"$seeds\"}}"
 }
 
 for harm in $("$program" list harms | awk '/^  [a-z]/ { print $1 }'); do
@@ -125,7 +127,7 @@ for harm in $("$program" list harms | awk '/^  [a-z]/ { print $1 }'); do
     file=$folder/$harm.json status=1
     [ "$harm" != safety ] || status=3
     found="(first := %s['harms'][0])['name'] == '$harm' and first['verdict'] == 'worse'
-        and first['a_runs'] == 0 and 12 <= first['b_runs'] <= 30"
+        and first['a_runs'] == 0 and $(few_or_all 7 12) <= first['b_runs'] <= $(few_or_all 18 30)"
     found=${found//$'\n'/}
     check_compare_exit_status "$harm in 5 % of the seeds fails compare" $status "$harm" --set "$change" --format json
     holds "  as the gravest harm" assert_json "${found/\%s/page}"

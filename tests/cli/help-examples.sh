@@ -7,9 +7,10 @@ cp -R scenarios "$folder"
 tar -xf tests/logs/etcd.tar.xz -C "$folder/logs" --strip-components 2 history/etcd-3.6-1/n{1..5}.log
 PATH=$folder/bin:$PATH
 cd "$folder" || exit 1
-raftsim new >mine.json
+# The examples take their cost from this file, so CI shrinks the starter: 3 nodes, fewer requests and fewer seeds.
+raftsim new | jq "$(few_or_all '.cluster.nodes = 3 | .clients[0].propose.every = "1s" | .sweep.seeds = "1..40"' .)" >mine.json
 for shard in 1 2; do
-    raftsim sweep mine.json --runs 400 --shard "$shard/2" --store "$shard.db" >/dev/null
+    raftsim sweep mine.json --runs "$(few_or_all 40 400)" --shard "$shard/2" --store "$shard.db" >/dev/null
 done
 
 for command in $(raftsim --help | sed -nE 's/^  ([a-z]+)  .*/\1/p'); do

@@ -63,6 +63,7 @@ touch "$folder/root/bin/other"
 list_installed_files >"$folder/before"
 # Call the scripts behind make's targets directly, because `make` would rebuild raftsim with other flags.
 expect "make install" 0 scripts/package/install "$RAFTSIM" "$folder/root"
+cp -R "$folder/root/share" "$folder/usual-share"
 check_installation "the program"
 
 touch "$folder/elsewhere/mine.json"
@@ -92,14 +93,13 @@ expect "it does nothing a second time" 0 scripts/package/uninstall "$folder/root
 
 if busybox=$(command -v busybox); then
     mkdir "$folder/busybox"
-    for tool in $("$busybox" --list); do ln -s "$busybox" "$folder/busybox/$tool"; done
+    "$busybox" --install -s "$folder/busybox"
     # Runs a script with BusyBox's shell, and with only $folder/busybox in PATH.
     with_busybox() { PATH=$folder/busybox "$busybox" sh "$@"; }
     prefix="$folder/my \"new\" programs"
-    scripts/package/install "$RAFTSIM" "$folder/usual"
     expect "BusyBox's tools alone can install, into a path with spaces and quotes" 0 \
         with_busybox scripts/package/install "$RAFTSIM" "$prefix"
-    holds "  the same files as other tools" diff -r -x installed.txt "$folder/usual/share" "$prefix/share"
+    holds "  the same files as other tools" diff -r -x installed.txt "$folder/usual-share" "$prefix/share"
     expect "  and a program that finds its scenarios" 0 env -C "$folder/elsewhere" "$prefix/bin/raftsim" run split-vote
     expect "  they can uninstall it" 0 with_busybox scripts/package/uninstall "$prefix"
     holds "  which leaves the folder empty" rmdir "$prefix"
@@ -108,6 +108,7 @@ else
 fi
 
 if command -v dpkg-deb >/dev/null; then
+    [ -n "${THOROUGH-}" ] || export DPKG_DEB_COMPRESSOR_TYPE=none # Compression takes longer than all the rest.
     expect "make deb" 0 scripts/package/deb "$RAFTSIM" "$folder/packages"
     rm -rf "$folder/root" "$folder/unpacked"
     dpkg-deb -x "$folder"/packages/*.deb "$folder/unpacked" && mv "$folder/unpacked/usr" "$folder/root"

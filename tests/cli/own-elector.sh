@@ -6,7 +6,9 @@ example=examples/own-elector/elector.py
 down=scenarios/elector/elector-broker-stays-down.json
 
 if at_full_speed; then
-    expect "the example passes the whole suite" 0 "$program" test --elector $example
+    few_runs=(--runs 2)
+    [ -z "${THOROUGH-}" ] || few_runs=()
+    expect "the example passes the whole suite" 0 "$program" test --elector $example "${few_runs[@]}"
 fi
 # Checks that a planted bug leaves a partition without a leader. The bug first breaks a safety rule, which would end the
 # run, so the test tells raftsim to tolerate that violation (--accept).
@@ -14,7 +16,7 @@ fi
 check_stays_leaderless()
 {
     expect "the mistake $1 also leaves a partition without a leader" 4 "$program" test \
-        "scenarios/elector/elector-$3.json" --runs 4 --elector "$(write_buggy_elector "$1")" --accept "$2"
+        "scenarios/elector/elector-$3.json" --runs "$(few_or_all 1 4)" --elector "$(write_buggy_elector "$1")" --accept "$2"
     head -n 10 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
     tells "  and the first lines point to it" "$4"
 }
@@ -69,7 +71,7 @@ check_elector_fails "a leader that is no replica is reported" \
 check_elector_fails "its own lines are shown" "echo '{\"log\": [\"first\", \"second\"], \"wake\": -1}'" "second"
 check_elector_fails "a timer that stops the clock is reported" "echo '{}'" 'use now + delay' '{"wake": 5}'
 for liveness in heartbeat stream produce; do
-    LIVENESS=$liveness "$program" sweep scenarios/elector/elector-broker-stops.json --runs 6 \
+    LIVENESS=$liveness "$program" sweep scenarios/elector/elector-broker-stops.json --runs "$(few_or_all 2 6)" \
         --elector tests/cli/lib/wild_elector.py --set elector.needs=nothing --set continue_after=until-loss >"$folder/out" 2>&1
     holds "nonsense with the liveness $liveness fails the run, not raftsim" grep -q '^[34]$' <<<$?
 done

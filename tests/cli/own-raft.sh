@@ -22,7 +22,7 @@ refused "the built-in core shares no cluster with it" "messages are not compatib
     --backend "$mine" --set 'cluster.overrides={"n2": {"backend": "raft"}}'
 expect "a library is compared with the built-in core" 0 "$program" compare scenarios/leader-crash.json \
     --with-backend "$mine" --runs 100
-expect "a run is explained" 0 "$program" explain scenarios/leader-crash.json --backend "$mine"
+expect "a run is explained" 0 "$program" explain scenarios/leader-crash.json --backend "$mine" --runs "$(few_or_all 1 20)"
 expect "  also one whose only voter campaigns and wins in one call" 0 "$program" explain \
     scenarios/chronik-single-voter.json --backend "$mine"
 
@@ -37,7 +37,7 @@ expect "a library built with version 1 of the header runs too" 0 "$program" run 
 expect "  random faults break nothing" 0 "$program" sweep tests/mutants/storm.json --runs 30 --backend "$old"
 
 for scenario in transfer replace-node random-members random-reads random-leases; do
-    expect "it runs $scenario" 0 "$program" sweep scenarios/$scenario.json --runs 8 --backend "$mine"
+    expect "it runs $scenario" 0 "$program" sweep scenarios/$scenario.json --runs "$(few_or_all 3 8)" --backend "$mine"
 done
 
 expect "it keeps its last voter" 0 "$program" run scenarios/random-members-paper.json --seed 252 --backend "$mine"
@@ -84,7 +84,7 @@ expect "a run continues after a rule that the scenario names" 3 "$program" run s
     --backend "$folder/libbug.so" --set continue_after=committed-on-quorum --set cluster.raft.skip_first_ticks=true
 holds "  and shows the first break" said 'rule committed-on-quorum'
 holds "  and the next, which ends it" said 'then rule elected-by-quorum'
-expect "so does one of the built-in core" 0 "$program" explain scenarios/read-local.json --set continue_after=read-never-stale
+expect "so does one of the built-in core" 0 "$program" explain scenarios/read-local.json --set continue_after=read-never-stale --runs 1
 holds "  to its end, if nothing else breaks" says 'no other rule was broken'
 refused "a rule that does not exist is refused" 'did you mean "read-never-stale"' run scenarios/read-local.json --set \
     continue_after=read-never-stal

@@ -6,11 +6,12 @@ cd "$folder" && program=$(cd "$OLDPWD" && realpath "$program") || exit 1
 # Succeeds if each fault's row has the same results as a separate sweep. Arguments: flags that describe the cluster.
 rows_equal_sweeps()
 {
-    local fault count=0
-    "$program" test "$@" --runs 4 --format json >table.json
+    local fault count=0 runs
+    runs=$(few_or_all 2 4)
+    "$program" test "$@" --runs "$runs" --format json >table.json
     for fault in $(jq -r '.rows[] | select(.runs > 0) | .keys.fault' table.json); do
         "$program" new "$@" --fault "$fault" >row.json 2>/dev/null
-        "$program" sweep row.json --runs 4 --format json >sweep.json
+        "$program" sweep row.json --runs "$runs" --format json >sweep.json
         jq -e --arg fault "$fault" --slurpfile sweep sweep.json \
             '.rows[] | select(.keys.fault == $fault) | .results != null and .results == $sweep[0].results' table.json ||
             { echo "$fault differs" && return 1; }
@@ -23,7 +24,7 @@ holds "so do those of a cluster that fails" rows_equal_sweeps --preset consul --
 holds "and Kafka's" rows_equal_sweeps --preset kraft --brokers 4 --replicas 2
 
 at_full_speed || exit 0
-holds "the laws of the table hold for the presets" python3 -B "$OLDPWD/tests/drawn/table_laws.py" "$program" . 1 "$(few_or_all 7 1)"
+holds "the laws of the table hold for the presets" python3 -B "$OLDPWD/tests/drawn/table_laws.py" "$program" . 1 "$(few_or_all 13 1)"
 expect "etcd passes strictly" 0 "$program" test --preset etcd --strict
 for preset in $("$program" list presets | awk '/^  [a-z]/ { print $1 }'); do
     expect "a default cluster of $preset passes" 0 "$program" test --preset "$preset" --runs "$(few_or_all 1 5)"

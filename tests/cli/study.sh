@@ -21,7 +21,7 @@ matrix_values()
         python3 -c "import json, sys; print(*(list(row['keys'].values())[0] for row in json.load(sys.stdin)['study']['rows']))"
 }
 
-run_and_check_study timeout "$crash" 400 --matrix election-timeout=1000..3000:1000
+run_and_check_study timeout "$crash" "$(few_or_all 100 400)" --matrix election-timeout=1000..3000:1000
 tells "  its headline has the trend, and the best and worst value" "Client wait rises with election-timeout: p50 goes from" \
     "Best: 1000 ms. Worst: 3000 ms. No harm was found."
 tells "  its table has the unit, and the PDF is named" "election-timeout (ms)" "such as crash.pdf."
@@ -112,7 +112,7 @@ holds "  with nothing written" test ! -e "$folder/none"
 
 expect "compare's CSV" 0 "$program" compare "$crash" --runs 2 --matrix cluster.nodes=3,5 --matrix network.loss=1% --format csv
 holds "  has a column for each parameter, before the newer columns" \
-    says_like "^side,.*,cluster.nodes,network.loss,client.failed_share,failover_ms,convergence_ms. A,.* 2,[^ ]* [^ ]*,5,1%"
+    says_like "^side,.*,cluster.nodes,network.loss,client.failed_share,failover_ms,convergence_ms,elections.unnecessary. A,.* 2,[^ ]* [^ ]*,5,1%"
 expect "a gate over a study fails" 1 "$program" compare "$crash" --runs 30 --strict --matrix election-timeout=1000,2000 \
     --summary "$folder/summary.md"
 holds "  and says at which value" judged FAIL "At 2000 ms (B)"
@@ -145,7 +145,7 @@ holds "a row that is worse is not put down to chance" lacks -E "no clear change|
 tells "accepted rules are noted" "accepted rules do not fail a run: read-never-stale"
 "$program" new --preset etcd-3.6 --fault zone |
     jq 'del(.objectives) | .clients = [{propose: {every: "100ms"}, timeout: "8s"}] | .expect["client.outage_ms"] = "<= 26s"' >"$folder/zone.json"
-"$program" report "$folder/zone.json" --runs 60 --matrix election-timeout=1000,1500,5000 --out "$folder/zone" >/dev/null 2>"$folder/out"
+"$program" report "$folder/zone.json" --runs "$(few_or_all 30 60)" --matrix election-timeout=1000,1500,5000 --out "$folder/zone" >/dev/null 2>"$folder/out"
 tells "a longer timeout raises the limit for the same client outage" "left clients without service"
 tells "  which does not make it the best" "Best: 1000 ms"
 "$program" report "$folder/zone.json" --runs 30 --matrix network.loss=40%,100% --out "$folder/zone" >/dev/null 2>"$folder/out"

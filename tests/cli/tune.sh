@@ -2,6 +2,8 @@
 . tests/cli/lib/claims.sh
 plan=scenarios/leader-crash.json
 quick=(--seeds 1..100 --budget 100ms)
+# For claims about which timeouts are safe. They do not read the failover times, which need many seeds.
+brief=(--runs "$(few_or_all 20 100)" --budget "$(few_or_all 50ms 100ms)")
 
 tune() { expect "$1" "$2" "$program" tune "${@:3}"; }
 json() # Python that is to be true; best, now: these candidates
@@ -29,7 +31,7 @@ fi
 tune "after three crashes" 0 $plan -v --seeds 1..3 --budget 100ms
 tells "the longest is given" "The longest of 3"
 holds "and no p99" lacks "Failover p99"
-tune "timeouts of many seconds" 0 $plan -v --seeds 1..500 --budget 100ms --set cluster.raft.tick=1s
+tune "timeouts of many seconds" 0 $plan -v --runs "$(few_or_all 100 500)" --budget 100ms --set cluster.raft.tick=1s
 holds "keep to their columns" python3 -c "
 lines = open('$folder/out').read().split('\n')
 head = next(i for i, line in enumerate(lines) if line.lstrip().startswith('timeout, ms'))
@@ -53,26 +55,27 @@ holds "again" cmp "$folder/one" "$folder/out"
 tune "what suits already" 0 $plan "${quick[@]}" --set cluster.raft.tick=15ms
 holds "is kept" judged WARN "keep election timeout 150-285 ms" "budget ran out"
 plan constant '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "network": {"rtt": "300ms"}}'
-tune "a network without jitter" 0 "$folder/constant.json" "${quick[@]}"
+tune "a network without jitter" 0 "$folder/constant.json" "${brief[@]}"
 holds "gives an answer that is too good, and the page says so" said "^OPTIMISTIC .*no jitter"
 holds "and a bound for each setting that had no needless election" said " at most [0-9.]*$"
-tune "jitter" 0 "$folder/constant.json" "${quick[@]}" \
+tune "jitter" 0 "$folder/constant.json" "${brief[@]}" \
     --set 'network={"latency": {"lognormal": ["150ms", 0.2]}, "loss": 0.001}'
 holds "ends the warning" sh -c "! grep -q 'OPTIMISTIC' '$folder/out'"
 plan consul '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "consul"}}, "network": {"latency": {"uniform": ["1ms", "3ms"]}}}'
 tune "Consul, which multiplies all timeouts by a whole number" 0 "$folder/consul.json" "${quick[@]}"
 holds "gets the least that it takes" said "^  consul     raft_multiplier = 1$"
+tells "and the search ends at its least multiplier" "The search stopped at 1-2 s, the shortest timeout that consul allows."
 tune "a system whose timeouts are built in" 0 "$folder/consul.json" "${quick[@]}" --set cluster.raft.preset=nats
 holds "keeps them" says "keep election timeout 4-9 s"
 holds "and the page says why" said "Timeouts are not configurable in nats"
-tune "over a wide area" 0 scenarios/wan-five-regions.json "${quick[@]}" --format json
+tune "over a wide area" 0 scenarios/wan-five-regions.json "${brief[@]}" --format json
 holds "etcd's timeout is at least ten of the slowest round trips, also if the current one is not" json "
     best['timeout_ms'] >= 2600 and now['flaw'] == 'floor' and 'between n3 and n5' in page['why_not_shorter']"
-tune "with hosts that stand still for up to 2.5 s" 0 scenarios/migration-pauses.json "${quick[@]}" \
+tune "with hosts that stand still for up to 2.5 s" 0 scenarios/migration-pauses.json "${brief[@]}" \
     --format json
 holds "timeouts outlast them" json "best['timeout_ms'] > 2500 and best['unplanned']['count'] == 0"
 holds "and the present ones do not" json "now['flaw'] == 'unplanned' and now['needless']['low'] > 3000"
-tune "a longer pause to be outlasted" 0 $plan "${quick[@]}" --stall 2s --format json
+tune "a longer pause to be outlasted" 0 $plan "${brief[@]}" --stall 2s --format json
 holds "asks for longer timeouts" json "best['timeout_ms'] > 2000"
 
 # Messages come late so often that a heartbeat of half the timeout is not enough.
@@ -84,27 +87,27 @@ holds "are calculated as often as they are seen" json "
 
 plan slow '{"cluster": {"nodes": 3, "raft": {"election_timeout": ["150ms", "300ms"], "heartbeat": "50ms"}},
   "network": {"latency": "160ms"}}'
-tune "timeouts under which no leader ever rose are replaced" 0 "$folder/slow.json" "${quick[@]}"
+tune "timeouts under which no leader ever rose are replaced" 0 "$folder/slow.json" "${brief[@]}"
 holds "how often their votes split is not known" said "^\*nd  *150-300 .* never  *- "
 plan pair '{"cluster": {"nodes": 2}}'
 refused "two nodes have no timeout that helps" "at least 3 voters" tune "$folder/pair.json"
 refused "a target without unit is refused" "--spurious" tune $plan --spurious 30
 expect "a full disk exits 74" 74 sh -c "'$program' tune '$plan' --seeds 1..9 --budget 10ms >/dev/full"
 
-tune "a disk whose writes hold the leader for up to 2 s" 0 $plan "${quick[@]}" \
+tune "a disk whose writes hold the leader for up to 2 s" 0 $plan "${brief[@]}" \
     --set 'clients=[{"propose": {"every": "100ms"}}]' \
     --set 'disk={"fsync": {"mixture": [[0.97, "8ms"], [0.03, {"uniform": ["300ms", "2s"]}]]}, "blocks": "node"}'
 holds "asks for timeouts that outlast them" says_like "^WARN .*The nearest is election timeout [2-5]-"
 holds "on the condition that hosts do not stall for longer" says "provided that no host stalls for"
 "$program" new --rtt 300ms --preset etcd-3.5 >"$folder/new.json"
-tune "a scenario made by raftsim new" 0 "$folder/new.json" --set 'objectives={}' "${quick[@]}" --format json
+tune "a scenario made by raftsim new" 0 "$folder/new.json" --set 'objectives={}' "${brief[@]}" --format json
 holds "gets ten round trips, although its delays are placeholders" json "
     page['placeholder_delays'] and best['timeout_ms'] >= 3000"
 
 # ---- the veto on shorter timeouts ----
 
 "$program" new --preset etcd-3.5 --nodes 3 >"$folder/new.json"
-tune "a starter" 0 "$folder/new.json" "${quick[@]}"
+tune "a starter" 0 "$folder/new.json" "${brief[@]}"
 holds "first says that its delays are placeholders" judged WARN "on assumed delays"
 holds "and keeps its timeout" says "keep election timeout 1-1.9 s"
 tune "a scenario without latency" 0 $plan "${quick[@]}" --set 'network={}' --format json
@@ -148,5 +151,3 @@ long "a stall of 20 s" 0 --stall 20s --set duration=10m
 holds "is outlasted" said "^[A-Z]*  change to election timeout 30-57 s"
 long "a stall beyond etcd's longest timeout" 1 --stall 2m --set duration=10m
 tells "ends the search at the system's limit" "the most that etcd-3.4 allows"
-tune "Consul" 0 "$folder/consul.json" "${quick[@]}"
-tells "ends it at its least multiplier" "The search stopped at 1-2 s, the shortest timeout that consul allows."

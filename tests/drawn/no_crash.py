@@ -2,7 +2,7 @@
 
 usage: no_crash.py PROGRAM FOLDER FIRST_SEED LAST_SEED [--refusals]
 Prints each crash and, with --refusals, why raftsim refused a scenario as invalid. Scenarios that crashed or were
-refused stay in FOLDER. The last line has the counts.
+refused stay in FOLDER. The last line has the counts. The environment variable MAX_EVENTS changes the limit of each run.
 
 The test also fails if more than a fifth of the scenarios are refused, or if some action or preset occurs in no
 accepted scenario. To cover such an action or preset, the test runs extra seeds after LAST_SEED."""
@@ -22,7 +22,7 @@ REFUSED = 2
 VERDICTS = {0, 1, 3, 4, 6}
 SECONDS = 120  # A command that takes longer counts as hung.
 SPARE_SEEDS = 500
-EVENTS = "20000"  # This limits the events per run, to bound its cost.
+EVENTS = os.environ.get("MAX_EVENTS", "20000")  # This limits the events per run, to bound its cost.
 
 
 @dataclass

@@ -1,7 +1,7 @@
 """Runs explain on random scenarios in which a running leader is deposed.
 
 Fails if any advice shortens the election timeout or lengthens the outage.
-Usage: harmless_advice.py PROGRAM FOLDER"""
+Usage: harmless_advice.py PROGRAM FOLDER SCENARIOS"""
 
 import json
 import random
@@ -10,7 +10,7 @@ import subprocess
 import sys
 from typing import Any
 
-SCENARIOS = 20
+SCENARIOS = int(sys.argv[3])
 # This maps each preset to its minimum election timeout, as (milliseconds per tick, ticks).
 PRESETS = {"etcd-3.4": (100, 10), "etcd-3.6": (100, 10), "raft-rs-0.7": (100, 20),
            "nomad": (1000, 1), "hashicorp-1.6": (1000, 1), "kraft-3.9": (2000, 1)}
