@@ -63,7 +63,7 @@ if at_full_speed; then
         read -r preset loss cause <<<"$case"
         lossy=(--set "network={\"latency\": \"1ms\", \"loss\": $loss}" --set "cluster.raft.preset=$preset" --set 'disk={}')
         check_needless_estimate "without TCP, $preset can lose a leader through $cause" 1 "${lossy[@]}"
-        holds "  no more often than the bound says" estimate_satisfies "0 < $(leader_changes_per_month "${lossy[@]}" --runs "$(few_or_all 16 40)") < high"
+        holds "  no more often than the bound says" estimate_satisfies "0 < $(leader_changes_per_month "${lossy[@]}" --runs 40) < high"
     done
     kraft=(--set 'network={"latency": "1ms"}' --set cluster.raft.preset=kraft-3.9 --set 'disk={}')
     cuts=("${kraft[@]}" --set 'chaos=[{"every": {"exponential": "1h"}, "do": "isolate", "node": "random", "for": "200ms"}]')

@@ -22,7 +22,7 @@ refused "the built-in core shares no cluster with it" "messages are not compatib
     --backend "$mine" --set 'cluster.overrides={"n2": {"backend": "raft"}}'
 expect "a library is compared with the built-in core" 0 "$program" compare scenarios/leader-crash.json \
     --with-backend "$mine" --runs 100
-expect "a run is explained" 0 "$program" explain scenarios/leader-crash.json --backend "$mine" --runs "$(few_or_all 1 20)"
+expect "a run is explained" 0 "$program" explain scenarios/leader-crash.json --backend "$mine"
 expect "  also one whose only voter campaigns and wins in one call" 0 "$program" explain \
     scenarios/chronik-single-voter.json --backend "$mine"
 
