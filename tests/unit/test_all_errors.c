@@ -112,7 +112,7 @@ TEST(a_name_inside_a_longer_word_is_not_suggested)
                   "other targets|other targets");
     expect_errors(WITH_ENTRY("'at': '1s', 'do': 'end-partition'"), "common ones");
     expect_errors(WITH_ENTRY("'when': {'record': 'leader_lost'}, 'do': 'heal'"), "list records)\n");
-    expect_errors(RAFT("'disable_pre_vote': true, 'rpc_timeout': '1s'"),
+    expect_errors(RAFT("'disable_pre_vote': true, 'transport_timeout': '1s'"),
                   "list options|list options");
     expect_errors("'cluster': {'nodes': 3, 'raft': {'preset': 'acme-raft'}}", "common ones");
     expect_errors(THREE_NODES "'expect': {'max_leaders_per_term': '< 1'}", "common ones");

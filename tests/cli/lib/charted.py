@@ -76,10 +76,10 @@ def check_curves_chart(page, series):
     changes = page["comparisons"][0]["changes"]
     for side in "ab":
         (rows,) = [rows for name, rows in series.items() if name.startswith(side.upper() + ": ")]
-        (mark,) = [rows for name, rows in series.items() if name.startswith(side.upper() + " p99 ")]
+        (mark,) = [rows for name, rows in series.items() if name.startswith(side.upper() + " p90 ")]  # as in the verdict
         wanted = [[changes[f"p{percent}"][side], percent] for percent in (50, 90, 99)]
         assert_rows_close([row for row in rows if row[1] in (50, 90, 99)], wanted)
-        assert_rows_close(mark, wanted[-1:])
+        assert_rows_close(mark, wanted[1:2])
         assert_rows_close(rows[-1:], [[page["results"][side.upper()]["failover"]["causes"][0]["longest_ms"], 100]])
 
 
