@@ -9,6 +9,8 @@ cp scripts/checks/check "$folder/tree/scripts/checks"
 cp -r sim/show/pages/{report,picture} "$folder/tree/sim/show/pages"
 cp --parents sim/live/servers/kafka_client.java "$folder/tree"
 cd "$folder/tree" || exit 1
+# Every build compiles these templates, and no claim depends on their text.
+truncate --size=16 sim/show/pages/*/* sim/live/servers/kafka_client.java
 
 echo 'int main(void) { int unused; return 0; }' >sim/main.c
 expect "a warning does not stop a user's build" 0 make

@@ -4,6 +4,7 @@ write_etcd_settings three 3
 write_etcd_settings one 1
 write_etcd_settings logs 3 '# a comment' 'log-level: debug'
 sed -i 's/2380/12380/g' logs.yaml
+once=(--runs 1 --jobs 1 --only crash)
 
 expect "comments, log levels and addresses pass" 0 compare_etcd_settings three logs --runs 2
 tells "  and the changed key is listed" log-level
@@ -12,15 +13,15 @@ tells "  with the reason and the change" "FAIL leader crashes:" "voters: 3 → 1
 holds "  in 80 columns" fits
 holds "  on one screen" test "$(wc -l <out)" -le 40
 holds "  and as Markdown" grep -q '^| leader crashes | FAIL' comment.md
-expect "the JSON has the same verdict" 1 compare_etcd_settings three one --runs 12 --format json
+expect "the JSON has the same verdict" 1 compare_etcd_settings three one --runs 12 --format json --only "$(few_or_all crash,zone '*')"
 holds "  and a row per fault" assert_comparison_json "d['verdict'] == rows['crash']['result'] == 'worse' and rows['zone']['why_not']"
 holds "  and a list of unjudged settings" assert_comparison_json "d['not_judged'] == []"
 why=$(python3 -c "import json; print(json.load(open('out'))['faults'][0]['why'])")
-eval "$why" >out 2>err
+eval "$why --runs 1" >out 2>err
 tells "  whose command explains the harm" "without a leader"
 expect "a missed objective fails an unchanged cluster" 1 compare_etcd_settings three logs --runs 2 --objective 'client.wait_ms.max<=1s'
 holds "  and leads the answer" judged FAIL client.wait_ms.max
-expect "a summary that cannot be written has its own status" 74 compare_etcd_settings one one --runs 1 --summary /dev/full
+expect "a summary that cannot be written has its own status" 74 compare_etcd_settings one one "${once[@]}" --summary /dev/full
 
 # ---- a weakness that every cluster of the system has ----
 
@@ -57,15 +58,14 @@ expect "irrelevant differences pass with a scenario too" 0 compare_on_scenario t
 tells "  and are listed" "changed, but not simulated: " log-level
 expect "  also as JSON" 0 compare_on_scenario three logs --format json
 holds "  in the same field" jq -e '.other_changes | contains("log-level")' out
-expect "--nodes does not hide it either" 6 compare_etcd_settings three one --runs 1 --nodes 3
+expect "--nodes does not hide it either" 6 compare_etcd_settings three one "${once[@]}" --nodes 3
 write_kafka_settings usual 3 2 3
 write_kafka_settings fetches 3 2 3 replica.fetch.wait.max.ms=20000
-expect "a relevant setting that raftsim lacks does not pass" 6 compare_kafka_settings usual fetches --runs 1
+expect "a relevant setting that raftsim lacks does not pass" 6 compare_kafka_settings usual fetches "${once[@]}"
 holds "  and is named" judged UNDECIDED "replica.fetch.wait.max.ms"
 
 # ---- flags that hide a change ----
 
-once=(--runs 1 --jobs 1 --only crash)
 write_etcd_settings slow 3 'election-timeout: 40000'
 for flag in --election-timeout=2000 --set=election-timeout=2000; do
     expect "$flag does not hide a changed timeout" 6 compare_etcd_settings three slow "${once[@]}" "$flag"
@@ -116,11 +116,11 @@ refused "an invalid old file is named as such" "cannot simulate the old settings
 
 # ---- which differences count ----
 
-expect "removing the members is not judged, although three are assumed" 6 compare_etcd_settings three other --runs 1
+expect "removing the members is not judged, although three are assumed" 6 compare_etcd_settings three other "${once[@]}"
 tells "  and is named" "initial-cluster: 3 to not set"
 for line in 'unsafe-no-fsync: true' 'force-new-cluster: true' 'strict-reconfig-check: false'; do
     write_etcd_settings risky 3 "$line"
-    expect "$line is not judged" 6 compare_etcd_settings three risky --runs 1
+    expect "$line is not judged" 6 compare_etcd_settings three risky "${once[@]}"
 done
 write_etcd_settings tidy 3 'max-snapshots: 9'
 expect "keeping more snapshots passes" 0 compare_etcd_settings three tidy --runs 1
@@ -128,7 +128,7 @@ write_kafka_settings few-copies 3 2 3 transaction.state.log.replication.factor=1
 write_kafka_settings more-copies 3 2 3 transaction.state.log.replication.factor=3 transaction.state.log.min.isr=2
 expect "more replicas of a topic that is not simulated pass" 0 compare_kafka_settings few-copies more-copies --runs 1
 tells "  and are listed" "not simulated" transaction.state.log
-expect "  fewer are not judged" 6 compare_kafka_settings more-copies few-copies --runs 1
+expect "  fewer are not judged" 6 compare_kafka_settings more-copies few-copies "${once[@]}"
 
 # Writes the Docker Compose file NAME.yaml for Kafka.
 # Arguments: name, then the extra environment variables of each broker.
@@ -142,7 +142,7 @@ write_compose_file()
     done
 }
 # Compares two Docker Compose files for Kafka. Arguments: their names without ".yaml".
-compare_compose_files() { "$program" compare --preset kraft --settings "$1.yaml" --settings "$2.yaml" --runs 1; }
+compare_compose_files() { "$program" compare --preset kraft --settings "$1.yaml" --settings "$2.yaml" "${once[@]}"; }
 wait='KAFKA_REPLICA_FETCH_WAIT_MAX_MS: 20000'
 write_compose_file on-one "$wait" 'A: b' 'A: b'
 write_compose_file on-all "$wait" "$wait" "$wait"

@@ -30,10 +30,12 @@ for change in "--set network.latency=2ms" "--matrix network.latency=2ms,3ms"; do
     holds "  with the same words" judged FAIL 'the library failed'
     holds "  and no violation" lacks -E '(the|a) safety rule'
 done
-expect "so does a report" 3 "$program" report storm-of-cuts --runs 30 --backend "$asserts" --out "$folder/report"
+expect "so does a report" 3 env PATH=/nowhere "$program" report storm-of-cuts --runs 30 --backend "$asserts" \
+    --out "$folder/report"
 holds "  with the same words" complained '^FAIL  the library failed'
 plan churn '{"duration": "9s", "cluster": {"nodes": 3}, "network": {"latency": "200ms"}}'
-expect "explain finds a setting that avoids the crash" 0 "$program" explain follower-isolated-rejoins --backend "$asserts" -v
+expect "explain finds a setting that avoids the crash" 0 "$program" explain follower-isolated-rejoins --backend "$asserts" -v \
+    --runs "$(few_or_all 2 20)"
 tells "  and calls the crash a failure" 'the run no longer ends with a failure in your code'
 holds "  not a violation" lacks -iE 'safety|rule was broken'
 expect "no baseline is saved of it" 3 "$program" baseline save "$folder/churn.json" --runs 30 --backend "$asserts"
@@ -61,7 +63,7 @@ test_with_fail_message()
     build_library gives-up "s/^#include <stdlib.h>/#include <stdio.h>\\n&/
 $(sed_script_for_every_step "unsigned long long now = input->now_ns; char why[400]; \\
 if (node->state.term > 1 \\&\\& now % 7 == 0) { sprintf(why, $1); node->host->fail(node->sim, why); }")"
-    "$program" test storm-of-cuts --runs 20 --backend "$folder/libgives-up.so" >"$folder/out"
+    "$program" test storm-of-cuts --runs "$(few_or_all 10 20)" --backend "$folder/libgives-up.so" >"$folder/out"
 }
 test_with_fail_message '"log.c:7: %llu at 0x%llx", now % 1000, now'
 holds "one assertion is one failure, whatever its numbers and the input" lists_n_library_failures 1
@@ -87,7 +89,7 @@ s/^        campaign\(node, 1\);/        node->told = 1, node->host->wake(node->s
 s/^            campaign\(node, 0\);/            campaign(node, node->told), node->told = 0;/'
 plan handed '{"duration": "6s", "cluster": {"nodes": 3}, "timeline": [{"at": "2s", "do": "transfer", "to": "follower"},
     {"at": "4s", "do": "crash", "node": "leader"}]}'
-expect "a library may campaign a step after a transfer" 0 "$program" explain -v "$folder/handed.json" \
+expect "a library may campaign a step after a transfer" 0 "$program" explain -v "$folder/handed.json" --runs 1 \
     --backend "$folder/libslow.so"
 tells "  which is named as the cause, but not of the next campaign" 'was transferring leadership to it' \
     'reached its election timeout'

@@ -140,5 +140,7 @@ recipe=$(grep -A1 '^gcc .*-fsanitize' "$guide")
 run_recipe() { PATH=$(dirname "$program"):$PATH sh -ec "$recipe"; }
 expect "the guide's commands test a sanitized library" 0 run_recipe
 sed -i 's/^    node->start = \*start;/& free(node);/' minimal.c
+# Each crash writes a report, and looking up its function names would take most of the time.
+recipe=${recipe/ASAN_OPTIONS=/ASAN_OPTIONS=symbolize=$(few_or_all 0 1):}
 expect "  and find a use after free" 3 run_recipe
 holds "  whose report is kept" grep -q heap-use-after-free asan.*

@@ -49,11 +49,12 @@ rm "$tree"/{new.c,a.h}
 printf '#!/bin/sh\necho $1\n' >"$tree/scripts/new"
 holds "a new script is linted" lint_reports scripts/new: SC2086
 rm "$tree/scripts/new"
-echo 'def f(a): return a' | tee "$tree/new.py" >"$tree/tests/new.py"
+echo 'def f(a): return a' >"$tree/new.py"
 echo 'def g(a: int) -> int: return a' >"$tree/typed.py"
 holds "new Python needs annotations" lint_reports new.py: no-untyped-def
-holds "  and only the wrong file of a folder fails" last_line_is '3 passed, 1 failed'
-rm "$tree"/{new,typed}.py
+holds "  and only the wrong file of a folder fails" last_line_is '2 passed, 1 failed'
+mv "$tree/new.py" "$tree/tests"
+rm "$tree/typed.py"
 run_lint
 holds "Python of a test needs none" last_line_is '2 passed, 0 failed'
 rm "$tree/tests/new.py"

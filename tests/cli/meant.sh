@@ -194,12 +194,12 @@ check_note_printed()
 check_note_printed run "$zones"
 check_note_printed sweep "$zones" --store "$folder/zones.db"
 check_note_printed merge "$folder/zones.db"
-check_note_printed explain "$zones"
+check_note_printed explain "$zones" --runs 1
 check_note_printed baseline save "$zones"
 check_note_printed baseline check "$zones"
 check_note_printed explore "$zones" --runs 2
-check_note_printed shrink "$zones" --set 'expect={"leaders.count": "== 1"}' --out "$folder/small.json"
-check_note_printed tune "$zones" --runs 3
+check_note_printed shrink "$zones" --set 'expect={"leaders.count": "== 1"}' --out "$folder/small.json" --budget 1ns
+check_note_printed tune "$zones" --runs 3 --budget 10ms
 check_note_printed compare "$zones" --set cluster.raft.pre_vote=false
 expect "compare has the notes of each side" 0 "$program" compare "$zones" --set 'cluster.zones.b=["n3", "n4"]' --format json
 holds "  and only its own" assert_json "[len(side['notes']) for side in got['sides']] == [1, 0]"

@@ -24,7 +24,7 @@ generate_scenario --preset kraft --brokers 4 --zones 3 --rtt 30ms,70ms,100ms --f
 expect "a producer that tries a cut-off broker twice" 0 "$program" run "$folder/new.json" --seed 110
 tells "  waits for both timeouts before the partition heals" "clients waited up to 60"
 expect "the zone of a Raft cluster holds the leader in every run" 0 "$program" test \
-    "$folder/faults/kubeadm-zone.json" --runs 400
+    "$folder/faults/kubeadm-zone.json" --runs "$(few_or_all 100 400)"
 expect "a rolling restart of Kafka waits for no session to end" 0 "$program" run \
     "$folder/faults/kraft-rolling-restart.json" --set 'expect={"produce.stall_ms": "<= 1s"}'
 expect "two zones are written" 0 "$program" new --fault zone --zones 2

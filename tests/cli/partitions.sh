@@ -1,5 +1,6 @@
 # What a person and a program are told of partitions.
 . tests/cli/lib/claims.sh
+seeds=$(few_or_all 2 20) # on which explain tests its advice
 
 # n1 leads Raft; three idle partitions are elected anew at 3, 15, 27, 39 and 51 s.
 cat >"$folder/idle.json" <<'PLAN'
@@ -32,11 +33,11 @@ holds "a plan without topics says nothing of them" \
 holds "the picture shows the leader and the ISR of the worst partitions" \
     grep -qF "LEADER AND ISR, one column" "$folder/out"
 holds "and the page fits 80 columns" fits
-"$program" explain -v scenarios/kraft-controller-and-broker-crash.json >"$folder/out"
+"$program" explain -v scenarios/kraft-controller-and-broker-crash.json --runs "$seeds" >"$folder/out"
 holds "a new controller begins the sessions of brokers anew" \
     says_like "b2's session expired, [0-9.]* s after c[0-9] was elected controller"
 holds "no Kafka cluster is told to use other rules" eval '! grep -qF "elector.rules" "$folder/out"'
-"$program" explain -v scenarios/kraft-power-failure.json >"$folder/out"
+"$program" explain -v scenarios/kraft-power-failure.json --runs "$seeds" >"$folder/out"
 holds "lost records come first" sh -c "head -n 1 '$folder/out' | grep -qF 'acknowledged records were lost'"
 holds "Kafka's cure for a power failure is recommended" grep -qF "flush.messages = 1" "$folder/out"
 holds "what cannot save a record is not tried" \
@@ -49,21 +50,21 @@ cat >"$folder/slow.json" <<'PLAN'
  "clients": [{"produce": {"topic": "orders", "every": "20ms", "acks": "all", "from": "5s"}}],
  "timeline": [{"at": "20s", "do": "disk-slow", "node": "b3", "fsync": "120ms", "for": "20s"}]}
 PLAN
-"$program" explain -v "$folder/slow.json" >"$folder/out"
+"$program" explain -v "$folder/slow.json" --runs 1 >"$folder/out"
 holds "a follower that is slow but in sync is named first" \
     sh -c "head -n 3 '$folder/out' | grep -qF 'records waited for b3'"
 holds "with the fault behind it" \
     eval 'tr -s " \n" " " <"$folder/out" | grep -qF "Cause: the disk slowdown on b3 (line 5)"'
 sed 's/"node": "b3"/"node": "b1"/' "$folder/slow.json" >"$folder/leader.json"
 holds "so is a leader with a slow disk" \
-    eval '"$program" explain -v "$folder/leader.json" | head -n 3 | grep -qF "records waited for b1"'
+    eval '"$program" explain -v "$folder/leader.json" --runs 1 | head -n 3 | grep -qF "records waited for b1"'
 sed 's/"do": "disk-slow", "node": "b3", "fsync": "120ms"/"do": "partition", "sides": [["b1"], ["c1"]]/
     s/"60s"/"90s"/; s/"for": "20s"/"for": "40s"/' "$folder/slow.json" >"$folder/cut.json"
-"$program" explain -v "$folder/cut.json" >"$folder/out"
+"$program" explain -v "$folder/cut.json" --runs "$seeds" >"$folder/out"
 holds "clients of a leader that only the controller cannot reach need a shorter timeout" \
     says "request.timeout.ms ="
 
-"$program" explain scenarios/kraft-data-disk-hangs.json --format json >"$folder/out"
+"$program" explain scenarios/kraft-data-disk-hangs.json --runs 1 --format json >"$folder/out"
 holds "programs are told why a leader acknowledged nothing" python3 -c "
 import json
 outage = json.load(open('$folder/out'))['partition_outages'][0]
@@ -83,9 +84,9 @@ holds "the results have the time to a new leader, and the producer's wait" \
     said "Failover partitions (isolate): $session producers waited up to $timeout"
 holds "partitions come before the controller's elections" said 'PARTITIONS.*LEADER AND ISR.*ELECTIONS'
 holds "the picture marks the leader that is cut off" said 'b1 LL*!!*l'
-silent explain --format json
+silent explain --runs 1 --format json
 holds "a leader that is cut off leaves a gap" eval 'said "had no leader for" && lacks "got a new leader after"'
-silent explain --set 'timeline=[{"at": "20s", "do": "cut", "from": "b1", "to": "c1", "both": true}]' --format json
+silent explain --runs 1 --set 'timeline=[{"at": "20s", "do": "cut", "from": "b1", "to": "c1", "both": true}]' --format json
 holds "one that only the controller cannot reach leads until it is replaced" \
     said "a new leader after $session (20.000 s to "
 silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db"
@@ -138,11 +139,11 @@ apart run '{"at": "10s", "do": "crash", "node": "n4"}, {"at": "40s", "do": "reas
 holds "a reassignment to a dead broker is listed" said 'Still in progress when the run ended: reassign t/0'
 apart run '{"at": "40s", "do": "reassign", "topic": "t", "partition": 0, "to": ["n2", "n3"]}'
 holds "a partition that is given fewer replicas is not under-replicated" lacks 'under-replicated'
-apart explain '{"at": "20s", "do": "crash", "node": ["n5", "n6"], "for": "100s"}, {"at": "40s", "do": "crash", "node": "n1"}'
+apart explain '{"at": "20s", "do": "crash", "node": ["n5", "n6"], "for": "100s"}, {"at": "40s", "do": "crash", "node": "n1"}' --runs 1
 holds "the ISR cannot shrink without a controller" \
     said 'lost its controller.* 12[0-9][.0-9]* s n[5-7] became the controller.* 1[23][0-9][.0-9]* s [^:]*ISR shrank'
 holds "controllers that came back are not to be removed" lacks 'remove-controller'
-apart explain '{"at": "20s", "do": "stop", "node": "leader"}'
+apart explain '{"at": "20s", "do": "stop", "node": "leader"}' --runs 1
 holds "a controller that is stopped has not crashed" said 'got SIGTERM and resigned'
 apart run '{"at": "138s", "do": "crash", "node": "n1", "power": true}'
 holds "records that followers hold are not lost when the run ends before the failover" said 'unknown, 0 lost'

@@ -13,11 +13,12 @@ page = next(pathlib.Path(sys.argv[1]).glob("*.html")).read_text()
 packed = re.search(r'<script type="text/plain" id="data">(.*?)</script>', page, re.S).group(1)
 line, _, columns = zlib.decompress(base64.b64decode(packed)).partition(b"\n")
 facts, records = json.loads(line), len(columns)
-numbers = [sum((byte & 127) << 7 * i for i, byte in enumerate(number))
-           for number in re.findall(rb"[\x80-\xff]*[\x00-\x7f]", columns)]
-sentence, back = (numbers[column * facts["count"]:][:facts["count"]] for column in (8, 10))
-said = [facts["sentences"][number] for number in sentence]
-arrows = [(said[i], said[i + (step >> 1) * (1 if step & 1 else -1)]) for i, step in enumerate(back) if step]
+if re.search("said|arrows", sys.argv[2]):  # Decoding the events is slow, and most conditions do not read them.
+    numbers = [sum((byte & 127) << 7 * i for i, byte in enumerate(number))
+               for number in re.findall(rb"[\x80-\xff]*[\x00-\x7f]", columns)]
+    sentence, back = (numbers[column * facts["count"]:][:facts["count"]] for column in (8, 10))
+    said = [facts["sentences"][number] for number in sentence]
+    arrows = [(said[i], said[i + (step >> 1) * (1 if step & 1 else -1)]) for i, step in enumerate(back) if step]
 if not eval(f"({sys.argv[2]})"):
     sys.exit(f"{sys.argv[2]}: {list(facts)}")
 END

@@ -12,7 +12,7 @@ further=(etcd-3.4-text-five-108 etcd-3.6-{stopped-103,wiped-104} nomad-json-{203
 histories+=("${further[@]}")
 windows=1
 if at_full_speed; then
-    windows=4
+    windows=$(few_or_all 1 4)
 fi
 scripts/diagnose/score-diagnose "$program" --windows $windows "$folder/miswired" "${histories[@]/#/$folder/history/}" \
     >"$folder/scores" 2>&1

@@ -3,6 +3,8 @@
 plan=scenarios/leader-crash.json
 
 report() { "$program" report "$@" >"$folder/out" 2>"$folder/err"; }
+# Most of a report's time is gnuplot's. The text of the page and the data files are written without it too.
+undrawn() { PATH=/nowhere report "$@"; }
 has() { grep -qF -- "$2" "$folder/$1/index.html"; } # folder, words
 charts() { (cd "$folder/$1" && echo *.png); }
 # What a browser would stumble over, or fetch: false, and it is named.
@@ -68,11 +70,11 @@ holds "three workers make the same page" cmp "$folder/one/index.html" "$folder/t
 report "$folder/one/runs.db" --out "$folder/store"
 holds "and so does their store" cmp "$folder/one/index.html" "$folder/store/index.html"
 cp -r "$folder/one" "$folder/kept"
-holds "another plan takes the folder over" report $plan --seeds 1..400 --set cluster.nodes=3 --out "$folder/kept"
+holds "another plan takes the folder over" undrawn $plan --seeds 1..400 --set cluster.nodes=3 --out "$folder/kept"
 holds "with runs of its own" has kept "found in 400 runs"
 
 "$program" sweep $plan --seeds 1..1000000 --budget 100ms --set 'sweep.expect={}' --store "$folder/part.db" >/dev/null
-report "$folder/part.db" --out "$folder/part"
+undrawn "$folder/part.db" --out "$folder/part"
 holds "a sweep that was ended early has not passed" has part "</strong> <span>the sweep has only"
 holds "and says how much there is" has part " of 1,000,000 runs; "
 
@@ -82,7 +84,7 @@ cat >"$folder/equal.json" <<'PLAN'
  "timeline": [{"at": "10ms", "do": "campaign", "node": "n1"}, {"at": "1s", "do": "crash", "node": "n1"},
               {"at": "1100ms", "do": "campaign", "node": "n2"}]}
 PLAN
-report "$folder/equal.json" --seeds 1..100 --out "$folder/equal"
+undrawn "$folder/equal.json" --seeds 1..100 --out "$folder/equal"
 holds "runs that all took the same time share a bar" test "$(grep -c '^[0-9.]* [0-9.]* [0-9.]* [0-9.]*$' \
     "$folder/equal/phases.dat")" = "$(grep -c '^[0-9]' "$folder/equal/phases.dat")"
 
@@ -90,18 +92,18 @@ holds "runs that all took the same time share a bar" test "$(grep -c '^[0-9.]* [
 report $plan --seeds 1..600 --with "$folder/plain.db" --out "$folder/one"
 holds "another store is drawn beside it" test -s "$folder/one/compared.svg"
 holds "with the settings that differ" has one '"words">cluster.raft.pre_vote=false</td>'
-report $plan --seeds 1..600 --out "$folder/one"
+undrawn $plan --seeds 1..600 --out "$folder/one"
 holds "and leaves nothing when it is gone" test ! -e "$folder/one/compared.dat"
 
-report scenarios/kraft-broker-crash.json --seeds 1..60 --out "$folder/brokers"
-holds "the outages of partitions are told" has brokers "A partition was unavailable for writes in 60 of 60 runs"
+runs=$(few_or_all 6 60)
+report scenarios/kraft-broker-crash.json --runs "$runs" --out "$folder/brokers"
+holds "the outages of partitions are told" has brokers "A partition was unavailable for writes in $runs of $runs runs"
 holds "brokers have their chart" test -s "$folder/brokers/brokers.svg"
 
-# The data files are written without gnuplot too, which saves its time.
 charted() # scenario, runs, flag ...: the data of each chart agree with the sweep's JSON
 {
     local out=$folder/charted-$1-$2
-    PATH=/nowhere report "scenarios/$1.json" --runs "${@:2}" --out "$out"
+    undrawn "scenarios/$1.json" --runs "${@:2}" --out "$out"
     "$program" sweep "scenarios/$1.json" --runs "${@:2}" --format json >"$out.json"
     python3 tests/cli/lib/report_charts.py "$out.json" "$out"
 }
@@ -111,7 +113,7 @@ holds "those of partitions" charted kraft-zone-lost 6
 holds "those of a cold start" charted cold-start 120
 holds "and those of failovers that do not all end" charted leader-crash 120 --set duration=6200ms \
     --set 'timeline=[{"at": "5s", "do": "crash", "node": "leader"}]' --set 'expect={}' --set 'sweep={}'
-PATH=/nowhere report scenarios/leader-crash.json --runs 2 --out "$folder/lost" --set cluster.nodes=3 --set 'expect={}' --set 'sweep={}' \
+undrawn scenarios/leader-crash.json --runs 2 --out "$folder/lost" --set cluster.nodes=3 --set 'expect={}' --set 'sweep={}' \
     --set 'timeline=[{"at": "5s", "do": "crash", "node": "leader"}, {"at": "9s", "do": "crash", "node": "leader"}]'
 holds "if no run recovers, earlier failovers are not charted as the failover time" \
     grep -q "Failovers of one cause" "$folder/lost/distribution.gp"
@@ -124,7 +126,7 @@ report "$folder/many.json" --runs 10000 --out "$folder/many"
 holds "the page of 10,000 seeds is below 3 MB" test "$(wc -c <"$folder/many/index.html")" -lt 3000000
 holds "with a dot for each" test "$(grep -c '^[0-9]' "$folder/many/runs.dat")" -gt 10000
 holds "and its policy allows no request" has many "content=\"default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-"
-PATH=/nowhere report "$folder/many.json" --runs 10001 --out "$folder/many"
+undrawn "$folder/many.json" --runs 10001 --out "$folder/many"
 holds "a larger sweep leaves out the dots that others cover, and says so" grep -q "hidden behind other dots" "$folder/many/runs.gp"
 
 cat >"$folder/odd.json" <<'PLAN'

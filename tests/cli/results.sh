@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 for name in leader-crash half-link cloudflare-2020 kraft-broker-crash kraft-zone-lost; do
-    python3 -B tests/cli/lib/results.py "$program" "scenarios/$name.json" 3 ||
+    python3 -B tests/cli/lib/results.py "$program" "scenarios/$name.json" "$(few_or_all 2 3)" ||
         echo "not ok $name: its results can be calculated from its traces"
 done
 
@@ -53,7 +53,7 @@ holds "a client waits while all nodes are down" says_like "clients waited up to 
 
 # ---- every printed result is also a metric, however the run ends ----
 
-python3 -B tests/drawn/results.py "$program" "$folder/random" 1 40 || echo "not ok the results of random scenarios can be read"
+python3 -B tests/drawn/results.py "$program" "$folder/random" 1 "$(few_or_all 20 40)" || echo "not ok the results of random scenarios can be read"
 
 "$program" list metrics >"$folder/out"
 tells "the results are listed under their printed names" convergence_ms cold_start_ms not_converged first_term_share \
@@ -114,7 +114,7 @@ sqlite3 "$folder/older.db" "UPDATE sweep SET raftsim = '0.4.0';
 "$program" merge "$folder/older.db" --format csv >"$folder/out"
 holds "a store without these columns gets them from its episodes" cmp "$folder/out" "$folder/whole.csv"
 
-"$program" report "$folder/away.json" --runs 2 --out "$folder/waits" >"$folder/out" 2>&1
+PATH=/nowhere "$program" report "$folder/away.json" --runs 2 --out "$folder/waits" >"$folder/out" 2>&1
 holds "a report has a tile for the clients' wait" grep -q "<h2>Client wait</h2>" "$folder/waits/index.html"
 
 # ---- CSV ----

@@ -48,6 +48,7 @@ plan never '{"duration": "30s", "cluster": {"nodes": 5, "raft": {"preset": "etcd
 expect "what never ends is shrunk" 0 shrink never
 shrunk_to "to what is null" "plan['expect'] == {'failover.total_ms.max': '== null'}"
 expect "which holds" 0 "$program" run "$folder/min.json"
+cp "$folder/min.json" "$folder/never-shrunk.json"
 
 plan wanting '{"duration": "30s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4"}},
  "clients": [{"propose": {"every": "100ms"}}],
@@ -122,9 +123,8 @@ expect "a strict run that fails by a harm is shrunk" 0 shrink unserved --strict
 holds "to the same harm" gravest_is clients-unserved
 expect "an expected end without a leader is shrunk" 0 shrink never --set 'expect={}' --set expected_harms=no-leader
 holds "to one that running on does not mend" gravest_is no-leader
-expect "an outage that misses its bound by never ending is shrunk" 0 shrink never
-expect "to one that misses that bound too" 1 "$program" run "$folder/min.json" \
-    --set 'expect={"failover.total_ms.max": "<= 3s"}'
+expect "an outage that misses its bound by never ending is shrunk to one that misses that bound too" 1 \
+    "$program" run "$folder/never-shrunk.json" --set 'expect={"failover.total_ms.max": "<= 3s"}'
 expect "liveness that is absent only after the duration is shrunk" 0 shrink absent --set duration=1s
 expect "to a run in which it is absent" 4 "$program" run "$folder/min.json" --set 'expect={}' --set 'expected_harms=[]'
 plan stall '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "clients": [{"propose": {"every": "100ms"}}],

@@ -33,10 +33,11 @@ expect "test accepts a violation" 0 "$program" test "${stale[@]}"
 holds "  and names it" judged PASS "accepted rule read-never-stale"
 expect "so does a sweep" 0 "$program" sweep "${stale[@]}"
 holds "  with the same word" judged PASS "accepted rules may have been violated"
-expect "tune fails on a violation that the scenario already has" 3 "$program" tune "$folder/stale.json" --runs 2 --set duration=8s
+jq '.duration = "8s" | .clients[][].every = "100ms"' "$folder/stale.json" >"$folder/sparse.json"
+tune_stale() { "$program" tune "$folder/sparse.json" --runs 2 --budget 20ms "$@"; }
+expect "tune fails on a violation that the scenario already has" 3 tune_stale
 holds "  and names the rule" judged FAIL read-never-stale "No timeout is recommended"
 holds "  and no setting" lacks heartbeat
-expect "tune fails on it with JSON and a page too" 3 "$program" tune "$folder/stale.json" --runs 2 --set duration=8s \
-    --format json --out "$folder/tuned"
+expect "tune fails on it with JSON and a page too" 3 tune_stale --format json --out "$folder/tuned"
 holds "  and recommends nothing" jq -e '.recommended == null and .safety_broken > 0' "$folder/out"
 holds "  as the page says" grep -q "No timeout is recommended" "$folder/tuned/index.html"

@@ -16,5 +16,7 @@ holds "the pages of all $(grep -c '^scenarios/' "$folder/pages") scenarios" fits
 holds "and all that stands in them is said" sh -c "! grep -F '(null)' '$folder/pages'"
 
 "$program" new --preset paper --fault loss >"$folder/loss.json"
-"$program" compare "$folder/loss.json" --set network.loss=1% >"$folder/out"
+"$program" compare "$folder/loss.json" --set 'timeline[0].probability=0.06' --both network.loss=0 --both duration=8s \
+    --both 'clients[0].propose.from=1s' --both 'timeline[0].at=2s' --both 'timeline[0].for=5s' >"$folder/out"
 holds "three long times for each side of a comparison fit 80 columns" fits
+holds "  and each side has all three" says_like 'clients waited( [0-9.]{3,} ms, [0-9.]{3,} ms, [0-9.]{3,} ms){2}'
