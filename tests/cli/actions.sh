@@ -12,8 +12,8 @@ run_timeline()
 # Checks a jq condition on that run's JSON, without the first action. Arguments: name, entries, condition, flags.
 check()
 {
-    run_timeline "$2" --format json "${@:4}" | jq '.actions |= .[1:]' >"$folder/out"
-    holds "$1" jq -en "input | $3" "$folder/out"
+    run_timeline "$2" --format json "${@:4}" >"$folder/out"
+    holds "$1" jq -en "input | .actions |= .[1:] | $3" "$folder/out"
 }
 # Prints a timeline entry. Arguments: seconds, action, its node as JSON, more keys (optional).
 entry() { printf '{"at": "%ss", "do": "%s", "node": %s%s}' "$1" "$2" "$3" "${4:+, $4}"; }
@@ -46,7 +46,7 @@ check "restarting one named node while another is down for good needs no note" "
 check "  but it does if the other was chosen by its role" "$(entry 5 crash '"leader"'), $(entry 10 restart '"n3"')" \
     "$notes == [\"fault-left-in-place\"]"
 run_timeline "$(entry 5 crash '["n1", "n2", "n3"]'), $(entry 20 restart '["n1", "n2", "n3"]')" >/dev/null
-"$program" explain "$folder/case.json" >"$folder/out"
+"$program" explain "$folder/case.json" --runs 1 >"$folder/out"
 tells "explain blames the crash, and not the restart that ends it" "Cause: the crash of n1"
 run_timeline "$(entry 3 crash '"leader"'), $(entry 8 restart '"all"')" >/dev/null
 expect "  and tries its fixes on a restart of down and running nodes" 0 "$program" explain "$folder/case.json" --jobs 1
@@ -64,7 +64,7 @@ check "healing one isolated node repairs nothing, and the note names reconnect" 
     "$notes == [\"changed-nothing\"] and (.notes[0].text | contains(\"reconnect\")) and .actions[1].changed == false"
 check "a repair with nothing to repair passes a strict run, with a note" '{"at": "10s", "do": "heal"}' \
     ".exit_status == 0 and $notes == [\"changed-nothing\"]" --strict
-"$program" explain "$folder/case.json" >"$folder/out"
+"$program" explain "$folder/case.json" --runs 1 >"$folder/out"
 tells "  which explain prints too" "there was nothing to repair"
 "$program" plot "$folder/case.json" --out "$folder/plot" >"$folder/out" 2>&1
 tells "  as does plot" "there was nothing to repair"

@@ -1,13 +1,14 @@
 # Tests that `explain` advises only what a simulation supports: the reported harm shrinks, the faults hit the same
 # roles, a layout survives in every zone, and a recovery step restores a leader.
 . tests/cli/lib/claims.sh
+runs=6
 
 # Explains a scenario as JSON. Arguments: preset, cluster keys, timeline entries, flags.
 explain_json()
 {
     plan s '{"duration": "70s", "cluster": {'"$2"', "raft": {"preset": "'"$1"'"}}, "disk": {"fsync": "3ms"},
         "network": {"transport": "tcp", "rtt": "3ms"}, "clients": [{"propose": {"every": "1s"}}], "timeline": ['"$3"']}'
-    "$program" explain "$folder/s.json" --runs 6 --jobs 1 --format json "${@:4}" >"$folder/out"
+    "$program" explain "$folder/s.json" --runs "$runs" --jobs 1 --format json "${@:4}" >"$folder/out"
 }
 # Checks a jq condition, in which `fixes` is the advised fixes and `step` the step that brings voters back.
 claim()
@@ -66,6 +67,7 @@ claim "a zone that already holds all brokers does not rule out a third site" 'fi
 "$program" explain scenarios/kraft-snapshot-loop.json --runs 2 --jobs 1 --format json >"$folder/out"
 claim "a snapshot loop is shown as a time" 'fixes[0] | .without_ms != null and .without_ms < .without_before_ms'
 
+runs=1 # The claims below do not read the fixes, which these seeds test.
 explain_json nomad '"nodes": 3' "$n1_leads"', {"at": "10s", "do": "crash", "node": "n3"}, {"at": "12s", "do": "stop", "node": "n2"}' \
     --set cluster.raft.stop_leaves=true
 claim "a server whose removal the survivor has stored is not worth starting" 'step | startswith("Start n3 again")'

@@ -33,7 +33,7 @@ log_lost_connection()
     printf '2026-12-17 %s E | rafthttp: failed to read %s on stream Message (%s)\n' "$2" "$3" "$4" >>"$folder/$1.log"
 }
 # Runs `diagnose -v` and saves its output in $folder/out and $folder/err.
-run_diagnose() { "$program" diagnose -v "$@" >"$folder/out" 2>"$folder/err"; }
+run_diagnose() { "$program" diagnose -v --runs "$(few_or_all 2 200)" "$@" >"$folder/out" 2>"$folder/err"; }
 
 log_fresh_start m1 "$a"
 log_fresh_start m2 "$b"

@@ -42,14 +42,14 @@ for one in found:
     if (again['rule'], again['cause']) != (one['rule'], one['cause']):
         sys.exit(1)"
 expect "hosts that lose votes break safety, and exit 3" 3 \
-    "$program" explore --swarm --hosts --seeds 1..300
+    "$program" explore --swarm --hosts --runs "$(few_or_all 40 300)"
 expect "a correct core holds" 0 "$program" explore --swarm --seeds 1..200
 expect "every single fault of an election can be gone through" 0 \
-    "$program" explore scenarios/leader-crash.json --systematic --seeds 1..400
+    "$program" explore scenarios/leader-crash.json --systematic --runs "$(few_or_all 100 400)"
 holds "and the page says how many there are" grep -q 'the election has [0-9]* steps' "$folder/out"
 holds "in 80 columns" fits
 expect "so can pairs of them" 0 \
-    "$program" explore scenarios/leader-crash.json --pairs --seeds 1..200
+    "$program" explore scenarios/leader-crash.json --pairs --runs "$(few_or_all 50 200)"
 expect "a budget ends it" 0 "$program" explore --swarm --budget 300ms
 tells "and the page says so" "The search used up its budget of 300 ms"
 fitted=$(tr '\n' ' ' <"$folder/out" | sed -nE 's/.*use +--seeds +(1\.\.[0-9]+).*/\1/p')

@@ -54,7 +54,7 @@ cp "$folder/out" "$folder/page"
 holds "  within 80 columns" fits <(stable_output "$folder/page" | grep -v "$folder\|$program")
 test_random_scenarios alone 60 --jobs 2 >"$folder/out"
 holds "  alike by any number of workers" diff <(stable_output "$folder/page") <(stable_output "$folder/out")
-expect "  the command that explains it works before any other" 0 in_temp_folder sh -c "$(suggested_command why) --runs 1"
+expect "  the command that explains it works before any other" 0 in_temp_folder sh -c "$(suggested_command why)"
 rm "$folder"/swarm-*.json
 expect "  so does the one that shrinks it" 0 in_temp_folder sh -c "$(suggested_command shrink) --budget 1s --jobs 1"
 expect "  its command replays it" 3 in_temp_folder sh -c "$(suggested_command again)"

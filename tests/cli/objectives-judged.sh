@@ -41,7 +41,8 @@ expect_with_json "a sweep check may ask for a failure" 0 compare "$checked" --bo
     --both 'sweep.expect={"client.wait_ms.p50": ">= 4s"}'
 check_json "it does not count against a better B" '.light == "green"'
 
-expect "a study fails if a row misses an objective" 1 "$program" report "$fast" --matrix $ticks=10,50 --out "$folder/study"
+expect "a study fails if a row misses an objective" 1 env PATH=/nowhere "$program" report "$fast" --matrix $ticks=10,50 \
+    --out "$folder/study"
 check_json "only that row is red" '[.rows[] | .light, .objectives[0].answer] == ["green", "met", "red", "missed"]' \
     "$folder/study/results.json"
 expect_with_json "a study runs a sweep check" 0 compare "$checked" --matrix $ticks=10,50
@@ -59,7 +60,7 @@ check_json "and the runs are still the saved ones" '.checks[0].same_runs'
 
 for row in "fast 1 red" "checked 0 amber"; do
     read -r file wanted light <<<"$row"
-    expect_with_json "tune finds a conflict in $file.json" "$wanted" tune "$folder/$file.json" --stall 3500ms --budget "$(few_or_all 20 100)ms" --runs 20
+    expect_with_json "tune finds a conflict in $file.json" "$wanted" tune "$folder/$file.json" --stall 3500ms --budget 100ms --runs 20
     check_json "it recommends nothing, and is $light" ".verdict == \"missed\" and .light == \"$light\""
     check_json "it names both requirements of $file.json" '.conflict | test("conflict.*client.wait_ms.p50.*--stall")'
 done
@@ -67,7 +68,7 @@ expect_with_json "tune fixes a missed objective" 0 tune "$slow" --budget 300ms -
 check_json "it takes its limit from the objective" '.allowed_a_day == 0.1 and all(.objectives[]; .answer == "met")'
 read -ra advice < <(jq -r .recommended.flags "$folder/out")
 expect_with_json "a sweep passes that advice" 0 sweep "$slow" "${advice[@]}"
-expect_with_json "tune does not pass an undecided objective" 6 tune "$fast" --budget "$(few_or_all 20 100)ms" --runs 20 --objective 'client.wait_ms.p99<=9s'
+expect_with_json "tune does not pass an undecided objective" 6 tune "$fast" --budget 100ms --runs 20 --objective 'client.wait_ms.p99<=9s'
 expect_with_json "needless elections are undecided if recurring long cuts are left out" 6 baseline save "$fast" \
     --objective 'needless_per_month<=1' --set 'chaos=[{"do": "isolate", "node": "random", "every": "10m", "for": "20s"}]'
 

@@ -14,7 +14,7 @@ windows=1
 if at_full_speed; then
     windows=$(few_or_all 1 4)
 fi
-scripts/diagnose/score-diagnose "$program" --windows $windows "$folder/miswired" "${histories[@]/#/$folder/history/}" \
+scripts/diagnose/score-diagnose "$program" --windows "$windows" "$folder/miswired" "${histories[@]/#/$folder/history/}" \
     >"$folder/scores" 2>&1
 
 # Succeeds if a cluster's diagnosis was scored as right, and otherwise prints why not. Arguments: cluster name.

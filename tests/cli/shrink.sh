@@ -42,7 +42,7 @@ shrunk_to "of the same metric" "plan['expect'] == {'leaders.disrupted': '> 0'}"
 shrunk_to "chaos has become what happened" "'chaos' not in plan and 'at' in plan['timeline'][0]"
 shrunk_to "times are such as people write" "all(len(item['at']) <= 6 for item in plan['timeline'])"
 
-plan never '{"duration": "30s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4"}},
+plan never '{"duration": "12s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4"}},
  "timeline": [{"at": "5s", "do": "crash", "node": ["n1", "n2", "n3"]}, {"at": "9s", "do": "pause", "node": "random", "for": "1s"}],
  "expect": {"failover.total_ms.max": "<= 3s"}}'
 expect "what never ends is shrunk" 0 shrink never

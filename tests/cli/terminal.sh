@@ -66,12 +66,13 @@ for words in "compare scenarios/leader-crash.json --set cluster.raft.pre_vote=fa
     holds "${words%% *} fits a narrow terminal" width_is_between 30 60
 done
 sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
-expect "a diagnosis at a narrow terminal" 0 run_in_terminal dumb 60 "$program" diagnose "$folder/etcd.log"
+expect "a diagnosis at a narrow terminal" 0 run_in_terminal dumb 60 "$program" diagnose "$folder/etcd.log" \
+    --runs "$(few_or_all 2 200)"
 holds "fits it" width_is_between 40 60
-run_in_terminal dumb 60 "$program" diagnose "$folder/etcd.log" -v >"$folder/out"
+run_in_terminal dumb 60 "$program" diagnose "$folder/etcd.log" -v --runs "$(few_or_all 2 200)" >"$folder/out"
 holds "also with -v" width_is_between 40 60
 holds "and keeps the phases of the election" said "^ *detect [0-9]* vote 6$"
-run_in_terminal dumb 60 "$program" tune scenarios/leader-crash.json --runs 20 --budget 1s | sed '/^again/,$d' >"$folder/out"
+run_in_terminal dumb 60 "$program" tune scenarios/leader-crash.json --runs 20 --budget "$(few_or_all 100ms 1s)" | sed '/^again/,$d' >"$folder/out"
 holds "tune fits a narrow terminal" width_is_between 40 60
 expect "an explanation" 0 run_in_terminal xterm 80 "$program" explain scenarios/leader-crash.json
 holds "says how far it is" said "of [0-9]* runs"

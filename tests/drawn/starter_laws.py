@@ -33,7 +33,7 @@ def broken_laws(preset, fault):
     starter["timeline"].append({"at": f"{at_ms}ms", "do": "delay", "add": "100us", "for": f"{for_ms}ms"})
     run = json.loads(raftsim("run", "-", "--seed", str(chance.randrange(1, 10**6)), "--format", "json", "--trace", trace,
                              text=json.dumps(starter)))
-    actions = map(json.loads, re.findall(r'^.{,40}"record":"action_.*', trace.read_text(), re.M))
+    actions = map(json.loads, (line for line in trace.read_text().splitlines() if '"record":"action_' in line))
     times_ms = [record["at_ns"] / 1e6 for record in actions if record["item"] == added]
     trace.unlink()
     if times_ms != [at_ms, at_ms + for_ms]:
