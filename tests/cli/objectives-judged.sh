@@ -41,7 +41,8 @@ expect_with_json "a sweep check may ask for a failure" 0 compare "$checked" --bo
     --both 'sweep.expect={"client.wait_ms.p50": ">= 4s"}'
 check_json "it does not count against a better B" '.light == "green"'
 
-expect "a study fails if a row misses an objective" 1 "$program" report "$fast" --matrix $ticks=10,50 --out "$folder/study"
+expect "a study fails if a row misses an objective" 1 env PATH=/nowhere "$program" report "$fast" --matrix $ticks=10,50 \
+    --out "$folder/study"
 check_json "only that row is red" '[.rows[] | .light, .objectives[0].answer] == ["green", "met", "red", "missed"]' \
     "$folder/study/results.json"
 expect_with_json "a study runs a sweep check" 0 compare "$checked" --matrix $ticks=10,50

@@ -42,12 +42,13 @@ shrunk_to "of the same metric" "plan['expect'] == {'leaders.disrupted': '> 0'}"
 shrunk_to "chaos has become what happened" "'chaos' not in plan and 'at' in plan['timeline'][0]"
 shrunk_to "times are such as people write" "all(len(item['at']) <= 6 for item in plan['timeline'])"
 
-plan never '{"duration": "30s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4"}},
+plan never '{"duration": "12s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4"}},
  "timeline": [{"at": "5s", "do": "crash", "node": ["n1", "n2", "n3"]}, {"at": "9s", "do": "pause", "node": "random", "for": "1s"}],
  "expect": {"failover.total_ms.max": "<= 3s"}}'
 expect "what never ends is shrunk" 0 shrink never
 shrunk_to "to what is null" "plan['expect'] == {'failover.total_ms.max': '== null'}"
 expect "which holds" 0 "$program" run "$folder/min.json"
+cp "$folder/min.json" "$folder/never-shrunk.json"
 
 plan wanting '{"duration": "30s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.4"}},
  "clients": [{"propose": {"every": "100ms"}}],
@@ -122,9 +123,8 @@ expect "a strict run that fails by a harm is shrunk" 0 shrink unserved --strict
 holds "to the same harm" gravest_is clients-unserved
 expect "an expected end without a leader is shrunk" 0 shrink never --set 'expect={}' --set expected_harms=no-leader
 holds "to one that running on does not mend" gravest_is no-leader
-expect "an outage that misses its bound by never ending is shrunk" 0 shrink never
-expect "to one that misses that bound too" 1 "$program" run "$folder/min.json" \
-    --set 'expect={"failover.total_ms.max": "<= 3s"}'
+expect "an outage that misses its bound by never ending is shrunk to one that misses that bound too" 1 \
+    "$program" run "$folder/never-shrunk.json" --set 'expect={"failover.total_ms.max": "<= 3s"}'
 expect "liveness that is absent only after the duration is shrunk" 0 shrink absent --set duration=1s
 expect "to a run in which it is absent" 4 "$program" run "$folder/min.json" --set 'expect={}' --set 'expected_harms=[]'
 plan stall '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "clients": [{"propose": {"every": "100ms"}}],
