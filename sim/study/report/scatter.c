@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/study/report/chart.h"
+#include "sim/study/sweep/passed.h"
 
 /* Above DOTS_MAX runs, only one dot is kept per grid cell, which bounds the size of the page. */
 enum { DOTS_MAX = 10000, COLUMNS = 160, ROWS = 70 };
@@ -80,19 +81,22 @@ struct scatter load_scatter_plot_dots(const struct study *study)
     const struct source *own = &study->own;
     struct scatter scatter = {.count = 0};
     const char *label, *measure = choose_y_axis_sql(&study->sweep, &label);
-    sqlite3_stmt *row = store_prepare(
-        own->store,
-        "SELECT seed, %s, verdict <> 'pass' FROM run %s AND verdict <> 'died' ORDER BY seed",
-        measure, range_where(&own->range));
+    struct passed_seeds passed = sweep_passed_seeds(&study->sweep, own->store);
+    size_t next = 0;
+    sqlite3_stmt *row =
+        store_prepare(own->store, "SELECT seed, %s FROM run %s AND verdict <> 'died' ORDER BY seed",
+                      measure, range_where(&own->range));
     while (store_step(own->store, row)) {
         uint64_t seed = (uint64_t)sqlite3_column_int64(row, 0);
+        bool has_passed = next < passed.count && passed.items[next] == seed;
+        next += has_passed;
         scatter.dots =
             make_room(scatter.dots, &scatter.room, scatter.count + 1, sizeof *scatter.dots);
-        scatter.dots[scatter.count++] =
-            (struct dot){seed, sqlite3_column_double(row, 1), sqlite3_column_int(row, 2),
-                         study_keeps(study, seed)};
+        scatter.dots[scatter.count++] = (struct dot){seed, sqlite3_column_double(row, 1),
+                                                     !has_passed, study_keeps(study, seed)};
     }
     sqlite3_finalize(row);
+    free(passed.items);
     if (scatter.count)
         fit_axes(&scatter, label);
     if (scatter.count > DOTS_MAX)

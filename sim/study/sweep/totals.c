@@ -7,6 +7,7 @@
 #include "sim/observe/measure/service.h"
 #include "sim/observe/pool/objectives.h"
 #include "sim/study/sweep/parts.h"
+#include "sim/study/sweep/passed.h"
 
 static uint32_t find_column(const struct columns *columns, const char *name)
 {
@@ -366,17 +367,14 @@ static const struct ranking *choose_worst_runs_ranking(const struct totals *tota
 
 static void count_missed_objectives(struct sweep *sweep, const struct totals *totals)
 {
-    uint32_t missed = 0;
-    for (uint32_t i = 0; i < sweep->objectives.count; i++) {
-        const struct objective_answer *answer = &sweep->objectives.items[i];
-        missed |= answer->state == OBJECTIVE_MISSED && answer->has_seed ? 1U << i : 0;
-    }
+    bool missed = objectives_find(&sweep->objectives, OBJECTIVE_MISSED) != NULL;
     for (enum verdict verdict = 0; missed && verdict < VERDICT_COUNT; verdict++) {
         size_t runs = spool_count(&totals->violated[verdict]);
         double *limits = allocate(runs + 1, sizeof *limits);
         spool_read(&totals->violated[verdict], &totals->file, limits);
         for (size_t i = 0; i < runs; i++)
-            sweep->missed_objective[verdict] += ((uint32_t)limits[i] & missed) != 0;
+            sweep->missed_objective[verdict] +=
+                sweep_run_missed_objective(sweep, (uint32_t)limits[i]);
         free(limits);
     }
 }
