@@ -4,6 +4,7 @@
 #include "sim/base/paths.h"
 #include "sim/show/grid.h"
 #include "sim/study/change/change.h"
+#include "sim/study/change/named.h"
 
 static int decimals_of(const struct metric *metric, double number)
 {
@@ -98,27 +99,13 @@ static const char *move_text(const struct comparison *c, const char *title,
     return str("%s %s from %s to %s", subject, verb, from, to);
 }
 
-/* The rows that a sentence names: the slow, the usual, and the mean when these are silent. */
-static bool is_named(const struct comparison *c, int row)
-{
-    const struct change *changes = c->changes;
-    if (changes[row].judged == RATING_SAME)
-        return false;
-    bool slow = changes[CHANGE_P99].judged != RATING_SAME,
-         usual = changes[CHANGE_P50].judged != RATING_SAME;
-    return row == CHANGE_P99 || row == CHANGE_P50 || (row == CHANGE_P90 && !slow) ||
-           (row == CHANGE_P999 && !slow) || (row == CHANGE_MEAN && !slow && !usual) ||
-           c->verdict == RATING_MIXED;
-}
-
 static const char *moves_text(const struct comparison *c, enum rating rating)
 {
-    static const int rows[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
+    const struct named_changes named = compare_named_changes(c, rating);
     struct strs moves = {0};
-    for (size_t i = 0; i < countof(rows); i++)
-        if (is_named(c, rows[i]) && c->changes[rows[i]].judged == rating)
-            strs_add(&moves, move_text(c, moves.count ? NULL : title_of(c), &c->changes[rows[i]],
-                                       c->changes[rows[i]].gap.number < 0 ? "falls" : "rises"));
+    for (size_t i = 0; i < named.count; i++)
+        strs_add(&moves, move_text(c, i ? NULL : title_of(c), named.items[i],
+                                   named.items[i]->gap.number < 0 ? "falls" : "rises"));
     return strs_join(moves, ", and ");
 }
 
@@ -204,7 +191,7 @@ static const char *same_text(const struct comparison *c)
         return "A and B give identical runs";
     if (c->verdict == RATING_SAME && c->pairs && !compare_has_changed(c))
         return str("every seed gives the same %s under A and B", title_of(c));
-    const struct change *shown = c->seeds_needed ? &c->unsettled : &c->changes[CHANGE_P50];
+    const struct change *shown = compare_named_without_change(c);
     const char *values =
         values_text(c, c->unsettled_outages ? "time without a leader" : title_of(c), shown);
     bool may_rise = shown->bounded && c->worse == WORSE_HIGHER && shown->gap.number < 0 &&
@@ -268,13 +255,14 @@ static const char *failures_text(const struct comparison *c)
 
 const char *compare_text(const struct comparison *c)
 {
-    if (c->tolerance.of_failures && c->verdict != RATING_SAME)
+    enum sentence_subject subject = compare_sentence_subject(c);
+    if (subject == ABOUT_FAILED_REQUESTS)
         return failures_text(c);
-    if (c->by_outages)
+    if (subject == ABOUT_OUTAGES)
         return outages_text(c);
-    if (c->rates[RATE_UNENDED].sure != RATING_SAME)
+    if (subject == ABOUT_NO_LEADER)
         return rate_text(c, RATE_UNENDED);
-    if (c->verdict == RATING_SAME || c->verdict == RATING_UNSURE)
+    if (subject == ABOUT_NO_CHANGE)
         return same_text(c);
     const char *changes =
         JOIN("; but ", changes_text(c, RATING_BETTER), changes_text(c, RATING_WORSE));

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/study/change/named.h"
 #include "sim/study/compare/figures.h"
 #include "sim/study/compare/limit_charts.h"
 
@@ -70,21 +71,26 @@ static void add_tail_curves(const struct compare_report *report, struct diagram 
     }
 }
 
-/* Marks the p99 of both scenarios, or their p50 if there are too few
- * samples. */
+/* Marks on both curves the percentile that the verdict names. If it names none, marks p99, or p50
+ * if there are too few samples. */
 static void add_percentile_marks(const struct comparison *c, const char *const names[2],
                                  struct diagram *diagram)
 {
     bool tail =
         c->samples[0].count >= RESULT_P99_SAMPLES && c->samples[1].count >= RESULT_P99_SAMPLES;
-    const struct change *change = &c->changes[tail ? CHANGE_P99 : CHANGE_P50];
+    int row = compare_named_percentile(c);
+    if (row == CHANGES)
+        row = tail ? CHANGE_P99 : CHANGE_P50;
+    const struct change *change = &c->changes[row];
+    double percent =
+        100.0 * (double)compare_quantiles[row].share / (double)compare_quantiles[row].of;
     for (int is_b = 0; is_b < 2; is_b++) {
         struct value value = is_b ? change->b : change->a;
         if (!value.known || !isfinite(value.number))
             continue;
         const char *amount =
             diagram->x.time ? str_span_ms(value.number) : str_number(value.number, 3);
-        diagram_mark(diagram, (double[]){value.number, tail ? 99 : 50}, is_b ? VERMILION : BLUE,
+        diagram_mark(diagram, (double[]){value.number, percent}, is_b ? VERMILION : BLUE,
                      str("%s %s %s", names[is_b], change->name, amount));
     }
 }

@@ -78,6 +78,17 @@ void chart_limit(struct diagram *diagram, const char *statistic, const struct bo
                  JOIN(": ", str("%s %s", statistic ? statistic : "limit", limit->text), state));
 }
 
+bool chart_mark_percentile(struct diagram *diagram, const char *statistic, struct value value,
+                           const char *value_text, enum colour colour)
+{
+    uint64_t share, of;
+    if (!statistic || !percentile_parse(statistic, &share, &of) || !value.known)
+        return false;
+    diagram_mark(diagram, (double[]){value.number, 100 * (double)share / (double)of}, colour,
+                 str("%s %s", statistic, value_text));
+    return true;
+}
+
 struct axis time_axis(const char *label, double least, double usual, double most)
 {
     enum { SQUEEZED = 12 };

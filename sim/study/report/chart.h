@@ -51,6 +51,10 @@ bool is_on_scale_of_samples(const char *statistic);
 /* Marks a limit on a percentile curve, at the height of its statistic. `state` may be "". */
 void chart_limit(struct diagram *diagram, const char *statistic, const struct bound *limit,
                  const char *state, enum colour colour);
+/* Marks the percentile that a verdict names. Returns false if `statistic`, which may be NULL, is no
+ * percentile or has no value. */
+bool chart_mark_percentile(struct diagram *diagram, const char *statistic, struct value value,
+                           const char *value_text, enum colour colour);
 /* An axis that holds all times from `least` to `most` ms. It is logarithmic if the longest would
  * squeeze the usual ones into a corner. */
 struct axis time_axis(const char *label, double least, double usual, double most);

@@ -47,11 +47,28 @@ static void add_time_mark(struct diagram *diagram, const char *name, double ms, 
         diagram_mark(diagram, (double[]){ms, percent}, BLUE, str("%s %s", name, str_span_ms(ms)));
 }
 
-static void add_percentile_marks(struct diagram *diagram, const struct drawn_samples *samples)
+/* Marks the percentile of the objective that decided the verdict, if that is about `metric`.
+ * Returns its name, or "". */
+static const char *mark_deciding_percentile(const struct study *study, const char *metric,
+                                            struct diagram *diagram)
 {
-    if (samples->all > 1)
+    const struct objective_answer *answer = sweep_grounds(&study->sweep).objective;
+    if (!answer || answer->objective->window || strcmp(answer->objective->metric, metric) != 0)
+        return "";
+    const char *statistic = answer->objective->statistic;
+    return chart_mark_percentile(diagram, statistic, answer->value, answer->value_text, BLUE)
+               ? statistic
+               : "";
+}
+
+static void add_percentile_marks(const struct study *study, const struct latency *latency,
+                                 struct diagram *diagram)
+{
+    const struct drawn_samples *samples = &latency->samples;
+    const char *marked = mark_deciding_percentile(study, latency->metric, diagram);
+    if (samples->all > 1 && strcmp(marked, "p50") != 0)
         add_time_mark(diagram, "p50", sample_at(samples, 50), 50);
-    if (samples->all >= RESULT_P99_SAMPLES)
+    if (samples->all >= RESULT_P99_SAMPLES && strcmp(marked, "p99") != 0)
         add_time_mark(diagram, "p99", sample_at(samples, 99), 99);
     add_time_mark(diagram, "longest", sample_at(samples, 100), 100);
 }
@@ -114,7 +131,7 @@ static void fill_latency_percentile_chart(const struct study *study, struct diag
         text_add(&diagram->note, ", %s unfinished", str_count(samples->all - samples->count));
     diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
     add_curves_and_fit_x_axis(study, &latency, diagram);
-    add_percentile_marks(diagram, samples);
+    add_percentile_marks(study, &latency, diagram);
     free(samples->items);
 }
 

@@ -147,7 +147,9 @@ static void add_curve(const struct study *study, const struct subject *subject,
             .to = samples.items[samples.count - 1]};
         diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
         bool lower = metric->worse == WORSE_LOWER;
-        add_mark(diagram, &samples, unended ? "p50 at least" : "p50", 50);
+        if (!subject->value_text || !chart_mark_percentile(diagram, statistic, subject->value,
+                                                           subject->value_text, VERMILION))
+            add_mark(diagram, &samples, unended ? "p50 at least" : "p50", 50);
         add_mark(diagram, &samples, str("%s%s", lower ? "min" : "max", IF(unended, " at least")),
                  lower ? 0 : 100);
         add_limits(subject, statistic, diagram);
