@@ -31,6 +31,15 @@ test('a click tells what led to a message, and the address leads there again', a
   assert.deepEqual([...page.wrong, ...again.wrong], []);
 });
 
+test('the reply that deposes a leader says so, with its term', async () => {
+  const file = join(folder, 'follower-returns.json');
+  writeFileSync(file, JSON.stringify({duration: '35s', cluster: {nodes: 3, raft: {preset: 'etcd', pre_vote: false}},
+    timeline: [{at: '10s', do: 'isolate', node: 'follower', for: '20s'}], objectives: {leader_changes: '== 0'}}));
+  const page = await open(plot(file)), words = (await drawnTexts(page)).map(item => item.words);
+  assert.equal(words.filter(item => /^step down: (I am in )?term \d\d$/.test(item)).length, 1, words);
+  assert.deepEqual(page.wrong, []);
+});
+
 test('with partitions it opens on the worst outage of one', async () => {
   const page = await open(plot('scenarios/kraft-broker-crash.json')), words = (await drawnTexts(page)).map(item => item.words);
   assert.ok(words.some(item => /orders\/1, orders\/4: their leader's broker crashed/.test(item)), words);

@@ -84,11 +84,28 @@ function madeReceiverFollow({records, kinds}, arrival) {
   return false;
 }
 
+/* Returns whether this delivered message made a leader step down, by carrying a higher term. */
+function deposedReceiver(run, arrival) {
+  const {records, kinds} = run;
+  for (let i = arrival + 1; i < records.count && records.cause[i] === arrival; i++)
+    if (records.kind[i] === kinds.term)
+      return simulatedNodeState(run, records.node[i], records.at[i] - 1).role === 'leader';
+  return false;
+}
+
+/* Returns whether this reply answers a message of an earlier term, which its sender ignored. */
+function answersEarlierTerm({records, kinds}, sent) {
+  const request = records.cause[sent];
+  return records.kind[request] === kinds.delivered && records.term[request] < records.term[sent];
+}
+
 /* Returns the labels for a delivered message, worded from the sender's point of view. */
 function messageLabels(run, arrival) {
   const {facts, messages, records} = run, sent = records.cause[arrival];
   const message = records.message[sent], no = records.flags[sent] & REJECT;
-  const why = facts.words[records.word[sent]];
+  const why = facts.words[records.word[sent]], term = `${TERM} ${records.term[sent]}`;
+  if (facts.messages[message].endsWith('_reply') && deposedReceiver(run, arrival))
+    return [`step down: I am in ${term}`, `step down: ${term}`, 'step down'];
   switch (message) {
   case messages.vote: return ['vote for me?'];
   case messages.prevote: return ['would you vote for me?', 'would you?'];
@@ -101,7 +118,7 @@ function messageLabels(run, arrival) {
   case messages.end_epoch: return ['I resign'];
   case messages.metadata_fetch: return ['fetch'];
   case messages.metadata_fetch_reply: return [no ? 'I do not lead your epoch' : 'fetch reply', no ? 'no' : 'reply'];
-  case messages.append_reply: return [no ? 'no' : 'stored'];
+  case messages.append_reply: return answersEarlierTerm(run, sent) ? [`no: I am in ${term}`, 'no'] : [no ? 'no' : 'stored'];
   default: return [messageName(run, sent)];
   }
 }
