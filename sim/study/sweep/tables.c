@@ -166,11 +166,12 @@ static const char *other_count_text(const struct sweep *sweep, const struct summ
 void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
                         bool brief, struct doc *doc)
 {
-    /* Those of the cluster and of partitions: a group has only its own. */
+    /* The phases of the cluster and of partitions: a group has only its own. The rows above TOTAL
+     * add up to it, and those below end later. */
     static const struct group_row rows[] = {
-        {"no quorum", "no_quorum_ms"}, {"detect", "detect_ms"},   {"prevote", "prevote_ms"},
-        {"vote", "vote_ms"},           {"commit", "commit_ms"},   {"elect", "elect_ms"},
-        {"publish", "publish_ms"},     {"produce", "produce_ms"}, {"TOTAL", "total_ms"},
+        {"no quorum", "no_quorum_ms"}, {"detect", "detect_ms"}, {"prevote", "prevote_ms"},
+        {"vote", "vote_ms"},           {"commit", "commit_ms"}, {"elect", "elect_ms"},
+        {"publish", "publish_ms"},     {"TOTAL", "total_ms"},   {"produce", "produce_ms"},
         {"acked", "acked_ms"},
     };
     const struct summary *total = sweep_phase(sweep, group, "total_ms");
