@@ -202,18 +202,54 @@ static size_t most_edits(size_t size)
     return size < 4 ? 1 : (size + 2) / 3;
 }
 
+static bool is_gap(char c)
+{
+    return c == '-' || c == '_' || c == '.';
+}
+
+/* Does `word` consist of the first or the last words of `known`, as "add" does of "add-node"? */
+static bool is_shortened(const char *word, const char *known)
+{
+    size_t size = strlen(word), known_size = strlen(known);
+    if (!size || size >= known_size)
+        return false;
+    const char *end = known + known_size - size;
+    bool is_first = is_gap(known[size]), is_last = is_gap(end[-1]);
+    for (size_t i = 0; i < size; i++) {
+        is_first &= is_gap(word[i]) ? is_gap(known[i]) : same(word[i], known[i]);
+        is_last &= is_gap(word[i]) ? is_gap(end[i]) : same(word[i], end[i]);
+    }
+    return is_first || is_last;
+}
+
+/* Distances beyond any number of edits. A word that shortens several names suggests none. */
+enum { SHORTENS_ONE = SUGGEST_MAX, SHORTENS_SEVERAL, UNRELATED };
+
+static size_t spelling_distance(const char *word, const char *known)
+{
+    size_t size = strlen(known), word_size = strlen(word), most = most_edits(word_size);
+    if (size <= word_size + most && word_size <= size + most && !is_qualified(word, known)) {
+        size_t edits = edit_distance(word, known);
+        if (edits <= most && edits < word_size)
+            return edits;
+    }
+    return is_shortened(word, known) ? SHORTENS_ONE : UNRELATED;
+}
+
 void suggest_try(struct suggestion *suggestion, const char *known)
 {
     const char *word = suggestion->word;
-    size_t size = strlen(known), word_size = strlen(word), most = most_edits(word_size);
-    if (size >= SUGGEST_MAX || word_size >= SUGGEST_MAX)
+    size_t size = strlen(known);
+    if (size >= SUGGEST_MAX || strlen(word) >= SUGGEST_MAX)
         return;
     bool synonym = is_synonym(word, known) || is_reordered(word, known);
-    if (!synonym &&
-        (size > word_size + most || word_size > size + most || is_qualified(word, known)))
+    size_t distance = synonym ? 0 : spelling_distance(word, known);
+    if (distance == SHORTENS_ONE && suggestion->distance >= SHORTENS_ONE) {
+        if (strcmp(suggestion->nearest, known) != 0)
+            suggestion->distance = SHORTENS_SEVERAL;
         return;
-    size_t distance = synonym ? 0 : edit_distance(word, known);
-    if (suggestion->nearest[0] && distance >= suggestion->distance)
+    }
+    if (distance == UNRELATED || (suggestion->nearest[0] && distance >= suggestion->distance))
         return;
     suggestion->distance = distance;
     suggestion->is_synonym = synonym;
@@ -222,9 +258,7 @@ void suggest_try(struct suggestion *suggestion, const char *known)
 
 const char *suggest_nearest(const struct suggestion *suggestion)
 {
-    size_t size = strlen(suggestion->word);
-    bool near = suggestion->nearest[0] && suggestion->distance <= most_edits(size) &&
-                suggestion->distance < size;
+    bool near = suggestion->nearest[0] && suggestion->distance != SHORTENS_SEVERAL;
     return near ? suggestion->nearest : NULL;
 }
 

@@ -127,7 +127,7 @@ static const char *most_similar_scenario(const char *name, const struct paths *k
         if (suggest_nearest(&suggestion) && suggestion.distance < before)
             nearest = known->items[i];
     }
-    return nearest;
+    return suggest_nearest(&suggestion) ? nearest : NULL;
 }
 
 /* Adds the scenarios in the missing file's folder, which are likelier suggestions than those in

@@ -158,6 +158,12 @@ static bool is_unread_settings_file(const struct reader *reader, const cJSON *ob
            object == json_member(json_member(reader->json->root, "cluster"), "raft");
 }
 
+static bool is_count_option(const char *key)
+{
+    const struct field *option = option_find(key);
+    return option && option->kind == FIELD_COUNT;
+}
+
 /* Reports an unknown key. Returns true if the key could also be corrected. */
 static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *object, cJSON *value,
                                        const struct keys *keys)
@@ -178,8 +184,10 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     /* `setting` selects the hint that the key belongs in a real system's configuration, as etcd's
      * election-timeout does. Suggesting a similar valid key usually takes priority. But in a Raft
      * options object, it does so only for a boolean or string value: a bare number, for example,
-     * may have another unit under the suggested key, unless the key names its unit. */
-    bool names_unit = strlen(word) < strlen(key) && (close || other);
+     * may have another unit under the suggested key, unless the key names its unit, as
+     * "election_tick" does too. */
+    bool names_unit =
+        (strlen(word) < strlen(key) && (close || other)) || (close && is_count_option(nearest));
     bool setting = is_setting_name(key) && !names_unit &&
                    !(nearest && (!keys->options || cJSON_IsBool(value) || cJSON_IsString(value)));
     if (keys->open && !(close && !json_member(object, nearest) &&

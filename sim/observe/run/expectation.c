@@ -206,15 +206,19 @@ static bool validate_metric_expectation(const struct scenario *scenario,
     if (!expectation_resolve(expectation, &ref, &statistic)) {
         if (!validate_failover_cause_name(scenario, expectation, error))
             return false;
-        /* Suggest a known metric with a similar name. If there is none, append the statistic and
-         * try again, because it may be part of a metric's name, as in "leaders.count". */
+        /* Suggest a known metric with a similar name. Try with the statistic appended too, because
+         * it may be part of a metric's name, as in "leaders.count". A misspelling beats a guess. */
         const char *name = expectation->metric;
         metric_resolve(name, &ref, &nearest);
         if (is_objective)
             suggest_try(&nearest, NEEDLESS_OBJECTIVE);
-        if (statistic && !*suggest_hint(&nearest).text) {
-            name = str("%s.%s", expectation->metric, statistic);
-            metric_resolve(name, &ref, &nearest);
+        if (statistic && !nearest.is_synonym && !suggest_is_spelling(&nearest)) {
+            struct suggestion whole = {.word = str("%s.%s", name, statistic)};
+            metric_resolve(whole.word, &ref, &whole);
+            if (!suggest_nearest(&nearest) || suggest_is_spelling(&whole)) {
+                name = whole.word;
+                nearest = whole;
+            }
         }
         return refuse_at(error, scenario, &expectation->place,
                          "unknown metric \"%s\"" TERMINAL_HINT(" (see raftsim list metrics)") "%s",
