@@ -209,7 +209,7 @@ const struct harm harm_client_outage = {
     .title = "long time without service",
     .predicate = "left clients without service for a long time",
     .help = "a client or partition went without service for longer than an ordinary failover, or "
-            "shorter outages took more than a tenth of the time",
+            "four or more shorter outages took more than a tenth of the time",
     .metric = "client.unserved_ms",
     .kind = HARM_EXCESS,
     .implies = CLIENT_TROUBLE,

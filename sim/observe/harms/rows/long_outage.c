@@ -58,7 +58,7 @@ const struct harm harm_long_outage = {
     .title = "long time without a leader",
     .predicate = "went a long time without a leader",
     .help = "the cluster or a partition had no leader for longer than an ordinary failover, or "
-            "shorter outages took more than a tenth of the time",
+            "four or more shorter outages took more than a tenth of the time",
     .metric = "outage.longest_ms",
     .kind = HARM_EXCESS,
     .implies = CLIENT_TROUBLE,
