@@ -3,7 +3,7 @@ PREFIX   ?= /usr/local
 SCENARIO ?= split-vote.json
 SERVERS  ?= build/servers
 # The commit of the last release, for `make compatible`.
-released := 02afd3db06c9f9d2dad6c4741736dccf857d4de5
+released := 9122b8ce970a467da950cb5f24c65517fd1d83bc
 OLD      ?= build/released/$(released)/build/raftsim
 # Searching the built-in rules would take most of the time of a make that has nothing to do.
 .SUFFIXES:
