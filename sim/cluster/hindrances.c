@@ -207,10 +207,12 @@ static enum heartbeats last_heartbeats(const struct cluster_state *cluster)
     return cluster->scenario->elector ? HEARTBEATS_OF_BROKER : HEARTBEATS_OF_RAFT;
 }
 
-void hindrance_message_delayed(struct cluster_state *cluster, const struct deed *fault,
-                               const struct raft_message *message, uint64_t delay_ns)
+__attribute__((noinline)) static void delay_link(struct cluster_state *cluster,
+                                                 const struct deed *fault,
+                                                 const struct raft_message *message,
+                                                 uint64_t delay_ns)
 {
-    if (delay_ns < noticeable_by_any_leader_ns(cluster) || !is_between_nodes(message))
+    if (!is_between_nodes(message))
         return;
     const struct scenario *scenario = cluster->scenario;
     size_t at = (size_t)message->from * cluster->stride + message->to;
@@ -223,6 +225,13 @@ void hindrance_message_delayed(struct cluster_state *cluster, const struct deed 
          link.heartbeats <= last_heartbeats(cluster); link.heartbeats++)
         if (holds_up_all || holds_up_heartbeats(cluster, link, message, cluster->tcp))
             hindrance_delay(cluster, link, delay_ns);
+}
+
+void hindrance_message_delayed(struct cluster_state *cluster, const struct deed *fault,
+                               const struct raft_message *message, uint64_t delay_ns)
+{
+    if (delay_ns >= noticeable_by_any_leader_ns(cluster))
+        delay_link(cluster, fault, message, delay_ns);
 }
 
 /* Returns true if a fault spares this TCP packet, but not the earlier ones that it waits for. */
