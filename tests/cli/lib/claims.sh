@@ -50,7 +50,7 @@ refused() # name, what the sentence holds, words of raftsim ...: one sentence, a
 # jq 1.6 exits with 0 on empty input, even with -e. A claim must not pass on a command that printed nothing.
 jq()
 {
-    [ "$1" = -e ] || { command jq "$@"; return; }
+    [[ ${1-} =~ ^-[a-z]*e[a-z]*$ ]] || { command jq "$@"; return; }
     local result status
     result=$(command jq "$@")
     status=$?
