@@ -17,7 +17,7 @@ if at_full_speed; then
     holds "all commands give the same answer for an objective" \
         python3 -B tests/drawn/one_objective.py "$program" "$folder/objective" 1 "$(few_or_all 12 36)"
     holds "every judgement begins with a verdict and its reason, which agree with the exit status and all formats" \
-        python3 -B tests/drawn/verdict_laws.py "$program" "$folder/verdicts" "$(few_or_all 6 1)" "$(few_or_all 9 8)"
+        python3 -B tests/drawn/verdict_laws.py "$program" "$folder/verdicts" "$(few_or_all 6 1)" 9
     mkdir "$folder"/{advice,shipped}
     # Seed 68 is a regression case: its first advice used to leave nine tenths of the reported client outage.
     holds "advice does not depend on names, order or spelling; on fresh seeds it lowers the harm and adds none" \

@@ -1,5 +1,6 @@
 # Tests that every sentence of explain's default text about random Kafka runs is true, by checking it against the trace.
 . tests/cli/lib/claims.sh
+at_full_speed || unset THOROUGH # All scenarios take 5 CPU minutes even without the sanitizers.
 
 holds "the verdict, the summary, the timeline, the cause and the advice agree with the runs, and no sentence is unchecked" \
     python3 -B tests/sentences/topics.py "$program" "$folder" 1 "$(few_or_all 9 250)"
