@@ -60,7 +60,8 @@ tells "a partition without a leader names the replicas that it waits for" "Only 
 holds "  and a leader fails to answer only until it loses power" says_like "18\.[0-9]+ s For 6\.[0-9]+ s, b1 did not answer"
 
 explain 2 ', "timeout": "5s"' '{"at": "15s", "do": "flap", "node": "b2", "down": "12s", "up": "6s", "for": "60s"},
- {"at": "40s", "do": "crash", "node": "b3", "for": "30s"}' --set 'topics[0].partitions=3' --set 'cluster.nodes=["b1", "b2", "b3", "c1", "c2", "c3"]'
+ {"at": "40s", "do": "crash", "node": "b3", "for": "30s"}' --set 'topics[0].partitions=3' --set 'cluster.nodes=["b1", "b2", "b3", "c1", "c2", "c3"]' \
+    --set 'clients[0].produce.every=1s' # Fewer packets leave the budget for a second seed, which must agree.
 holds "a fault that only lengthens the wait is named after the cause" \
     says_like "Cause: the intermittent link failure[^.]*\. The clients' longest wait was made longer by the crash of b3"
 
