@@ -17,7 +17,7 @@ write_fake_micromamba() {
 
 run_servers_script
 holds "missing tools are no failure" [ $? -eq 0 ]
-holds "each server without its tool is skipped aloud" [ "$(grep -c SKIPPED "$folder/err")" -eq 6 ]
+holds "each server without its tool is skipped aloud" [ "$(grep -c SKIPPED "$folder/err")" -eq 8 ]
 run_servers_script nomad consul
 holds "an unknown name is a usage error" [ $? -eq 2 ]
 
