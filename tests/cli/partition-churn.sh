@@ -27,6 +27,11 @@ for fault in crash pause isolate stop; do
         run_has ".metrics[\"partition.leader_changes\"] >= 8 and ($churn | not)" "$kafka" --set "chaos=[
         {\"every\": \"35s\", \"do\": \"$fault\", \"node\": \"b1\", \"for\": \"14s\"}, {\"every\": \"11s\", \"do\": \"elect\", \"topic\": \"t\"}]"
 done
+for fault in '"hold"' '"delay", "add": "13s"' '"loss", "probability": 0.99'; do
+    holds "each repetition of $fault on a broker's links excuses the election that it forces" \
+        run_has ".metrics[\"partition.leader_changes\"] >= 8 and ($churn | not)" "$kafka" --set elector.rebalance=11s \
+        --set "chaos=[{\"every\": \"35s\", \"do\": $fault, \"from\": \"b1\", \"for\": \"14s\"}]"
+done
 silent='chaos=[{"every": "35s", "do": "heartbeat-stop", "node": "b3", "for": "14s"}]'
 holds "repeatedly fencing a broker that works but misses heartbeats is churn" run_has "$churn" "$kafka" --set "$silent" --set elector.rebalance=11s
 holds "  also if it leads only the offsets topic" run_has ".metrics[\"partition.spurious\"] == 0 and $churn" "$kafka" --set "$silent" \

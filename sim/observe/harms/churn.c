@@ -190,19 +190,16 @@ static struct timespan time_before_decision(const struct cluster_state *cluster,
     return timespan(min_u64(from_ns, election->begin_ns), max_u64(to_ns, election->begin_ns));
 }
 
-/* Charges the election to what held up the broker, its link or the elector longest. A broker that
- * ran and could be reached is excused only by its own hindrance: it was a working leader. */
+/* Charges the election to what held up the broker, its link or the elector longest. */
 static bool excuse_silent_broker(struct excuses *excuses, const struct partition_episode *election)
 {
     const struct timespan during = time_before_decision(excuses->cluster, election);
     const struct longest_hindrances *longest = &excuses->longest;
     find_longest_hindrances(excuses->cluster, election->lost, HEARTBEATS_OF_BROKER, during,
                             &excuses->longest);
-    const struct hindrance *own = hindrance_of_node_or_disk(longest, election->lost);
-    const struct hindrance *cause = longer(own, hindrance_of_peer(longest, election->elector));
-    bool was_working =
-        election->cause == PARTITION_LOST_SESSION || election->cause == PARTITION_LOST_UNCLEAN;
-    return (cause == own || !was_working) && charge(excuses, cause, during.to_ns);
+    const struct hindrance *cause = longer(hindrance_of_node_or_disk(longest, election->lost),
+                                           hindrance_of_peer(longest, election->elector));
+    return charge(excuses, cause, during.to_ns);
 }
 
 static bool is_unnecessary_partition_election(struct excuses *excuses,
