@@ -33,7 +33,7 @@ static const struct {
      "{'at': '1s', 'do': 'crash', 'node': 'n3'},"
      "{'at': '1100ms', 'do': 'remove-node', 'node': 'n2'}",
      "holds:outsiders",
-     "not required: a membership change is waiting for voters that are down, faulty or cut off"},
+     "not required: a membership change needs voters that are down, faulty, cut off or removed"},
     /* n1 leads though it has removed itself, for nobody can tell it that they know. */
     {"'preset': 'paper'",
      "{'at': '1ms', 'do': 'campaign', 'node': 'n1'}, {'at': '1s', 'do': 'cut', 'to': 'n1'},"

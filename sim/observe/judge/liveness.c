@@ -412,7 +412,7 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
     if (cluster->members_from && any_forgot_members(cluster, &core))
         return "a voter has lost its disk, so its configuration still lists removed members";
     if (!is_quorum_to_all(cluster, &core))
-        return "a membership change is waiting for voters that are down, faulty or cut off";
+        return "a membership change needs voters that are down, faulty, cut off or removed";
     if (only_observers_can_win(cluster, &core))
         return "the only voter that could win has logged its own removal, and does not campaign";
     if (cluster->scenario->stalls_apply && any_stalls(cluster, &core))
