@@ -8,7 +8,7 @@
 #include "sim/cluster/faults.h"
 
 enum hindrance_kind {
-    HINDRANCE_NODE, /* the node was down or paused, or waited for a step */
+    HINDRANCE_NODE, /* the node was down, paused or silenced, or waited for a step */
     HINDRANCE_DISK, /* its writes were slow or hung */
     HINDRANCE_WAIT, /* its heartbeats waited for a write; the disk counts for at most that long */
     HINDRANCE_LINK, /* heartbeats or their replies were late or lost */

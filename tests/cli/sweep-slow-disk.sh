@@ -17,5 +17,8 @@ tells "  with term churn" "that no new fault explains"
 expect "  also while dials are often blocked" 1 "$program" run "$folder/stalls.json" --strict --set network.transport=tcp \
     --set 'chaos=[{"do": "block-dial", "from": "all", "for": "5s", "every": "10s"}]'
 tells "  with the same churn" "that no new fault explains"
+plan unbroken "$(jq '.chaos = [.timeline[0] | del(.at) + {every: "5s", for: "5s"}] | del(.timeline)' "$folder/stalls.json")"
+expect "  and if the fault recurs without a break" 1 "$program" run "$folder/unbroken.json" --strict
+tells "  with the same churn again" "that no new fault explains"
 expect "slow disks fail --strict" 1 "$program" run "$folder/slow.json" --strict
 expect "  unless client-outage is expected" 0 "$program" run "$folder/slow.json" --strict --set 'expected_harms=["client-outage"]'

@@ -1,4 +1,5 @@
 #include "sim/cluster/actions/fields.h"
+#include "sim/cluster/hindrances.h"
 
 static bool check(const struct reader *reader, const cJSON *item, const void *params)
 {
@@ -8,6 +9,9 @@ static bool check(const struct reader *reader, const cJSON *item, const void *pa
 
 static void begin(struct world *world, struct deed *deed)
 {
+    hindrance_begin(&world->state, (struct hindrance_place){.fault = deed,
+                                                            .kind = HINDRANCE_NODE,
+                                                            .heartbeats = HEARTBEATS_OF_BROKER});
     deed_each(world, deed, broker_silence);
 }
 
