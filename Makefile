@@ -197,8 +197,8 @@ pages: $(BUILD)/raftsim ## test the pages in Chromium, where there is one; not i
 	@tests/pages/run $<
 wasm-test: $(BUILD)/raftsim ## test the playground and its WebAssembly module; not in check
 	@tests/pages/run $< playground
-wasm-sample: $(BUILD)/raftsim ## the part of wasm-test that needs no browser; in CI
-	@tests/pages/run $< module
+wasm-sample: $(BUILD)/raftsim ## compile a part of the playground, and test its edits; in CI
+	@tests/pages/run $< sample
 launchers: $(BUILD)/raftsim ## try parallel, ssh, MPI and Slurm for real; not in check
 	@tests/launchers/run $<
 packages: $(BUILD)/raftsim ## install package, archive and clone in a bare Debian; not in check

@@ -42,9 +42,11 @@ $(out)/templates.c: $(wildcard sim/show/pages/report/* sim/show/pages/picture/*)
 $(out)/templates.c $(out)/no-scenarios.c: scripts/compile/embed
 	@scripts/compile/embed $(basename $(@F)) >$@
 
+# `sample` compiles only the Raft core and the code that depends on the platform.
+sample: $(filter $(addprefix $(out)/o/,raft/% sim/base/% sim/wasi/%),$(objects))
 # `flags` prints the compiler flags for sim/wasi/, for scripts/checks/lint.
 flags: $(out)/include/sim/cli/commands.def
 	@echo $(wordlist 2,$(words $(cc)),$(cc)) $(language)
-.PHONY: flags
+.PHONY: sample flags
 .DELETE_ON_ERROR:
 -include $(objects:.o=.d)
