@@ -24,7 +24,7 @@ CLOCK_READINGS = [re.compile(pattern) for pattern in (
 )]
 PAGE_DATA = re.compile(r'(<script type="text/plain" id="data">)([^<]*)')
 CHART_DATA = re.compile(r"""(data-chart=)('[^']*'|"[^"]*")""")
-BASELINE_HEADER = "raftsim-baseline/1\n"
+BASELINE_HEADER = "raftsim-baseline/"
 # A JSON object without a "schema" key is recognised by one of these keys.
 FORMAT_BY_KEY = {"record": "trace", "traceEvents": "perfetto", "properties": "json-schema", "cluster": "scenario"}
 

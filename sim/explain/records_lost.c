@@ -157,11 +157,14 @@ const char *records_lost_summary(const struct explain *explain)
     uint64_t sum = count_lost_records(explain);
     if (!worst)
         return "";
-    return SENTENCES(
-        str("%s acknowledged record%s lost.", str_count(sum), sum == 1 ? " was" : "s were"),
-        IF(worst->count < sum, "%s of them %s in %s.", str_count(worst->count),
-           worst->count == 1 ? "was" : "were", partition_name_of(explain, worst->partition)),
-        loss_reason_text(explain, worst));
+    bool is_in_head =
+        explain->below_head && account_most_serious(&explain->run->account) == HARM_data_lost;
+    return SENTENCES(IF(!is_in_head || worst->count < sum, "%s acknowledged record%s lost.",
+                        str_count(sum), sum == 1 ? " was" : "s were"),
+                     IF(worst->count < sum, "%s of them %s in %s.", str_count(worst->count),
+                        worst->count == 1 ? "was" : "were",
+                        partition_name_of(explain, worst->partition)),
+                     loss_reason_text(explain, worst));
 }
 
 struct lines lost_records_lines(const struct explain *explain)

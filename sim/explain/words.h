@@ -21,6 +21,7 @@ struct explain {
     const struct explain_options *options;
     /* the faults that the explanation has already named; NULL if each paragraph must stand alone */
     struct map *named;
+    bool below_head; /* the reader has seen the run's most serious harm */
 };
 
 /* Returns true for the short explanation, which is printed without -v. */

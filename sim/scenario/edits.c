@@ -417,10 +417,15 @@ static void describe_changes(const struct scenario *before, const struct scenari
     scenario_close(&applied);
 }
 
-void describe_scenario_changes(const struct scenario *before, const struct scenario *after,
-                               const struct settings *typed, struct text *lines)
+struct strs describe_scenario_changes(const struct scenario *before, const struct scenario *after,
+                                      const struct settings *typed)
 {
-    describe_changes(before, after, typed, lines, NULL);
+    struct text text = {0};
+    struct strs lines = {0};
+    describe_changes(before, after, typed, &text, NULL);
+    for (const char *line = str_take(&text); *line; line = strchr(line, '\n') + 1)
+        strs_add(&lines, str("%.*s", (int)strcspn(line, "\n"), line));
+    return lines;
 }
 
 void describe_server_changes(const struct scenario *before, const struct scenario *after,

@@ -4,15 +4,16 @@
 #define SIM_SCENARIO_EDITS_H
 
 #include "sim/base/paths.h"
-#include "sim/base/text.h"
+#include "sim/base/str.h"
 #include "sim/scenario/scenario.h"
 
-/* Appends a line for each changed value, such as "election-timeout: 1000 ms → 2000 ms". `typed`
+/* Returns a line for each changed value, such as "election-timeout: 1000 ms → 2000 ms". `typed`
  * holds the user's --set overrides. If the user typed a key's scenario path, the line shows that
  * path instead of the real system's setting name. */
-void describe_scenario_changes(const struct scenario *before, const struct scenario *after,
-                               const struct settings *typed, struct text *lines);
-/* The same for the servers' settings alone. Also adds the name of each line to `names`. */
+struct strs describe_scenario_changes(const struct scenario *before, const struct scenario *after,
+                                      const struct settings *typed);
+/* Appends those lines for the servers' settings alone. Also adds the name of each line to `names`.
+ */
 void describe_server_changes(const struct scenario *before, const struct scenario *after,
                              struct text *lines, struct paths *names);
 /* Returns the scenario's value for the key of `change` (PATH=VALUE) as a Kafka setting, such as

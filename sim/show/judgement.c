@@ -1,11 +1,7 @@
 #include "sim/show/judgement.h"
 
-#include "sim/base/html.h"
-#include "sim/base/markdown.h"
 #include "sim/base/object.h"
 #include "sim/observe/run/run.h"
-
-#define GAP "  "
 
 static const struct {
     const char *name;
@@ -42,23 +38,9 @@ struct judgement judgement_of(enum judgement_word word, const char *reason)
     return (struct judgement){word, str("%s", reason)};
 }
 
-void judgement_print(const struct judgement *judgement, struct doc *doc)
-{
-    const char *name = words[judgement->word].name, *reason = judgement->reason;
-    enum paint paint = light_paint(words[judgement->word].light);
-    must(*reason);
-    if (doc->format == DOC_HTML)
-        doc_print(doc, "<p class=\"verdict %s\"><strong>%s</strong> <span>%s</span></p>\n",
-                  paint_class(paint), name, str_html(reason));
-    else if (doc->format == DOC_MARKDOWN)
-        doc_print(doc, "**%s** %s\n", name, str_markdown(reason));
-    else if (doc->format == DOC_TEXT) /* JSON has the member "judgement" */
-        DOC_SAY(doc, reason, .label = str("%s" GAP, doc_painted(doc, paint, name)));
-}
-
 const char *judgement_line(const struct judgement *judgement)
 {
-    return str("%s" GAP "%s", words[judgement->word].name, judgement->reason);
+    return str("%s" JUDGEMENT_GAP "%s", words[judgement->word].name, judgement->reason);
 }
 
 cJSON *tree_of_judgement(struct judgement judgement)

@@ -1,10 +1,12 @@
-/* Writes the first line of every judgement: one word, and the reason that decided it. */
+/* A judgement is one word, and the reason that decided it. head.h prints it. */
 #ifndef SIM_SHOW_JUDGEMENT_H
 #define SIM_SHOW_JUDGEMENT_H
 
 #include "sim/show/light.h"
 
 struct cJSON;
+
+#define JUDGEMENT_GAP "  " /* between the word and the reason */
 
 enum judgement_word {
     JUDGED_PASS,
@@ -33,9 +35,7 @@ enum judgement_word judgement_word_for(int exit_status, enum light light);
 const char *judgement_word_name(enum judgement_word word);
 enum light judgement_word_light(enum judgement_word word);
 
-/* Adds the judgement as a terminal's first line, a bold line of Markdown or a page's banner. */
-void judgement_print(const struct judgement *judgement, struct doc *doc);
-/* Returns it as one unwrapped line, as for a JUnit message. */
+/* Returns the judgement as one unwrapped line, as for a JUnit message. */
 const char *judgement_line(const struct judgement *judgement);
 
 #endif

@@ -94,7 +94,8 @@ void objective_rows_add(struct objective_rows *rows, const struct objective_answ
 {
     for (uint32_t i = 0; i < answers->count; i++) {
         rows->items = str_scope_grow(rows->items, rows->count, sizeof *rows->items);
-        rows->items[rows->count++] = (struct objective_row){&answers->items[i], scenario_label};
+        rows->items[rows->count++] =
+            (struct objective_row){.answer = answers->items[i], .scenario_label = scenario_label};
     }
 }
 
@@ -104,7 +105,7 @@ void objective_rows_print(const struct objective_rows *rows, struct doc *doc)
         .columns = {
             {.title = "Objective"}, {.title = "Value"}, {.title = "Limit"}, {.title = "Answer"}}};
     for (size_t i = 0; i < rows->count; i++) {
-        const struct objective_answer *answer = rows->items[i].answer;
+        const struct objective_answer *answer = &rows->items[i].answer;
         const char *scenario = rows->items[i].scenario_label, *word = objective_answer_word(answer);
         enum paint paint = objective_result_colour(answer);
         if (doc->format == DOC_TEXT) {

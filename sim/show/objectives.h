@@ -33,11 +33,12 @@ const struct objective_answer *deciding_objective(const struct objective_answers
 void objectives_write(const struct objective_answers *answers, const char *scenario_label,
                       struct doc *doc);
 /* Collects the objectives of several scenarios for one table. {0} is empty. The rows belong to the
- * scope of str.h, and point to the answers. */
+ * scope of str.h. */
 struct objective_rows {
     struct objective_row {
-        const struct objective_answer *answer;
+        struct objective_answer answer;
         const char *scenario_label;
+        bool is_reference; /* of the scenario before a change, which no verdict is about */
     } * items;
     size_t count;
 };

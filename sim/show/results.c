@@ -454,51 +454,41 @@ const char *results_main_value(const struct results *results, enum result_kind k
                : mean_terms(results);
 }
 
-static const char *per_run_caption(const char *metric, const struct result_times *times)
+static const char *per_run_caption(const struct result_times *times)
 {
     if (times->count == 1)
-        return str("%s, the longest in 1 run", metric);
-    return str("p50 of %s, the longest in each of %s runs; %s", metric, str_count(times->count),
-               p99_and_longest(times));
+        return "in 1 run";
+    return str("median of %s runs; worst %s", str_count(times->count),
+               result_time_text(times->longest));
 }
 
 static const char *convergence_caption(const struct results *results)
 {
     const struct result_cause *cause = results_main_failover(results);
-    const struct leader_results *leaders = results_leaders_of(results, cause),
-                                *raft = &results->raft;
+    const struct leader_results *leaders = results_leaders_of(results, cause);
     const struct result_times times = results_per_run(results, RESULT_CONVERGENCE);
-    const char *whose = leader_prefix(results, leaders);
-    const char *elections = IF(!leaders->unconverged, "the leader resumed without an election");
-    if (times.count && cause) {
-        whose = "";
-        elections = per_run_caption("convergence_ms", &times);
-    } else if (times.count) {
-        elections = str("%s%s (cold start)%s", IF(times.count > 1, "p50 of "),
-                        str_counted(times.count, "election"),
-                        IF(times.count > 1, "; longest %s", result_time_text(times.longest)));
-    }
-    const char *wins = IF(raft->elections.total, "%s%s",
-                          leaders == raft && *whose ? "" : leader_prefix(results, raft),
-                          first_term_wins(results, results->first_terms));
-    return str("%s%s", whose, JOIN("; ", elections, unconverged_count(leaders), wins));
+    const char *elections =
+        times.count ? str("%s%s", IF(!cause, "cold start: "), per_run_caption(&times))
+                    : IF(!leaders->unconverged, "the leader resumed without an election");
+    return JOIN("; ", elections, unconverged_count(leaders));
 }
 
 static const char *churn_caption(const struct results *results)
 {
-    return str("%s %s%s%s%s", results_main_value(results, RESULT_CHURN),
-               IF(results->topics, "(partitions) "), results->runs > 1 ? "per run" : "in the run",
-               IF(results->topics, "; %s", mean_terms(results)), term_churn_details(results));
+    const struct result_count count =
+        results->topics ? results->partitions.changes : results->terms;
+    const char *scope = results->runs == 1 ? "in the run"
+                                           : str("mean of %s runs; worst %s",
+                                                 str_count(results->runs), str_count(count.most));
+    return results->topics
+               ? str("partitions: %s", scope)
+               : str("%s%s", scope, IF(results->runs == 1, "%s", term_churn_details(results)));
 }
 
 static const char *failover_caption(const struct results *results)
 {
-    const struct result_cause *cause = results_main_failover(results);
-    if (!cause)
-        return why_no_failover(results);
-    const char *whose = leader_prefix(results, results_leaders_of(results, cause));
-    return str("%s; main cause: %s%s", per_run_caption("failover_ms", &results->run_failover),
-               cause->words.text, IF(*whose, " (%.*s)", (int)strcspn(whose, ":"), whose));
+    return results_main_failover(results) ? per_run_caption(&results->run_failover)
+                                          : why_no_failover(results);
 }
 
 const char *results_wait_name(const struct results *results)
@@ -506,12 +496,9 @@ const char *results_wait_name(const struct results *results)
     return results->producers ? "Producer wait" : "Client wait";
 }
 
-/* Returns the caption of the HTML report's summary box for client waits. */
 const char *results_wait_caption(const struct results *results)
 {
-    return str("p50 of the longest wait in each of %s; %s%s",
-               str_counted(results->waits.count, "run"), p99_and_longest(&results->waits),
-               failed_share(results));
+    return str("%s%s", per_run_caption(&results->waits), failed_share(results));
 }
 
 const char *results_caption(const struct results *results, enum result_kind kind)

@@ -140,9 +140,9 @@ static const char *what_was_met(const struct run *run, const struct objective_an
     return str("%s%s", JOIN("; ", met, run_checks_text(run)), unjudged_objective_text(answers));
 }
 
-static const char *reason(const struct run *run, struct verdict_grounds *grounds)
+static const char *reason(const struct run *run, struct objective_answers answers,
+                          struct verdict_grounds *grounds)
 {
-    const struct objective_answers answers = run_objectives(run);
     enum verdict verdict = objectives_verdict(&answers, run->verdict);
     if (verdict == VERDICT_SAFETY)
         return violation(run, grounds);
@@ -155,6 +155,8 @@ static const char *reason(const struct run *run, struct verdict_grounds *grounds
     grounds->liveness = verdict == VERDICT_LIVENESS;
     if (grounds->liveness)
         return str("liveness was violated: %s", run_liveness_reason(run));
+    if (run_is_undecided_without_leader(run))
+        grounds->harms = run->account.harms & HARM_BIT(no_leader);
     if (run->verdict == VERDICT_UNDECIDED)
         return str("%s", run->why);
     if (verdict == VERDICT_UNDECIDED)
@@ -162,22 +164,64 @@ static const char *reason(const struct run *run, struct verdict_grounds *grounds
     return what_was_met(run, &answers);
 }
 
+const char *run_reason_without_objectives(const struct run *run)
+{
+    return reason(run, (struct objective_answers){0}, &(struct verdict_grounds){0});
+}
+
 struct judgement run_judgement(const struct run *run)
 {
     int status = verdict_status(run_verdict_with_objectives(run));
     struct verdict_grounds grounds = {0};
-    return judgement_of(judgement_word_for(status, run_verdict_colour(run)), reason(run, &grounds));
+    return judgement_of(judgement_word_for(status, run_verdict_colour(run)),
+                        reason(run, run_objectives(run), &grounds));
 }
 
 struct verdict_grounds run_verdict_grounds(const struct run *run)
 {
     struct verdict_grounds grounds = {0};
-    reason(run, &grounds);
+    reason(run, run_objectives(run), &grounds);
     return grounds;
 }
 
-uint32_t run_further_harms(const struct run *run)
+bool run_verdict_has_figure_of(const struct run *run, enum harm_id id)
 {
-    return run->account.harms & ~harms_implied(run->account.harms) &
-           ~run_verdict_grounds(run).harms;
+    const struct verdict_grounds grounds = run_verdict_grounds(run);
+    const struct expectation *check = grounds.check;
+    const struct harm *harm = harm_at(id);
+    if (!check || !check->bound_count || !grounds.value.known ||
+        !metric_list_contains(JOIN(" ", harm->metric, harm->counts_in), check->metric))
+        return false;
+    double number = grounds.value.number;
+    const char *figure = check->bounds[0].time ? str_span_ms(number) : str_count((uint64_t)number);
+    const char *words = account_harm_text(run, id), *at = strstr(words, figure);
+    return at && (at == words || strchr(" (", at[-1])) &&
+           (check->bounds[0].time || at[strlen(figure)] == ' ');
+}
+
+const char *harm_without_figure(enum harm_id id)
+{
+    return IF(harm_at(id)->kind == HARM_STATE || id == HARM_not_survived, "the cluster %s",
+              harm_at(id)->predicate);
+}
+
+const char *run_further_harm_text(const struct run *run, enum harm_id id)
+{
+    if (harms_have(run_verdict_grounds(run).harms, id))
+        return "";
+    return run_verdict_has_figure_of(run, id) ? harm_without_figure(id)
+                                              : account_harm_text(run, id);
+}
+
+struct strs run_further_harms(const struct run *run)
+{
+    const struct account *account = &run->account;
+    struct strs harms = {0};
+    for (uint32_t left = account->harms & ~harms_implied(account->harms); left;) {
+        enum harm_id id = harms_pop_most_serious(&left, account->outweighed);
+        const char *words = run_further_harm_text(run, id);
+        strs_add(&harms,
+                 IF(*words, "%s%s", IF(harms_have(account->expected, id), "as expected, "), words));
+    }
+    return harms;
 }

@@ -9,6 +9,8 @@ struct objective_answers;
 
 /* The word agrees with the exit status of `raftsim run`. */
 struct judgement run_judgement(const struct run *run);
+/* For a command that judges the objectives over many runs. */
+const char *run_reason_without_objectives(const struct run *run);
 
 /* What the judgement's reason describes. It is empty for a PASS. */
 struct verdict_grounds {
@@ -18,8 +20,14 @@ struct verdict_grounds {
     bool liveness;                   /* liveness was violated */
 };
 struct verdict_grounds run_verdict_grounds(const struct run *run);
-/* Returns the set of harms that the judgement's reason does not describe. */
-uint32_t run_further_harms(const struct run *run);
+/* Returns true if the deciding check or objective measures this harm, and gave the same figure. */
+bool run_verdict_has_figure_of(const struct run *run, enum harm_id id);
+/* Returns what such a harm adds to its figure, which is "" unless the cluster did not recover. */
+const char *harm_without_figure(enum harm_id id);
+/* Describes a harm of the run, without what the judgement's reason says. That may leave "". */
+const char *run_further_harm_text(const struct run *run, enum harm_id id);
+/* Describes all harms in that way, the most serious first. */
+struct strs run_further_harms(const struct run *run);
 /* Returns a summary such as "safe, live, 4 of 4 checks passed". */
 const char *run_checks_text(const struct run *run);
 /* Returns "the safety rule RULE was violated", "the library failed" or "the elector failed".

@@ -83,8 +83,9 @@ static struct symptom symptom_of_outage(const struct run *run, const struct outa
                             partition_name(run->scenario, symptom.partition - 1));
     } else {
         symptom.kind = SYMPTOM_CLIENT;
-        symptom.words = str("%s%s waited %s%s", IF(symptom.partition, "writes to "), who, length,
-                            IF(outage->who.kind == FLOW_READS, " to read"));
+        symptom.words = str("%s%s waited %s%s%s", IF(symptom.partition, "writes to "), who, length,
+                            IF(outage->who.kind == FLOW_READS, " to read"),
+                            IF(outage->cold_start, " at the start"));
     }
     return symptom;
 }
@@ -165,6 +166,7 @@ static void add_partition_events(const struct run *run, struct symptoms *all)
             all, (struct symptom){.kind = SYMPTOM_LOSS,
                                   .partition = 1 + losses[i].partition,
                                   .from_ns = losses[i].at_ns,
+                                  .to_ns = losses[i].last_ns,
                                   .count = losses[i].count,
                                   .words = symptom_count_text(run, SYMPTOM_LOSS, losses[i].count)});
     uint32_t election_count = measures_partitions(run->measures, &elections);

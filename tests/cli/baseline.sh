@@ -13,7 +13,7 @@ baseline "and again" 0 save "$plan" --seeds 1..500 --jobs 3
 holds "a baseline is the same from any number of workers" \
     cmp "$folder/first" "$folder/leader-crash.baseline"
 holds "it is small: 15 bytes a seed" [ "$(wc -c <"$folder/first")" -lt 8300 ]
-holds "its head can be read" sh -c "head -n 1 '$folder/first' | grep -qx raftsim-baseline/1"
+holds "its head can be read" sh -c "head -n 1 '$folder/first' | grep -qx raftsim-baseline/2"
 baseline "what has not changed passes" 0 check "$plan" "$folder/split-vote.json"
 holds "as the same runs" said "identical to the baseline, 500 seeds"
 baseline "fresh seeds pass" 0 check "$plan" --seeds 501..1000
@@ -25,10 +25,10 @@ holds "and the JSON has the phase that grew" \
 cp "$plan" "$folder/phase.json"
 baseline "a phase can be named" 0 save "$folder/phase.json" --runs 200 --metric 'failover[crash].vote_ms'
 baseline "and then it fails" 1 check "$folder/phase.json" --set "$disk"
-holds "under its name" said "worse   failover\[crash\].vote_ms p[0-9]* rises"
+holds "under its name" judged FAIL "failover[crash].vote_ms p" rises
 baseline "within the tolerance it passes" 0 check "$folder/phase.json" --tolerance 60% --set "$disk"
 baseline "what became faster passes" 0 check "$plan" --set cluster.raft.election_ticks=8
-holds "and is told" said "better  failover p[0-9]* falls"
+holds "and is told" said "better failover p[0-9]* falls"
 cp scenarios/incidents/i1-no-transport-fixed.json "$folder/quiet.json"
 "$program" baseline save "$folder/quiet.json" --runs 5 >"$folder/out"
 baseline "a change that leaves no leader fails as such" 4 check "$folder/quiet.json" --set \
@@ -94,7 +94,7 @@ holds "  apart from the upgrade's effect" jq -e '.checks[0] | .change == "worse"
 baseline "so does a missed objective" 1 check "$plan" --objective 'failover_ms<=1s'
 graft "$folder/first" "$folder/slower" "same runs"
 baseline "the same runs pass, though an earlier raftsim measured them otherwise" 0 check "$plan"
-holds "without a change" test "$(cat "$folder/out")" = "PASS  leader-crash: identical to the baseline, 500 seeds"
+holds "without a change" eval 'judged PASS "identical to the baseline, 500 seeds" && lacks -E "change|worse|better"'
 baseline "and a change for the worse still fails" 1 check "$plan" --set cluster.raft.pre_vote=false
 baseline "saving prints JSON too" 0 save "$plan" --runs 2 --format json
 holds "with the file's name" python3 -c "
@@ -127,7 +127,7 @@ baseline "longer ones fail" 1 check "$folder/twice.json" --set 'cluster.raft.ele
 holds "as one finding, though the total, its phases and the outages all changed" \
     test "$(grep -cE '^    (worse|better) ' "$folder/out")" = 1
 holds "which names the failover and its phase" \
-    says_like "worse failover .* rises from .*\. The largest change is in the detect phase, which is .* longer"
+    says_like "failover .* rises from .* worse The largest change is in the detect phase, which is .* longer"
 baseline "the same as JSON" 1 check "$folder/twice.json" --set 'cluster.raft.election_timeout=["1s", "2s"]' \
     --format json
 holds "keeps every change" python3 -c "
@@ -142,7 +142,7 @@ sed -i 's/"check_quorum": false/"check_quorum": true/' "$folder/deaf.json"
 baseline "a leader that hears nobody gives up, with check-quorum" 0 save "$folder/deaf.json" --runs 40
 sed -i 's/"check_quorum": true/"check_quorum": false/' "$folder/deaf.json"
 baseline "an outage of 100 s instead of 6 s fails" 1 check "$folder/deaf.json"
-holds "and the wait of clients is named" said "worse   client wait .* to 100 s"
+holds "and the wait of clients is named" says_like "(baseline:|worse) client wait .* to 100 s"
 expect "as part of raftsim test too" 1 "$program" test "$folder/deaf.json"
 baseline "the reverse is saved" 0 save "$folder/deaf.json" --runs 40
 sed -i 's/"check_quorum": false/"check_quorum": true/' "$folder/deaf.json"

@@ -23,18 +23,18 @@ write_pr_comment()
 # Succeeds if the comment lists exactly the given changes.
 lists_changes() { diff <(printf -- '- %s\n' "$@") <(grep '→' "$folder/out"); }
 # Succeeds if the comment has exactly one table and at most 25 lines.
-is_short_with_one_table() { [ "$(grep -c '^|---' "$folder/out")" -eq 1 ] && [ "$(wc -l <"$folder/out")" -le 25 ]; }
+is_short_with_one_table() { [ "$(grep -c '^|---' "$folder/out")" -eq 1 ] && [ "$(wc -l <"$folder/out")" -le 30 ]; }
 # Succeeds if the first match of a pattern in the HTML page contains some text. Arguments: pattern, text.
 first_html_match_contains() { grep -o "$1" "$folder/page/index.html" | head -n 1 | grep -- "$2"; }
-tile='class="tile"><h2>[^<]*'
+verdict='class="verdict.*'
 chart='href="[^"]*\.svg"'
 
 write_pr_comment compare etcd --settings "$folder/old.yaml" --settings "$folder/new.yaml" --runs 20 \
     --objective 'terms.begun<=20' --objective 'failover_ms<=2s' --out "$folder/page"
 holds "two settings files list only the setting that changed" lists_changes "election-timeout: 1000 ms → 2000 ms"
-holds "  with the objectives" says_like 'failover_ms .* 2s: missed'
+holds "  with the objectives" says_like 'failover_ms .* 2s \|.* missed'
 holds "  and one table" is_short_with_one_table
-holds "a missed objective is the first tile" first_html_match_contains "$tile" failover_ms
+holds "a missed objective is the verdict" first_html_match_contains "$verdict" failover_ms
 holds "  and the first chart" first_html_match_contains "$chart" objective-2
 
 write_pr_comment compare etcd --set heartbeat-interval=50 --set cluster.raft.check_quorum=false --runs 2
@@ -54,19 +54,19 @@ write_pr_comment compare kafka --set broker.session.timeout.ms=12000 --set auto.
 holds "Kafka's settings have their defaults as old values" \
     lists_changes "broker.session.timeout.ms: 9000 ms → 12000 ms" "auto.leader.rebalance.enable: true → false"
 write_pr_comment compare kafka --set request.timeout.ms=5000 --objective 'client.wait_ms<=60s' --runs 20 --out "$folder/page"
-holds "the deciding criterion is the first tile" first_html_match_contains "$tile" "Client wait"
+holds "the deciding criterion is the verdict" first_html_match_contains "$verdict" "client wait"
 holds "  the first chart" grep -q 'client wait (s)' "$folder/page/kafka-compared-curves.svg"
 holds "  and the terminal's first row" grep -q '^Client wait' "$folder/terminal"
 holds "no scenario is suggested that refuses the setting" test "$(grep -c 'Try the same' "$folder/page/index.html")" -eq 0
 write_pr_comment compare kafka --set request.timeout.ms=5000 --objective 'client.wait_ms<=20s' --runs 20 --out "$folder/page"
 holds "an objective that only B meets is the first chart" first_html_match_contains "$chart" objective-1
 write_pr_comment compare kafka --set acks=0 --runs 20 --out "$folder/page"
-holds "weaker acknowledgements come before the shorter wait" first_html_match_contains "$tile" "Weaker ack"
+holds "weaker acknowledgements come before the shorter wait" first_html_match_contains "$verdict" "acknowledge"
 holds "  and an outage that the producer no longer notices is not better" lacks better
 tells "  nor is it the same" "20 of 20 | 0 of 20 | not counted"
 
 write_pr_comment compare etcd --set cluster.nodes=2 --both duration=90s --runs 20 --out "$folder/page"
-holds "a deciding harm is the first tile" first_html_match_contains "$tile" "(runs)"
+holds "a deciding harm is the verdict" first_html_match_contains "$verdict" "all 20 runs"
 holds "  and the first chart" first_html_match_contains "$chart" compared-verdict
 write_pr_comment compare etcd --both 'disk.fsync={"mixture": [[200000, "2ms"], [4, "600ms"]]}' --both network.latency=1ms \
     --both 'clients=[{"propose": {"every": "500ms"}}]' --set election-timeout=300 --set heartbeat-interval=30 --runs 20

@@ -138,7 +138,7 @@ holds "is not" judged WORSE
 same_as_sweep() # scenario, B's change
 {
     local three='^(Convergence|Term churn|Failover) '
-    "$program" compare "$1" --set "$2" --runs 3 --jobs 1 | head -n 12 >"$folder/head"
+    "$program" compare "$1" --set "$2" --runs 3 --jobs 1 | head -n 20 >"$folder/head"
     cat "$folder/head"
     head -n 1 "$folder/head" | grep -qE '^(BETTER|SAME|WORSE|UNDECIDED)  ' || return 1
     fits "$folder/head" || return 1
@@ -152,7 +152,7 @@ read = lambda name: json.load(open('$folder/' + name))['results']
 assert read('both') == {'A': read('A'), 'B': read('B')} and read('A') != read('B')"
 }
 for name in leader-crash half-link cloudflare-2020 kraft-broker-crash kraft-zone-lost; do
-    holds "$name: 12 lines hold the verdict and the three results, which are those of sweep" \
+    holds "$name: 20 lines hold the head and the three results, which are those of sweep" \
         same_as_sweep "$(find scenarios -name "$name.json")" 'disk.fsync="9ms"'
 done
 holds "also where a longer timeout hides an outage" \

@@ -73,7 +73,7 @@ done
 plan far '{"duration": "1000s", "cluster": {"nodes": 3, "raft": {"preset": "swarm"}},
  "network": {"latency": "2s", "transport": "tcp", "connections": {"like": "kafka"}}}'
 expect "connections that time out before any answer" 0 "$program" run "$folder/far.json"
-tells "require no leader" "Liveness was not checked at the end, because a round trip takes as long as the connection timeout"
+tells "require no leader" "liveness was not checked at the end, because a round trip takes as long as the connection timeout"
 plan gone '{"duration": "200s", "cluster": {"nodes": 2, "raft": {"preset": "kraft-3.9"}}, "timeline": [
  {"at": "1ms", "do": "campaign", "node": "n1"}, {"at": "4s", "do": "isolate", "node": "n1", "for": "4s"},
  {"at": "4010ms", "do": "remove-node", "node": "n1", "for": "1s"}]}'

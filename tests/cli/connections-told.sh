@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 # Succeeds if the first ten lines of output match a pattern. Joins them first, because raftsim wraps sentences.
-first_lines_match() { head -n 10 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
+first_lines_match() { head -n 12 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
 # Succeeds if a Python condition is true. In the condition, the variable `it` holds the last JSON output.
 json_satisfies() { python3 -c "import json, sys; it = json.load(open('$folder/out')); sys.exit(not ($1))"; }
 # Writes the scenario it.json. Arguments: preset, network keys, timeline entries.

@@ -4,12 +4,12 @@
 example=examples/own-elector/elector.py
 
 # Checks that a planted bug breaks the expected rule.
-# Arguments: bug name, rule, scenario name, text expected in the first ten lines of the failure, flags.
+# Arguments: bug name, rule, scenario name, text expected in the first 14 lines of the failure, flags.
 check_bug_breaks_rule()
 {
     expect "the mistake $1 is caught" 3 "$program" test "scenarios/elector/elector-$3.json" --runs "$(few_or_all 1 4)" \
         --elector "$(write_buggy_elector "$1")" "${@:5}"
-    head -n 10 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
+    head -n 14 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
     tells "  by $2, and the first lines have the call and the answer" "rule $2," "$4" '{"call":' "answer {"
 }
 check_bug_breaks_rule "acts-early" wait-for-index all-restart "but its role call gave index"

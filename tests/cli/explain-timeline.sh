@@ -33,7 +33,7 @@ holds "the timeline is about the verdict's partition" says_like "^WARN (t/[0-3])
 
 explain_kafka '"partitions": 3, "min_insync_replicas": 2' '{"at": "10s", "do": "isolate", "node": "b1", "for": "15s"}'
 holds "without a harm, it is about the longest wait" \
-    says_like "seed 1: t/. acknowledged no writes for ([0-9.]* s).* The longest wait was \1 for a producer"
+    says_like "also t/. acknowledged no writes for ([0-9.]* s).* The longest wait was \1 for a producer"
 
 explain_kafka '"partitions": 3' '{"at": "10s", "do": "stop", "node": "each:broker", "every": "15s", "for": "10s"}' --set duration=90s \
     --set 'clients=[]'

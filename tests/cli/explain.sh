@@ -158,7 +158,7 @@ tells "and those whose next leader does not know yet" "orders/4 is assigned to t
 explain scenarios/half-link.json
 tells "outages and the start add up to the headline" "no working leader for 51.4 s" "50.4 s in a run of 130 s. In addition, the election at startup took 1.0"
 explain scenarios/incidents/i6-persist-after-send.json
-tells "a broken rule is told with the chain that led to it" "was violated at 0.96" \
+tells "a broken rule is told with the chain that led to it" "durable-before-claimed was violated" \
     "n1 receives the vote request from n3 in term 1" "<- broken here" "cluster.raft.persist_after_send=false"
 explain scenarios/cloudflare-2020.json --format json
 holds "JSON has the same facts" python3 -c "
@@ -484,7 +484,7 @@ brokers '{"at": "10s", "do": "wipe", "node": ["b1", "b2", "b3"]}'
 tells "records on disks that were all wiped" "The disks of all replicas were wiped: b1, b2 and b3."
 brokers '{"at": "10s", "do": "crash", "node": ["b1", "b2", "b3"], "power": true}'
 tells "records on machines that never return are not blamed on the page cache" \
-    "lost. The records were stored only on b1, b2 and b3, which never come back"
+    "records were lost" "The records were stored only on b1, b2 and b3, which never come back"
 holds "the steps to a leader begin with the one that loses least" says_like \
     "first start b. with its disk.* --election-type unclean --topic t --partition 0.* This loses all records"
 brokers '{"at": "10s", "do": "isolate", "node": "b1"}, {"at": "11s", "do": "heal", "node": ["b1", "c1"]},

@@ -168,7 +168,7 @@ check_compare_exit_status "a harm of both sides passes" 0 power --both "${lose[1
 holds "  but is named" judged WARN "lost acknowledged data"
 expect "a matrix names the setting with the harm" 0 "$program" compare "$folder/power.json" \
     --matrix 'topics[0].flush_each_record=true,false'
-tells "  before its tables" "flush each record off: " "lost acknowledged data"
+tells "  before its tables" "flush each record off (B)" "lost acknowledged data"
 "$program" baseline save "$folder/power.json" --set "${lose[1]}" >"$folder/out"
 expect "strict and expected_harms change nothing for a baseline" 0 "$program" baseline check "$folder/power.json" \
     "${lose[@]}" --set strict=true --set expected_harms=long-outage

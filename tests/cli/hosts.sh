@@ -111,7 +111,7 @@ run_explain() { "$program" explain -v "$folder/$1.json" --seeds 1 --jobs 1 "${@:
 idle=(--set 'timeline=[]' --set 'clients=[]')
 expect "no leader is required where BoltDB's syncs make a round of votes outlast the timeouts" 6 \
     "$program" run "$folder/slow.json" "${idle[@]}" --set disk.fsync=300ms --set duration=200s
-tells "  but the run has the harm" "no working leader for the entire 200 s" "election timeouts are too short or too similar"
+tells "  and says why" "no leader was elected in 200 s" "election timeouts are too short or too similar"
 run_explain slow "${idle[@]}" --set disk.fsync=300ms
 tells "  and explain finds the timeouts too short for the disk" "The current timeout is too short for this network and disk latency"
 run_explain slow --set disk.fsync=2ms --set 'timeline[0].fsync=700ms'

@@ -27,7 +27,7 @@ holds "a table shows that median" said "^thrice .* $median"
 "$program" sweep "${runs[@]}" >"$folder/out"
 holds "a sweep begins with it" said "^Failover  *each run's longest: p50 $median,"
 "$program" report "${runs[@]}" --out "$folder/report" >"$folder/out"
-holds "a report's card shows and names it" grep -q "<dd>$median</dd>.*p50 of failover_ms" "$folder/report/index.html"
+holds "a report's card shows it" grep -q "<dd>$median</dd>.*median of .* runs; worst" "$folder/report/index.html"
 
 "$program" test "${runs[@]}" --set 'timeline[2]={"at": "25s", "do": "crash", "node": "all"}' --out "$folder/down" >"$folder/out"
 for metric in convergence_ms failover_ms; do

@@ -17,10 +17,10 @@ sweep() { "$program" sweep "$1.json" --runs 2 "${@:2}"; }
 # ---- the commands agree ----
 
 expect "run misses the objective" 1 "$program" run hung.json
-tells "  by the time for which the leader was stuck" "missed failover_ms: 25 s"
+tells "  by the time for which the leader was stuck" "FAIL failover_ms was 25 s"
 tells "  which the results show" "partitions (stuck): 25 s"
 expect "sweep agrees" 1 sweep hung --store hung.db
-tells "  on that time" "missed failover_ms: 25 s"
+tells "  on that time" "FAIL failover_ms was 25 s"
 tells "  and shows it too" "partitions (stuck): p50 25 s"
 expect "test agrees" 1 "$program" test hung.json --runs 2
 expect "compare agrees" 1 "$program" compare hung.json --set network.loss=0.001 --runs 2 --strict
@@ -45,10 +45,10 @@ for metric in failover.total_ms 'partition[crash].total_ms' failover_ms@early; d
 done
 write_variant crash '.timeline += [{"at": "27s", "do": "crash", "node": "b1"}]'
 expect "a crash does not hide the time before it" 1 sweep crash
-holds "  which adds to the failover" says_like "missed failover_ms: 2[0-9]"
+holds "  which adds to the failover" says_like "FAIL failover_ms was 2[0-9]"
 write_variant forever '.timeline = [{"at": "11s", "do": "stop", "node": "b3", "for": "2s"}, (.timeline[0] | .at = "20s" | del(.for))]'
 expect "an earlier failover does not hide a leader that stays stuck" 1 sweep forever
-tells "  which never ends" "missed failover_ms: never ended"
+tells "  which never ends" "FAIL failover_ms: never ended"
 
 # ---- what passes ----
 
@@ -56,9 +56,9 @@ expect "a longer limit is met" 0 sweep hung --objective 'failover_ms<=26s'
 write_variant healthy 'del(.timeline)'
 write_variant brief '.timeline[0].for = "3s"'
 expect "a healthy cluster meets a short limit" 0 sweep healthy --objective 'failover_ms<=1s'
-tells "  without a failover" "met failover_ms: no failover"
+tells "  without a failover" "failover_ms: no failover"
 expect "a brief stall is an ordinary outage" 0 sweep brief --strict --objective 'failover_ms<=4s'
-tells "  of its own length" "met failover_ms: 3 s"
+tells "  of its own length" "PASS failover_ms was 3 s"
 for fault in crash isolate pause; do
     write_variant $fault ".timeline[0].do = \"$fault\""
     expect "a failover after $fault counts once" 0 sweep $fault --objective 'partition.failover_ms.count==2'
@@ -81,7 +81,7 @@ expect "so does a leader whose messages are held while producers wait" 1 sweep h
 
 write_variant late '.timeline = [{"at": "50s", "do": "disk-stall", "node": "b1"}, {"at": "58s", "do": "crash", "node": "b1"}]'
 expect "a stall that outlasts the run is followed up to the objective's limit" 0 sweep late
-tells "  and measured in full" "met failover_ms: 1"
+tells "  and measured in full" "PASS failover_ms was 1"
 
 # ---- results that were stored without the objective ----
 

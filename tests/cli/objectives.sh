@@ -54,7 +54,7 @@ expect "and so does test" 1 "$program" test "$crash" --runs 40 "${slow[@]}" --fo
     --junit "$folder/junit.xml" --summary "$folder/summary.md"
 holds "  with the same answer" json_satisfies "$same"
 holds "  in JUnit" grep -q 'message="FAIL  .*client.wait_ms.p90 was .* s (p90 of .* runs); the objective is &lt;= 5s"' "$folder/junit.xml"
-holds "  and in the summary" grep -q 'p90.*5s.*missed' "$folder/summary.md"
+holds "  and in the summary" grep -q 'FAIL.*p90.*5s' "$folder/summary.md"
 expect "and so does report" 1 "$program" report "$folder/slow.db" --out "$folder/report"
 holds "  on its page" grep -q '<strong>FAIL</strong> <span>client.wait_ms.p90 was' "$folder/report/index.html"
 holds "  and in a chart" grep -q 'p90 <= 5s: missed' "$folder/report/objectives.gp"

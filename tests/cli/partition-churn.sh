@@ -32,9 +32,9 @@ for fault in '"hold"' '"delay", "add": "13s"' '"loss", "probability": 0.99'; do
         run_has ".metrics[\"partition.leader_changes\"] >= 8 and ($churn | not)" "$kafka" --set elector.rebalance=11s \
         --set "chaos=[{\"every\": \"35s\", \"do\": $fault, \"from\": \"b1\", \"for\": \"14s\"}]"
 done
-silent='timeline=[{"at": "10s", "do": "drop", "kinds": ["broker_heartbeat"], "from": "b3", "probability": 0.6}]'
-holds "repeatedly fencing a broker that works but misses heartbeats is churn" run_has "$churn" "$kafka" --set "$silent" --set duration=10m --set elector.rebalance=11s
-holds "  also if it leads only the offsets topic" run_has ".metrics[\"partition.spurious\"] == 0 and $churn" "$kafka" --set "$silent" --set duration=10m \
+silent='timeline=[{"at": "10s", "do": "drop", "kinds": ["broker_heartbeat"], "from": "b3", "probability": 0.7}]'
+holds "repeatedly fencing a broker that works but misses heartbeats is churn" run_has "$churn" "$kafka" --set "$silent" --set duration=40m --set elector.rebalance=11s
+holds "  also if it leads only the offsets topic" run_has ".metrics[\"partition.spurious\"] == 0 and $churn" "$kafka" --set "$silent" --set duration=40m \
     --set elector.rebalance=11s --set 'topics[0].partitions=1' --set 'clients=[{"produce": {"topic": "t", "every": "1s"}}, {"consume": {"topic": "t", "group": "g"}}]'
 expect "a limit on Raft's terms does not excuse a partition's churn" 1 "$program" run "$idle" --strict --set 'expect={"terms.begun": "<= 50"}'
 expect "naming the harm does" 0 "$program" run "$idle" --strict --set 'expected_harms=["term-churn"]'

@@ -52,12 +52,12 @@ cat >"$folder/slow.json" <<'PLAN'
 PLAN
 "$program" explain -v "$folder/slow.json" --runs 1 >"$folder/out"
 holds "a follower that is slow but in sync is named first" \
-    sh -c "head -n 3 '$folder/out' | grep -qF 'records waited for b3'"
+    sh -c "sed '/^$/q' '$folder/out' | grep -qF 'records waited for b3'"
 holds "with the fault behind it" \
     eval 'tr -s " \n" " " <"$folder/out" | grep -qF "Cause: the disk slowdown on b3 (line 5)"'
 sed 's/"node": "b3"/"node": "b1"/' "$folder/slow.json" >"$folder/leader.json"
 holds "so is a leader with a slow disk" \
-    eval '"$program" explain -v "$folder/leader.json" --runs 1 | head -n 3 | grep -qF "records waited for b1"'
+    eval '"$program" explain -v "$folder/leader.json" --runs 1 | sed "/^$/q" | grep -qF "records waited for b1"'
 sed 's/"do": "disk-slow", "node": "b3", "fsync": "120ms"/"do": "partition", "sides": [["b1"], ["c1"]]/
     s/"60s"/"90s"/; s/"for": "20s"/"for": "40s"/' "$folder/slow.json" >"$folder/cut.json"
 "$program" explain -v "$folder/cut.json" --runs "$seeds" >"$folder/out"
@@ -100,7 +100,7 @@ sweep = json.load(open('$folder/out'))
 assert sweep['partition_outages']['runs'] == 10 and sweep['outages']['count'] == 0, sweep
 assert 7000 < sweep['partition_outages']['median_ms'] < 11000, sweep"
 "$program" report "$folder/silent.db" --out "$folder/report" --jobs 1 >"$folder/out"
-holds "so does a report" grep -qz '<h2>Failover</h2>.*p50 of failover_ms.*(partitions).*<h2>Producer wait</h2>.*Failover in detail' \
+holds "so does a report" grep -qz '<h2>Failover</h2>.*median of .* runs; worst .*<h2>Producer wait</h2>.*Failover in detail' \
     "$folder/report/index.html"
 silent sweep --seeds 1..3 --jobs 1 --set 'timeline=[{"at": "20s", "do": "crash", "node": "b2"}]'
 holds "a dead follower is an outage, but no failover" eval 'said "in 3 of 3 runs" && said "Failover partitions: none"'
@@ -111,7 +111,7 @@ holds "compare begins with the failover of partitions" said 'partition\[isolate\
 "$program" baseline save "$folder/silent.json" --seeds 1..30 --jobs 1 >"$folder/out"
 expect "a longer session fails the gate" 1 \
     "$program" baseline check "$folder/silent.json" --jobs 1 --set elector.timeout=18s
-holds "by what it costs the partitions" said 'worse  *median \(client wait\|longest partition outage\|partition failover\) '
+holds "by what it costs the partitions" says_like 'baseline: median (client wait|longest partition outage|partition failover) '
 
 for words in kraft kraft-3.9 "kraft --brokers 2 --nodes 1" "kraft --brokers 6 --nodes 5 --zones 3 --rtt 80ms"; do
     read -ra flags <<<"$words"

@@ -18,7 +18,7 @@ left() # folder, ending ...: those files, none of them empty, are all that is in
 }
 is_said() { grep -qF -- "$1" "$folder/$2"; }
 sentences() { [ "$(wc -l <"$folder/err")" -eq "$1" ]; }
-only_verdict() { [ "$(grep -v "^      " "$folder/err" | cut -c1-4 | sed s/WARN/PASS/)" = PASS ]; }
+only_verdict() { [ "$(grep -vE '^(      |faults |also )|nodes, |seed [0-9]' "$folder/err" | cut -c1-4 | sed s/WARN/PASS/)" = PASS ]; }
 
 plan=scenarios/split-vote.json
 holds "gnuplot draws it" drawn 0 $plan --out "$folder/all"

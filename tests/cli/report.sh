@@ -59,8 +59,8 @@ holds "with a file of each chart that has something to show" test \
 holds "which a browser can read without a network" sound one
 holds "the runs with the longest outages are drawn, and linked" linked one
 holds "it begins with the verdict" has one "<strong>PASS</strong> <span>every check passed, and no harm was found in 600 runs"
-holds "below a line that names the cluster" \
-    sh -c "sed '/class=.verdict/,\$d' '$folder/one/index.html' | grep -qF '5 nodes, preset etcd-3.5'"
+holds "above a line that names the cluster" \
+    sh -c "grep '<dt>ran<' '$folder/one/index.html' | grep -qF '5 nodes, preset etcd-3.5'"
 holds "the chart of terms says why it highlights a run" grep -q 'longest outage, seed [0-9]' "$folder/one/terms.svg"
 holds "and no chart calls it the worst, as the text calls the run with the most terms" \
     sh -c "! grep -i 'worst run' '$folder'/one/*.svg"

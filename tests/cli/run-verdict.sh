@@ -23,8 +23,8 @@ check_verdict "a cluster that stays down is a warning" 0 WARN "no working leader
 check_verdict "so is one that is expected to" 0 WARN "as expected" "$down" --set expected_harms=no-leader
 check_verdict "with --strict it fails" 1 FAIL "strict mode" "$down" --strict
 check_verdict "a failed check comes before a harm" 1 FAIL "the check expects == 0" "$down" --set 'expect={"terms.begun": "== 0"}'
-tells "  and the harm follows" "Also, there was no working leader"
-holds "  after the next command" grep -q '^why .* explain' <(head -n 5 "$folder/out")
+tells "  and the harm follows" "also there was no working leader"
+holds "  and then the next command" grep -q '^why .* explain' <(sed '/^$/q' "$folder/out")
 
 "$program" run $crash >"$folder/out"
 holds "the cold start, the hash and the default limit are left out" lacks -E 'cold start|trace|events|Limit:'

@@ -11,7 +11,7 @@ test_kafka() { "$program" test --preset kraft --runs 1 "$@"; }
 # Prints the flag that selects the fault which a claim is about. `make release-check` runs all faults.
 only() { echo "--only=$(few_or_all "$1" '*')"; }
 # Succeeds if the first ten lines of output contain the given text.
-first_lines_contain() { head -n 10 out | tr -s ' \n' ' ' | grep -F -- "$1"; }
+first_lines_contain() { sed '/^$/q' out | head -n 16 | tr -s ' \n' ' ' | grep -F -- "$1"; }
 # Succeeds if a jq condition is true. Arguments: condition, file (default: the last output).
 json_satisfies() { jq -e "$1" "${2:-out}"; }
 

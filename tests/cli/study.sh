@@ -75,7 +75,7 @@ tells "  is no trend" "Every value of client timeout gives the same runs"
 expect "a change within the tolerance" 0 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --tolerance 1000%
 holds "  ranks no row" lacks "Worst"
 expect "a named metric that does not change" 0 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --metric leader_changes
-holds "  keeps the headline" says_like "^SAME [^.]*\. leader_changes: p50 is 1. leader_changes shows no clear change"
+holds "  keeps the headline" says_like "^SAME .* leader_changes: p50 is 1. leader_changes shows no clear change"
 expect "rows that are all better than A" 0 "$program" compare "$crash" --runs 30 --both election-timeout=8000 --matrix disk.fsync=1ms,200ms \
     --both disk.fsync=500ms
 holds "  have no worst" lacks "Worst"

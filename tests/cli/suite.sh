@@ -178,12 +178,12 @@ expect "the replay of a strict failure fails too" 1 sh -c "$(printed again)"
 expect "and its explanation works as printed" 0 sh -c "$why"
 expect "a missed expectation stays one under --strict" 1 \
     "$program" test harms/silent.json --strict --set 'expect={"leaders.count": "> 5"}'
-tells "and the harm is named before it" "FAIL silent (4 of 4 seeds): leaders.count was" "> 5 harms all 4 runs ended without a working leader"
+tells "and the harm is named before it" "FAIL silent (4 of 4 seeds): leaders.count was" "also all 4 runs ended without a working leader"
 
 unclean=("$top/scenarios/unclean-election.json" --runs 2 --strict --set 'expect={}' --set 'sweep={}')
 expect "a scenario with two unexpected harms fails" 1 "$program" test "${unclean[@]}" --set 'expected_harms=[]'
 tells "and the advice names both" 'add "data-lost", "long-outage" to'
-holds "data that is lost without a violation is named at the end too" said '^Data was lost in unclean-election$'
+holds "data that is lost without a violation is named" judged FAIL "acknowledged records were lost"
 expect "following the advice is enough" 0 "$program" test "${unclean[@]}" --set 'expected_harms=["data-lost", "long-outage"]'
 
 quorum_lost unjudged '"expect": {"liveness": "holds"}'
@@ -227,7 +227,7 @@ slower='network.latency={"uniform": ["8ms", "9ms"]}'
 expect "what fails the baseline fails the suite" 1 "$program" test gate --set "$slower" \
     --junit gate.xml --summary gate.md
 holds "as worse than the baseline" judged FAIL "than the baseline"
-holds "with what became worse" grep -qE '^    worse   failover (p[0-9]+|median|mean) rises from ' out
+holds "with what became worse" says_like 'baseline: failover (p[0-9]+|median|mean) rises from '
 expect "in a command that works as printed" 1 sh -c "$(printed again)"
 holds "in XML" grep -q '<failure message="FAIL  held .*failover.* type="worse than baseline"' gate.xml
 holds "which is valid" valid gate.xml

@@ -65,7 +65,7 @@ expect "without flushes" 0 run_sweep power --runs 3 --store "$folder/power.db"
 tells "the loss comes first, and is counted beside the live runs" "WARN all 3 runs lost acknowledged data" "3 live 3 lost data"
 holds "the records are counted" said "^LOST  *[0-9,]* acknowledged records, up to [0-9]* per run"
 expect "its report" 0 run_report "$folder/power.db"
-tells "names the loss first" "WARN all 3 runs lost acknowledged data Lost: "
+tells "names the loss first" "WARN all 3 runs lost acknowledged data" "Lost: "
 holds "in amber" page_contains '<p class="verdict warned">'
 holds "and links a run that lost records" grep -qE \
     '<li><a href="runs/[^"]*">seed 1</a>: [0-9]+ acknowledged records were lost' "$folder/page/index.html"
@@ -136,6 +136,6 @@ expect "an older store is reported" 0 run_report "$folder/quiet.db"
 tells "with what it lacks" "WARN harms are unknown in all 3 runs"
 holds "and not in green" page_contains '<p class="verdict warned">'
 expect "an older store with lost records is merged" 0 "$program" merge "$folder/power.db"
-tells "and shows the loss" "WARN all 3 runs lost acknowledged data; other harms are unknown" "3 lost data"
+tells "and shows the loss" "WARN all 3 runs lost acknowledged data also other harms are unknown" "3 lost data"
 expect "one without a leader is merged into a new store" 0 "$program" merge "$folder/lost.db" --store "$folder/all.db"
 tells "and shows that end" "all 3 runs ended without a working leader" "skipped the liveness check in all 3 runs, which ended in conditions that do not guarantee a leader"

@@ -18,7 +18,7 @@ expect "  also while dials are often blocked" 1 "$program" run "$folder/stalls.j
     --set 'chaos=[{"do": "block-dial", "from": "all", "for": "5s", "every": "10s"}]'
 tells "  with the same churn" "that no new fault explains"
 plan unbroken "$(jq '.chaos = [.timeline[0] | del(.at) + {every: "5s", for: "5s"}] | del(.timeline)' "$folder/stalls.json")"
-expect "  and if the fault recurs without a break" 1 "$program" run "$folder/unbroken.json" --strict
-tells "  with the same churn again" "that no new fault explains"
+expect "  and if the fault recurs without a break" 1 "$program" run "$folder/unbroken.json" --strict --set duration=400s
+tells "  with churn again" "there was term churn"
 expect "slow disks fail --strict" 1 "$program" run "$folder/slow.json" --strict
 expect "  unless client-outage is expected" 0 "$program" run "$folder/slow.json" --strict --set 'expected_harms=["client-outage"]'

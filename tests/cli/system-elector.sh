@@ -54,15 +54,15 @@ refused "replicas need brokers" "--replicas needs --brokers" new --preset chroni
 
 expect "Chronik's elector does not survive a broker's crash" 1 \
     "$program" test "${chronik[@]}" --only crash,hung-disk --runs 2 --strict
-holds "  and the verdict names it" judged FAIL "(elector chronik-2.2.3)" "only after the repair"
+holds "  and the head names it" says "(elector chronik-2.2.3)" "only after the repair"
 tells "  a fault that it cannot simulate is not tested" "Not tested broker's disk hangs: brokers without sessions"
 holds "  the table fits 80 columns" fits <(sed '/^Explain/,$d' "$folder/out")
 three_faults=(--only "crash,pause,partition" --runs 1)
 expect "a missed failover fails without --strict too" 1 "$program" test "${chronik[@]}" "${three_faults[@]}"
-holds "  after a crash, a pause and a cut" judged FAIL "failed under 3 of 3 faults" "was in sync and healthy"
+holds "  after a crash, a pause and a cut" says "failed under 3 of 3 faults" "was in sync and healthy"
 expect "an elector whose timeouts outlast the fault does not hide it" 1 \
     "$program" test "${chronik[@]}" "${three_faults[@]}" --set elector.rules=chronik-head
-holds "  under any of them" judged FAIL "failed under 3 of 3 faults"
+holds "  under any of them" says "failed under 3 of 3 faults"
 expect "Kafka's leader with a hung disk still reaches the controller, so that is a weakness" 0 \
     "$program" test --preset kraft --only hung-disk --runs 1
 holds "  which lasts until the repair" judged WARN "only after the repair"
@@ -90,7 +90,7 @@ tells "  and its partitions are listed as not tested" "Not tested partitions and
 echo 'election_tick = 10' >"$folder/a.toml"
 echo 'election_tick = 11' >"$folder/b.toml"
 "$program" compare "${chronik[@]}" --settings "$folder/a.toml" --settings "$folder/b.toml" --only crash --runs 2 >"$folder/out"
-tells "a comparison has the same rows" "broker crashes" "Elector chronik-2.2.3"
+tells "a comparison has the same rows" "broker crashes" "(elector chronik-2.2.3"
 echo 'election_tick = 10 # the same' >"$folder/b.toml"
 expect "a change that does not cause the missed failover passes" 0 \
     "$program" compare "${chronik[@]}" --settings "$folder/a.toml" --settings "$folder/b.toml" --only crash --runs 2

@@ -174,11 +174,12 @@ def possible_reasons(result: Json, word: str, status: int) -> list[list[str]]:
 def check_json(result: Json, verdict: str, status: int) -> Iterator[str]:
     word, _, reason = verdict.partition(" ")
     judgement = result.get("judgement", {})
-    if one_line(f"{judgement.get('word')} {judgement.get('reason')}") != verdict:
+    # The head moves further findings below the verdict, but the JSON has them in its reason.
+    if judgement.get("word") != word or reason not in one_line(judgement["reason"]):
         yield f"the JSON's judgement is {judgement}"
     released = result.get("checks", [result])[0]
     headline = result.get("study", result).get("headline", verdict)
-    if not one_line(headline).startswith(verdict):
+    if not headline.startswith(word) or reason not in one_line(headline):
         yield f"the JSON's headline is {headline}"
     if result.get("exit_status", status) != status:
         yield f"the JSON's exit status is {result['exit_status']}"
@@ -188,7 +189,7 @@ def check_json(result: Json, verdict: str, status: int) -> Iterator[str]:
     if word not in words.get(released.get("verdict"), word):
         yield f"the JSON's verdict is {released['verdict']}"
     reasons = possible_reasons(result, word, status)
-    if reasons and not any(all(text.lower() in reason.lower() for text in texts) for texts in reasons):
+    if reasons and not any(all(text.lower() in judgement["reason"].lower() for text in texts) for texts in reasons):
         yield f"the reason names none of {reasons}"
 
 

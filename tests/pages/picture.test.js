@@ -188,7 +188,7 @@ test('names and descriptions are text, whatever they hold', async () => {
     cluster: {nodes: ['n1', 'n2', 'n3']}, duration: '2s', expect: {}}));
   const page = await open(plot(join(folder, 'hostile.json')));
   assert.equal(await text(page, 'h1'), bad);
-  assert.equal(await page.locator('img, b:not(.told b, .key b, #results b, #asked)').count(), 0);
+  assert.equal(await page.locator('img, b:not(.told b, .key b, #results b, #head li > b, #asked)').count(), 0);
   assert.deepEqual(page.wrong, []);
 });
 

@@ -114,6 +114,18 @@ for (const name of Object.keys(scenarios)) {
   });
 }
 
+test('a failing report opens with its faults, and a timeline beside the chart that decided', async () => {
+  const {stdout} = spawnSync(RAFTSIM, ['report', 'scenarios/leader-crash.json', '--objective', 'failover_ms<=1s', '--runs', '20',
+    '--out', join(folder, 'failing')], {cwd: top, encoding: 'utf8'});
+  const page = await open(stdout.split('\n')[0], 1366, 'light');
+  assert.match(await page.locator('.head').innerText(), /faults\s+crash leader/);
+  assert.match(await page.locator('.tile p').nth(2).innerText(), /^median of 20 runs; worst [\d.]+ s$/);
+  const [chart, timeline] = await Promise.all(['distribution', 'timeline'].map(name => page.locator(`figure:has([href="./${name}.svg"])`).boundingBox()));
+  assert.ok(chart.y === timeline.y && timeline.y < 450, `they begin at ${chart.y} and ${timeline.y} px`);
+  assert.deepEqual(await page.evaluate(findLayoutProblems), []);
+  await page.close();
+});
+
 /* These commands write pages that compare settings. Unlike `report`, they print the page's path on the last line. */
 const settings = {
   compare: ['compare', 'scenarios/leader-crash.json', '--set', 'cluster.raft.pre_vote=false', '--runs', '500'],
@@ -137,7 +149,7 @@ for (const name of Object.keys(settings))
         const page = await open(made[name] ??= writeComparisonPage(name), width, scheme);
         if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
         assert.deepEqual([await page.locator('.tile').count(), await page.locator('svg:visible').count()],
-          [name === 'tune' ? 3 : 4, name === 'compare of a harm' ? 3 : 2]);
+          [3, name === 'compare of a harm' ? 3 : 2]);
         assert.deepEqual([...await page.evaluate(findLayoutProblems), ...page.wrong], []);
         await page.close();
       });

@@ -19,14 +19,16 @@ def group_lines(lines, starts_group):
 
 
 def head_paragraphs(lines):
-    """Yields the verdict's clauses, the title's headline and the notes below it."""
-    verdict, title, *notes = group_lines(lines, re.compile(r"\S+, seed \d| +Note:").match)
+    """Yields the clauses of the verdict and of the other findings, and the notes. What was run is no claim about the run."""
+    verdict, *rows = group_lines(lines, re.compile(r"\S+: \d+ nodes?,|[a-z]+  | +Note:").match)
     for clause in paragraph("verdict", verdict)["text"].split(" ", 1)[1].split("; "):
         yield {"what": "verdict", "text": clause}
-    for clause in filter(None, paragraph("title", title)["text"].partition(": ")[2].split("; ")):
-        yield {"what": "title", "text": clause}
-    for note in notes:
-        yield paragraph("note", note)
+    for row in rows:
+        if row[0].startswith("also "):
+            for clause in paragraph("title", row)["text"].split(" ", 1)[1].split("; "):
+                yield {"what": "title", "text": clause}
+        elif row[0].startswith(" "):
+            yield paragraph("note", row)
 
 
 def block_paragraphs(lines):

@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 import advice_claims
-from default_text import block_paragraphs
+from default_text import block_paragraphs, head_paragraphs
 from draw import MS, Setting
 from facts import Facts
 from raft_story import check_story, in_raft_terms, outage_starts
@@ -34,13 +34,10 @@ def sentences(paragraph):
 def judge_text(trace, text):
     """Yields (sentence, result of `judge`) for the verdict, the title, the summary and the timeline."""
     head, *paragraphs = text.strip().split("\n\n")
-    found = re.fullmatch(r"[A-Z]+ +(.*?)\n\S+, elector \S+, seed \d+(?:: (.*?))?(?:\n +Note: .*)?", head, re.S)
-    if not found:
-        yield head, None
-        return
     title = Context(trace)
-    for clause in " ".join("; ".join(filter(None, found.groups())).split()).split("; "):
-        yield clause, judge(title, clause)
+    for clause in head_paragraphs(head.splitlines()):
+        if clause["what"] != "note":
+            yield clause["text"], judge(title, clause["text"])
     summary = Context(trace)
     for paragraph in paragraphs:
         if paragraph.startswith("CAMPAIGNS"):

@@ -61,10 +61,8 @@ static const char *fact_of(const struct run *run, const char *key)
 {
     const struct account *account = &run->account;
     const struct objective_answers answers = run_objectives(run);
-    struct text text = {0};
-    account_text(run, &text);
     const char *const facts[][2] = {
-        {"text", str("%s", text_of(&text))},
+        {"text", harm_sentences(run)},
         {"harms", harms_text(account->harms, account->outweighed)},
         {"expected", harms_text(account->expected, account->outweighed)},
         {"excused", harms_text(account->excused, 0)},
@@ -76,7 +74,6 @@ static const char *fact_of(const struct run *run, const char *key)
         {"liveness", run_liveness(run)},
         {"stuck", run_stuck_partition(run) ? run_stuck_partition(run) : ""},
         {"end", seconds(run->simulated_ns)}};
-    text_close(&text);
     for (size_t i = 0; i < countof(facts); i++)
         if (strcmp(facts[i][0], key) == 0)
             return facts[i][1];

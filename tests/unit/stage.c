@@ -40,3 +40,13 @@ void stage_close(struct stage *stage)
     run_free(stage->run);
     scenario_close(&stage->scenario);
 }
+
+const char *harm_sentences(const struct run *run)
+{
+    const struct account *account = &run->account;
+    struct strs texts = {0};
+    for (uint32_t left = account->harms & ~harms_implied(account->harms); left;)
+        strs_add(&texts,
+                 account_harm_text(run, harms_pop_most_serious(&left, account->outweighed)));
+    return strs_join(texts, "; ");
+}

@@ -20,4 +20,7 @@ void stage_run(struct stage *stage);
 const char *stage_rule(const struct stage *stage);
 void stage_close(struct stage *stage);
 
+/* Describes each harm that no other implies, the most serious first. */
+const char *harm_sentences(const struct run *run);
+
 #endif

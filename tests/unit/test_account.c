@@ -270,7 +270,7 @@ TEST_EACH(each_scenario_has_the_listed_harms_and_exit_status, 0, countof(cases))
     text_add(&harms, "%s", harms_text(stage.run->account.harms, stage.run->account.outweighed));
     text_add(&expected, "%s",
              harms_text(stage.run->account.expected, stage.run->account.outweighed));
-    account_text(stage.run, &words);
+    text_add(&words, "%s", harm_sentences(stage.run));
     int status = verdict_status(stage.run->verdict);
     ck_assert_msg(strcmp(text_of(&harms), cases[_i].harms) == 0 &&
                       strcmp(text_of(&expected), cases[_i].expected) == 0 &&

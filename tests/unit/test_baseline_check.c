@@ -212,7 +212,7 @@ static const struct {
 static const char *findings_text(const struct baseline_check *check)
 {
     struct doc doc = doc_terminal();
-    baseline_write_changes(check, &doc);
+    baseline_write_changes(check, "", &doc);
     char *text = doc_take(&doc);
     const char *copy = "";
     for (char *rest, *word = text ? strtok_r(text, " \n", &rest) : NULL; word;
@@ -382,7 +382,8 @@ static const struct {
     bool is_read;
 } heads[] = {
     {"0.8.0", "0.3.0", true},
-    {"baseline/1", "baseline/2", false},
+    {"baseline/1", "baseline/2", true},
+    {"baseline/1", "baseline/3", false},
     {"'raftsim'", "'other'", false},
     {"'seeds'", "'other'", false},
     {"1..9", "9..1", false},

@@ -355,11 +355,11 @@ static const struct {
      "survived all 13 faults.", COUNTS(0, 0, 1)},
     /* A doubt about the cluster ranks below a failure, and above a weakness. */
     {{{0}}, WARNS, 0, JUDGED_WARN,
-     "survived all 13 faults. That may not be your cluster. A doubt.", COUNTS(0, 0, 1)},
+     "survived all 13 faults. This may not be your cluster. A doubt.", COUNTS(0, 0, 1)},
     {{{0}}, FORBIDS, 6, JUDGED_UNDECIDED,
-     "survived all 13 faults. That may not be your cluster. A doubt.", COUNTS(0, 1, 1)},
+     "survived all 13 faults. This may not be your cluster. A doubt.", COUNTS(0, 1, 1)},
     {{IS("pause", WEAKNESS)}, WARNS, 0, JUDGED_WARN,
-     "has no failure of its own under 13 faults. That may not be your cluster. A doubt. Like a "
+     "has no failure of its own under 13 faults. This may not be your cluster. A doubt. Like a "
      "default cluster, it has a weakness under 1 fault.",
      "WARN leader pauses:"},
     {{IS("pause", FAILED)}, FORBIDS, 1, JUDGED_FAIL,

@@ -272,13 +272,21 @@ static int save(struct job *job, struct baseline_output *output)
 
 static void print_check(const struct job *job, const struct baseline_check *check, struct doc *doc)
 {
+    struct head head = {.judgement = baseline_judgement(check),
+                        .subject = scenario_title(&job->scenario),
+                        .faults_of = &job->scenario,
+                        .changes = baseline_edits(&job->scenario, check->settings),
+                        .indented = true};
+    objective_rows_add(&head.objectives, &check->objectives, NULL);
+    head_print(&head, doc);
     if (check->runs->added)
         doc_print(doc, "    Added %s, as the baseline has too few to judge this change.\n",
                   str_counted(check->runs->added, "seed"));
-    print_remarks(job, &check->objectives, doc);
+    notes_print(&job->scenario, NULL, doc);
+    DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
     DOC_SAY(doc, baseline_veto_text(check), .indent = 4);
     if (!is_broken(check->verdict))
-        baseline_write_changes(check, doc);
+        baseline_write_changes(check, head.judgement.reason, doc);
     DOC_SAY(doc, text_of(&check->upgrade), .indent = 4);
     if (!is_broken(check->verdict) && !objectives_find(&check->objectives, OBJECTIVE_MISSED) &&
         (check->verdict != VERDICT_PASS || check->change.rating == RATING_BETTER))
@@ -298,7 +306,6 @@ static int report_check(struct job *job, struct baseline_output *output)
         ADD_ITEM(output->json, ADD_KEYS(baseline_check_to_json(check),
                                         KEY("judgement", tree_of_judgement(judgement))));
     } else {
-        judgement_print(&judgement, &output->doc);
         print_check(job, check, &output->doc);
     }
     int status = verdict_status(objectives_verdict(&check->objectives, check->verdict));
@@ -413,7 +420,7 @@ static void print_results(struct baseline_output *output, int status, bool saves
         cJSON_Delete(object);
     if (!given->json && output->judged && !begins_with_verdict) {
         struct doc head = doc_terminal();
-        judgement_print(&all, &head);
+        head_print(&(struct head){.judgement = all}, &head);
         doc_print(&head, "\n");
         doc_write(&head, stdout);
     }

@@ -75,16 +75,14 @@ static int run_and_plot(const struct picture_plan *page, struct out_folder *fold
         draw_staged(&(struct drawing_wanted){"plot", folder, name, &plotted, write_files});
     print_files(folder->path, name, drawn);
     struct doc doc = doc_terminal();
-    const struct judgement judgement = run_judgement(run);
-    judgement_print(&judgement, &doc);
+    const struct head head = run_head(&plotted.report);
+    head_print(&head, &doc);
     const struct judge *failure = stream_find_violation(run->cluster->stream, LIBRARY_FAILED);
-    if (failure && !strstr(judgement.reason, failure->detail))
+    if (failure && !strstr(head.judgement.reason, failure->detail))
         DOC_SAY(&doc,
                 str("%s: %s", broken_rule_text(page->scenario, LIBRARY_FAILED), failure->detail),
                 .label = "warning: ");
     last_output_print(run->last_output.text, &doc);
-    struct objective_answers answers = run_objectives(run);
-    objectives_write(&answers, NULL, &doc);
     notes_print(page->scenario, NULL, &doc);
     action_notes_print(run, &doc);
     DOC_SAY(&doc, settings_caveat(page->scenario));

@@ -90,7 +90,8 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
 /* Rates a fix by comparing runs of the same seeds with and without it (judge.c). */
 struct fix_result judge_fix(const struct trials *trials, const struct trial_variant *before,
                             const struct fix *fix);
-/* Returns `before`, with an amount that can be compared with that of `after`. */
+/* Returns the score without the fix. If `after` measures the longest wait instead of the harm, so
+ * does the result. */
 struct score comparable_baseline(const struct goal *goal, const struct score *before,
                                  const struct score *after);
 /* Says whether luck could explain the gain of a fix, by a paired sign test at 2.5 %. */

@@ -107,26 +107,21 @@ static void advice_section(const struct explain *explain, const struct advice *a
     section(explain, "WHAT WOULD HAVE HELPED", advice_lines(explain, advice));
 }
 
-/* Prints the run's verdict, then a title with what stood out, unless the verdict says the same. */
-static void print_verdict_and_title(const struct explain *explain)
+/* The summary has the lesser harms and the caveats. A run that passed gets what stood out. */
+static void print_head(const struct explain *explain)
 {
-    const struct page *page = &explain->page;
-    struct judgement judgement = run_judgement(explain->run);
-    const char *headline = headline_text(explain);
-    bool repeats = strstr(judgement.reason, headline);
-    judgement_print(&judgement, page->doc);
-    DOC_SAY(page->doc, str("%s%s, seed %" PRIu64 "%s", page->scenario->name,
-                           IF(page->scenario->elector, ", elector %s",
-                              str_escaped(page->scenario->elector->name)),
-                           explain->run->seed, IF(!repeats, ": %s", headline)));
+    const struct run *run = explain->run;
+    struct head head = run_head(explain->page.report);
+    head.findings = STRS(
+        run->account.harms ? run_further_harm_text(run, account_most_serious(&run->account)) : "",
+        head.judgement.word == JUDGED_PASS ? headline_text(explain) : "");
+    head_print(&head, explain->page.doc);
 }
 
-static void head(const struct explain *explain, const struct advice *advice)
+static void opening(const struct explain *explain, const struct advice *advice)
 {
     const struct page *page = &explain->page;
-    print_verdict_and_title(explain);
-    const struct objective_answers objectives = run_objectives(explain->run);
-    objectives_write(&objectives, NULL, page->doc);
+    print_head(explain);
     paragraph(explain, stopped_early_text(explain));
     print_node_behaviour_warning(silent_node_find(explain->run->silence, explain->cluster),
                                  page->doc);
@@ -280,7 +275,7 @@ static struct story story_of_violation(const struct explain *explain)
 static void all_of_it(const struct explain *explain, const struct advice *advice)
 {
     const struct story story = story_of_violation(explain);
-    head(explain, advice);
+    opening(explain, advice);
     if (explain->cluster->stream->blamed.node) {
         DOC_SECTION(explain->page.doc, "HOW THE RULE WAS BROKEN");
         page_blamed_answer(&explain->page);
@@ -322,6 +317,7 @@ void explain_add_page_json(struct explain explain, const struct advice *advice, 
     doc.epochs = scenario_is_kraft(explain.run->scenario);
     explain.page.doc = &doc;
     explain.named = &named;
+    explain.below_head = true;
     all_of_it(&explain, advice);
     map_close(&named);
     doc_close(&doc);
@@ -357,6 +353,7 @@ void explain_page(const struct report *report, struct watch *watch,
         reload_outages_and_campaigns(&explain);
         struct map named = {0};
         explain.named = &named;
+        explain.below_head = true;
         struct advice advice;
         advice_find(&explain, &advice);
         all_of_it(&explain, &advice);

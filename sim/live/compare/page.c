@@ -269,16 +269,16 @@ static const char *describe_shares(const struct live_study *study)
 
 void live_study_write_report(const struct live_study *study, struct doc *doc)
 {
-    struct judgement judgement = live_study_judgement(study);
-    judgement_print(&judgement, doc);
-    DOC_SAY(doc, str("%s: %s%s real run%s of %s, compared with %s simulated runs",
-                     study->scenario->name, str_count(study->done),
-                     IF(study->done < study->runs, " of %s", str_count(study->runs)),
-                     IF(study->runs != 1, "s"), describe_server(study->plan.server),
-                     str_count(study->simulated_runs)));
+    struct head head = {.judgement = live_study_judgement(study), .faults_of = study->scenario};
+    head.subject =
+        str("%s: %s%s real run%s of %s, compared with %s simulated runs", study->scenario->name,
+            str_count(study->done), IF(study->done < study->runs, " of %s", str_count(study->runs)),
+            IF(study->runs != 1, "s"), describe_server(study->plan.server),
+            str_count(study->simulated_runs));
+    objective_rows_add(&head.objectives, &study->all.objectives, NULL);
+    head_print(&head, doc);
     DOC_SAY(doc, settings_words(study->scenario));
     add_caveats(study, doc);
-    objectives_write(&study->all.objectives, NULL, doc);
     notes_print(study->scenario, NULL, doc);
     if (study->unshared) {
         DOC_SAY(doc, str("Below is the real run of seed %" PRIu64 ". %s",

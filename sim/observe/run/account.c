@@ -411,13 +411,3 @@ const char *account_limit_text(const struct scenario *scenario, enum harm_id id)
     return IF(count == 1 && !harms_have(harms_expected_by_name(scenario), id),
               " The scenario's limit is %s %s.", limit->text, limit->bounds->text);
 }
-
-uint32_t account_text(const struct run *run, struct text *text)
-{
-    uint32_t described = run->account.harms & ~harms_implied(run->account.harms);
-    for (uint32_t left = described; left;) {
-        enum harm_id id = harms_pop_most_serious(&left, run->account.outweighed);
-        text_add(text, "%s%s", account_harm_text(run, id), left ? "; " : "");
-    }
-    return described;
-}

@@ -44,8 +44,5 @@ uint32_t run_partition_outages(const struct run *run,
 const char *account_limit_text(const struct scenario *scenario, enum harm_id id);
 /* Returns the description of one harm, which must be in account.harms or account.excused. */
 const char *account_harm_text(const struct run *run, enum harm_id id);
-/* Appends the descriptions of all harms, most serious first, omitting those that another implies.
- * Returns the set that it described. */
-uint32_t account_text(const struct run *run, struct text *text);
 
 #endif

@@ -181,5 +181,7 @@ static inline bool run_stops_at_failover(const struct run *run)
 {
     return run->planned_end == RUN_UNTIL && run->scenario->until_failover;
 }
+/* Returns true if the run is undecided because it never elected a leader. */
+bool run_is_undecided_without_leader(const struct run *run);
 
 #endif

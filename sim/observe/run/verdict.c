@@ -283,7 +283,9 @@ static const char *no_leader_reason(const struct run *run)
     const char *why = liveness_needs(&run->liveness, run->cluster, &until_ns);
     const char *whole = str_duration(run->simulated_ns);
     if (why)
-        return str("no leader was elected in %s; a longer run would not help: %s", whole, why);
+        return str("no leader was elected in %s; a longer run would not help: %s; if that is "
+                   "intended, add \"no-leader\" to \"expected_harms\"",
+                   whole, why);
     return str(
         "no leader was elected in %s; run for %s or more to find out whether that is a failure",
         whole, str_duration((until_ns / NS_PER_S + 1) * NS_PER_S));
@@ -309,7 +311,8 @@ static const char *nothing_fired_reason(const struct run *run)
         if (!run->scenario->items[i].chaos &&
             fault_find(run->cluster, (struct fault_query){.item = i + 1}))
             return NULL;
-    return "no timeline item fired, so the run did not test any of them";
+    return "no timeline item fired, so the run did not test any of them; check their times and "
+           "conditions";
 }
 
 static const char *doubt_reason(const struct run *run)
@@ -356,9 +359,15 @@ static const char *undecided_reason(const struct run *run)
         return str("the limit of %s events was reached at %s; raise \"max_events\"" TERMINAL_HINT(
                        " or --max-events"),
                    str_count(cluster->event_limit), str_at(cluster->now_ns));
-    return str(
-        "the scenario has no duration, and the run reached the limit of %s of simulated time",
-        str_duration(cluster->end_ns));
+    return str("the scenario has no duration, and the run reached the limit of %s of simulated "
+               "time; set \"duration\"",
+               str_duration(cluster->end_ns));
+}
+
+bool run_is_undecided_without_leader(const struct run *run)
+{
+    return run->verdict == VERDICT_UNDECIDED && run->end == RUN_DURATION &&
+           !unchecked_reason(run) && no_leader_reason(run);
 }
 
 void verdict_find(struct run *run)

@@ -45,7 +45,7 @@ const struct isr_change *isr_previous_change(const struct isr_history *history,
 #define ISR_GAUGES(X)                                                                              \
     X(NO_ACKS, "cannot acknowledge")                                                               \
     X(WAITING, "producer waits")                                                                   \
-    X(NO_LEADER, "without a leader")                                                               \
+    X(NO_LEADER, "without a working leader")                                                       \
     X(UNDER_MIN_ISR, "under min ISR")                                                              \
     X(UNDER_REPLICATED, "under-replicated")                                                        \
     X(UNREAD, "consumer waits")

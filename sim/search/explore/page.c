@@ -243,10 +243,9 @@ static const char *outlook_words(const struct explore *explore)
 void explore_page(const struct explore_report *report, FILE *out)
 {
     struct doc doc = doc_terminal();
-    struct judgement judgement = explore_judgement(report);
-    judgement_print(&judgement, &doc);
-    DOC_SAY(&doc, report->file ? str("%s: %s", str_escaped(report->file), report->searched)
-                               : str("%s on random clusters", report->searched));
+    const char *subject = report->file ? str("%s: %s", str_escaped(report->file), report->searched)
+                                       : str("%s on random clusters", report->searched);
+    head_print(&(struct head){.judgement = explore_judgement(report), .subject = subject}, &doc);
     if (report->scenario)
         DOC_SAY(&doc, settings_caveat(report->scenario));
     print_found(report, &doc);

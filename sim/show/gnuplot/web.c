@@ -72,6 +72,20 @@ void web_tile(struct doc *doc, const struct web_tile *tile)
     doc_print(doc, "</dl><p>%s</p></section>\n", str_html(tile->note));
 }
 
+void web_result_tiles(struct doc *doc, const struct results *results)
+{
+    doc_print(doc, "<div class=\"tiles\">\n");
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
+        web_tile(doc, &(struct web_tile){result_name(kind),
+                                         {{results_main_value(results, kind), ""}},
+                                         results_caption(results, kind)});
+    if (results->waits.count)
+        web_tile(doc, &(struct web_tile){results_wait_name(results),
+                                         {{result_time_text(results->waits.p50), ""}},
+                                         results_wait_caption(results)});
+    doc_print(doc, "</div>\n");
+}
+
 /* ---- charts ---- */
 
 /* Returns the length of the markup at `at` that introduces an id or a reference to one, or 0. */

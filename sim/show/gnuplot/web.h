@@ -40,6 +40,8 @@ struct web_tile {
     const char *note;
 };
 void web_tile(struct doc *doc, const struct web_tile *tile);
+/* Adds a row of tiles: the three results, and the wait if there are clients. */
+void web_result_tiles(struct doc *doc, const struct results *results);
 
 /* A chart with its caption. To show figures side by side, wrap them in <div class="figures">. */
 struct web_figure {

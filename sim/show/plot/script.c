@@ -15,7 +15,7 @@ enum {
     TITLE = 24,
     SUBTITLE = 48,
     SUBTITLE_ROW = 20,
-    HEAD = 88,
+    HEAD = 68, /* without the subtitle */
     LINE = 22,
     FOCUS = 34,
     LANE = 40,
@@ -47,6 +47,7 @@ struct sheet {
     const struct plot *plot;
     FILE *out;
     struct text foot; /* the command that draws this run again */
+    uint32_t head;    /* where the titles end */
     uint32_t faults, symptoms, gauges, led, lanes, terms, legend, end;
     uint32_t lane; /* the height of one */
 };
@@ -98,26 +99,23 @@ static const char *filling(const struct look_style *style)
 
 /* ---- its parts, from top to bottom ---- */
 
-/* The verdict, then the harms, the gravest first. Returns one or two lines. */
-static struct strs subtitle_lines(const struct run *run)
+/* The verdict, then the harms, in one or two lines. A brief plot has none, because it stands
+ * below the verdict of a page. */
+static struct strs subtitle_lines(const struct report *report)
 {
+    const struct run *run = report->run;
+    if (report->brief)
+        return (struct strs){0};
     struct judgement judgement = run_judgement(run);
-    struct strs parts = STRS(judgement_line(&judgement));
-    for (uint32_t left = run_further_harms(run); left;)
-        strs_add(&parts,
-                 account_harm_text(run, harms_pop_most_serious(&left, run->account.outweighed)));
-    const char *all = caption_with_short_names(run->scenario, strs_join(parts, "; "));
+    const char *all =
+        caption_with_short_names(run->scenario, JOIN("; ", judgement_line(&judgement),
+                                                     strs_join(run_further_harms(run), "; ")));
     size_t end = text_fitting(all, SUBTITLE_COLUMNS);
     while (all[end] && all[end - 1] != ' ')
         end--;
     struct text rest = {0};
     draw_clipped(all + end, SUBTITLE_COLUMNS, &rest);
     return STRS(str("%.*s", (int)end, all), str_take(&rest));
-}
-
-static uint32_t head_height(const struct run *run)
-{
-    return HEAD + (subtitle_lines(run).count > 1 ? SUBTITLE_ROW : 0);
 }
 
 static void subtitle(const struct sheet *sheet)
@@ -128,7 +126,7 @@ static void subtitle(const struct sheet *sheet)
         [LIGHT_RED] = "left font ',10' tc rgb '#b3261e'",
     };
     const struct run *run = sheet->plot->report->run;
-    struct strs lines = subtitle_lines(run);
+    struct strs lines = subtitle_lines(sheet->plot->report);
     for (uint32_t i = 0; i < lines.count; i++)
         put(sheet, MARGIN, SUBTITLE + i * SUBTITLE_ROW, lines.items[i],
             styles[run_verdict_colour(run)]);
@@ -148,7 +146,7 @@ static void title(const struct sheet *sheet)
             IF(scenario->elector, ", elector %s", str_escaped(scenario->elector->name)));
     const char *all =
         str("%s, %s events, trace %016" PRIx64, needed, str_count(run->events), run->trace_hash);
-    put(sheet, MARGIN, sheet->faults - SUBTITLE_ROW, strlen(all) > SUBTITLE_COLUMNS ? needed : all,
+    put(sheet, MARGIN, sheet->head - SUBTITLE_ROW, strlen(all) > SUBTITLE_COLUMNS ? needed : all,
         "left font ',10' tc rgb '" GREY "'");
 }
 
@@ -170,6 +168,10 @@ static void faults(const struct sheet *sheet)
     begin_panel(sheet, sheet->faults, sheet->symptoms);
     fprintf(sheet->out, "set yrange [%u:0]\nunset border\nunset tics\nunset grid\n",
             plot_rows(plot));
+    if (sheet->faults > sheet->head)
+        fputs("set x2range [0:end]\nset x2tics out scale 0.4 offset 0,-0.4 font ',10' format '%g "
+              "s'\n",
+              sheet->out);
     fprintf(sheet->out,
             "plot data index %d using 1:3:1:2:($3+0.08):($3+0.92) with boxxyerror lc rgb "
             "'" FAULT_COLOUR "' fs " FAULT_FILLING " border lc rgb '" FAULT_COLOUR "'",
@@ -467,9 +469,12 @@ static void foot(const struct sheet *sheet)
 
 static void arrange(struct sheet *sheet)
 {
-    add_command(&sheet->foot, "again  ", report_replay(sheet->plot->report), COMMAND_COLUMNS);
+    if (!sheet->plot->report->brief) /* the page has the command */
+        add_command(&sheet->foot, "again  ", report_replay(sheet->plot->report), COMMAND_COLUMNS);
     uint32_t rows = plot_rows(sheet->plot);
-    sheet->faults = head_height(sheet->plot->report->run);
+    sheet->head = HEAD + (uint32_t)subtitle_lines(sheet->plot->report).count * SUBTITLE_ROW;
+    /* A page's first screen may end above the time axis, so a brief plot repeats it at the top. */
+    sheet->faults = sheet->head + (rows && sheet->plot->report->brief ? SUBTITLE_ROW : 0);
     sheet->symptoms = sheet->faults + (rows ? rows * LINE + 4 : 0);
     sheet->gauges = sheet->lanes = sheet->symptoms + symptoms_height(sheet->plot);
     for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
@@ -496,7 +501,8 @@ static void write_script(const void *of, FILE *out)
             plot_duration(sheet->plot), across(PLOT_LEFT), across(PLOT_RIGHT));
     title(sheet);
     faults(sheet);
-    fputs("set xtics nomirror out scale 0.6 format ''\nset border 3 lc rgb '" GREY "'\n"
+    fputs("unset x2tics\nset xtics nomirror out scale 0.6 format ''\nset border 3 lc rgb '" GREY
+          "'\n"
           "set grid xtics lc rgb '#dddddd' lt 1\n",
           out);
     gauges(sheet);

@@ -2,6 +2,7 @@
 
 #include "sim/cluster/faults.h"
 #include "sim/show/ending.h"
+#include "sim/show/fault_words.h"
 #include "sim/show/names.h"
 #include "sim/show/terminal/page.h"
 
@@ -64,7 +65,9 @@ static const char *destination_text(const struct page *page, const struct deed *
 const char *deed_text(const struct page *page, const struct deed *deed)
 {
     const char *obstacle = dial_obstacle(deed);
-    return JOIN(" ", deed->action->name, hit_text(page, deed), destination_text(page, deed),
+    const char *size = action_size_text(&page->scenario->items[deed->item]);
+    return JOIN(" ", deed->action->name, hit_text(page, deed), IF(*size, "(%s)", size),
+                destination_text(page, deed),
                 IF(how_fault_ends_process(deed) == ENDING_POWER, "with power loss"),
                 IF(deed->resets, "with resets"), IF(obstacle, "by %s", obstacle));
 }

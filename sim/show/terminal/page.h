@@ -3,6 +3,7 @@
 #define SIM_SHOW_TERMINAL_PAGE_H
 
 #include "sim/show/grid.h"
+#include "sim/show/head.h"
 #include "sim/show/light.h"
 #include "sim/show/objectives.h"
 #include "sim/show/output.h"
@@ -38,7 +39,7 @@ bool page_shows(const struct page *page, uint32_t episode);
 /* How long the episode lasted, an unended one longest of all. */
 uint64_t episode_length(const struct episode *episode);
 
-/* What an item of the plan did: "crash n1", "partition n1 n2 | n3". */
+/* What an item of the plan did: "crash n1", "loss n1 > all (30 %)". */
 const char *deed_text(const struct page *page, const struct deed *deed);
 /* When a lasting fault ended: "until 8 s", "to the end". */
 const char *deed_end_text(const struct page *page, const struct deed *deed);
@@ -54,6 +55,10 @@ size_t deeds_join(const struct cluster_state *cluster, size_t first, struct deed
 
 /* Returns the first line of a page: "leader-crash: 5 nodes, preset etcd-3.5". */
 const char *scenario_title(const struct scenario *scenario);
+/* Returns what a head says was run: the title and the seeds. A web page has room for all settings.
+ */
+const char *scenario_subject(const struct scenario *scenario, const char *seeds,
+                             enum doc_format format);
 /* "5 nodes, preset etcd-3.5 (tick 100 ms, ..), one-way 1-5 ms, .." */
 const char *settings_words(const struct scenario *scenario);
 /* The part that even a brief page must show: which settings were read, and which were ignored. */
@@ -61,9 +66,8 @@ const char *settings_caveat(const struct scenario *scenario);
 /* Returns a sentence for each library that declares its timeouts. */
 const char *settings_declared_timeouts(const struct scenario *scenario);
 
-/* Returns what the verdict's reason leaves out: further harms, and why the run is not called live.
- */
-const char *verdict_caveats_text(const struct run *run);
+/* Returns the head of one run, without a command. */
+struct head run_head(const struct report *report);
 
 /* Adds a row of four cells: passed or failed, what, wanted, got. Returns the last. */
 struct grid_cell *finding_cells(const struct expectation_result *finding, struct grid *grid);
@@ -71,10 +75,9 @@ struct grid_cell *finding_cells(const struct expectation_result *finding, struct
 /* Adds the member "page" (sim/show/document.h), without the elections and the pictures. */
 void page_add_json(const struct report *report, cJSON *object);
 
-void page_title(const struct page *page);
 /* Leaves out the cold start, unless it can explain a harm as the longest time without a leader. */
 void print_results_briefly(struct results results, bool has_harm, struct doc *doc);
-/* The verdict, the title and the three results. */
+/* The head and the three results. */
 void page_verdict(const struct page *page);
 void page_settings(const struct page *page);
 void page_violation(const struct page *page);

@@ -4,60 +4,17 @@
 #include "sim/backends/ability.h"
 #include "sim/base/hint.h"
 #include "sim/base/quantity.h"
+#include "sim/show/amounts.h"
 #include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
-
-/* Four digits are enough to recognise a time by. */
-static const char *rounded(uint64_t ns)
-{
-    return str_duration(round_near(ns, 4));
-}
-
-/* "1-5 ms", or "500 us-2 ms": the unit once if it is the same. */
-static const char *range_text(uint64_t low_ns, uint64_t high_ns)
-{
-    const char *low = rounded(low_ns), *high = rounded(high_ns), *unit = strchr(low, ' ');
-    if (low_ns == high_ns)
-        return high;
-    bool one_unit = low_ns == 0 || strcmp(unit, strchr(high, ' ')) == 0;
-    return one_unit ? str("%.*s-%s", (int)(unit - low), low, high) : str("%s-%s", low, high);
-}
-
-static bool is_range(const struct distribution *distribution)
-{
-    return distribution->kind == DISTRIBUTION_CONSTANT ||
-           distribution->kind == DISTRIBUTION_UNIFORM;
-}
-
-/* What a distribution gives: a range, or its kind and median. */
-static const char *distribution_words(const struct distribution *distribution)
-{
-    static const char *const names[] = {
-#define X(id, name, help) name,
-        DISTRIBUTIONS(X)
-#undef X
-    };
-    if (is_range(distribution))
-        return range_text(distribution_min(distribution), distribution_high(distribution));
-    return str("%s, median %s", names[distribution->kind],
-               rounded(distribution_median(distribution)));
-}
-
-/* There and back, each a draw of its own: the medians do not add up exactly. */
-static const char *round_trip(const struct distribution *latency)
-{
-    if (is_range(latency))
-        return range_text(2 * distribution_min(latency), 2 * distribution_high(latency));
-    return str("about %s", rounded(2 * distribution_median(latency)));
-}
 
 static const char *timers(const struct raft_options *options)
 {
     uint64_t least = options->election_min, most = options->election_max;
     if (!options->tick_ns)
-        return str("election %s, heartbeat %s", range_text(least, most),
-                   rounded(options->heartbeat));
+        return str("election %s, heartbeat %s", time_range_text(least, most),
+                   rounded_time(options->heartbeat));
     return str("tick %s, election %" PRIu64 "%s ticks, heartbeat %" PRIu64 " tick%s",
                str_duration(options->tick_ns), least, IF(most > least, "-%" PRIu64, most),
                options->heartbeat, IF(options->heartbeat != 1, "s"));
@@ -65,8 +22,8 @@ static const char *timers(const struct raft_options *options)
 
 static const char *kraft_timers(const struct raft_options *options)
 {
-    return str("fetch timeout %s, election %s", rounded(options->election_min),
-               range_text(options->candidate_min, options->candidate_max));
+    return str("fetch timeout %s, election %s", rounded_time(options->election_min),
+               time_range_text(options->candidate_min, options->candidate_max));
 }
 
 /* The node's timers and options, and a word such as "no_transport" for each fault of its host. */
@@ -77,7 +34,7 @@ static const char *node_settings(const struct scenario *scenario, const struct n
         STRS(scenario_is_kraft(scenario) ? kraft_timers(options) : timers(options),
              IF(options->pre_vote, "pre-vote"), IF(options->check_quorum, "check-quorum"),
              IF(options->quorum_timeout, "quorum timeout %s",
-                rounded(options->quorum_timeout * timer_unit_ns(options))));
+                rounded_time(options->quorum_timeout * timer_unit_ns(options))));
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
         if (node->host.faults >> fault & 1)
             strs_add(&parts, host_fault_key(fault));
@@ -153,8 +110,8 @@ static const char *network_settings(const struct scenario *scenario)
     return JOIN(
         ", ",
         str("one-way latency %s (RTT %s)", distribution_words(&links->latency),
-            round_trip(&links->latency)),
-        IF(links->loss, "loss %s %%", str_number(probability_number(links->loss) * 100, 3)),
+            round_trip_text(&links->latency)),
+        IF(links->loss, "loss %s", probability_text(links->loss)),
         scenario->class_count > 1 ? str_counted(scenario->class_count - 1, "other link type") : "",
         transport_text(scenario));
 }
@@ -196,22 +153,51 @@ const char *settings_words(const struct scenario *scenario)
     return strs_join(parts, ", ");
 }
 
+static const char *network_loss_text(const struct scenario *scenario)
+{
+    uint64_t least = UINT64_MAX, most = 0;
+    for (uint32_t i = 0; i < scenario->class_count; i++) {
+        least = min_u64(least, scenario->classes[i].loss);
+        most = max_u64(most, scenario->classes[i].loss);
+    }
+    return IF(most, "%s%s loss", IF(least < most, "up to "), probability_text(most));
+}
+
 const char *scenario_title(const struct scenario *scenario)
 {
     const char *elector = scenario->elector ? str_escaped(scenario->elector->name) : "";
     const char *size = str("%s: %s", scenario->name, str_counted(scenario->node_count, "node"));
-    if (scenario->preset && strcmp(scenario->preset, elector) == 0)
-        return str("%s, preset and elector %s", size, elector);
-    return JOIN(", ", size, IF(scenario->preset, "preset %s", scenario->preset),
-                IF(*elector, "elector %s", elector));
+    const char *system = scenario->preset && strcmp(scenario->preset, elector) == 0
+                             ? str("preset and elector %s", elector)
+                             : JOIN(", ", IF(scenario->preset, "preset %s", scenario->preset),
+                                    IF(*elector, "elector %s", elector));
+    return JOIN(", ", size, system, network_loss_text(scenario));
 }
 
-void page_title(const struct page *page)
+/* The settings that most often explain a partition's failover, a producer's wait or lost records.
+ */
+static const char *kafka_timeouts_and_acks(const struct scenario *scenario)
 {
-    const struct run *run = page->report->run;
-    DOC_SAY(page->doc,
-            str("%s%s, seed %" PRIu64 ", %s", scenario_title(page->scenario),
-                IF(page->report->live, ", live"), run->seed, str_span(run->duration_ns)));
+    static const char *const acks[] = {[ACKS_NONE] = "0", [ACKS_LEADER] = "1", [ACKS_ALL] = "all"};
+    const char *producers = "";
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *client = &scenario->clients[i];
+        const char *one = IF(client->kind == CLIENT_PRODUCES, "acks=%s and a timeout of %s",
+                             acks[client->acks], rounded_time(client->timeout_ns));
+        producers = strstr(producers, one) ? producers : JOIN(", or ", producers, one);
+    }
+    return JOIN("; ",
+                IF(scenario->elector, "elector timeout %s",
+                   rounded_time(scenario->elector_options.timeout_ns)),
+                IF(*producers, "producers with %s", producers));
+}
+
+const char *scenario_subject(const struct scenario *scenario, const char *seeds,
+                             enum doc_format format)
+{
+    return format == DOC_HTML
+               ? JOIN("; ", seeds, settings_words(scenario), kafka_timeouts_and_acks(scenario))
+               : JOIN(", ", scenario_title(scenario), seeds);
 }
 
 /* A pass means little if the library ignored the scenario's settings. */

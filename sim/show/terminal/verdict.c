@@ -1,3 +1,6 @@
+#include <inttypes.h>
+#include <string.h>
+
 #include "sim/observe/measure/outage.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/default_limit.h"
@@ -6,51 +9,55 @@
 #include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
 
-/* Returns a sentence on why the run is not called live, unless that is the verdict's reason. */
+/* Returns why the run is not called live, unless that is the verdict's reason. */
 static const char *liveness_caveat(const struct run *run)
 {
     const char *reason = run_liveness_reason(run);
-    const char *stuck = run_stuck_partition(run);
     if (run->verdict == VERDICT_LIVENESS)
         return "";
-    if (run->liveness_holds && stuck)
-        return str("%s.", stuck);
+    if (run->liveness_holds && run_stuck_partition(run))
+        return run_stuck_partition(run);
     if (run->liveness_absent)
-        return str("Liveness was violated: %s.", reason);
+        return str("liveness was violated: %s", reason);
     if (!run->liveness_holds && run->cluster->stream->judge.broken && run->cluster->stream->stopped)
-        return "The run stopped there, so liveness was not checked.";
-    return IF(!run->liveness_holds, "Liveness was not checked at the end, because %s.", reason);
+        return "the run stopped at the violation, so liveness was not checked";
+    return IF(!run->liveness_holds && !strstr(run->why, reason),
+              "liveness was not checked at the end, because %s", reason);
 }
 
-const char *verdict_caveats_text(const struct run *run)
+struct head run_head(const struct report *report)
 {
+    const struct run *run = report->run;
     const struct account *account = &run->account;
-    struct strs harms = {0};
-    uint32_t further = run_further_harms(run);
-    for (uint32_t left = account->harms & ~harms_implied(account->harms); left;) {
-        enum harm_id id = harms_pop_most_serious(&left, account->outweighed);
-        bool expected = harms_have(account->expected, id);
-        const char *limit = expected ? account_limit_text(run->scenario, id) : "";
-        strs_add(&harms, IF(harms_have(further, id), expected ? "Also expected: %s." : "Also, %s.",
-                            account_harm_text(run, id)));
-        strs_add(&harms, limit + (*limit == ' '));
+    const struct objective_answers answers = run_objectives(run);
+    struct head head = {.judgement = run_judgement(run),
+                        .subject =
+                            str("%s%s, seed %" PRIu64 ", %s", scenario_title(run->scenario),
+                                IF(report->live, ", live"), run->seed, str_span(run->duration_ns)),
+                        .faults_of = run->scenario,
+                        .findings = run_further_harms(run)};
+    for (uint32_t left = account->harms & ~harms_implied(account->harms) & account->expected;
+         left;) {
+        const char *limit =
+            account_limit_text(run->scenario, harms_pop_most_serious(&left, account->outweighed));
+        strs_add(&head.findings, limit + (*limit == ' '));
     }
-    bool also_undecided =
-        run->verdict == VERDICT_UNDECIDED && run_verdict_with_objectives(run) != run->verdict;
-    return SENTENCES(strs_join(harms, " "), liveness_caveat(run),
-                     IF(also_undecided, "Also, %s.", run->why));
+    strs_add(&head.findings, liveness_caveat(run));
+    strs_add(&head.findings, IF(run->verdict == VERDICT_UNDECIDED, "%s", run->why));
+    objective_rows_add(&head.objectives, &answers, NULL);
+    return head;
 }
 
 static void print_headline(const struct page *page)
 {
     const struct run *run = page->report->run;
-    struct judgement judgement = run_judgement(run);
-    judgement_print(&judgement, page->doc);
-    page_title(page);
-    if (page->report->brief && judgement.word != JUDGED_PASS)
-        page_command(page, "why", page_seed_command(page, "explain"));
-    DOC_SAY(page->doc, verdict_caveats_text(run));
-    if (!page->report->brief && judgement.word != JUDGED_PASS)
+    struct head head = run_head(page->report);
+    bool passed = head.judgement.word == JUDGED_PASS;
+    if (run->cluster->deed_count || !run->scenario->item_count)
+        head.faults_of = NULL; /* the section ACTIONS has them */
+    head.command = page->report->brief && !passed ? page_seed_command(page, "explain") : NULL;
+    head_print(&head, page->doc);
+    if (!page->report->brief && !passed)
         DOC_SAY(page->doc, run_checks_text(run), .label = "Result: ");
     if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
         doc_print(page->doc, "The two runs were identical.\n");
@@ -82,8 +89,6 @@ void page_verdict(const struct page *page)
     const struct run *run = page->report->run;
     struct results results = results_of_run(run);
     print_headline(page);
-    struct objective_answers answers = run_objectives(run);
-    objectives_write(&answers, NULL, page->doc);
     print_node_behaviour_warning(silent_node_find(run->silence, run->cluster), page->doc);
     for (uint32_t i = 0; i < run->cluster->stream->accepted_count; i++) {
         const struct judge *known = &run->cluster->stream->accepted[i];

@@ -153,9 +153,11 @@ void baseline_excuse_sweep(const struct baseline_check *check, struct sweep *swe
 
 /* ---- findings.c ---- */
 
-/* Prints what got worse or better since the baseline, worst first and indented by 4: harms,
- * settings that were not judged, and the criteria that decided. */
-void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
+/* Prints what became worse or better, except what the reason `verdict` says. */
+void baseline_write_changes(const struct baseline_check *check, const char *verdict,
+                            struct doc *doc);
+/* Lists what was edited since the scenario's baseline was saved; see sim/scenario/edits.h. */
+struct strs baseline_edits(const struct scenario *now, const struct settings *typed);
 /* Returns the name of the harm, or the metric and its statistic, that became worse. */
 const char *baseline_worst_regression_text(const struct baseline_check *check);
 /* Returns the flags that `baseline save` needs to keep the extra metric and at least as many seeds.

@@ -268,7 +268,7 @@ static const char *why_undecided(const struct baseline_check *check)
     if (change->rating == RATING_MIXED)
         return "mixed: some results are better and some are worse";
     if (change->undecided)
-        return "more runs are undecided than in the baseline";
+        return "more runs are undecided than in the baseline; raftsim sweep says why";
     if (change->unexercised.count)
         return "no run exercised a changed setting";
     if (change->reason == REASON_NEEDLESS || change->reason == REASON_RARE_HEARTBEATS)

@@ -19,7 +19,9 @@
  * time of all; for each group of metrics how many rows each seed has; for each metric the values of
  * all rows, seed after seed. Numbers are 7 bits a byte, the lowest first, with bit 7 set when more
  * follow. */
-static const char magic[] = "raftsim-baseline/1\n";
+static const char magic[] = "raftsim-baseline/2\n";
+/* Version 1 has the same layout, but raftsim 0.8.0 refuses the metrics that version 2 keeps. */
+static const char older_magic[] = "raftsim-baseline/1\n";
 
 enum { NOT_REACHED = 0, NEVER = 1, FIRST_STEP = 2 };
 enum { FLAG_DONE = 1, FLAG_BROKEN = 2, FLAG_ABSENT = 4, FIRST_HARM_BIT = 3 };
@@ -230,7 +232,8 @@ bool baseline_open(struct baseline *baseline, const char *path, struct error *er
         return refuse(error, "cannot read %s: %s", path, strerror(errno));
     char *line = NULL;
     size_t room = 0;
-    bool good = getline(&line, &room, stream) > 0 && strcmp(line, magic) == 0 &&
+    bool good = getline(&line, &room, stream) > 0 &&
+                (strcmp(line, magic) == 0 || strcmp(line, older_magic) == 0) &&
                 getline(&line, &room, stream) > 0;
     if (good) {
         good =

@@ -2,12 +2,29 @@
  * metrics that decided the verdict are named. The JSON output has all changes. */
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
 
+#include "sim/scenario/edits.h"
 #include "sim/study/baseline/baseline.h"
+#include "sim/study/batch/batch.h"
 
-static void write_finding(struct doc *doc, const char *label, const char *words)
+/* `verdict` is the reason that the reader has already seen. */
+struct findings_out {
+    struct doc *doc;
+    const char *verdict;
+};
+
+/* Prints the sentence unless the verdict has it, and then the detail. */
+static void write_detailed(struct findings_out out, const char *label, const char *words,
+                           const char *detail)
 {
-    DOC_SAY(doc, words, .label = str("    %s", label), .indent = 12);
+    DOC_SAY(out.doc, JOIN(". ", strstr(out.verdict, words) ? "" : words, detail),
+            .label = str("    %s", label), .indent = 11);
+}
+
+static void write_finding(struct findings_out out, const char *label, const char *words)
+{
+    write_detailed(out, label, words, "");
 }
 
 /* Returns a sentence that names the failover phase that changed most, in the same direction as the
@@ -22,22 +39,23 @@ static const char *most_changed_phase_text(const struct comparison *c)
               phase_words(most), str_span_ms(fabs(mean_ms)), mean_ms < 0 ? "shorter" : "longer");
 }
 
-/* Returns how one metric changed, and which failover phase changed most. Some metrics, such as the
+/* Prints how one metric changed, and which failover phase changed most. Some metrics, such as the
  * client wait, have no phases. To point to a cause anyway, the phase is then taken from the next
  * metric that has phases and got the same rating. */
-static const char *metric_change_text(const struct change_verdict *verdict,
-                                      const struct comparison *c)
+static void write_metric_change(struct findings_out out, const struct change_verdict *verdict,
+                                const struct comparison *c)
 {
-    const char *change = str("%s.", compare_text(c));
-    for (const struct comparison *later = c; later < verdict->comparisons + verdict->count; later++)
-        if (later->has_phases && later->verdict == c->verdict)
-            return SENTENCES(change, most_changed_phase_text(later));
-    return change;
+    const struct comparison *phased = c, *end = verdict->comparisons + verdict->count;
+    while (phased < end && !(phased->has_phases && phased->verdict == c->verdict))
+        phased++;
+    write_detailed(out, rating_name(c->verdict), compare_text(c),
+                   phased < end ? most_changed_phase_text(phased) : "");
 }
 
 /* Prints the harms and then the metrics whose change is rated `rating`. A harm is omitted if a
  * more serious harm implies it. For RATING_SAME, prints only the harms that still occur. */
-static void write_changes(const struct baseline_check *check, enum rating rating, struct doc *doc)
+static void write_changes(const struct baseline_check *check, enum rating rating,
+                          struct findings_out out)
 {
     const struct change_verdict *verdict = &check->change;
     const struct harm_comparison *harms = &verdict->harms;
@@ -51,9 +69,9 @@ static void write_changes(const struct baseline_check *check, enum rating rating
             implied >> row & 1)
             continue;
         implied |= row < HARM_COUNT ? harms_implied(1U << row) : 0;
-        const char *example =
-            IF(change->runs[1] || change->against[1], "see seed %" PRIu64, change->seed);
-        write_finding(doc, label, JOIN("; ", harm_change_text(harms, row, before), example));
+        const char *example = IF(change->runs[1] || change->against[1],
+                                 "Seed %" PRIu64 " is an example.", change->seed);
+        write_detailed(out, label, harm_change_text(harms, row, before), example);
     }
     /* Print inconclusive metrics only if they left the check undecided. A check can pass despite
      * such metrics if the scenario is unchanged or a harm is fixed. */
@@ -64,9 +82,9 @@ static void write_changes(const struct baseline_check *check, enum rating rating
     if (rating == RATING_BETTER && harms->rows[HARM_records_dropped].rating == RATING_WORSE)
         return;
     if (verdict->deciding->verdict == rating)
-        write_finding(doc, label, metric_change_text(verdict, verdict->deciding));
+        write_metric_change(out, verdict, verdict->deciding);
     if (verdict->against && verdict->against->verdict == rating)
-        write_finding(doc, label, metric_change_text(verdict, verdict->against));
+        write_metric_change(out, verdict, verdict->against);
 }
 
 /* If the baseline file has no record of some harms, returns a note that says so, and whether the
@@ -83,8 +101,10 @@ static const char *missing_data_note(const struct baseline_check *check)
                                    : "so the saved scenario was run again");
 }
 
-void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
+void baseline_write_changes(const struct baseline_check *check, const char *verdict,
+                            struct doc *doc)
 {
+    const struct findings_out out = {doc, verdict};
     static const enum rating order[] = {RATING_WORSE, RATING_MIXED,  RATING_UNSURE,
                                         RATING_SAME,  RATING_BETTER, RATING_DIFFERS};
     const struct change_verdict *change = &check->change;
@@ -98,17 +118,17 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
                 ? "    Changes from the saved scenario, with both run by this version of raftsim:\n"
                 : "    Changes since the version of raftsim that saved the baseline:\n");
     if (change->reason > REASON_TRADED_HARMS)
-        write_finding(doc, "reason", str("%s.", text_of(&change->reason_words)));
-    write_finding(doc, "unsure", describe_untested_settings(&change->unexercised));
+        write_finding(out, "reason", text_of(&change->reason_words));
+    write_finding(out, "unsure", describe_untested_settings(&change->unexercised));
     for (size_t i = 0; i < countof(order); i++)
-        write_changes(check, order[i], doc);
+        write_changes(check, order[i], out);
     if (!change->reason && (!change->avoided || change->harms.verdict != RATING_BETTER))
-        write_finding(doc, "but", change_offset_text(change, "in the baseline"));
+        write_finding(out, "but", change_offset_text(change, "in the baseline"));
     if (check->verdict == VERDICT_PASS && change->of_criteria == RATING_SAME)
-        write_finding(doc, "note", compare_unjudged_tail(change->deciding));
+        write_finding(out, "note", compare_unjudged_tail(change->deciding));
     if (change->rating != RATING_WORSE)
-        write_finding(doc, "note", describe_vanished_symptom(&change->harms));
-    write_finding(doc, "note", missing_data_note(check));
+        write_finding(out, "note", describe_vanished_symptom(&change->harms));
+    write_finding(out, "note", missing_data_note(check));
 }
 
 const char *baseline_worst_regression_text(const struct baseline_check *check)
@@ -142,4 +162,18 @@ const char *baseline_save_flags(const struct baseline_check *check)
     return str("%s%s",
                IF(has_more_seeds, " --seeds %" PRIu64 "..%" PRIu64, saved->first, saved->last),
                IF(extra, " --metric %s", str_shell(extra)));
+}
+
+struct strs baseline_edits(const struct scenario *now, const struct settings *typed)
+{
+    struct baseline baseline = {0};
+    struct scenario saved = {0};
+    struct strs edits = {0};
+    struct error ignored;
+    if (baseline_open(&baseline, baseline_path(now->file), &ignored) && baseline.text &&
+        variant_read(&saved, now->file, baseline.text, NULL, &ignored))
+        edits = describe_scenario_changes(&saved, now, typed);
+    scenario_close(&saved);
+    baseline_close(&baseline);
+    return edits;
 }

@@ -65,15 +65,20 @@ const char *compare_side_reason(const struct compare_report *report, uint32_t si
     bool fails_check = *variant->missed.name && of_objectives != VERDICT_EXPECTATION;
     bool states_rate = change->reason == REASON_NEEDLESS && change->rating == RATING_WORSE;
     const char *elector = default_elector_warning(&variant->scenario);
+    const char *veto =
+        change->veto.count && !states_rate ? describe_risky_timeout(report, side) : "";
+    bool veto_leads =
+        *veto && !leads && change_gate(change) == VERDICT_PASS && change->rating != RATING_UNSAFE;
     return SENTENCES(
-        IF(leads, "%s. Apart from that,", objective_reason_text(deciding_objective(objectives))),
+        IF(veto_leads, "%s Apart from that,", veto),
+        IF(leads, "%s;", objective_reason_text(deciding_objective(objectives))),
         first_finding_text(report, side),
         IF(follows, "Under B, %s.", objective_reason_text(deciding_objective(objectives))),
         IF(*elector, "Under B, %s.", elector),
         IF(fails_check, "B fails %s (%s).", variant->missed.name, variant->missed.value),
         IF(change->harms.excused, "Under B, %s " EXCUSED_PREDICATE ".",
            format_runs_out_of_total(change->harms.excused, change->harms.seeds)),
-        change->veto.count && !states_rate ? describe_risky_timeout(report, side) : "");
+        veto_leads ? "" : veto);
 }
 
 bool compare_judge_unfinished(const struct runs *runs, struct judgement *judgement)
@@ -113,15 +118,4 @@ struct judgement compare_judgement(const struct compare_report *report)
     judgement = judgement_of(word, compare_reason(report));
     compare_explain_no_gate(report, &judgement);
     return judgement;
-}
-
-void compare_print_judgement(const struct compare_report *report, struct doc *doc)
-{
-    struct judgement judgement = compare_judgement(report);
-    judgement_print(&judgement, doc);
-    bool is_finished = !interrupt_signal() && !report->runs->lost;
-    enum verdict stated = is_finished ? compare_worst_run(report->runs) : VERDICT_PASS;
-    compare_print_failures(report, stated, doc);
-    if (!is_finished || stated != VERDICT_PASS)
-        DOC_SAY(doc, str("From A to B: %s", compare_side_reason(report, 1)));
 }

@@ -81,6 +81,20 @@ static struct diagram build_objective_chart(const struct charted_configurations 
     return diagram;
 }
 
+/* The chart of such an objective says nothing, so only its files are written. */
+static bool is_met_with_one_value(const struct charted_configurations *configurations,
+                                  const struct objective_answer *wanted)
+{
+    for (uint32_t i = 0; i < configurations->count; i++) {
+        const struct objective_answer *answer =
+            find_matching_objective(configurations->answers[i], wanted);
+        if (answer &&
+            (answer->state != OBJECTIVE_MET || strcmp(answer->value_text, wanted->value_text) != 0))
+            return false;
+    }
+    return true;
+}
+
 bool draw_objective_charts(const struct charted_configurations *configurations, const char *folder,
                            const char *name, struct doc *page, struct error *error)
 {
@@ -88,17 +102,16 @@ bool draw_objective_charts(const struct charted_configurations *configurations, 
         return true;
     const struct objective_answers *last = configurations->answers[configurations->count - 1];
     bool drawn = true;
-    doc_print(page, "<div class=\"figures\">\n");
     for (uint32_t place = 0; drawn && place < last->count; place++) {
         uint32_t i = (configurations->first + place) % last->count;
         struct diagram diagram = build_objective_chart(configurations, &last->items[i]);
         const char *file = str(FILE_NAME, name, i + 1);
         drawn = diagram_draw(&diagram, folder, file, error) != DRAWN_FAILED;
-        web_figure(page, &(struct web_figure){folder, file, text_of(&diagram.title),
-                                              "The vertical line is the objective's limit."});
+        if (!is_met_with_one_value(configurations, &last->items[i]))
+            web_figure(page, &(struct web_figure){folder, file, text_of(&diagram.title),
+                                                  "The vertical line is the objective's limit."});
         diagram_close(&diagram);
     }
-    doc_print(page, "</div>\n");
     return drawn;
 }
 

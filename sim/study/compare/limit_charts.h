@@ -20,8 +20,8 @@ struct charted_configurations {
 /* Returns the result with the same objective and limit as `wanted`, or NULL. */
 const struct objective_answer *find_matching_objective(const struct objective_answers *answers,
                                                        const struct objective_answer *wanted);
-/* Draws NAME-objective-1.svg and so on, and adds them to the page. Returns false if drawing
- * failed. */
+/* Draws NAME-objective-1.svg and so on, and adds them to the page's open grid of figures. Returns
+ * false if drawing failed. */
 bool draw_objective_charts(const struct charted_configurations *configurations, const char *folder,
                            const char *name, struct doc *page, struct error *error);
 void declare_objective_chart_files(struct out_folder *folder, const char *name);

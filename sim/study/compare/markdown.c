@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "sim/base/markdown.h"
-#include "sim/scenario/edits.h"
 #include "sim/show/comment.h"
 #include "sim/study/compare/figures.h"
 #include "sim/study/compare/limit_charts.h"
@@ -65,22 +64,6 @@ static void add_findings(const struct compare_report *report, struct doc *doc)
         add_finding(report, &findings.items[i], i == 0, doc);
 }
 
-static void add_changes_and_objectives(const struct compare_report *report, struct doc *doc)
-{
-    const struct variant *a = &report->variants[0], *b = &report->variants[1];
-    struct text lines = {0};
-    describe_scenario_changes(&a->scenario, &b->scenario, &b->settings, &lines);
-    if (!lines.count)
-        doc_print(doc, "\nNo setting that raftsim simulates has changed.\n");
-    pr_comment_add_list(doc, "Changed from A to B", &lines);
-    for (uint32_t i = 0; i < b->objectives.count; i++) {
-        const struct objective_answer *answer = &b->objectives.items[i];
-        pr_comment_add_objective(answer, find_matching_objective(&a->objectives, answer), &lines);
-    }
-    pr_comment_add_list(doc, "Objectives under B", &lines);
-    text_close(&lines);
-}
-
 /* Adds a row unless the table has its title, because several metrics may report the same rate. */
 static void add_row_once(struct result_summary summary, struct grid *grid)
 {
@@ -97,9 +80,7 @@ static void add_summary_table(const struct compare_report *report, struct doc *d
     struct grid grid = {
         .columns = {{.title = "result"}, {.title = "A"}, {.title = "B"}, {.title = "change"}}};
     const struct change_verdict *change = &report->variants[1].change;
-    struct result_summary lead = summarise_main_result(report);
-    if (lead.kind != SUMMARY_OF_OBJECTIVE)
-        add_row_once(lead, &grid);
+    add_row_once(summarise_main_result(report), &grid);
     if (change->harms.acks.rating != RATING_SAME)
         add_row_once(summarise_riskier_ack_runs(&change->harms), &grid);
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
@@ -131,10 +112,9 @@ void print_comparison_markdown(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;
     struct doc doc = {.format = DOC_MARKDOWN};
-    doc_print(&doc, "## raftsim: %s\n\n", str_markdown(report->variants[0].scenario.name));
-    compare_print_judgement(report, &doc);
+    pr_comment_add_title(&doc, report->variants[0].scenario.name);
+    compare_print_head(report, &doc);
     compare_notes(report, &doc);
-    add_changes_and_objectives(report, &doc);
     add_summary_table(report, &doc);
     add_warnings(report, &doc);
     pr_comment_begin_collapsed(&doc, "Details");

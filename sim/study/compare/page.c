@@ -473,16 +473,6 @@ static void print_harms(const struct compare_report *report, const struct compar
                 .indent = 11);
 }
 
-void compare_objectives(const struct compare_report *report, struct doc *doc)
-{
-    const struct objective_answers *first = &report->variants[0].objectives;
-    struct objective_rows rows = {0};
-    if (!is_brief(report, doc) || first_unmet_objective(first))
-        objective_rows_add(&rows, first, "A");
-    objective_rows_add(&rows, &report->variants[1].objectives, "B");
-    objective_rows_print(&rows, doc);
-}
-
 void compare_details(const struct compare_report *report, struct doc *doc)
 {
     struct compare_findings findings = findings_in_order(report);
@@ -567,11 +557,9 @@ static void print_brief_details(const struct compare_report *report, struct doc 
         if (c->unended[0] + c->unended[1])
             print_counts(c, doc);
     }
-    if (compare_worst_run(report->runs) != VERDICT_PASS)
-        return; /* the next command is below the verdict */
-    const char *command = harms_lead ? compare_harm_command(report, 1) : "";
-    DOC_COMMAND(doc, command, .label = "To see why:", .indent = 12, .gap = true);
-    if (!*command)
+    /* Otherwise the head has the next command. */
+    if (compare_worst_run(report->runs) == VERDICT_PASS && !harms_lead &&
+        change->deciding->verdict != RATING_WORSE)
         print_extremes(report, change->deciding, doc);
 }
 
@@ -579,9 +567,9 @@ void compare_page(const struct compare_report *report, FILE *out)
 {
     struct doc doc = doc_terminal();
     doc.colour = report->colour;
-    compare_print_judgement(report, &doc);
-    compare_objectives(report, &doc);
+    compare_print_head(report, &doc);
     compare_notes(report, &doc);
+    doc_print(&doc, "\n");
     compare_print_results(report, &doc);
     doc_print(&doc, "\n");
     compare_settings(report, &doc);

@@ -147,8 +147,10 @@ const char *compare_reason(const struct compare_report *report);
 struct judgement compare_judgement(const struct compare_report *report);
 /* Says so in the reason if an UNDECIDED comparison exits with 0. */
 void compare_explain_no_gate(const struct compare_report *report, struct judgement *judgement);
-/* Prints the judgement and any failed runs. */
-void compare_print_judgement(const struct compare_report *report, struct doc *doc);
+/* Returns the command that shows why this side is worse than A, or "". */
+const char *compare_next_command(const struct compare_report *report, uint32_t side);
+/* Prints the head, and the runs that failed on either side. */
+void compare_print_head(const struct compare_report *report, struct doc *doc);
 
 /* ---- findings.c ---- */
 
@@ -191,8 +193,6 @@ const char *compare_harm_command(const struct compare_report *report, uint32_t s
 
 /* ---- page.c: the parts that the terminal and the HTML page share ---- */
 
-/* The objectives of A and B. Without -v, the terminal omits A's if all are met. */
-void compare_objectives(const struct compare_report *report, struct doc *doc);
 /* What A and B are, and the seeds. */
 void compare_settings(const struct compare_report *report, struct doc *doc);
 /* The tables behind the headline, then the other findings with theirs. */

@@ -1,34 +1,21 @@
 /* This file writes the comparison as a web page, with the same tables as in the terminal. */
 #include "sim/show/gnuplot/web.h"
 
-#include <string.h>
-
 #include "sim/study/compare/figures.h"
 #include "sim/study/compare/limit_charts.h"
 
-/* Adds a summary box with both scenarios' values of the result that the verdict names first. */
-static void add_headline_tile(struct result_summary lead, struct doc *doc)
-{
-    web_tile(doc, &(struct web_tile){result_summary_heading(&lead),
-                                     {{lead.texts[0], "A"}, {lead.texts[1], "B"}},
-                                     str("Result for B: %s.", lead.result)});
-}
-
-/* Adds the row of summary boxes: the verdict's main result, convergence, term churn and
- * failover. */
+/* Adds the row of summary boxes: convergence, term churn and failover. */
 static void add_tiles(const struct compare_report *report, struct doc *doc)
 {
     doc_print(doc, "<div class=\"tiles\">\n");
-    add_headline_tile(summarise_main_result(report), doc);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
         const struct results *a = &report->runs->sides[0].sweep.results,
                              *b = &report->runs->sides[1].sweep.results;
-        const char *values[] = {results_main_value(a, kind), results_main_value(b, kind)};
-        const char *of_a = results_caption(a, kind), *of_b = results_caption(b, kind);
-        const char *note =
-            strcmp(of_a, of_b) == 0 ? str("A and B: %s.", of_a) : str("A: %s. B: %s.", of_a, of_b);
-        web_tile(doc,
-                 &(struct web_tile){result_name(kind), {{values[0], "A"}, {values[1], "B"}}, note});
+        web_tile(doc, &(struct web_tile){
+                          result_name(kind),
+                          {{results_main_value(a, kind), str("A: %s", results_caption(a, kind))},
+                           {results_main_value(b, kind), str("B: %s", results_caption(b, kind))}},
+                          ""});
     }
     doc_print(doc, "</div>\n");
 }
@@ -36,24 +23,21 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
 static void add_headline_bar_chart(const struct result_summary *lead, const char *folder,
                                    const char *name, struct doc *doc)
 {
-    doc_print(doc, "<div class=\"figures\">\n");
     web_figure(doc, &(struct web_figure){folder, str("%s" BARS_SUFFIX, name), lead->title,
                                          "The result that the verdict names first."});
-    doc_print(doc, "</div>\n");
 }
 
 static void add_distribution_charts(const struct compare_report *report, const char *folder,
                                     const char *name, struct doc *doc)
 {
     const char *metric = chart_metric_name(comparison_to_chart(report));
-    doc_print(doc, "<div class=\"figures\">\n");
-    web_figure(doc, &(struct web_figure){folder, str("%s" CURVES_SUFFIX, name), metric,
-                                         "The full distribution under A and B."});
+    web_figure(
+        doc, &(struct web_figure){folder, str("%s" CURVES_SUFFIX, name), metric,
+                                  "All samples of this metric. A side without any has no curve."});
     web_figure(doc, &(struct web_figure){
                         folder, name, metric,
                         "The tail of the distribution, on a logarithmic axis. Bands are 95 % "
                         "intervals. A curve stops where there are too few runs for an interval."});
-    doc_print(doc, "</div>\n");
 }
 
 bool draw_comparison_objectives(const struct compare_report *report, const char *folder,
@@ -80,10 +64,11 @@ static bool write_index_html(const struct compare_report *report, const char *fo
 {
     const struct scenario *scenario = &report->variants[0].scenario;
     struct doc doc = {.format = DOC_HTML};
-    compare_print_judgement(report, &doc);
+    compare_print_head(report, &doc);
     compare_notes(report, &doc);
     add_tiles(report, &doc);
     struct result_summary lead = summarise_main_result(report);
+    doc_print(&doc, "<div class=\"figures\">\n");
     if (lead.kind == SUMMARY_OF_AMOUNT)
         add_headline_bar_chart(&lead, folder, name, &doc);
     if (lead.kind != SUMMARY_OF_OBJECTIVE)
@@ -91,7 +76,7 @@ static bool write_index_html(const struct compare_report *report, const char *fo
     bool drawn = draw_comparison_objectives(report, folder, name, &doc, error);
     if (lead.kind == SUMMARY_OF_OBJECTIVE)
         add_distribution_charts(report, folder, name, &doc);
-    compare_objectives(report, &doc);
+    doc_print(&doc, "</div>\n");
     DOC_SECTION(&doc, "Convergence, term churn and failover", .anchor = "results");
     compare_print_results(report, &doc);
     DOC_SECTION(&doc, "What changed", .anchor = "changes");

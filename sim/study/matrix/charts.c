@@ -552,9 +552,9 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
     for (uint32_t row = 0; row < matrix->table.count; row++)
         missed |=
             objectives_find(&matrix_row_variant(matrix, row)->objectives, OBJECTIVE_MISSED) != NULL;
+    doc_print(page, "<div class=\"figures\">\n");
     if (missed && !draw_comparison_objectives(matrix->report, folder, name, page, error))
         return DRAWN_FAILED;
-    doc_print(page, "<div class=\"figures\">\n");
     if (matrix->main_metric)
         draw_metric_charts(&canvas, matrix->main_metric);
     if (matrix->main_metric && matrix->report->axis_count == 2)
@@ -565,9 +565,9 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
             draw_metric_charts(&canvas, metric);
     }
     draw_distributions(&canvas);
-    doc_print(page, "</div>\n");
     bool drawn = canvas.drawn != DRAWN_FAILED &&
                  (missed || draw_comparison_objectives(matrix->report, folder, name, page, error));
+    doc_print(page, "</div>\n");
     return drawn ? canvas.drawn : DRAWN_FAILED;
 }
 

@@ -128,6 +128,16 @@ static struct judgement judge_against_original(const struct matrix *matrix)
     return judgement;
 }
 
+uint32_t matrix_deciding_row(const struct matrix *matrix)
+{
+    const struct compare_report *report = matrix->report;
+    if (!report->judged || compare_worst_run(report->runs) != VERDICT_PASS)
+        return worst_row(matrix);
+    uint32_t side = worst_side(report);
+    return judgement_word_light(side_word(report, side)) == LIGHT_GREEN ? worst_row(matrix)
+                                                                        : side - report->first_row;
+}
+
 struct judgement matrix_judgement(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;

@@ -247,6 +247,8 @@ const char *matrix_summary(const struct matrix *matrix);
 /* Returns a row's verdict. In a gate, a failed check that A has too is only a warning. */
 enum judgement_word matrix_row_word(const struct matrix *matrix, uint32_t row);
 struct judgement matrix_judgement(const struct matrix *matrix);
+/* Returns the row whose problem the judgement names. */
+uint32_t matrix_deciding_row(const struct matrix *matrix);
 
 /* ---- charts.c ---- */
 

@@ -85,11 +85,36 @@ static void print_original(const struct compare_report *report, struct doc *doc)
         compare_print_failures(report, VERDICT_PASS, doc);
 }
 
-static void print_verdict_and_summary(const struct matrix *matrix, struct doc *doc)
+/* Returns "election timeout: 1s, 2s and 5s". */
+static const char *describe_parameter(const struct matrix *matrix, uint32_t axis)
 {
-    struct judgement judgement = matrix_judgement(matrix);
-    judgement_print(&judgement, doc);
-    DOC_SAY(doc, matrix_summary(matrix));
+    struct strs values = {0};
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        if (parameter_value_index(matrix->report, row, axis) == values.count)
+            strs_add(&values,
+                     parameter_plain_value_text(matrix_row_variant(matrix, row)->values[axis]));
+    return str("%s: %s", matrix->report->axes[axis].title, strs_and(values));
+}
+
+/* The cluster and the faults may vary, so the head describes the row that decided. */
+static void print_head(const struct matrix *matrix, struct doc *doc)
+{
+    const struct compare_report *report = matrix->report;
+    uint32_t row = matrix_deciding_row(matrix);
+    const struct scenario *scenario = &matrix_row_variant(matrix, row)->scenario;
+    const char *seeds = str("%s, row \"%s\"", str_counted(report->runs->done, "seed"),
+                            matrix_row_name(matrix, row));
+    struct head head = {.judgement = matrix_judgement(matrix),
+                        .subject = scenario_subject(scenario, seeds, doc->format),
+                        .faults_of = scenario,
+                        .changes_title = "Varied",
+                        .command = text_of(&matrix->table.rows[row].command)};
+    if (!*head.command && report->judged && report->first_row + row > 0 &&
+        runs_are_complete(report->runs))
+        head.command = compare_next_command(report, report->first_row + row);
+    for (uint32_t axis = 0; axis < report->axis_count; axis++)
+        strs_add(&head.changes, describe_parameter(matrix, axis));
+    head_print(&head, doc);
 }
 
 static void print_metric_table(const struct matrix *matrix, const struct metric_series *metric,
@@ -127,26 +152,6 @@ static void print_harms(const struct matrix *matrix, struct doc *doc)
     }
 }
 
-/* Prints an `explain` command for a run of the worst parameter combination: the one with the most
- * serious failure or, in a tie, with the most harmed runs. */
-static void print_replay_command(const struct matrix *matrix, struct doc *doc)
-{
-    uint32_t worst = 0;
-    for (uint32_t row = 1; row < matrix->table.count; row++) {
-        const struct sweep *one = row_sweep(matrix, row), *other = row_sweep(matrix, worst);
-        if (!matrix->table.rows[worst].command.count ||
-            (sweep_worst_run(one) != sweep_worst_run(other)
-                 ? sweep_worst_run(one) < sweep_worst_run(other)
-                 : one->harmed > other->harmed))
-            worst = row;
-    }
-    const struct text *command = &matrix->table.rows[worst].command;
-    if (!command->count || doc->format == DOC_MARKDOWN)
-        return;
-    DOC_SAY(doc, str("To see what went wrong at %s:", matrix_row_name(matrix, worst)));
-    DOC_COMMAND(doc, text_of(command), .indent = 2);
-}
-
 /* Prints the results table with readable parameter values. A combination whose timeouts are too
  * short is shown as "not advised"; JSON and CSV call it "vetoed". Edits a copy of the table,
  * because those formats need the original text. */
@@ -181,7 +186,7 @@ static void print_results_table(const struct matrix *matrix, struct doc *doc)
 }
 
 /* Prints the results table, preceded by tables for important metrics that it lacks, and followed by
- * the harms and a command that replays the worst combination. */
+ * the harms. */
 static void print_results_section(const struct matrix *matrix, struct doc *doc)
 {
     for (uint32_t i = 0; i < matrix->metric_count; i++) {
@@ -193,7 +198,6 @@ static void print_results_section(const struct matrix *matrix, struct doc *doc)
     print_results_table(matrix, doc);
     if (doc->format == DOC_TEXT)
         print_harms(matrix, doc);
-    print_replay_command(matrix, doc);
 }
 
 static void print_seeds_and_caveats(const struct matrix *matrix, struct doc *doc)
@@ -214,7 +218,8 @@ static void print_seeds_and_caveats(const struct matrix *matrix, struct doc *doc
 /* Prints a parameter study's whole report: summary, objectives, results table and caveats. */
 void matrix_print(const struct matrix *matrix, struct doc *doc)
 {
-    print_verdict_and_summary(matrix, doc);
+    print_head(matrix, doc);
+    DOC_SAY(doc, matrix_summary(matrix), .gap = true);
     print_objectives(matrix, doc);
     print_original(matrix->report, doc);
     compare_notes(matrix->report, doc);
@@ -233,7 +238,7 @@ void matrix_print(const struct matrix *matrix, struct doc *doc)
 void matrix_print_markdown(const struct matrix *matrix, FILE *out)
 {
     struct doc doc = {.format = DOC_MARKDOWN};
-    doc_print(&doc, "## raftsim: %s\n\n", str_markdown(matrix->report->variants[0].scenario.name));
+    pr_comment_add_title(&doc, matrix->report->variants[0].scenario.name);
     matrix_print(matrix, &doc);
     doc_write(&doc, out);
 }
@@ -289,33 +294,6 @@ cJSON *matrix_to_json(const struct matrix *matrix)
 
 /* ---- the HTML page ---- */
 
-static void add_largest_change_tile(const struct matrix *matrix, const struct metric_delta *delta,
-                                    uint32_t axis, struct doc *doc)
-{
-    struct web_tile tile = {.title = delta->metric->title,
-                            .note = str("%s; the largest change with %s", delta->statistic,
-                                        matrix->report->axes[axis].title)};
-    for (int end = 0; end < 2; end++) {
-        uint64_t harmed = row_sweep(matrix, delta->rows[end])->harmed;
-        tile.numbers[end] =
-            (struct web_number){table_format_statistic(delta->values[end], delta->metric->is_time),
-                                JOIN(" ", matrix_row_name(matrix, delta->rows[end]),
-                                     IF(harmed, "(harm in %s)", str_counted(harmed, "run")))};
-    }
-    web_tile(doc, &tile);
-}
-
-static void add_largest_change_tiles(const struct matrix *matrix, struct doc *doc)
-{
-    doc_print(doc, "<div class=\"tiles\">\n");
-    for (uint32_t i = 0; i < matrix->metric_count; i++)
-        for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
-            if (matrix->trends[axis].delta &&
-                matrix->trends[axis].delta->metric == &matrix->metrics[i])
-                add_largest_change_tile(matrix, matrix->trends[axis].delta, axis, doc);
-    doc_print(doc, "</div>\n");
-}
-
 enum drawn matrix_write_html_report(const void *of, const char *folder, const char *name,
                                     struct error *error)
 {
@@ -323,19 +301,17 @@ enum drawn matrix_write_html_report(const void *of, const char *folder, const ch
     const struct compare_report *report = matrix->report;
     const struct scenario *scenario = &report->variants[0].scenario;
     struct doc doc = {.format = DOC_HTML};
-    print_verdict_and_summary(matrix, &doc);
-    add_largest_change_tiles(matrix, &doc);
-    print_objectives(matrix, &doc);
+    print_head(matrix, &doc);
     print_original(report, &doc);
     compare_notes(report, &doc);
     enum drawn drawn = matrix_draw(matrix, folder, name, &doc, error);
     DOC_SECTION(&doc, "Results", .anchor = "results");
+    DOC_SAY(&doc, matrix_summary(matrix));
+    print_objectives(matrix, &doc);
     print_results_section(matrix, &doc);
     table_legend(&matrix->table, &doc);
     web_table_links(&doc);
     DOC_SECTION(&doc, "What was simulated", .anchor = "sides");
-    DOC_SAY(&doc, str("%s%s: %s", IF(!report->first_row, "At "), side_name(report, 0).text,
-                      settings_words(scenario)));
     print_seeds_and_caveats(matrix, &doc);
     const char *path = str("%s/index.html", folder);
     struct web_page page = {path, "study", scenario->name, scenario->description};

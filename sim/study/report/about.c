@@ -7,18 +7,10 @@
 #include "sim/show/transport.h"
 #include "sim/study/report/parts.h"
 
-/* In small print, to leave room for the first chart. */
-void part_cluster(const struct report_page *report_page, struct doc *doc)
-{
-    doc_print(doc, "<p class=\"lead\" style=\"font-size: .82rem\">%s</p>\n",
-              str_html(settings_words(&report_page->study->own.scenario)));
-}
-
 void part_plan(const struct report_page *report_page, struct doc *doc)
 {
     const struct scenario *scenario = &report_page->study->own.scenario;
     const struct grid settings = plan_settings(scenario);
-    DOC_SAY(doc, settings_words(scenario));
     DOC_SAY(doc, early_stop_warning(scenario));
     DOC_SAY(doc, system_start_warning(scenario));
     DOC_SAY(doc, transport_warning(scenario, "--set"));

@@ -14,8 +14,9 @@ enum chart_place {
     PLACE_NONE /* only its files are written */
 };
 
-/* A page opens with the first chart that answers each of these questions. */
-enum chart_answer { ANSWERS_DETAIL, ANSWERS_WHAT, ANSWERS_WHEN, ANSWER_KINDS };
+/* A page opens with the first chart that answers each of these questions: what was measured, and
+ * when it happened or, unless the sweep passed, how a run went wrong. */
+enum chart_answer { ANSWERS_DETAIL, ANSWERS_WHAT, ANSWERS_WHEN, ANSWERS_HOW, ANSWER_KINDS };
 
 struct chart {
     const char *name;       /* of its files */

@@ -34,7 +34,6 @@ bool run_pages_write(struct report_page *page, struct error *error);
 void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *doc);
 
 /* Parts of the page; report.c has their order. */
-void part_cluster(const struct report_page *report_page, struct doc *doc);
 void part_verdict(const struct report_page *report_page, struct doc *doc);
 void part_remarks(const struct report_page *report_page, struct doc *doc);
 void part_lead(const struct report_page *report_page, struct doc *doc);

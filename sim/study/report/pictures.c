@@ -24,7 +24,9 @@ static enum drawn draw_one(const struct study *study, const char *folder, const 
 enum drawn pictures_draw(struct report_page *page, struct error *error)
 {
     enum drawn all = DRAWN;
-    bool answered[ANSWER_KINDS] = {[ANSWERS_DETAIL] = true};
+    bool passed = sweep_judgement(&page->study->report).word == JUDGED_PASS;
+    bool answered[ANSWER_KINDS] = {
+        [ANSWERS_DETAIL] = true, [ANSWERS_WHEN] = !passed, [ANSWERS_HOW] = passed};
     for (size_t i = 0; i < chart_count() && all != DRAWN_FAILED; i++) {
         const struct chart *chart = chart_at(i);
         struct text words = {0};

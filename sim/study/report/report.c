@@ -7,7 +7,6 @@ static const struct part {
     void (*add)(const struct report_page *report_page, struct doc *doc);
     const char *id, *title; /* the page section that this entry begins, or NULL */
 } parts[] = {
-    {.add = part_cluster},
     {.add = part_verdict},
     {.add = part_tiles},
     {.add = part_lead},

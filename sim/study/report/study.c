@@ -147,20 +147,15 @@ static uint64_t slowest_start(const struct study *study)
 static uint64_t worst_seed(const struct study *study, const char **name)
 {
     const struct sweep *sweep = &study->sweep;
-    const struct failure_group *gravest = NULL;
-    for (size_t i = 0; i < sweep->group_count; i++) {
-        const struct failure_group *group = &sweep->groups[i];
-        if (group->verdict != VERDICT_DIED && (!gravest || group->verdict < gravest->verdict))
-            gravest = group;
+    uint64_t seed;
+    if (sweep_deciding_seed(sweep, &seed)) {
+        const struct sweep_grounds grounds = sweep_grounds(sweep);
+        *name = grounds.group               ? "failed run"
+                : grounds.harm < HARM_COUNT ? "first run with this harm"
+                                            : "worst run";
+        return seed;
     }
-    const struct objective_answer *missed = objectives_find(&sweep->objectives, OBJECTIVE_MISSED);
-    if (!gravest && missed && missed->has_seed) {
-        *name = "worst run";
-        return missed->seed;
-    }
-    *name = gravest ? "failed run" : sweep->worst_count ? "longest outage" : "slowest start";
-    if (gravest)
-        return gravest->seed;
+    *name = sweep->worst_count ? "longest outage" : "slowest start";
     return sweep->worst_count ? sweep->worst[0].seed : slowest_start(study);
 }
 

@@ -8,17 +8,7 @@
 
 void part_tiles(const struct report_page *report_page, struct doc *doc)
 {
-    const struct results *results = &report_page->study->sweep.results;
-    doc_print(doc, "<div class=\"tiles\">\n");
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
-        web_tile(doc, &(struct web_tile){result_name(kind),
-                                         {{results_main_value(results, kind), ""}},
-                                         results_caption(results, kind)});
-    if (results->waits.count)
-        web_tile(doc, &(struct web_tile){results_wait_name(results),
-                                         {{result_time_text(results->waits.p50), ""}},
-                                         results_wait_caption(results)});
-    doc_print(doc, "</div>\n");
+    web_result_tiles(doc, &report_page->study->sweep.results);
 }
 
 /* All that the terminal says of a result. */

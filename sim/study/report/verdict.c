@@ -50,18 +50,15 @@ static void add_remarks(const struct study *study, struct doc *doc)
 
 void report_print_verdict(const struct study *study, struct doc *doc)
 {
-    sweep_print_verdict(&study->report, doc);
+    sweep_print_head(&study->report, doc);
     add_remarks(study, doc);
     notes_print(&study->own.scenario, NULL, doc);
+    doc_print(doc, "\n");
 }
 
 void part_verdict(const struct report_page *report_page, struct doc *doc)
 {
-    struct judgement judgement = sweep_judgement(&report_page->study->report);
-    judgement_print(&judgement, doc);
-    doc_print(doc, "<div class=\"also\">");
-    sweep_print_other_harms(&report_page->study->sweep, doc);
-    doc_print(doc, "</div>\n");
+    sweep_print_head(&report_page->study->report, doc);
     notes_print(&report_page->study->own.scenario, NULL, doc);
 }
 

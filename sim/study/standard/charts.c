@@ -94,7 +94,7 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
     struct diagram diagram =
         new_fault_diagram(standard, (struct axis){.label = "wait", .time = true});
     text_add(&diagram.title, "Longest wait of a client");
-    double widest_ms = 1;
+    double widest_ms = 0;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         if (has_lane(row) && !row->outcome.sweep.results.waits.unended)
             widest_ms = fmax(widest_ms, row->outcome.sweep.results.waits.longest.ms);
@@ -104,16 +104,16 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
             continue;
         struct result_time wait = row->outcome.sweep.results.waits.longest;
         enum light light = standard->table.rows[i].light;
-        add_bar(
-            &diagram, standard, row,
-            (struct bar){{.known = wait.known, .number = wait.at_least ? 1.2 * widest_ms : wait.ms},
-                         result_time_text(wait),
-                         light,
-                         meanings[light]});
+        add_bar(&diagram, standard, row,
+                (struct bar){{.known = wait.known,
+                              .number = wait.at_least && widest_ms > 0 ? 1.2 * widest_ms : wait.ms},
+                             result_time_text(wait),
+                             light,
+                             meanings[light]});
     }
-    return draw_chart(
-        canvas, &diagram, WAITS_NAME,
-        "Each bar is the longest wait in any run. One that did not end by itself is not to scale.");
+    return draw_chart(canvas, &diagram, WAITS_NAME,
+                      "Each bar is the longest wait in any run. One that did not end by itself may "
+                      "not be to scale.");
 }
 
 static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t position)

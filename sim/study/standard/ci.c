@@ -9,8 +9,8 @@
 void standard_faults_write_markdown(const struct standard *standard, FILE *out)
 {
     struct doc doc = {.format = DOC_MARKDOWN};
-    struct judgement judgement = standard_faults_judgement(standard);
-    pr_comment_add_headline(&doc, standard->cluster->preset->name, &judgement);
+    pr_comment_add_title(&doc, standard->cluster->preset->name);
+    standard_faults_print_head(standard, &doc);
     standard_faults_print_findings(standard, &doc);
     standard_faults_print_cluster(standard, &doc);
     standard_faults_print_table(standard, &doc);

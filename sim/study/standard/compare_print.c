@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/show/comment.h"
+#include "sim/show/head.h"
 #include "sim/show/json/tree.h"
 #include "sim/study/standard/compare.h"
 #include "sim/study/standard/parts.h"
@@ -196,7 +197,7 @@ static struct strs list_cluster_differences(const struct fault_comparison *all)
     return list;
 }
 
-/* Prints the files of A and B, and the simulated settings in which they differ. */
+/* Prints the files of A and B, and the changes that are not simulated. */
 static void print_changes(const struct fault_comparison *all, struct doc *doc)
 {
     const struct strs changes = list_cluster_differences(all);
@@ -207,14 +208,6 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
                           IF(!changes.count && !passes_unchanged(all),
                              "No setting that raftsim simulates has changed.")),
                 .gap = true);
-    if (doc->format == DOC_MARKDOWN && changes.count) {
-        struct text lines = {0};
-        text_add(&lines, "%s\n", strs_join(changes, "\n"));
-        pr_comment_add_list(doc, "Changed from A to B", &lines);
-        text_close(&lines);
-    } else {
-        print_fault_note(doc, "Changed", strs_join(changes, "; "));
-    }
     print_other_changes(all->others, doc);
     struct strs fixed = {0};
     for (uint32_t i = 0; all->shapes[1] && i < all->shapes[1]->danger_count; i++) {
@@ -290,6 +283,14 @@ static bool is_brief(const struct fault_comparison *all, const struct doc *doc)
 
 void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc)
 {
+    bool has_failed_fault = all->leading && all->gate != VERDICT_PASS;
+    const struct head head = {.judgement = fault_comparison_judgement(all),
+                              .subject = describe_tested_cluster(all->b),
+                              .changes = list_cluster_differences(all),
+                              .changes_title = "Changed from A to B",
+                              .command =
+                                  has_failed_fault ? explain_command(all, all->leading) : NULL};
+    head_print(&head, doc);
     if (all->leading)
         print_fault_note(doc, "Not judged", all->unjudged);
     const struct compared_fault *first = all->faults;
@@ -302,9 +303,6 @@ void fault_comparison_print_findings(const struct fault_comparison *all, struct 
     if (!all->b->doubt.forbids_pass)
         standard_faults_print_doubt(all->b, all->gate == VERDICT_PASS && !deciding_row(all->b),
                                     doc);
-    const struct elector_rules *elector = all->b->rows->scenario.elector;
-    if (elector && !elector->build)
-        print_fault_note(doc, "Elector", elector->name);
     print_changes(all, doc);
     if (!is_brief(all, doc))
         print_fault_note(doc, "Assumed", properties_with_origin(all->b, SPEC_ASSUMED));
@@ -313,17 +311,12 @@ void fault_comparison_print_findings(const struct fault_comparison *all, struct 
 
 void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
 {
-    struct judgement judgement = fault_comparison_judgement(all);
     if (doc->format == DOC_MARKDOWN)
-        pr_comment_add_headline(doc, all->clusters[0]->preset->name, &judgement);
-    else
-        judgement_print(&judgement, doc);
+        pr_comment_add_title(doc, all->clusters[0]->preset->name);
     fault_comparison_print_findings(all, doc);
     if (is_brief(all, doc))
         return;
     fault_comparison_print_table(all, doc);
-    if (all->leading && all->gate != VERDICT_PASS)
-        DOC_COMMAND(doc, explain_command(all, all->leading), .label = "To see why:", .indent = 12);
     if (doc->format == DOC_MARKDOWN) {
         pr_comment_begin_collapsed(doc, "Details");
         print_details(all, doc);

@@ -60,14 +60,12 @@ static bool write_scenario_and_animation(const struct faults_page *page, uint32_
 
 static void add_verdict_and_table(const struct faults_page *page, struct doc *doc)
 {
-    struct judgement judgement = page->comparison ? fault_comparison_judgement(page->comparison)
-                                                  : standard_faults_judgement(page->standard);
-    judgement_print(&judgement, doc);
     if (page->comparison) {
         fault_comparison_print_findings(page->comparison, doc);
         doc_print(doc, "<div class=\"results\">\n");
         fault_comparison_print_table(page->comparison, doc);
     } else {
+        standard_faults_print_head(page->standard, doc);
         standard_faults_print_findings(page->standard, doc);
         doc_print(doc, "<div class=\"results\">\n");
         standard_faults_print_table(page->standard, doc);

@@ -192,23 +192,17 @@ static void print_default_failover_limit(const struct standard *standard, struct
     default_limits_print(limits, doc);
 }
 
-static void print_explain_command(const struct standard_row *row, struct doc *doc)
-{
-    DOC_COMMAND(doc, row->command, .label = "Explain", .indent = LABEL_COLUMNS);
-}
-
 void standard_faults_print_details(const struct standard_row *row, struct doc *doc)
 {
     print_fault_note(doc, standard_row_label(row), JOIN(": ", row->fault.title, row->reason));
     objectives_write(&row->outcome.sweep.objectives, NULL, doc);
     doc_print(doc, "%s", doc->format == DOC_MARKDOWN ? "\n" : "");
-    print_explain_command(row, doc);
+    DOC_COMMAND(doc, row->command, .label = "Explain", .indent = LABEL_COLUMNS);
 }
 
 void standard_faults_print(const struct standard *standard, bool verbose, struct doc *doc)
 {
-    struct judgement judgement = standard_faults_judgement(standard);
-    judgement_print(&judgement, doc);
+    standard_faults_print_head(standard, doc);
     standard_faults_print_findings(standard, doc);
     doc_print(doc, "\n");
     standard_faults_print_cluster(standard, doc);
@@ -216,8 +210,6 @@ void standard_faults_print(const struct standard *standard, bool verbose, struct
     standard_faults_print_table(standard, doc);
     if (verbose && standard_faults_traffic_light(standard) != LIGHT_RED)
         print_default_failover_limit(standard, doc);
-    if (!verbose && deciding_row(standard))
-        print_explain_command(deciding_row(standard), doc);
     for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         if (!verbose || !is_tested(row))
             continue;

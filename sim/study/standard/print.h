@@ -9,6 +9,8 @@
 /* ---- verdict.c ---- */
 
 struct judgement standard_faults_judgement(const struct standard *standard);
+/* The head has the same sentences as the judgement, but begins with the fault that decided. */
+void standard_faults_print_head(const struct standard *standard, struct doc *doc);
 struct judgement judge_incomplete_test(bool crashed);
 /* The fault must have been tested. */
 const char *standard_row_label(const struct standard_row *row);
@@ -18,6 +20,8 @@ const struct standard_row *deciding_row(const struct standard *standard);
 const char *describe_cluster_caveat(const struct standard *standard);
 /* Returns sentences on the most serious finding other than the system's weaknesses, or "". */
 const char *describe_own_finding(const struct standard *standard);
+/* Returns "etcd-3.6 with 3 voters". */
+const char *describe_tested_cluster(const struct standard *standard);
 enum light standard_faults_traffic_light(const struct standard *standard);
 
 /* ---- the rest of the report ---- */

@@ -3,6 +3,7 @@
 
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
+#include "sim/show/head.h"
 #include "sim/show/objectives.h"
 #include "sim/study/standard/parts.h"
 #include "sim/study/standard/print.h"
@@ -61,16 +62,15 @@ static const char *describe_system_weakness(const struct standard *standard)
     const char *own = standard->cluster->preset->elector;
     uint32_t weak = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
     return IF(weak && (!row || row->verdict == STANDARD_WEAKNESS),
-              "Like a default cluster%s, it has a weakness under %s.%s",
+              "Like a default cluster%s, it has a weakness under %s.",
               IF(tested && own && strcmp(tested->name, own) != 0, ", with the elector %s", own),
-              str_counted(weak, "fault"),
-              IF(row, " %s: %s", str_capital(row->fault.title), row->reason));
+              str_counted(weak, "fault"));
 }
 
 const char *describe_cluster_caveat(const struct standard *standard)
 {
     if (*standard->doubt.reason)
-        return SENTENCES("That may not be your cluster.", standard->doubt.reason);
+        return SENTENCES("This may not be your cluster.", standard->doubt.reason);
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         if (*describe_row_caveat(row))
             return str("%s: %s.", str_capital(row->fault.title), describe_row_caveat(row));
@@ -83,12 +83,16 @@ enum light standard_faults_traffic_light(const struct standard *standard)
                     deciding_row(standard) || *describe_cluster_caveat(standard));
 }
 
+static const char *describe_row(const struct standard_row *row)
+{
+    return str("%s: %s", str_capital(row->fault.title), row->reason);
+}
+
 const char *describe_own_finding(const struct standard *standard)
 {
     const struct standard_row *row = deciding_row(standard);
-    return row && row->verdict < STANDARD_WEAKNESS
-               ? str("%s: %s", str_capital(row->fault.title), row->reason)
-               : describe_cluster_caveat(standard);
+    return row && row->verdict < STANDARD_WEAKNESS ? describe_row(row)
+                                                   : describe_cluster_caveat(standard);
 }
 
 /* Returns a phrase such as "3 voters", or "3 assumed voters" if `origin` says so. */
@@ -113,6 +117,15 @@ static const char *describe_cluster_size(const struct cluster_spec *cluster)
                IF(cluster->combined, "%s", placement));
 }
 
+const char *describe_tested_cluster(const struct standard *standard)
+{
+    const char *code = describe_tested_code(standard);
+    const struct elector_rules *elector = standard->rows->scenario.elector;
+    const char *system =
+        str("%s%s", standard->cluster->preset->name, IF(elector, " (elector %s)", elector->name));
+    return str("%s with %s", *code ? code : system, describe_cluster_size(standard->cluster));
+}
+
 static const char *describe_counts_of_faults(const struct standard *standard)
 {
     uint32_t tested = count_tested_faults(standard), left_out = 0;
@@ -121,17 +134,13 @@ static const char *describe_counts_of_faults(const struct standard *standard)
     uint32_t weak = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         left_out += !is_tested(row) && !row->fault.why_not;
-    const char *code = describe_tested_code(standard);
     const char *fared = failed      ? str("failed under %u of", failed)
                         : undecided ? str("is undecided under %u of", undecided)
                         : weak      ? "has no failure of its own under"
                         : left_out  ? "survived"
                                     : "survived all";
-    const struct elector_rules *elector = standard->rows->scenario.elector;
-    const char *system =
-        str("%s%s", standard->cluster->preset->name, IF(elector, " (elector %s)", elector->name));
-    return str("%s with %s %s %s%s.", *code ? code : system,
-               describe_cluster_size(standard->cluster), fared, str_counted(tested, "fault"),
+    return str("%s %s %s%s.", describe_tested_cluster(standard), fared,
+               str_counted(tested, "fault"),
                IF(left_out, "; %u more %s not tested", left_out, left_out == 1 ? "was" : "were"));
 }
 
@@ -144,8 +153,10 @@ struct judgement judge_incomplete_test(bool crashed)
 
 struct judgement standard_faults_judgement(const struct standard *standard)
 {
+    const struct standard_row *row = deciding_row(standard);
     const char *finding =
-        SENTENCES(describe_own_finding(standard), describe_system_weakness(standard));
+        SENTENCES(describe_own_finding(standard), describe_system_weakness(standard),
+                  row && row->verdict == STANDARD_WEAKNESS ? describe_row(row) : "");
     if (interrupt_signal() || standard_faults_crashed(standard)) {
         const struct judgement stopped = judge_incomplete_test(standard_faults_crashed(standard));
         return judgement_of(stopped.word, SENTENCES(stopped.reason, finding));
@@ -158,4 +169,21 @@ struct judgement standard_faults_judgement(const struct standard *standard)
         strs_add(&met, objective_name_text(&objectives->items[i]));
     return judgement_of(word, SENTENCES(describe_counts_of_faults(standard), finding,
                                         IF(met.count, "It met %s.", strs_join(met, ", "))));
+}
+
+void standard_faults_print_head(const struct standard *standard, struct doc *doc)
+{
+    const struct standard_row *row = deciding_row(standard);
+    struct head head = {.judgement = standard_faults_judgement(standard),
+                        .command = row ? row->command : NULL};
+    const char *finding = row ? describe_row(row) : describe_cluster_caveat(standard);
+    if (*finding && !interrupt_signal() && !standard_faults_crashed(standard)) {
+        head.judgement.reason = finding;
+        head.subject = describe_counts_of_faults(standard);
+        head.findings = STRS(describe_system_weakness(standard), describe_own_finding(standard));
+    }
+    if (doc->format == DOC_HTML && standard->cluster->file) /* the page lists them far below */
+        head.subject =
+            SENTENCES(head.subject, str("Settings from %s.", standard->cluster->settings_summary));
+    head_print(&head, doc);
 }

@@ -108,9 +108,7 @@ static char *describe_failure(const struct suite *suite, const struct suite_case
     if (verdict <= VERDICT_LIVENESS) {
         print_failed_run(suite, one, &doc);
     } else {
-        if (one->baseline->why)
-            doc_print(&doc, "    %s\n", one->baseline->why);
-        baseline_write_changes(one->baseline, &doc);
+        baseline_write_changes(one->baseline, baseline_reason(one->baseline), &doc);
         const char *save = suite_command(suite, one, "baseline save");
         suite_command_line("again", suite_command(suite, one, "baseline check"), &doc);
         suite_command_line("accept", str("%s%s", save, baseline_save_flags(one->baseline)), &doc);

@@ -65,7 +65,7 @@ struct suite_failure {
     enum suite_source source;
     char *key;    /* the rule, harm, check, timeline entry or metric that failed */
     char *reason; /* for the verdict; NULL if the kind and the key say it all */
-    /* The failure's description and a replay command. For a group of runs, it describes
+    /* What `reason` does not say, and a replay command. For a group of runs, it describes
      * `seed`. */
     char *detail;
     uint32_t line; /* the relevant line of the scenario's file, or 0 */
@@ -133,6 +133,8 @@ struct suite_case {
      * consequence of a more serious harm. `outweighed` holds the harms that normally rank above
      * long-outage, but rank below it here because the outage cost more time. */
     uint32_t harms, unexpected, outweighed;
+    /* The harms that the verdict of the scenario's own seed names, or whose figure it gives. */
+    uint32_t stated, restated;
     bool excused; /* some run has a harm in account.excused */
     struct suite_harm harm[HARM_COUNT];
     /* A warning about a node of the user's Raft library that never sends, replies or campaigns, or

@@ -3,12 +3,17 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "sim/base/interrupt.h"
 #include "sim/show/gnuplot/web.h"
+#include "sim/show/plot/plot.h"
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/compare/figures.h"
+#include "sim/study/suite/judgement.h"
+#include "sim/study/suite/parts.h"
 #include "sim/study/suite/words.h"
 
 #define FILE_NAME "baseline-%u"
+#define TIMELINE_NAME "worst-run"
 
 enum { BARS, CURVES, KINDS };
 /* More charts would bury the table of results. */
@@ -52,30 +57,78 @@ void suite_charts_free(struct suite_charts *charts)
     free(charts);
 }
 
+bool suite_find_worst_seed(const struct suite_case *one, uint64_t *seed)
+{
+    if (one->swarm || one->kind <= SUITE_FAULT || one->kind > SUITE_AMBER)
+        return false;
+    if (one->failure_count && one->failures[0].seed != UINT64_MAX)
+        *seed = one->failures[0].seed;
+    else if (one->unexpected)
+        *seed = one->harm[harms_most_serious(one->unexpected, one->outweighed)].seed;
+    else
+        return false;
+    return true;
+}
+
+/* Draws a run of the case that decided the suite's verdict, if one shows its problem. */
+static enum drawn draw_timeline(const struct suite *suite, const char *folder, struct doc *page,
+                                struct error *error)
+{
+    const struct suite_case *one = suite_deciding_case(suite);
+    uint64_t seed;
+    if (!one || !suite_find_worst_seed(one, &seed) || interrupt_signal())
+        return DRAWN;
+    struct run *run = run_new();
+    struct strip *strip = strip_new();
+    run_execute(run, &one->scenario, seed,
+                &(struct run_options){.subscribe = strip_open, .context = strip});
+    struct report report = suite_report(suite, run, NULL);
+    report.strip = strip;
+    report.brief = true;
+    enum drawn drawn = plot_draw(&report, folder, TIMELINE_NAME, error);
+    web_figure(page, &(struct web_figure){folder, TIMELINE_NAME, "The roles of the nodes over time",
+                                          "A run that shows the verdict's problem."});
+    strip_free(strip);
+    run_free(run);
+    return drawn;
+}
+
+/* Without a sweep, the results are of one seed, and could contradict a baseline's verdict. */
+static void add_tiles(const struct suite_case *one, struct doc *page)
+{
+    if (one->over && one->results.runs && (one->seeds || !one->has_baseline))
+        web_result_tiles(page, &one->results);
+}
+
 bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc *page,
                        struct error *error)
 {
     uint32_t count = 0;
     enum drawn drawn = DRAWN;
+    if (suite->count == 1)
+        add_tiles(suite->cases, page);
+    doc_print(page, "<div class=\"figures\">\n");
     for (size_t i = 0;
          i < (size_t)suite->count * KINDS && count < CHARTS_MAX && drawn != DRAWN_FAILED; i++) {
         const struct suite_charts *charts = suite->sorted[i / KINDS]->charts;
         if (!charts || !charts->diagrams[i % KINDS].count)
             continue;
         const struct diagram *diagram = &charts->diagrams[i % KINDS];
-        doc_print(page, "%s", count ? "" : "<div class=\"figures\">\n");
         const char *name = str(FILE_NAME, ++count);
         drawn = diagram_draw(diagram, folder, name, error);
         web_figure(page, &(struct web_figure){folder, name, text_of(&diagram->title),
                                               "The same seeds in the baseline and now."});
     }
-    doc_print(page, "%s", count ? "</div>\n" : "");
+    if (suite->count == 1 && drawn != DRAWN_FAILED) /* many cases open with their table */
+        drawn = (enum drawn)max_u64(drawn, draw_timeline(suite, folder, page, error));
+    doc_print(page, "</div>\n");
     DOC_SAY(page, IF(drawn > DRAWN_NO_PNG, "The charts are missing: they need gnuplot."));
     return drawn != DRAWN_FAILED;
 }
 
 void suite_charts_declare(struct out_folder *folder)
 {
+    draw_file_names(&folder->declared, TIMELINE_NAME);
     for (uint32_t i = 1; i <= CHARTS_MAX; i++)
         draw_file_names(&folder->declared, str(FILE_NAME, i));
 }

@@ -8,9 +8,13 @@
 /* Builds the charts of a case's baseline check. They outlive the check and its runs. */
 struct suite_charts *suite_charts_new(const struct suite_case *one);
 void suite_charts_free(struct suite_charts *charts);
-/* Draws the charts of the most serious cases into the folder, and adds them to the page. */
+/* Adds the charts of failed baselines to the page. A single case also gets its three results and a
+ * timeline. Returns false and sets `error` if drawing failed. */
 bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc *page,
                        struct error *error);
 void suite_charts_declare(struct out_folder *folder);
+/* Finds the seed of the run to draw. Returns false if no single run shows the problem, or if
+ * repeating the run would crash this process. */
+bool suite_find_worst_seed(const struct suite_case *one, uint64_t *seed);
 
 #endif

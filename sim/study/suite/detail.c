@@ -50,17 +50,18 @@ void suite_write_finding(const struct expectation_result *finding, struct doc *d
     doc_print(doc, "    %s", finding->expectation->text);
     doc_item(doc, 8, 3, outcome);
     doc_print(doc, "\n");
-    suggest_objectives_if_no_failover(finding, 1, doc);
 }
 
 /* A schedule of the swarm has no file to point to. */
 static void write_missed(const struct suite_case *one, const struct expectation_result *finding,
-                         struct doc *doc)
+                         bool is_reason, struct doc *doc)
 {
     if (!one->swarm)
         doc_print(doc, "    %s  $.expect\n",
                   suite_place(&one->scenario, &finding->expectation->place));
-    suite_write_finding(finding, doc);
+    if (!is_reason)
+        suite_write_finding(finding, doc);
+    suggest_objectives_if_no_failover(finding, 1, doc);
 }
 
 /* The slowest of the episodes that the metric is about. */
@@ -114,7 +115,7 @@ static void write_all_missed(const struct suite_case *one, const struct page *pa
     uint32_t shown = 0;
     for (uint32_t i = 0; i < run->finding_count && shown < MISSED_SHOWN; i++)
         if (is_missed(&run->findings[i])) {
-            write_missed(one, &run->findings[i], page->doc);
+            write_missed(one, &run->findings[i], !first, page->doc);
             first = first ? first : &run->findings[i];
             shown++;
         }
@@ -126,18 +127,6 @@ static void write_all_missed(const struct suite_case *one, const struct page *pa
 
 /* ---- a harm under "strict" ---- */
 
-/* Prints each clause of the run's account on its own line. */
-static void write_account(const struct page *page)
-{
-    struct text account = {0};
-    account_text(page->report->run, &account);
-    doc_print(page->doc, "    On seed %" PRIu64 ":\n", page->report->run->seed);
-    for (const char *at = str_take(&account), *end; *at; at = *end ? end + 2 : end) {
-        end = strstr(at, "; ") ? strstr(at, "; ") : strchr(at, '\0');
-        DOC_SAY(page->doc, str("%.*s", (int)(end - at), at), .label = "    -", .indent = 6);
-    }
-}
-
 static void write_harms(const struct page *page)
 {
     const struct account *account = &page->report->run->account;
@@ -145,7 +134,6 @@ static void write_harms(const struct page *page)
     struct strs names = {0};
     for (uint32_t left = unexpected & ~harms_implied(unexpected); left;)
         strs_add(&names, harm_at(harms_pop_most_serious(&left, account->outweighed))->name);
-    write_account(page);
     DOC_SAY(page->doc,
             str("If that is intended, add \"%s\" to the scenario's \"expected_harms\".",
                 strs_join(names, "\", \"")),
@@ -181,13 +169,11 @@ static const char *describe_roles(const struct page *page)
 static void write_undecided(const struct page *page)
 {
     const struct run *run = page->report->run;
-    const char *why = run->why;
     if (run->end == RUN_MISSED_TARGET) {
         const struct place *place = &run->scenario->items[run->cluster->missed_item - 1].place;
         doc_print(page->doc, "    %s\n", suite_place(run->scenario, place));
-        why = str("%s. %s", why, describe_roles(page));
+        DOC_SAY(page->doc, describe_roles(page), .indent = 4);
     }
-    DOC_SAY(page->doc, why, .indent = 4);
 }
 
 /* ---- the commands ---- */
@@ -244,11 +230,7 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
         write_undecided(&page);
         break;
     case VERDICT_LIVENESS:
-        DOC_SAY(doc, run_liveness(run), .indent = 4);
-        break;
     case VERDICT_NONDETERMINISTIC:
-        DOC_SAY(doc, run->why, .indent = 4);
-        break;
     case VERDICT_PASS:
     case VERDICT_COUNT:
         break;

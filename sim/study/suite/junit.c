@@ -4,6 +4,7 @@
 
 #include "sim/base/embedded.h"
 #include "sim/base/paths.h"
+#include "sim/study/suite/head.h"
 #include "sim/study/suite/judgement.h"
 #include "sim/study/suite/words.h"
 

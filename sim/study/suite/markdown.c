@@ -4,11 +4,8 @@
 
 #include <string.h>
 
-#include "sim/base/json.h"
-#include "sim/scenario/edits.h"
-#include "sim/scenario/settings.h"
 #include "sim/show/comment.h"
-#include "sim/study/baseline/baseline.h"
+#include "sim/study/suite/head.h"
 #include "sim/study/suite/page.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/words.h"
@@ -54,102 +51,34 @@ static void add_table(const struct overview *overview, struct doc *doc)
         doc_print(doc, "\nThe page has no room for %zu more results.\n", table->count - shown);
 }
 
-static void add_harms(const struct suite *suite, struct doc *doc)
+/* The objectives that are met come last, so that they are folded first. */
+static void add_objectives(const struct suite *suite, struct doc *doc)
 {
     struct strs lines = {0};
-    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        uint32_t count = suite_count_harm(suite, id);
-        strs_add(&lines, IF(count, "- %s: %s", harm_at(id)->title, str_counted(count, "scenario")));
-    }
-    if (lines.count)
-        doc_print(doc, "\n%s\n", strs_join(lines, "\n"));
-}
-
-/* Reads the scenario as its baseline has it, or else as its file has it without the flags. */
-static bool read_earlier(const struct suite *suite, const struct suite_case *one,
-                         struct scenario *earlier)
-{
-    const char *file = one->scenario.file;
-    struct error ignored;
-    if (!one->has_baseline)
-        return settings_change_runs(suite->settings) && path_is_regular(file) &&
-               variant_read(earlier, file, NULL, NULL, &ignored);
-    struct baseline baseline = {0};
-    bool read = baseline_open(&baseline, baseline_path(file), &ignored) && baseline.text &&
-                variant_read(earlier, file, baseline.text, NULL, &ignored);
-    baseline_close(&baseline);
-    return read;
-}
-
-/* `edits` maps each line to the names of the scenarios that have it. */
-static void collect_edits(const struct suite *suite, const struct suite_case *one, cJSON *edits)
-{
-    struct scenario earlier = {0};
-    struct text lines = {0};
-    if (read_earlier(suite, one, &earlier))
-        describe_scenario_changes(&earlier, &one->scenario, suite->settings, &lines);
-    for (char *line = lines.data, *end; line && (end = strchr(line, '\n')); line = end + 1) {
-        *end = 0;
-        if (!json_member(edits, line))
-            cJSON_AddArrayToObject(edits, line);
-        cJSON_AddItemToArray(json_member(edits, line), cJSON_CreateString(suite_name(one)));
-    }
-    text_close(&lines);
-    scenario_close(&earlier);
-}
-
-static void add_edits(const struct suite *suite, bool of_baselines, struct doc *doc)
-{
-    cJSON *edits = cJSON_CreateObject();
-    struct text lines = {0};
-    for (uint32_t i = 0; i < suite->count; i++) {
-        const struct suite_case *one = &suite->cases[i];
-        if (!one->refusal && !one->swarm && one->has_baseline == of_baselines)
-            collect_edits(suite, one, edits);
-    }
-    for (const cJSON *edit = edits->child; edit; edit = edit->next) {
-        uint32_t count = (uint32_t)cJSON_GetArraySize(edit);
-        const char *where = count == 1 ? edit->child->valuestring : str_counted(count, "scenario");
-        text_add(&lines, "%s%s\n", edit->string, IF(count < suite->count, " (in %s)", where));
-    }
-    pr_comment_add_list(doc, of_baselines ? "Changed since the baseline" : "Changed by flags",
-                        &lines);
-    text_close(&lines);
-    cJSON_Delete(edits);
-}
-
-/* The objectives that are met come last, so that they are folded first. */
-static void add_objectives(const struct overview *overview, struct doc *doc)
-{
-    struct text lines = {0}, met = {0};
-    for (uint32_t i = 0; i < overview->suite->count; i++) {
-        const struct suite_case *one = overview->suite->sorted[i];
-        for (uint32_t k = 0; k < one->objectives.count; k++) {
-            const struct objective_answer *answer = &one->objectives.items[k];
-            struct text *list =
-                answer->state == OBJECTIVE_MET && !answer->caution && !answer->too_close ? &met
-                                                                                         : &lines;
-            text_add(list, "%s: ", suite_name(one));
-            pr_comment_add_objective(answer, NULL, list);
+    for (int met = 0; met < 2; met++)
+        for (uint32_t i = 0; i < suite->count; i++) {
+            const struct suite_case *one = suite->sorted[i];
+            for (uint32_t k = 0; k < one->objectives.count; k++) {
+                const struct objective_answer *answer = &one->objectives.items[k];
+                if ((objective_result_colour(answer) == PAINT_GOOD) == met)
+                    strs_add(&lines,
+                             str("%s: %s: %s, %s%s", suite_name(one), objective_name_text(answer),
+                                 objective_answer_word(answer), objective_value_text(answer),
+                                 objective_notes_text(answer)));
+            }
         }
-    }
-    text_add(&lines, "%s", text_of(&met));
-    pr_comment_add_list(doc, "Objectives", &lines);
-    text_close(&lines);
-    text_close(&met);
+    pr_comment_add_list(doc, "Objectives", lines);
 }
 
 void suite_markdown(const struct overview *overview, const struct suite_end *end, FILE *out)
 {
     const struct suite *suite = overview->suite;
     struct doc doc = {.format = DOC_MARKDOWN};
-    doc_print(&doc, "## raftsim: test\n\n");
-    judgement_print(&overview->judgement, &doc);
-    add_harms(suite, &doc);
+    pr_comment_add_title(&doc, "test");
+    suite_print_head(suite, overview->judgement, &doc);
     suite_print_notes(suite, &doc);
-    add_edits(suite, true, &doc);
-    add_edits(suite, false, &doc);
-    add_objectives(overview, &doc);
+    if (suite->count > 1)
+        add_objectives(suite, &doc);
     add_table(overview, &doc);
     DOC_SAY(&doc,
             SENTENCES(str("%s in %s, raftsim " RAFTSIM_VERSION ".",

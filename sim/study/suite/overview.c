@@ -10,6 +10,7 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 #include "sim/study/suite/charts.h"
+#include "sim/study/suite/head.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/words.h"
 
@@ -158,21 +159,6 @@ cJSON *overview_to_json(const struct overview *overview)
 
 /* ---- the page ---- */
 
-/* Finds the seed of the run to draw. Returns false if no single run shows the problem, or if
- * repeating the run would crash this process. */
-static bool find_worst_seed(const struct suite_case *one, uint64_t *seed)
-{
-    if (one->swarm || one->kind <= SUITE_FAULT || one->kind > SUITE_AMBER)
-        return false;
-    if (one->failure_count && one->failures[0].seed != UINT64_MAX)
-        *seed = one->failures[0].seed;
-    else if (one->unexpected)
-        *seed = one->harm[harms_most_serious(one->unexpected, one->outweighed)].seed;
-    else
-        return false;
-    return true;
-}
-
 /* Draws the worst run of each scenario that failed or had a harm, and links it from the table.
  * File names begin with the table row's number, because scenario names need not be unique. */
 static bool write_pictures(struct overview *overview, const char *folder, struct error *error)
@@ -185,7 +171,7 @@ static bool write_pictures(struct overview *overview, const char *folder, struct
         const struct suite_case *one = suite->sorted[i];
         struct picture_plan plan = {&one->scenario, .program = suite->program,
                                     .settings = suite->settings, .folder = runs};
-        if (!find_worst_seed(one, &plan.seed))
+        if (!suite_find_worst_seed(one, &plan.seed))
             continue;
         struct text file = {0};
         struct str_scope scope = str_scope_begin();
@@ -224,10 +210,9 @@ static bool write_page(struct overview *overview, const char *folder, struct err
     struct doc doc = {.format = DOC_HTML};
     if (!write_pictures(overview, folder, error))
         return false;
-    judgement_print(&overview->judgement, &doc);
-    DOC_SAY(&doc, SENTENCES(str("%s.", str_counted(suite->ended, "run")), overview_caveats(suite)));
+    suite_print_head(suite, overview->judgement, &doc);
     bool drawn = suite_charts_draw(suite, folder, &doc, error);
-    suite_objectives_table(suite, &doc);
+    DOC_SAY(&doc, overview_caveats(suite));
     suite_default_limits(suite, &doc);
     suite_print_notes(suite, &doc);
     bool has_links = false;
@@ -238,6 +223,8 @@ static bool write_page(struct overview *overview, const char *folder, struct err
     table_print(&overview->table, 0, overview->table.count, &doc);
     table_legend(&overview->table, &doc);
     web_table_links(&doc);
+    if (suite->count > 1)
+        suite_objectives_table(suite, &doc);
     add_failure_details(overview, &doc);
     const struct web_page page = {str("%s/index.html", folder), "test", "Regression run",
                                   "raftsim " RAFTSIM_VERSION};

@@ -4,16 +4,14 @@
 
 #include "sim/scenario/settings.h"
 #include "sim/show/grid.h"
+#include "sim/study/suite/head.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/suite/words.h"
 
 void suite_page_verdict(const struct overview *overview, FILE *out)
 {
-    const struct suite_case *deciding = suite_deciding_case(overview->suite);
     struct doc doc = doc_terminal();
-    judgement_print(&overview->judgement, &doc);
-    if (deciding && !deciding->refusal && overview->suite->count > 1)
-        suite_command_line("again", suite_replay_command(overview->suite, deciding), &doc);
+    suite_print_head(overview->suite, overview->judgement, &doc);
     doc_write(&doc, out);
 }
 
@@ -23,14 +21,14 @@ static void print_skipped(const struct suite_case *one, struct doc *doc)
             .label = "skipped", .indent = strlen("skipped  "));
 }
 
-/* The verdict of a suite with one case already is that case's verdict. */
+/* A suite with one case has already printed that case's head. */
 static void print_case(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
     struct str_scope scope = str_scope_begin();
-    struct judgement judgement = suite_case_judgement(suite, one);
+    const struct head head = suite_case_head(suite, one, doc->format);
     if (suite->count > 1)
-        judgement_print(&judgement, doc);
-    doc_print(doc, "%s", suite_detail(suite, one));
+        head_print(&head, doc);
+    doc_print(doc, "%s", suite_case_body(suite, one));
     str_scope_end(scope);
 }
 
@@ -38,7 +36,8 @@ static bool needs_look(const struct suite *suite, const struct suite_case *one)
 {
     if (one->kind == SUITE_SKIPPED)
         return one->unsuited || (!one->deselected && !settings_have_backend(suite->settings));
-    return one->kind < SUITE_AS_EXPECTED || suite_scenario_with_notes(one) || one->objectives.count;
+    return one->kind < SUITE_AS_EXPECTED || suite_scenario_with_notes(one) ||
+           one->objectives.count || suite_case_improved(one);
 }
 
 void suite_page_cases(const struct overview *overview, bool verbose, FILE *out)
@@ -120,7 +119,8 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
     struct doc doc = doc_terminal();
     print_harms(suite, &doc);
     doc_print(&doc, "\n");
-    print_losses(suite, &doc);
+    if (suite->count > 1)
+        print_losses(suite, &doc);
     print_accepted(suite, &doc);
     DOC_SAY(&doc, SENTENCES(suite_describe_ignored(suite), suite_describe_scope(suite)));
     if (end->verbose)

@@ -17,9 +17,10 @@ struct suite_result {
     bool own;   /* it was of the scenario's own seed */
     bool loses; /* committed data */
     uint32_t key_size, reason_size, detail_size, line;
-    uint32_t harms, unexpected, outweighed; /* of the own seed, as in struct suite_case */
-    bool excused;                           /* the same */
-    struct silent_node silence;             /* the same */
+    uint32_t harms, unexpected, outweighed, stated,
+        restated;               /* of the own seed, as in struct suite_case */
+    bool excused;               /* the same */
+    struct silent_node silence; /* the same */
     struct suite_refusals changes;
     uint64_t work_ns;
     /* The accepted rules that broke. Their names are constants, which a forked worker shares with

@@ -257,6 +257,8 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
     for (size_t i = 0; i < SUITE_ACCEPTED_MAX && head.accepted[i]; i++)
         add_accepted(running->suite, head.accepted[i], job);
     one->unexpected |= head.unexpected;
+    one->stated |= head.stated;
+    one->restated |= head.restated;
     one->changes.refused |= head.changes.refused;
     one->changes.accepted |= head.changes.accepted;
     one->changes.has_other_problem |= head.changes.has_other_problem;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/str.h"
+#include "sim/show/objectives.h"
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/suite/parts.h"
 #include "sim/study/sweep/page.h"
@@ -69,29 +70,28 @@ static void write_blame(const struct suite *suite, const struct suite_case *one,
 
 /* ---- one bound ---- */
 
-/* " [1643, 1711]": 95 % of a quantile that has enough samples. */
-static struct expectation_result with_interval(const struct sweep *sweep,
-                                               struct expectation_result finding)
+/* Prints the interval of a quantile that has enough samples. */
+static void write_interval(const struct sweep *sweep, const struct expectation *check,
+                           struct doc *doc)
 {
     static const char *const names[QUANTILES] = {"p50", "p90", "p99", "p999"};
-    const struct expectation *check = finding.expectation;
     const struct summary *summary = sweep_find(sweep, check->metric);
-    size_t at = strlen(finding.got_text);
     for (size_t i = 0; summary && check->statistic && !check->window && i < QUANTILES; i++) {
         const struct estimate estimate = sweep_quantile(summary, i);
         if (strcmp(names[i], check->statistic) == 0 && estimate.bounded)
-            snprintf(finding.got_text + at, sizeof finding.got_text - at, " [%s, %s]",
-                     str_number(estimate.low, 1), str_number(estimate.high, 1));
+            doc_print(doc, "    The 95 %% interval is [%s, %s]%s.\n", str_number(estimate.low, 1),
+                      str_number(estimate.high, 1), IF(check->bounds[0].time, " ms"));
     }
-    return finding;
 }
 
-static void write_check(const struct suite_case *one, struct expectation_result finding,
-                        struct doc *doc)
+static void write_check(const struct suite_case *one, const struct expectation_result *finding,
+                        bool is_reason, struct doc *doc)
 {
     doc_print(doc, "    %s  $.sweep.expect\n",
-              suite_place(&one->scenario, &finding.expectation->place));
-    suite_write_finding(&finding, doc);
+              suite_place(&one->scenario, &finding->expectation->place));
+    if (!is_reason)
+        suite_write_finding(finding, doc);
+    suggest_objectives_if_no_failover(finding, 1, doc);
 }
 
 /* Records a failed or undecided check. Its details are taken from `doc`. */
@@ -126,7 +126,8 @@ static void add_missed(const struct suite *suite, struct suite_case *one, const 
             continue;
         const struct blame *blame = blames_find(&sweep->blames, findings[i].bound);
         first = first ? first : &findings[i];
-        write_check(one, with_interval(sweep, findings[i]), &doc);
+        write_check(one, &findings[i], missed == 1, &doc);
+        write_interval(sweep, findings[i].expectation, &doc);
         if (blame)
             write_blame(suite, one, sweep, blame, &doc);
         if (blame && worst_seed == UINT64_MAX)
@@ -170,7 +171,6 @@ static void add_unjudged(const struct suite *suite, struct suite_case *one,
     struct doc doc = {.columns = COLUMNS_USUAL};
     failure->seed = sweep->groups[0].seed;
     failure->reason = copy_text(sweep->groups[0].detail);
-    DOC_SAY(&doc, sweep->groups[0].detail, .indent = 4);
     suite_command_line("again", suite_seed_command(suite, one, failure->seed), &doc);
     failure->detail = doc_take(&doc);
 }
@@ -179,7 +179,7 @@ static void add_doubt(const struct suite *suite, struct suite_case *one,
                       const struct expectation_result *finding)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
-    write_check(one, *finding, &doc);
+    write_check(one, finding, true, &doc);
     add_check(suite, one, finding, &doc);
 }
 

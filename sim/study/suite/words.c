@@ -219,34 +219,17 @@ static const char *heading_of(const struct suite_case *one, const struct suite_f
                failed_seeds(one, failure));
 }
 
-/* Harms that one seed shows share its command. */
-static void write_replays(const struct suite *suite, const struct suite_case *one, struct doc *doc)
+/* The head has the command for the most serious harm. A failure has commands of its own. */
+static void write_other_replays(const struct suite *suite, const struct suite_case *one,
+                                struct doc *doc)
 {
-    for (uint32_t left = one->harms; left;) {
-        const struct suite_harm *harm = &one->harm[harms_pop_most_serious(&left, one->outweighed)];
-        DOC_SAY(doc, harm->words, .indent = 4);
-        if (!left || one->harm[harms_most_serious(left, one->outweighed)].seed != harm->seed)
-            suite_command_line("again", suite_seed_command(suite, one, harm->seed), doc);
+    const char *printed = suite_replay_command(suite, one);
+    for (uint32_t left = one->failure_count ? 0 : one->harms; left;) {
+        enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
+        const char *command = suite_seed_command(suite, one, one->harm[id].seed);
+        if (strcmp(command, printed) != 0)
+            suite_command_line(harm_at(id)->name, command, doc);
     }
-}
-
-/* Leaves out a violation that the verdict names. */
-static void write_harm_list(const struct suite_case *one, struct doc *doc)
-{
-    const char *label = "    harms";
-    uint32_t named = one->kind == SUITE_SAFETY || one->kind == SUITE_LIBRARY ? HARM_BIT(safety) : 0;
-    for (uint32_t left = one->harms & ~named; left; label = "")
-        DOC_SAY(doc, one->harm[harms_pop_most_serious(&left, one->outweighed)].words,
-                .label = label, .indent = 11);
-}
-
-/* A failure has commands of its own. That of a single strict run also names its harms. */
-static void write_harms(const struct suite *suite, const struct suite_case *one, struct doc *doc)
-{
-    if (one->failure_count == 0)
-        write_replays(suite, one, doc);
-    else if (one->kind != SUITE_HARM || one->seeds > 0)
-        write_harm_list(one, doc);
 }
 
 /* Names the first failing seeds, which no other command lists. The printed commands replay the
@@ -282,6 +265,7 @@ void suite_print_notes(const struct suite *suite, struct doc *doc)
         notes_print(suite_scenario_with_notes(&suite->cases[i]), suite_name(&suite->cases[i]), doc);
 }
 
+/* The reason of the first failure is the verdict. */
 static void write_failures(const struct suite_case *one, struct doc *doc)
 {
     uint32_t runs = 0, shown = one->swarm ? SWARM_FAILURES_SHOWN : FAILURES_SHOWN;
@@ -289,7 +273,10 @@ static void write_failures(const struct suite_case *one, struct doc *doc)
         const struct suite_failure *failure = &one->failures[i];
         if (failure->source == SUITE_OF_RUNS && runs++ >= shown)
             continue;
-        doc_print(doc, "%s%s", IF(i, "    %s:\n", heading_of(one, failure)), failure->detail);
+        doc_print(doc, "%s", IF(i, "    %s:\n", heading_of(one, failure)));
+        if (i)
+            DOC_SAY(doc, failure->reason, .indent = 4);
+        doc_print(doc, "%s", failure->detail);
         if (one->swarm && failure->runs > 1)
             write_schedules(failure, doc);
     }
@@ -297,16 +284,15 @@ static void write_failures(const struct suite_case *one, struct doc *doc)
         doc_print(doc, "    and %s of failure\n", str_counted(runs - shown, "other kind"));
 }
 
-const char *suite_detail(const struct suite *suite, const struct suite_case *one)
+const char *suite_case_body(const struct suite *suite, const struct suite_case *one)
 {
     struct str_scope scope = str_scope_begin();
     struct doc doc = doc_terminal();
-    objectives_write(&one->objectives, " ", &doc);
     notes_print(suite_scenario_with_notes(one), NULL, &doc);
     if (one->left_out)
         DOC_SAY(&doc, one->refusal, .indent = 4);
     doc.columns = COLUMNS_USUAL; /* as wide as the failures, which workers have laid out */
-    write_harms(suite, one, &doc);
+    write_other_replays(suite, one, &doc);
     DOC_SAY(&doc, one->veto, .indent = 4);
     DOC_SAY(&doc, one->upgrade, .indent = 4);
     for (const char *line = one->errors; line && *line; line += strcspn(line, "\n") + 1)

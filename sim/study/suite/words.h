@@ -18,9 +18,8 @@ const struct scenario *suite_scenario_with_notes(const struct suite_case *one);
 const char *suite_describe_harms(const struct suite_case *one);
 /* Returns the name of the rule, harm, check, timeline entry or metric that failed, or "". */
 const char *suite_failure_key(const struct suite_case *one);
-/* Returns a test case's details, such as its notes, harms and failures, as lines indented by 4
- * spaces. */
-const char *suite_detail(const struct suite *suite, const struct suite_case *one);
+/* Returns the lines below the head of a case: notes, failures and their commands. */
+const char *suite_case_body(const struct suite *suite, const struct suite_case *one);
 /* Returns the command that replays the most serious failure, or else the most serious harm. */
 const char *suite_replay_command(const struct suite *suite, const struct suite_case *one);
 /* Returns the line of the scenario's file that the failure refers to, or 1. */

@@ -87,8 +87,8 @@ static const char *reason_for(const struct run *run, enum suite_kind kind)
 {
     if (kind == SUITE_CHANGED)
         return "the run differs from its saved trace hash";
-    const struct judgement judgement = run_judgement(run);
-    return str("%s%s", judgement.reason, IF(run_failure(run).loses, ", and data was lost"));
+    return str("%s%s", run_reason_without_objectives(run),
+               IF(run_failure(run).loses, ", and data was lost"));
 }
 
 /* The own seed runs twice, side by side, and is compared with the accepted run. */
@@ -126,6 +126,15 @@ static void pack_results(struct run *run, struct bytes *result)
     bytes_add(result, &results, sizeof results);
     struct objective_answers answers = run_objectives(run);
     bytes_add(result, &answers, sizeof answers);
+}
+
+static uint32_t restated_harms(const struct run *run, uint32_t harms)
+{
+    uint32_t restated = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (harms_have(harms, id) && run_verdict_has_figure_of(run, id))
+            restated |= 1U << id;
+    return restated;
 }
 
 static void pack_harms(const struct run *run, uint32_t harms, struct bytes *result)
@@ -194,6 +203,8 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
     if (head.own) {
         head.kind = try_own(state, one, scenario, &report);
         head.harms = one->swarm ? 0 : run->account.harms & ~harms_implied(run->account.harms);
+        head.stated = run->verdict == VERDICT_PASS ? 0 : run_verdict_grounds(run).harms;
+        head.restated = restated_harms(run, head.harms);
         head.silence = silent_node_find(run->silence, run->cluster);
         head.excused = !one->swarm && run->account.excused;
         head.outweighed = run->account.outweighed;
@@ -238,9 +249,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
 
 static void pack_failure(struct bytes *result, enum suite_kind kind, const char *reason)
 {
-    struct doc doc = {.columns = COLUMNS_USUAL};
-    DOC_SAY(&doc, reason, .indent = 4);
-    pack(result, &(struct suite_result){.kind = kind}, "", reason, str_take(doc_text(&doc)));
+    pack(result, &(struct suite_result){.kind = kind}, "", reason, "");
 }
 
 /* Most clusters recover soon, and the long calm of their schedule would only cost time. Returns

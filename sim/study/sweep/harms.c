@@ -111,16 +111,18 @@ static const char *unknown_harms_text(const struct sweep *sweep)
               sweep_runs_text(sweep, sweep->harms_unknown));
 }
 
-void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, struct doc *doc)
+struct strs sweep_describe_harms(const struct sweep *sweep, uint32_t harms)
 {
+    struct strs texts = {0};
     while (harms) {
         enum harm_id id = harms_pop_most_serious(&harms, sweep->outweighed);
-        DOC_SAY(doc,
-                str("%s, %s.%s", are_all_harms_expected(sweep) ? "As expected" : "Also",
-                    sweep_harm_text(sweep, id),
-                    sweep->news[id].unexpected ? "" : account_limit_text(sweep->scenario, id)));
+        const char *limit =
+            sweep->news[id].unexpected ? "" : account_limit_text(sweep->scenario, id);
+        strs_add(&texts, str("%s%s%s", IF(are_all_harms_expected(sweep), "as expected, "),
+                             sweep_harm_text(sweep, id), IF(*limit, ".%s", limit)));
     }
-    DOC_SAY(doc, IF(sweep->harms_unknown, "Also, %s.", unknown_harms_text(sweep)));
+    strs_add(&texts, unknown_harms_text(sweep));
+    return texts;
 }
 
 const char *sweep_harms_text(const struct sweep *sweep)

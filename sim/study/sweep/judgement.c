@@ -57,7 +57,8 @@ static const char *group_reason(const struct sweep *sweep, const struct failure_
                IF(own_code || group->verdict == VERDICT_UNDECIDED, ": %s", group->detail));
 }
 
-const struct failure_group *sweep_deciding_group(const struct sweep *sweep, int status)
+/* Returns the first group of runs that failed with this exit status, or NULL. */
+static const struct failure_group *sweep_deciding_group(const struct sweep *sweep, int status)
 {
     for (size_t i = 0; i < sweep->group_count; i++) {
         uint32_t verdict = sweep->groups[i].verdict;
@@ -106,6 +107,24 @@ struct sweep_grounds sweep_grounds(const struct sweep *sweep)
     if (grounds.harm == HARM_COUNT && objectives_amber_reason(&sweep->objectives))
         grounds.objective = deciding_objective(&sweep->objectives);
     return grounds;
+}
+
+bool sweep_deciding_seed(const struct sweep *sweep, uint64_t *seed)
+{
+    const struct sweep_grounds grounds = sweep_grounds(sweep);
+    const struct blame *blame =
+        grounds.check ? blames_find(&sweep->blames, grounds.check->bound) : NULL;
+    if (grounds.group && grounds.group->verdict != VERDICT_DIED)
+        *seed = grounds.group->seed;
+    else if (grounds.objective && grounds.objective->has_seed)
+        *seed = grounds.objective->seed;
+    else if (blame)
+        *seed = blame->seed;
+    else if (!grounds.group && grounds.harm < HARM_COUNT)
+        *seed = sweep->news[grounds.harm].seed;
+    else
+        return false;
+    return true;
 }
 
 static const char *failure_reason(const struct sweep *sweep, int status)

@@ -25,15 +25,6 @@ const char *sweep_seed_command(const struct sweep_report *report, const char *co
 
 /* ---- what it is about ---- */
 
-static void print_title(const struct sweep *sweep, struct doc *doc)
-{
-    const struct seed_range *range = &sweep->range;
-    DOC_SAY(doc, str("%s, seeds %" PRIu64 "..%" PRIu64 "%s", scenario_title(sweep->scenario),
-                     range->first, range->last,
-                     IF(range->shards > 1, ", shard %" PRIu64 " of %" PRIu64, range->shard + 1,
-                        range->shards)));
-}
-
 static void print_settings(const struct sweep *sweep, struct doc *doc)
 {
     doc_print(doc, "\n");
@@ -62,27 +53,6 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
         DOC_COMMAND(doc, sweep_seed_command(report, "run", news[id].seed),
                     .label = str("  %s", harm_at(id)->name), .indent = widest + 4);
     }
-}
-
-void sweep_print_other_harms(const struct sweep *sweep, struct doc *doc)
-{
-    int status = sweep_status(sweep);
-    uint32_t harms = sweep_primary_harms(sweep);
-    const struct failure_group *group = sweep_deciding_group(sweep, status);
-    if (group && group->verdict == VERDICT_SAFETY && group->runs == sweep->news[HARM_safety].runs)
-        harms &= ~HARM_BIT(safety);
-    if (group && group->harm < HARM_COUNT && !objectives_find(&sweep->objectives, OBJECTIVE_MISSED))
-        harms &= ~(1U << group->harm);
-    if (status != verdict_status(VERDICT_PASS))
-        sweep_print_harm_sentences(sweep, harms, doc);
-}
-
-void sweep_print_verdict(const struct sweep_report *report, struct doc *doc)
-{
-    struct judgement judgement = sweep_judgement(report);
-    judgement_print(&judgement, doc);
-    sweep_print_other_harms(report->sweep, doc);
-    objectives_write(&report->sweep->objectives, NULL, doc);
 }
 
 /* A sweep does not count the runs that break an accepted rule, so it must not call them safe. */
@@ -218,14 +188,18 @@ static const char *failure_sentence(const struct failure_group *group)
 
 static void print_failures(const struct sweep_report *report, struct doc *doc)
 {
+    const struct failure_group *deciding = sweep_grounds(report->sweep).group;
     if (report->sweep->group_count && doc->format == DOC_JSON)
         DOC_SECTION(doc, "RUNS THAT DID NOT PASS");
     for (size_t i = 0; i < report->sweep->group_count; i++) {
         const struct failure_group *group = &report->sweep->groups[i];
+        if (group == deciding && group->verdict == VERDICT_UNDECIDED && doc->format == DOC_TEXT)
+            continue; /* the head says it all */
         DOC_SAY(doc, failure_sentence(group), .gap = i == 0 || report->verbose);
         last_output_print(group->last_output.text, doc);
         DOC_COMMAND(doc, sweep_seed_command(report, "run", group->seed), .indent = 2);
-        if (group->verdict == VERDICT_SAFETY || group->verdict == VERDICT_LIVENESS)
+        if (group != deciding &&
+            (group->verdict == VERDICT_SAFETY || group->verdict == VERDICT_LIVENESS))
             DOC_COMMAND(doc, sweep_seed_command(report, "explain", group->seed), .indent = 2);
         if (report->verbose && group->verdict != VERDICT_DIED)
             DOC_COMMAND(doc, sweep_seed_command(report, "plot", group->seed), .indent = 2);
@@ -304,8 +278,7 @@ static void print_findings(const struct sweep_report *report, struct doc *doc)
     uint32_t passed = 0;
     for (uint32_t i = 0; i < sweep->finding_count; i++)
         passed += sweep->findings[i].held;
-    sweep_print_verdict(report, doc);
-    print_title(sweep, doc);
+    sweep_print_head(report, doc);
     notes_print(sweep->scenario, NULL, doc);
     if (report->verbose)
         print_default_limit_if_green(sweep->scenario, &sweep->results,
@@ -362,7 +335,7 @@ static void print_csv(const struct sweep_report *report)
     struct doc doc = doc_terminal();
     if (sweep_status(report->sweep) != verdict_status(VERDICT_PASS) ||
         report->sweep->objectives.count || report->sweep->runs < range_count(&report->sweep->range))
-        sweep_print_verdict(report, &doc);
+        sweep_print_head(report, &doc);
     notes_print(report->sweep->scenario, NULL, &doc);
     doc_write(&doc, stderr);
     sweep_write_csv(report->columns, report->store, &report->sweep->range, report->out);

@@ -33,10 +33,7 @@ const char *sweep_command(const struct sweep_report *report, const char *command
 const char *sweep_seed_command(const struct sweep_report *report, const char *command,
                                uint64_t seed);
 
-/* Prints the judgement, the harms that it does not name, and the objectives. */
-void sweep_print_verdict(const struct sweep_report *report, struct doc *doc);
-/* Prints the harms that the judgement does not name. */
-void sweep_print_other_harms(const struct sweep *sweep, struct doc *doc);
+void sweep_print_head(const struct sweep_report *report, struct doc *doc);
 /* For each harm that is no mere consequence of another, the command that replays a run with it. */
 void sweep_harm_commands(const struct sweep_report *report, struct doc *doc);
 /* Returns the rule or the harm that the runs of a group share, after ": "; or nothing. */
@@ -70,6 +67,8 @@ struct sweep_grounds {
     enum harm_id harm; /* or HARM_COUNT */
 };
 struct sweep_grounds sweep_grounds(const struct sweep *sweep);
+/* Finds a run that shows what decided the verdict. Returns false if no run can be shown. */
+bool sweep_deciding_seed(const struct sweep *sweep, uint64_t *seed);
 /* Returns the check that the runs of a group failed, or NULL. */
 const struct expectation *sweep_group_check(const struct sweep *sweep,
                                             const struct failure_group *group);
@@ -78,8 +77,6 @@ const char *sweep_group_failure(const struct sweep *sweep, const struct failure_
 struct judgement sweep_judgement(const struct sweep_report *report);
 /* Names the failure of a run with this verdict, such as "liveness was violated". */
 const char *sweep_failure_words(uint32_t verdict);
-/* Returns the first group of runs that failed with this exit status, or NULL. */
-const struct failure_group *sweep_deciding_group(const struct sweep *sweep, int status);
 /* Returns why a check failed or is undecided, with its value and its limit. */
 const char *sweep_check_reason(const struct expectation_result *finding);
 

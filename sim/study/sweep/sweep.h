@@ -199,8 +199,8 @@ const char *sweep_harm_text(const struct sweep *sweep, enum harm_id id);
 /* Returns sweep_harm_text for each of the sweep's harms, if any, most serious first and separated
  * by semicolons. Also says what an older results file lacks. */
 const char *sweep_harms_text(const struct sweep *sweep);
-/* Prints sweep_harm_text for each of `harms`, most serious first, as a sentence on its own line. */
-void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, struct doc *doc);
+/* Says how many runs had each of these harms, the most serious first. */
+struct strs sweep_describe_harms(const struct sweep *sweep, uint32_t harms);
 /* Returns a sentence on the runs whose liveness check was skipped, if there are such runs. */
 const char *sweep_describe_liveness_checks(const struct sweep *sweep);
 /* Returns "in 3 of 40 runs" or "in all 40 runs". */

@@ -8,6 +8,7 @@
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/output.h"
+#include "sim/show/terminal/page.h"
 #include "sim/study/tune/report.h"
 
 struct example {
@@ -77,8 +78,9 @@ static void print_election_rate_text(const struct needless *needless, const stru
     const struct tune *tune = example->report->tune;
     struct doc doc = doc_terminal();
     doc.colour = example->report->colour;
-    struct judgement judgement = judge_rate(tune, needless);
-    judgement_print(&judgement, &doc);
+    head_print(&(struct head){.judgement = judge_rate(tune, needless),
+                              .subject = scenario_title(tune->scenario)},
+               &doc);
     DOC_SAY(&doc, NEEDLESS_ASSUMPTIONS);
     DOC_SAY(&doc, tune_placeholders(tune), .gap = true);
     DOC_SAY(&doc, tune_few_samples(tune), .gap = true);

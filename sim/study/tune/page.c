@@ -74,8 +74,9 @@ static const char *p99_sentence(const struct candidate *chosen, const struct can
 void tune_print_advice(const struct tune *tune, struct doc *doc)
 {
     const struct candidate *chosen = chosen_of(tune), *now = present_of(tune);
-    struct judgement judgement = tune_judgement(tune);
-    judgement_print(&judgement, doc);
+    head_print(&(struct head){.judgement = tune_judgement(tune),
+                              .subject = scenario_title(tune->scenario)},
+               doc);
     if (tune->broken)
         return;
     DOC_SAY(doc,
@@ -245,8 +246,7 @@ void tune_scenario_words(const struct tune *tune, bool with_settings, struct doc
     const struct scenario *scenario = tune->scenario;
     DOC_SAY(doc,
             with_settings ? str("%s: %s", scenario->name, settings_words(scenario))
-                          : SENTENCES(IF(scenario->elector, "%s.", scenario_title(scenario)),
-                                      settings_caveat(scenario)),
+                          : settings_caveat(scenario),
             .gap = true);
     DOC_SAY(doc, system_start_warning(scenario));
     DOC_SAY(doc, transport_warning(scenario, "--set"));

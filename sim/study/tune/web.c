@@ -54,7 +54,6 @@ static void add_tiles(const struct tune *tune, struct doc *doc)
  * page. */
 static void add_charts(const char *folder, const char *prefix, struct doc *doc)
 {
-    doc_print(doc, "<div class=\"figures\">\n");
     web_figure(
         doc,
         &(struct web_figure){
@@ -66,7 +65,6 @@ static void add_charts(const char *folder, const char *prefix, struct doc *doc)
                    "Needless elections per month against the failover time of each setting",
                    "Each point is one timeout: a faster failover costs more needless elections. A "
                    "ring is an upper bound. Settings whose rate is unknown are left out."});
-    doc_print(doc, "</div>\n");
 }
 
 _Static_assert((int)CANDIDATES_MAX <= (int)SIDES_MAX, "a chart has room for all candidates");
@@ -94,8 +92,10 @@ static bool add_recommendation(const struct tune_report *report, const char *fol
     add_tiles(tune, doc);
     tune_warnings(tune, doc);
     const struct charted_configurations judged = candidates_with_objectives(tune);
+    doc_print(doc, "<div class=\"figures\">\n");
     bool drawn = draw_objective_charts(&judged, folder, prefix, doc, error);
     add_charts(folder, prefix, doc);
+    doc_print(doc, "</div>\n");
     if (!chosen_of(tune)->present)
         DOC_SECTION(doc, "How to set it", .anchor = "options");
     tune_options(tune, true, doc);

@@ -87,7 +87,9 @@ tells() { holds "$1" says "${@:2}"; } # name, words ...: a claim of its own, tha
 judged() # word, words ...: the output begins with this verdict, whose reason has the words
 {
     local words verdict
-    verdict=$(awk -v margin=$((${#1} + 2)) 'NR > 1 && match($0, /[^ ]/) != margin + 1 { exit } { print }' "$folder/out" | tr -s ' \n' ' ')
+    verdict=$(awk -v margin=$((${#1} + 2)) '
+        NR > 1 && !rest && /^ *also  / { rest = margin = 11; sub(/also/, "    ") } # the rest of a long reason
+        NR > 1 && match($0, /[^ ]/) != margin + 1 { exit } { print }' "$folder/out" | tr -s ' \n' ' ')
     echo "the verdict is: $verdict"
     [ "${verdict%% *}" = "$1" ] || return 1
     for words in "${@:2}"; do

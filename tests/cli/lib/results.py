@@ -3,7 +3,7 @@
 Usage: results.py PROGRAM SCENARIO SEEDS
 Follows docs/measures.md, for scenarios whose faults are crashes, cuts and transfers. It reads what
 nodes did, and no record that raftsim derives from that, such as `serving` or `effective`. Checks
-the JSON and the first 14 lines of text, both for `run` with seed 1 and for a sweep of all seeds."""
+the JSON and the first 20 lines of text, both for `run` with seed 1 and for a sweep of all seeds."""
 import collections
 import json
 import os
@@ -246,7 +246,7 @@ def format_cause_label(subject, cause):
 
 
 def expected_phrases(found, runs):
-    """Yields the phrases that `run` or `sweep` must print in its first 14 lines.
+    """Yields the phrases that `run` or `sweep` must print in its first 20 lines.
 
     `found` holds the results that expected_results() calculated from the traces, and `runs` is the number of runs."""
     term, raft = ("epoch", "controller: ") if topics else ("term", "")
@@ -295,9 +295,9 @@ for command, some in ((["run", file, "--seed", "1"], measured[:1]), (sweep, meas
     calculated = expected_results(some)
     report_check(f"the results in the JSON of {command[0]} are those of the traces",
           differences(calculated, json.loads(run_raftsim(*command, "--format", "json"))["results"]))
-    head = run_raftsim(*command).splitlines()[:14]
+    head = run_raftsim(*command).splitlines()[:20]
     said = " ".join(" ".join(head).split())
     missing = [f"no '{words}'" for words in expected_phrases(calculated, len(some)) if words not in said]
     missing += [] if said.startswith(("PASS ", "WARN ")) else ["no passing verdict"]
     missing += [f"too wide: {line}" for line in head if len(line) > 80]
-    report_check(f"the first 14 lines of {command[0]} have the verdict and those results", missing and missing + head)
+    report_check(f"the first 20 lines of {command[0]} have the verdict and those results", missing and missing + head)

@@ -299,23 +299,24 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
 static void add_verdict_and_summary(const struct page_source *source, cJSON *tree)
 {
     const struct run *run = source->report->run;
-    const struct judgement judgement = run_judgement(run);
+    const struct head head = run_head(source->report);
+    struct explain explain = *source->explain;
+    explain.below_head = true;
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),
              KEY("settings", str("%s, seed %" PRIu64, settings_words(run->scenario), run->seed)),
-             KEY("verdict", judgement_word_name(judgement.word)),
-             KEY("judged", JOIN(". ", judgement.reason, verdict_caveats_text(run))));
+             KEYS_OF(head_to_json(&head)));
     tree_add_harms(tree, run);
     notes_add_json(tree, run->scenario);
     action_notes_add_json(tree, run);
     add_node_behaviour_warning_json(tree, silent_node_find(run->silence, run->cluster));
     ADD_KEYS(tree, KEY("passed", (bool)(run_verdict_with_objectives(run) == VERDICT_PASS)),
              KEY_IF(scenario_is_kraft(run->scenario), "kraft", (bool)true),
-             KEY("gist", summary_text(source->explain)),
-             KEY("replay", report_replay(source->report)),
+             KEY("gist", summary_text(&explain)), KEY("replay", report_replay(source->report)),
              KEY("end", microseconds_json(run->simulated_ns)),
              KEY("count", source->recording->count), KEY("seen", source->recording->seen));
 }
 
+/* The page shows "head" instead, but this released field has every objective. */
 static void add_objectives_json(const struct run *run, cJSON *tree)
 {
     const struct objective_answers answers = run_objectives(run);

@@ -316,8 +316,8 @@ function showVerdictAndResults({facts}) {
   $('judged').textContent = facts.judged;
   $('notes').textContent = (facts.notes ?? []).map(note => `Note: ${note.text}`).join(' ');
   $('notes').hidden = !facts.notes?.length;
-  fillExplanationList($('objectives'), facts.objectives ?? []);
-  for (const word of $('objectives').querySelectorAll('b')) word.className = word.textContent;
+  fillExplanationList($('head'), facts.head ?? []);
+  for (const word of $('head').querySelectorAll('b')) word.className = word.textContent;
   $('results').replaceChildren(...(facts.results ?? []).map(makeResultTile));
   $('gist').textContent = facts.gist;
   $('settings').textContent = facts.settings;

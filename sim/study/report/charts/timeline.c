@@ -12,7 +12,8 @@ static enum drawn draw_worst(const struct study *study, const char *folder, stru
                             .strip = study->strip,
                             .program = about->program,
                             .settings = about->settings ? about->settings : &none,
-                            .flags = ""};
+                            .flags = "",
+                            .brief = true};
     text_add(words, "The %s, seed %" PRIu64 ": the roles of the nodes over time", study->worst_name,
              study->worst->seed);
     return plot_draw(&report, folder, chart_timeline.name, error);
@@ -20,7 +21,8 @@ static enum drawn draw_worst(const struct study *study, const char *folder, stru
 
 const struct chart chart_timeline = {
     .name = "timeline",
-    .caption = "The same run over time: the role of each node, the faults and the highest term.",
+    .caption = "One run over time: its faults, the role of each node and the highest term.",
     .place = PLACE_WORST,
+    .answers = ANSWERS_HOW,
     .draw = draw_worst,
 };

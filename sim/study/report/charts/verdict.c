@@ -138,7 +138,9 @@ static void add_curve(const struct study *study, const struct subject *subject,
         const char *name = str("%.*s", (int)strcspn(metric->help, ".;"), metric->help);
         series_percentiles(diagram_add(diagram, SERIES_LINE, VERMILION, name), &samples);
         text_add(&diagram->title, "%s",
-                 metric->kind == METRIC_EPISODE ? chart_raft_suffix(study) : "");
+                 metric->kind == METRIC_EPISODE || starts_with(metric->name, "outage.")
+                     ? chart_raft_suffix(study)
+                     : "");
         text_add(&diagram->note, "%s", IF(unended, ", %s unfinished", str_count(unended)));
         diagram->x = (struct axis){
             .label = str("%s%s", metric->name, IF(metric->kind == METRIC_RUN, " per run")),

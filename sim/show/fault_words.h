@@ -1,0 +1,13 @@
+/* Describes a scenario's actions as they are written, before a run has chosen their nodes. */
+#ifndef SIM_SHOW_FAULT_WORDS_H
+#define SIM_SHOW_FAULT_WORDS_H
+
+#include "sim/scenario/scenario.h"
+
+/* Returns the size of an action, such as "30 %", "+500 ms" or "fsync 2 s"; or "". */
+const char *action_size_text(const struct item *item);
+/* Names up to three actions, and counts the rest: "crash leader at 5 s for 10 s; and 2 more".
+ * Faults are preferred to repairs and requests. */
+const char *planned_faults_text(const struct scenario *scenario);
+
+#endif

@@ -1,0 +1,32 @@
+/* Writes the head with which every judging command begins, in the terminal, in Markdown and on
+ * pages: the verdict, what was run, what changed, the other findings and the next command.
+ *
+ * A command adds all that it found. The head leaves out what the verdict already says. */
+#ifndef SIM_SHOW_HEAD_H
+#define SIM_SHOW_HEAD_H
+
+#include "sim/show/judgement.h"
+#include "sim/show/objectives.h"
+
+/* Only `judgement` is required. All strings belong to the scope of str.h. */
+struct head {
+    struct judgement judgement;
+    /* If the reason has these words, the verdict ends with them, and the rest is a finding. */
+    const char *deciding_words;
+    const char *subject;              /* the cluster and the seeds */
+    const struct scenario *faults_of; /* NULL if the first screen lists the faults anyway */
+    struct strs changes;              /* such as "election-timeout: 1000 ms → 2000 ms" */
+    const char *changes_title;        /* of their list in Markdown */
+    struct objective_rows objectives;
+    struct strs findings; /* harms and caveats */
+    const char *command, *command_label;
+    bool indented; /* in a terminal, because it is one entry of a list */
+};
+
+void head_print(const struct head *head, struct doc *doc);
+/* Prints the head without its verdict, for a format that has the verdict elsewhere. */
+void head_print_rows(const struct head *head, struct doc *doc);
+/* Returns {verdict, judged, head: [{what, text}]}, for a page that a script lays out. */
+struct cJSON *head_to_json(const struct head *head);
+
+#endif

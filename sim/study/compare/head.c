@@ -1,0 +1,60 @@
+/* Fills the head of a comparison of two scenarios. */
+#include "sim/base/interrupt.h"
+#include "sim/scenario/edits.h"
+#include "sim/show/terminal/page.h"
+#include "sim/study/compare/report.h"
+
+/* A's objectives matter if A did not meet them either. */
+static struct objective_rows objectives_of_sides(const struct compare_report *report)
+{
+    struct objective_rows rows = {0};
+    if (report->verbose || first_unmet_objective(&report->variants[0].objectives))
+        objective_rows_add(&rows, &report->variants[0].objectives, "A");
+    for (size_t i = 0; i < rows.count; i++)
+        rows.items[i].is_reference = true;
+    objective_rows_add(&rows, &report->variants[1].objectives, "B");
+    return rows;
+}
+
+const char *compare_next_command(const struct compare_report *report, uint32_t side)
+{
+    const struct variant *b = &report->variants[side];
+    const struct objective_answer *missed = objectives_find(&b->objectives, OBJECTIVE_MISSED);
+    const struct comparison *c = b->change.deciding;
+    const struct compare_finding *first = findings_in_order(report).items;
+    if (first->side == side && first->kind == FOUND_HARMS && *compare_harm_command(report, side))
+        return compare_harm_command(report, side);
+    if (missed && missed->has_seed)
+        return compare_seed_command(report, side, missed->seed);
+    uint64_t seed = c->worse == WORSE_LOWER ? c->fell.seed : c->rose.seed;
+    return c->verdict == RATING_WORSE && seed != UINT64_MAX
+               ? compare_seed_command(report, side, seed)
+               : "";
+}
+
+void compare_print_head(const struct compare_report *report, struct doc *doc)
+{
+    const struct variant *a = &report->variants[0], *b = &report->variants[1];
+    bool is_finished = !interrupt_signal() && !report->runs->lost;
+    enum verdict stated = is_finished ? compare_worst_run(report->runs) : VERDICT_PASS;
+    struct head head = {
+        .judgement = compare_judgement(report),
+        .subject =
+            scenario_subject(&a->scenario, str_counted(report->runs->done, "seed"), doc->format),
+        .faults_of = &a->scenario,
+        .changes = describe_scenario_changes(&a->scenario, &b->scenario, &b->settings),
+        .changes_title = "Changed from A to B",
+        .objectives = objectives_of_sides(report)};
+    const char *unmet = first_unmet_objective(&b->objectives)
+                            ? objective_reason_text(deciding_objective(&b->objectives))
+                            : "";
+    head.deciding_words = starts_with(head.judgement.reason, unmet) ? unmet : NULL;
+    if (!head.changes.count)
+        strs_add(&head.findings, "No setting that raftsim simulates has changed.");
+    if (is_finished && stated == VERDICT_PASS)
+        head.command = compare_next_command(report, 1);
+    else /* each kind of failed run gets its command below */
+        strs_add(&head.findings, str("From A to B: %s", compare_side_reason(report, 1)));
+    head_print(&head, doc);
+    compare_print_failures(report, stated, doc);
+}

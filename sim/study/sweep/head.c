@@ -1,0 +1,52 @@
+/* Fills the head of a sweep, and of its report. */
+#include <inttypes.h>
+
+#include "sim/show/terminal/page.h"
+#include "sim/study/sweep/page.h"
+
+static const char *seeds_text(const struct seed_range *range)
+{
+    return str(
+        "seeds %" PRIu64 "..%" PRIu64 "%s", range->first, range->last,
+        IF(range->shards > 1, ", shard %" PRIu64 " of %" PRIu64, range->shard + 1, range->shards));
+}
+
+/* Leaves out the safety violations if the verdict counts them all. */
+static uint32_t harms_beside_failure(const struct sweep *sweep, const struct failure_group *group)
+{
+    bool counted =
+        group && group->verdict == VERDICT_SAFETY && group->runs == sweep->news[HARM_safety].runs;
+    return sweep_primary_harms(sweep) & ~(counted ? HARM_BIT(safety) : 0);
+}
+
+static void add_next_command(const struct sweep_report *report, const struct sweep_grounds *grounds,
+                             struct head *head)
+{
+    uint64_t seed;
+    uint64_t needed = grounds->objective ? grounds->objective->runs_needed
+                      : grounds->check   ? grounds->check->runs_needed
+                                         : 0;
+    if (head->judgement.word == JUDGED_UNDECIDED && needed > report->sweep->runs) {
+        head->command_label = "decide";
+        head->command = str("%s --runs %" PRIu64, sweep_command(report, "sweep"), needed);
+    } else if (sweep_deciding_seed(report->sweep, &seed)) {
+        head->command = sweep_seed_command(report, "explain", seed);
+    }
+}
+
+void sweep_print_head(const struct sweep_report *report, struct doc *doc)
+{
+    const struct sweep *sweep = report->sweep;
+    const struct sweep_grounds grounds = sweep_grounds(sweep);
+    struct head head = {
+        .judgement = sweep_judgement(report),
+        .subject = scenario_subject(sweep->scenario, seeds_text(&sweep->range), doc->format),
+        .faults_of = sweep->scenario};
+    if (sweep_status(sweep) != verdict_status(VERDICT_PASS))
+        head.findings = sweep_describe_harms(sweep, harms_beside_failure(sweep, grounds.group));
+    else if (sweep_unexpected_harms(sweep) && grounds.harm < HARM_COUNT) /* it lists all harms */
+        head.deciding_words = sweep_harm_text(sweep, grounds.harm);
+    objective_rows_add(&head.objectives, &sweep->objectives, NULL);
+    add_next_command(report, &grounds, &head);
+    head_print(&head, doc);
+}

@@ -1,0 +1,62 @@
+/* Tests what the head of a command prints, and what it leaves out. */
+#include "sim/show/head.h"
+
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "tests/unit/unit.h"
+
+#define HALF "a clause that fills about half a line"
+#define LINE HALF " " HALF
+
+static const char *printed(struct head head, enum doc_format format)
+{
+    struct doc doc = {.format = format, .columns = 1000};
+    head_print(&head, &doc);
+    return str_take(doc_text(&doc));
+}
+
+TEST(a_verdict_ends_with_the_last_clause_that_fits_three_lines)
+{
+    static const char *const rows[][2] = {
+        {LINE "; " LINE, "FAIL  " LINE "; " LINE "\n"},
+        {LINE "; " LINE "; " LINE, "FAIL  " LINE "; " LINE "\nalso       " LINE "\n"},
+        {LINE ". " LINE ": " LINE, "FAIL  " LINE ".\nalso       " LINE ": " LINE "\n"},
+        {LINE ": " LINE " " LINE, "FAIL  " LINE "\nalso       " LINE " " LINE "\n"},
+        {LINE " (" LINE "; " LINE ")", "FAIL  " LINE " (" LINE "; " LINE ")\n"}};
+    for (size_t i = 0; i < countof(rows); i++)
+        ck_assert_str_eq(printed((struct head){.judgement = {JUDGED_FAIL, rows[i][0]}}, DOC_TEXT),
+                         rows[i][1]);
+}
+
+TEST(further_findings_of_a_reason_follow_the_verdict)
+{
+    const struct head head = {{JUDGED_WARN, "first; second"}, "first", .subject = "3 nodes"};
+    ck_assert_str_eq(printed(head, DOC_TEXT), "WARN  first\nalso       second\n3 nodes\n");
+}
+
+TEST(only_a_finding_that_the_verdict_states_is_left_out)
+{
+    const struct head head = {{JUDGED_FAIL, "x: 12 runs lost data"},
+                              .findings = STRS("12 runs lost data", "2 runs lost data")};
+    ck_assert_str_eq(printed(head, DOC_TEXT),
+                     "FAIL  x: 12 runs lost data\nalso       2 runs lost data\n");
+}
+
+TEST(only_markdown_lists_more_than_five_changes)
+{
+    const struct head head = {{JUDGED_PASS, "fine"},
+                              .changes = STRS("a", "b", "c", "d", "e", "f", "g"),
+                              .changes_title = "Changed"};
+    ck_assert(ends_with(printed(head, DOC_TEXT), "change     e\nchange     2 more\n"));
+    ck_assert(ends_with(printed(head, DOC_MARKDOWN), "- e\n- f\n- g\n"));
+}
+
+TEST(every_row_of_a_head_is_escaped)
+{
+    const struct head head = {{JUDGED_FAIL, "<i>"},      .subject = "<i>",
+                              .changes = STRS("<i>"),    .changes_title = "Changed",
+                              .findings = STRS("a <i>"), .command = "<i>"};
+    ck_assert_ptr_null(strstr(printed(head, DOC_HTML), "<i>"));
+    ck_assert_ptr_null(strstr(printed(head, DOC_MARKDOWN), "<i>"));
+}
