@@ -11,7 +11,7 @@
 
 static const char *printed(struct head head, enum doc_format format)
 {
-    struct doc doc = {.format = format, .columns = 1000};
+    struct doc doc = {.format = format, .columns = COLUMNS_USUAL};
     head_print(&head, &doc);
     return str_take(doc_text(&doc));
 }
@@ -19,14 +19,15 @@ static const char *printed(struct head head, enum doc_format format)
 TEST(a_verdict_ends_with_the_last_clause_that_fits_three_lines)
 {
     static const char *const rows[][2] = {
-        {LINE "; " LINE, "FAIL  " LINE "; " LINE "\n"},
-        {LINE "; " LINE "; " LINE, "FAIL  " LINE "; " LINE "\nalso       " LINE "\n"},
-        {LINE ". " LINE ": " LINE, "FAIL  " LINE ".\nalso       " LINE ": " LINE "\n"},
-        {LINE ": " LINE " " LINE, "FAIL  " LINE "\nalso       " LINE " " LINE "\n"},
-        {LINE " (" LINE "; " LINE ")", "FAIL  " LINE " (" LINE "; " LINE ")\n"}};
+        {LINE "; " LINE, "**FAIL** " LINE "; " LINE "\n"},
+        {LINE "; " LINE "; " LINE, "**FAIL** " LINE "; " LINE "\n\n- **also** " LINE "\n"},
+        {LINE ". " LINE ": " LINE, "**FAIL** " LINE ".\n\n- **also** " LINE ": " LINE "\n"},
+        {LINE ": " LINE " " LINE, "**FAIL** " LINE "\n\n- **also** " LINE " " LINE "\n"},
+        {LINE " (" LINE "; " LINE ")", "**FAIL** " LINE " (" LINE "; " LINE ")\n"}};
     for (size_t i = 0; i < countof(rows); i++)
-        ck_assert_str_eq(printed((struct head){.judgement = {JUDGED_FAIL, rows[i][0]}}, DOC_TEXT),
-                         rows[i][1]);
+        ck_assert_str_eq(
+            printed((struct head){.judgement = {JUDGED_FAIL, rows[i][0]}}, DOC_MARKDOWN),
+            rows[i][1]);
 }
 
 TEST(further_findings_of_a_reason_follow_the_verdict)
