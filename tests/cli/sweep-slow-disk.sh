@@ -1,7 +1,7 @@
 # Tests that a lasting slowdown is a harm, whether it is written as hardware or as a fault.
 . tests/cli/lib/claims.sh
 
-holds "a slow disk causes term churn and backlogs in both forms" \
+holds "a slow disk causes term churn and backlogs in all forms" \
     python3 -B tests/drawn/slow_disk_law.py "$program" "$folder" 1 "$(few_or_all 12 100)"
 holds "a harmless fault excuses no term churn, and one that deposes the leader causes none" \
     python3 -B tests/drawn/harmless_fault_law.py "$program" "$folder" 1 "$(few_or_all 6 114)"
@@ -20,5 +20,22 @@ tells "  with the same churn" "that no new fault explains"
 plan unbroken "$(jq '.chaos = [.timeline[0] | del(.at) + {every: "5s", for: "5s"}] | del(.timeline)' "$folder/stalls.json")"
 expect "  and if the fault recurs without a break" 1 "$program" run "$folder/unbroken.json" --strict --set duration=400s
 tells "  with churn again" "there was term churn"
+expect "  or with brief breaks" 1 "$program" run "$folder/unbroken.json" --strict --set duration=400s --set 'chaos[0].for=4900ms'
+tells "  with churn despite the breaks" "there was term churn"
+plan pieces "$(jq '.timeline[0] as $fault | .timeline = [range(39) as $i | $fault + {at: "\(5 * $i)s", for: "5s"} |
+    .fsync.mixture[1][0] += $i % 3 / 100]' "$folder/stalls.json")"
+expect "  or as adjoining faults of similar sizes" 1 "$program" run "$folder/pieces.json" --strict
+tells "  with churn across the faults" "there was term churn"
+
+# Each heavy fault deposes the leader, and a light one fills the time between them.
+for sizes in '{"do": "loss", "probability": 1}, {"probability": 0.01}' '{"do": "delay", "add": "4s"}, {"add": "150ms"}' \
+    '{"do": "disk-slow", "node": "leader", "fsync": "4s"}, {"node": "all", "fsync": "150ms"}' \
+    '{"do": "drop", "kinds": ["heartbeat", "append"]}, {"kinds": ["snapshot"]}'; do
+    plan bursts "$(jq --argjson sizes "[$sizes]" '.timeline = [range(6) * 30 + 10 |
+        $sizes[0] + {at: "\(.)s", for: "3s"}, ($sizes | add) + {at: "\(. + 3)s", for: "27s"}]' "$folder/stalls.json")"
+    expect "bursts run: $sizes" 0 "$program" run "$folder/bursts.json" --format json
+    holds "  and each excuses its election" json_has '.metrics | ."leaders.count" > 4 and ."elections.unnecessary" == 0'
+done
+
 expect "slow disks fail --strict" 1 "$program" run "$folder/slow.json" --strict
 expect "  unless client-outage is expected" 0 "$program" run "$folder/slow.json" --strict --set 'expected_harms=["client-outage"]'

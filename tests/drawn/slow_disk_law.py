@@ -1,9 +1,9 @@
 """Checks on random Raft clusters that a slow disk is judged alike as hardware and as a fault.
 
 usage: slow_disk_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Each cluster's disk is written once as `disk.fsync`, and once as a `disk-slow` fault that lasts for the whole run. If one
-form has term-churn or backlog on all of ten seeds, the other form must have it on some. Other harms may differ, because
-the two forms do not mean quite the same. Half of the clusters with stalls also have a harmless flap, in both forms."""
+Each cluster's disk is written as `disk.fsync`, as a `disk-slow` fault that lasts for the whole run, and as that fault in
+pieces. If one form has term-churn or backlog on all of ten seeds, the others must have it on some. Other harms may differ,
+because the forms do not mean quite the same. Half of the clusters with stalls also have a harmless flap, in all forms."""
 import csv
 import json
 import os
@@ -32,19 +32,32 @@ def random_disk(chance: random.Random, timeout_ms: int, stalls: bool) -> Json:
     return {"mixture": [[round(1 - share, 2), "3ms"], [share, {"uniform": [f"{stall_ms}ms", f"{2 * stall_ms}ms"]}]]}
 
 
-def both_forms(case: Case) -> dict[str, Json]:
+def in_pieces(chance: random.Random, fault: Json, duration_ms: int) -> Json:
+    """Returns the keys of a scenario that repeats the fault, with brief breaks or overlaps."""
+    every_ms = duration_ms // chance.randint(50, 200)
+    piece = fault | {"for": f"{every_ms + chance.choice([-5, -1, 0, 100])}ms"}
+    if chance.random() < 0.5:
+        return {"chaos": [piece | {"every": f"{every_ms}ms"}], "timeline": [piece | {"at": "0s"}]}
+    return {"timeline": [piece | {"at": f"{at_ms}ms"} for at_ms in range(0, duration_ms, every_ms)]}
+
+
+def all_forms(case: Case) -> dict[str, Json]:
     chance, stalls = case.chance, case.seed % 2 == 1
     preset = chance.choice(list(TIMEOUTS))
     timeout_ms = TIMEOUTS[preset]
     fsync = random_disk(chance, timeout_ms, stalls)
-    common = {"duration": f"{timeout_ms * chance.randint(60, 100) if stalls else timeout_ms * chance.randint(12, 25)}ms",
+    duration_ms = timeout_ms * (chance.randint(60, 100) if stalls else chance.randint(12, 25))
+    common = {"duration": f"{duration_ms}ms",
               "cluster": {"nodes": chance.choice([3, 3, 5]), "raft": {"preset": preset}},
               "network": {"transport": "tcp", "rtt": {"lognormal": [f"{chance.randint(1, 20)}ms", 0.3]}},
               "clients": [{"propose": {"every": f"{timeout_ms // chance.randint(3, 8)}ms"},
                            "timeout": chance.choice(["5s", "10s"])}]}
     flaps = [{"at": "0s", "do": "flap", "node": "n3", "down": "20ms", "up": f"{timeout_ms}ms"}] if case.seed % 4 == 1 else []
+    fault = {"do": "disk-slow", "node": "all", "fsync": fsync}
+    pieces = in_pieces(chance, fault, duration_ms)
     return {"hardware": common | {"disk": {"fsync": fsync}, "timeline": flaps},
-            "fault": common | {"timeline": [{"at": "0s", "do": "disk-slow", "node": "all", "fsync": fsync}, *flaps]}}
+            "fault": common | {"timeline": [fault | {"at": "0s"}, *flaps]},
+            "pieces": common | pieces | {"timeline": pieces["timeline"] + flaps}}
 
 
 def count_harms(case: Case, form: str, scenario: Json) -> Counter[str]:
@@ -55,12 +68,12 @@ def count_harms(case: Case, form: str, scenario: Json) -> Counter[str]:
 
 
 def violations(case: Case) -> Iterator[str]:
-    runs = {form: count_harms(case, form, scenario) for form, scenario in both_forms(case).items()}
+    runs = {form: count_harms(case, form, scenario) for form, scenario in all_forms(case).items()}
     for harm in HARMS:
-        fewest, most = sorted(counts[harm] for counts in runs.values())
+        fewest, *_, most = sorted(counts[harm] for counts in runs.values())
         case.counts[harm] += most == RUNS
         if most == RUNS and not fewest:
-            yield f"{harm} in {runs['hardware'][harm]} runs as hardware, but in {runs['fault'][harm]} as a fault"
+            yield f"runs with {harm}: " + ", ".join(f"{counts[harm]} as {form}" for form, counts in runs.items())
 
 
 def main() -> int:

@@ -1,15 +1,12 @@
 #include "sim/observe/harms/churn.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/cluster/hindrances.h"
 #include "sim/cluster/sets.h"
+#include "sim/observe/harms/slowdown.h"
 
 #define UNPLANNED_WITHIN_NS (3600 * NS_PER_S)
-#define EFFECTS_SLOWING                                                                            \
-    (EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES) | \
-     EFFECT(DELAYS) | EFFECT(REORDERS))
 
 /* The unnecessary elections of one leader. */
 struct election_history {
@@ -41,35 +38,8 @@ struct excuses {
     uint64_t timeout_ns;    /* the silence after which such a leader is replaced */
     uint32_t leader;        /* identifies the one being judged; never 0 */
     struct fault_use *uses; /* for each fault */
-    uint32_t *first;        /* for each fault: the one whose use it shares; NULL until needed */
     struct longest_hindrances longest;
 };
-
-static bool continues(const struct deed *fault, const struct deed *earlier)
-{
-    return action_does(fault->action, EFFECTS_SLOWING) &&
-           fault_end_ns(earlier) >= fault->began_ns &&
-           memcmp(&fault->hit, &earlier->hit, sizeof fault->hit) == 0 &&
-           memcmp(&fault->from, &earlier->from, sizeof fault->from) == 0 &&
-           memcmp(&fault->to, &earlier->to, sizeof fault->to) == 0;
-}
-
-/* A slowdown that recurs on the same nodes without a break is one lasting fault. Returns, for each
- * fault, the number of the first in its unbroken series. The caller frees the array. */
-static uint32_t *find_first_of_series(const struct cluster_state *cluster)
-{
-    uint32_t *first = allocate(cluster->deed_count + 1U, sizeof *first);
-    const struct deed **latest = allocate(cluster->scenario->item_count + 1U, sizeof *latest);
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *fault = &cluster->deeds[i], *earlier = latest[fault->item];
-        bool begins_series = !earlier || !continues(fault, earlier);
-        first[i] = begins_series ? i : first[earlier->number];
-        if (begins_series || fault_end_ns(fault) > fault_end_ns(earlier))
-            latest[fault->item] = fault;
-    }
-    free(latest);
-    return first;
-}
 
 static struct excuses excuses_open(const struct cluster_state *cluster, uint64_t timeout_ns)
 {
@@ -82,7 +52,6 @@ static struct excuses excuses_open(const struct cluster_state *cluster, uint64_t
 static void excuses_close(struct excuses *excuses)
 {
     free(excuses->uses);
-    free(excuses->first);
     longest_hindrances_close(&excuses->longest);
 }
 
@@ -91,21 +60,34 @@ static bool is_noticeable(const struct excuses *excuses, const struct hindrance 
     return hindrance->length_ns >= noticeable_hindrance_ns(excuses->timeout_ns);
 }
 
+/* Returns true if the fault behind `cause` only continues a slowdown that has used its excuse. */
+static bool continues_used_slowdown(const struct excuses *excuses, const struct hindrance *cause,
+                                    uint64_t at_ns)
+{
+    const struct cluster_state *cluster = excuses->cluster;
+    if (!is_slowdown(cause->fault))
+        return false;
+    for (uint32_t i = cause->fault->number + 1; i-- > 0;)
+        if (excuses->uses[i].leader == excuses->leader && excuses->uses[i].elections &&
+            slowdown_matches(cluster->scenario, &cluster->deeds[i], cause->fault))
+            return slowdown_lasted(cluster, &cluster->deeds[i], cause, at_ns);
+    return false;
+}
+
 /* Charges an election at `at_ns` to the start or the repair of the occurrence behind `cause`.
  * Returns false if there is no such fault, or if it has no excuse left. */
 static bool charge(struct excuses *excuses, const struct hindrance *cause, uint64_t at_ns)
 {
     if (!cause->fault || !is_noticeable(excuses, cause))
         return false;
-    if (!excuses->first)
-        excuses->first = find_first_of_series(excuses->cluster);
-    struct fault_use *use = &excuses->uses[excuses->first[cause->fault->number]];
+    struct fault_use *use = &excuses->uses[cause->fault->number];
     if (use->leader != excuses->leader || use->occurrence != cause->occurrence)
         *use = (struct fault_use){.leader = excuses->leader, .occurrence = cause->occurrence};
     if (use->elections >= 1U + (cause->repaired_ns <= at_ns))
         return false;
+    bool is_new = !continues_used_slowdown(excuses, cause, at_ns);
     use->elections++;
-    return true;
+    return is_new;
 }
 
 static const struct hindrance *longer(const struct hindrance *one, const struct hindrance *other)

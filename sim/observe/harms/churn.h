@@ -2,8 +2,8 @@
  *
  * An election is charged to whatever held up the lost leader longest just before (hindrances.h).
  * Each occurrence of a fault excuses one election of each leader, and so does its repair. So
- * repeated crashes are no churn, but a lasting slowdown can be, whatever else happens meanwhile.
- * Handovers and requested elections never count. */
+ * repeated crashes are no churn, but a lasting slowdown can be, also if it comes in pieces
+ * (slowdown.h). Handovers and requested elections never count. */
 #ifndef SIM_OBSERVE_HARMS_CHURN_H
 #define SIM_OBSERVE_HARMS_CHURN_H
 
