@@ -26,10 +26,16 @@ plan pieces "$(jq '.timeline[0] as $fault | .timeline = [range(39) as $i | $faul
     .fsync.mixture[1][0] += $i % 3 / 100]' "$folder/stalls.json")"
 expect "  or as adjoining faults of similar sizes" 1 "$program" run "$folder/pieces.json" --strict
 tells "  with churn across the faults" "there was term churn"
+for edit in '.chaos[0].node = "leader"' '.chaos[0] += {every: "1s", for: "900ms"}' 'del(.chaos[0].for)'; do
+    plan edited "$(jq "$edit" "$folder/unbroken.json")"
+    "$program" run "$folder/edited.json" --format json >"$folder/out"
+    holds "  most elections are unnecessary with $edit" json_has '.metrics | 2 * ."elections.unnecessary" > .leader_changes'
+done
 
 # Each heavy fault deposes the leader, and a light one fills the time between them.
 for sizes in '{"do": "loss", "probability": 1}, {"probability": 0.01}' '{"do": "delay", "add": "4s"}, {"add": "150ms"}' \
     '{"do": "disk-slow", "node": "leader", "fsync": "4s"}, {"node": "all", "fsync": "150ms"}' \
+    '{"do": "drop", "kinds": ["heartbeat", "append"]}, {"probability": 0.5}' \
     '{"do": "drop", "kinds": ["heartbeat", "append"]}, {"kinds": ["snapshot"]}'; do
     plan bursts "$(jq --argjson sizes "[$sizes]" '.timeline = [range(6) * 30 + 10 |
         $sizes[0] + {at: "\(.)s", for: "3s"}, ($sizes | add) + {at: "\(. + 3)s", for: "27s"}]' "$folder/stalls.json")"

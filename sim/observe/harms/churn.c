@@ -37,7 +37,9 @@ struct excuses {
     const struct cluster_state *cluster;
     uint64_t timeout_ns;    /* the silence after which such a leader is replaced */
     uint32_t leader;        /* identifies the one being judged; never 0 */
+    uint64_t elected_ns;    /* when its latest election ended */
     struct fault_use *uses; /* for each fault */
+    struct slowdowns slowdowns;
     struct longest_hindrances longest;
 };
 
@@ -49,29 +51,23 @@ static struct excuses excuses_open(const struct cluster_state *cluster, uint64_t
                             .uses = allocate(cluster->deed_count + 1U, sizeof(struct fault_use))};
 }
 
+static void excuses_next_leader(struct excuses *excuses)
+{
+    excuses->leader++;
+    excuses->elected_ns = 0;
+    slowdowns_next_leader(&excuses->slowdowns);
+}
+
 static void excuses_close(struct excuses *excuses)
 {
     free(excuses->uses);
+    slowdowns_close(&excuses->slowdowns);
     longest_hindrances_close(&excuses->longest);
 }
 
 static bool is_noticeable(const struct excuses *excuses, const struct hindrance *hindrance)
 {
     return hindrance->length_ns >= noticeable_hindrance_ns(excuses->timeout_ns);
-}
-
-/* Returns true if the fault behind `cause` only continues a slowdown that has used its excuse. */
-static bool continues_used_slowdown(const struct excuses *excuses, const struct hindrance *cause,
-                                    uint64_t at_ns)
-{
-    const struct cluster_state *cluster = excuses->cluster;
-    if (!is_slowdown(cause->fault))
-        return false;
-    for (uint32_t i = cause->fault->number + 1; i-- > 0;)
-        if (excuses->uses[i].leader == excuses->leader && excuses->uses[i].elections &&
-            slowdown_matches(cluster->scenario, &cluster->deeds[i], cause->fault))
-            return slowdown_lasted(cluster, &cluster->deeds[i], cause, at_ns);
-    return false;
 }
 
 /* Charges an election at `at_ns` to the start or the repair of the occurrence behind `cause`.
@@ -85,9 +81,9 @@ static bool charge(struct excuses *excuses, const struct hindrance *cause, uint6
         *use = (struct fault_use){.leader = excuses->leader, .occurrence = cause->occurrence};
     if (use->elections >= 1U + (cause->repaired_ns <= at_ns))
         return false;
-    bool is_new = !continues_used_slowdown(excuses, cause, at_ns);
     use->elections++;
-    return is_new;
+    return !slowdowns_note_election(&excuses->slowdowns, excuses->cluster, cause,
+                                    excuses->elected_ns);
 }
 
 static const struct hindrance *longer(const struct hindrance *one, const struct hindrance *other)
@@ -161,8 +157,11 @@ bool *find_unnecessary_raft_elections(const struct cluster_state *cluster,
 {
     bool *unnecessary = allocate(count + 1U, sizeof *unnecessary);
     struct excuses excuses = excuses_open(cluster, cluster->shortest_timeout_ns);
-    for (uint32_t i = 0; i < count; i++)
+    for (uint32_t i = 0; i < count; i++) {
         unnecessary[i] = is_unnecessary_raft_election(&excuses, &elections[i]);
+        if (elections[i].outcome != OUTCOME_RESUMED)
+            excuses.elected_ns = elections[i].end_ns;
+    }
     excuses_close(&excuses);
     return unnecessary;
 }
@@ -262,10 +261,15 @@ bool *find_unnecessary_partition_elections(const struct cluster_state *cluster,
         first[elections[at].partition] = 1 + at;
     }
     struct excuses excuses = excuses_open(cluster, cluster->scenario->elector_options.timeout_ns);
-    for (uint32_t partition = 0; partition < partitions; partition++, excuses.leader++)
-        for (uint32_t link = first[partition]; link; link = next[link - 1])
-            unnecessary[link - 1] =
-                is_unnecessary_partition_election(&excuses, &elections[link - 1]);
+    for (uint32_t partition = 0; partition < partitions; partition++) {
+        for (uint32_t link = first[partition]; link; link = next[link - 1]) {
+            const struct partition_episode *election = &elections[link - 1];
+            unnecessary[link - 1] = is_unnecessary_partition_election(&excuses, election);
+            if (election->outcome != PARTITION_RESUMED)
+                excuses.elected_ns = election->end_ns;
+        }
+        excuses_next_leader(&excuses);
+    }
     excuses_close(&excuses);
     free(next);
     free(first);

@@ -1,6 +1,69 @@
 #include "sim/observe/harms/slowdown.h"
 
+#include <stdlib.h>
+
 #include "sim/cluster/sets.h"
+
+#define EFFECTS_SLOWING                                                                            \
+    (EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES) | \
+     EFFECT(DELAYS) | EFFECT(REORDERS) | EFFECT(HOLDS_MESSAGES))
+
+/* ---- which pieces are harmful ---- */
+
+static uint64_t probability_of(const struct item *item, const struct field *field)
+{
+    const uint64_t *probability = item_param(item, field->name, field->kind);
+    return item_param_is_given(item, field->name) ? *probability : UINT64_MAX;
+}
+
+/* Compares the long times, because those depose a leader, and the mean hides them. */
+static bool has_as_heavy_a_tail(const struct distribution *one, const struct distribution *other)
+{
+    uint64_t high_ns = distribution_high(other);
+    return distribution_high(one) >= high_ns && distribution_share_above(one, high_ns / 2) >=
+                                                    distribution_share_above(other, high_ns / 2);
+}
+
+static bool is_as_strong_in(const struct field *field, const struct item *one,
+                            const struct item *other)
+{
+    const void *of_one = item_param(one, field->name, field->kind);
+    const void *of_other = item_param(other, field->name, field->kind);
+    const uint64_t *own = of_one, *wanted = of_other;
+    if (field->kind == FIELD_DISTRIBUTION)
+        return has_as_heavy_a_tail(of_one, of_other);
+    if (field->kind == FIELD_PROBABILITY)
+        return probability_of(one, field) >= probability_of(other, field);
+    if (field->kind == FIELD_FACTOR)
+        return *own >= *wanted;
+    if (field->kind == FIELD_KINDS) /* 0 means all */
+        return !*own || (*wanted && !(*wanted & ~*own));
+    return true;
+}
+
+static bool is_as_strong(const struct item *one, const struct item *other)
+{
+    if (one->action != other->action)
+        return false;
+    for (const struct field *field = one->action->fields; field->name; field++)
+        if (!is_as_strong_in(field, one, other))
+            return false;
+    return true;
+}
+
+static void mark_harmful(struct slowdowns *slowdowns, const struct scenario *scenario,
+                         uint32_t item)
+{
+    if (!slowdowns->is_harmful)
+        slowdowns->is_harmful = allocate(scenario->item_count, sizeof *slowdowns->is_harmful);
+    if (slowdowns->is_harmful[item])
+        return;
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (!slowdowns->is_harmful[i])
+            slowdowns->is_harmful[i] = is_as_strong(&scenario->items[i], &scenario->items[item]);
+}
+
+/* ---- which pieces a fault continues ---- */
 
 static bool contains(const struct raft_set *whole, struct raft_set part)
 {
@@ -22,60 +85,60 @@ static bool reaches_targets(const struct deed *piece, const struct deed *fault)
            (!fault->both || reaches_links(piece, fault->to, fault->from));
 }
 
-static uint64_t probability_of(const struct item *item, const struct field *field)
+/* A stronger fault that comes and goes during another one is new each time. */
+static bool is_piece_before(const struct slowdowns *slowdowns, const struct item *items,
+                            const struct deed *piece, const struct deed *fault)
 {
-    const uint64_t *probability = item_param(item, field->name, field->kind);
-    return item_param_is_given(item, field->name) ? *probability : UINT64_MAX;
+    return piece->action == fault->action && slowdowns->is_harmful[piece->item] &&
+           reaches_targets(piece, fault) &&
+           (fault_end_ns(piece) <= fault_end_ns(fault) ||
+            is_as_strong(&items[piece->item], &items[fault->item]));
 }
 
-/* Compares how often long times occur, because those depose a leader, and the mean hides them. */
-static bool has_half_the_tail(const struct distribution *piece, const struct distribution *fault)
+/* Compares the time for which the leader withstood the pieces with the breaks between them. A piece
+ * that began before its election is neither: the start of that piece might have deposed it. */
+static bool was_mostly_slowed(const struct slowdowns *slowdowns,
+                              const struct cluster_state *cluster, const struct hindrance *cause,
+                              uint64_t elected_ns)
 {
-    uint64_t long_ns = distribution_high(fault) / 2;
-    return distribution_share_above(piece, long_ns) >= distribution_share_above(fault, long_ns) / 2;
-}
-
-static bool parameter_matches(const struct field *field, const struct item *piece,
-                              const struct item *fault)
-{
-    const void *of_piece = item_param(piece, field->name, field->kind);
-    const void *of_fault = item_param(fault, field->name, field->kind);
-    const uint64_t *own = of_piece, *wanted = of_fault;
-    if (field->kind == FIELD_DISTRIBUTION)
-        return has_half_the_tail(of_piece, of_fault);
-    if (field->kind == FIELD_PROBABILITY)
-        return probability_of(piece, field) >= probability_of(fault, field) / 2;
-    if (field->kind == FIELD_FACTOR)
-        return *own >= *wanted / 2;
-    if (field->kind == FIELD_KINDS) /* 0 means all */
-        return !*own || (*wanted && !(*wanted & ~*own));
-    return true;
-}
-
-bool slowdown_matches(const struct scenario *scenario, const struct deed *piece,
-                      const struct deed *fault)
-{
-    if (piece->action != fault->action || !reaches_targets(piece, fault))
-        return false;
-    if (piece->item == fault->item)
-        return true;
-    for (const struct field *field = fault->action->fields; field->name; field++)
-        if (!parameter_matches(field, &scenario->items[piece->item], &scenario->items[fault->item]))
-            return false;
-    return true;
-}
-
-bool slowdown_lasted(const struct cluster_state *cluster, const struct deed *first,
-                     const struct hindrance *cause, uint64_t at_ns)
-{
-    must(cause->from_ns >= cause->fault->began_ns);
-    uint64_t onset_ns = cause->from_ns - cause->fault->began_ns, end_ns = fault_end_ns(first);
-    for (uint32_t i = first->number + 1; i < cluster->deed_count && end_ns <= at_ns; i++) {
+    const struct deed *fault = cause->fault;
+    uint64_t withstood_ns = cause->from_ns - fault->began_ns, breaks_ns = 0, until_ns = elected_ns;
+    for (uint32_t i = slowdowns->oldest; i < fault->number; i++) {
         const struct deed *piece = &cluster->deeds[i];
-        if (piece->began_ns > min_u64(end_ns + onset_ns, at_ns))
-            break;
-        if (slowdown_matches(cluster->scenario, piece, cause->fault))
-            end_ns = max_u64(end_ns, fault_end_ns(piece));
+        uint64_t from_ns = max_u64(piece->began_ns, until_ns);
+        uint64_t to_ns = min_u64(fault_end_ns(piece), fault->began_ns);
+        if (to_ns <= from_ns || !is_piece_before(slowdowns, cluster->scenario->items, piece, fault))
+            continue;
+        breaks_ns += from_ns - until_ns;
+        if (piece->began_ns >= elected_ns)
+            withstood_ns += to_ns - from_ns;
+        until_ns = to_ns;
     }
-    return end_ns > at_ns;
+    return until_ns > elected_ns && withstood_ns >= breaks_ns + (fault->began_ns - until_ns);
+}
+
+void slowdowns_next_leader(struct slowdowns *slowdowns)
+{
+    *slowdowns = (struct slowdowns){.is_harmful = slowdowns->is_harmful};
+}
+
+bool slowdowns_note_election(struct slowdowns *slowdowns, const struct cluster_state *cluster,
+                             const struct hindrance *cause, uint64_t elected_ns)
+{
+    const struct deed *fault = cause->fault;
+    if (!action_does(fault->action, EFFECTS_SLOWING))
+        return false;
+    must(cause->from_ns >= fault->began_ns);
+    mark_harmful(slowdowns, cluster->scenario, fault->item);
+    while (slowdowns->oldest < fault->number &&
+           fault_end_ns(&cluster->deeds[slowdowns->oldest]) <= elected_ns)
+        slowdowns->oldest++;
+    bool was_charged = action_does(fault->action, slowdowns->charged);
+    slowdowns->charged |= fault->action->effects;
+    return was_charged && was_mostly_slowed(slowdowns, cluster, cause, elected_ns);
+}
+
+void slowdowns_close(struct slowdowns *slowdowns)
+{
+    free(slowdowns->is_harmful);
 }

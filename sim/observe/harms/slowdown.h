@@ -1,27 +1,27 @@
 /* Recognises a lasting slowdown that a scenario injects in pieces. A slowdown is a fault that
- * delays or loses single messages, writes or steps, so it may depose a leader at any time while it
- * lasts. */
+ * delays or loses single messages, writes or steps, so it may depose a leader at any time.
+ *
+ * A piece is nothing new to a leader that has spent most of its time in office under such pieces.
+ * Only harmful pieces count, so that a light fault does not join the heavy ones around it. */
 #ifndef SIM_OBSERVE_HARMS_SLOWDOWN_H
 #define SIM_OBSERVE_HARMS_SLOWDOWN_H
 
 #include "sim/cluster/hindrances.h"
 
-static inline bool is_slowdown(const struct deed *fault)
-{
-    return action_does(fault->action, EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) |
-                                          EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES) |
-                                          EFFECT(DELAYS) | EFFECT(REORDERS));
-}
+/* A zeroed value is ready for use in one run. */
+struct slowdowns {
+    /* For each timeline entry: it is at least as strong as one that has caused an election. */
+    bool *is_harmful;
+    uint64_t charged; /* the effects that have caused an election of the leader being judged */
+    uint32_t oldest;  /* no earlier fault is a piece for its remaining elections */
+};
 
-/* Returns true if `piece` could have done what `fault` did: it is the same action, reaches all of
- * its nodes, links and message kinds, and is at least half as strong. */
-bool slowdown_matches(const struct scenario *scenario, const struct deed *piece,
-                      const struct deed *fault);
-
-/* Returns true if pieces that match the fault behind `cause` lasted from `first` until `at_ns`.
- * A break counts only if it is longer than that fault took to hold up heartbeats. So a fault that
- * strikes as soon as it begins is new after any break, but rare stalls are not. */
-bool slowdown_lasted(const struct cluster_state *cluster, const struct deed *first,
-                     const struct hindrance *cause, uint64_t at_ns);
+/* Call this before judging the elections of another partition. */
+void slowdowns_next_leader(struct slowdowns *slowdowns);
+/* Notes that `cause` deposed a leader that had been in office since `elected_ns`. Returns true if
+ * its fault only continues a slowdown. Elections must come in the order of time. */
+bool slowdowns_note_election(struct slowdowns *slowdowns, const struct cluster_state *cluster,
+                             const struct hindrance *cause, uint64_t elected_ns);
+void slowdowns_close(struct slowdowns *slowdowns);
 
 #endif
