@@ -1,23 +1,13 @@
 #include "sim/explain/snapshots.h"
 
 #include "sim/explain/explain.h"
+#include "sim/show/amounts.h"
 
 enum { TRANSFERS_SHOWN = 4 };
 
 static const struct catch_ups *catch_ups_of(const struct explain *explain)
 {
     return measures_catch_ups(explain->run->measures);
-}
-
-/* Formats a number of bytes, such as "1.5 MB". */
-static const char *format_byte_size(uint64_t bytes)
-{
-    static const char *const units[] = {"B", "kB", "MB", "GB"};
-    double size = (double)bytes;
-    size_t unit = 0;
-    for (; size >= 999.5 && unit + 1 < countof(units); unit++)
-        size /= 1000;
-    return str("%.3g %s", size, units[unit]);
 }
 
 /* ---- heartbeats that share the bandwidth with a snapshot ---- */

@@ -60,3 +60,13 @@ const char *probability_text(uint64_t share)
     double percent = probability_number(share) * 100;
     return str("%s %%", str_number(percent, percent < 0.01 ? 9 : 3));
 }
+
+const char *format_byte_size(uint64_t bytes)
+{
+    static const char *const units[] = {"B", "kB", "MB", "GB"};
+    double size = (double)bytes;
+    size_t unit = 0;
+    for (; size >= 999.5 && unit + 1 < countof(units); unit++)
+        size /= 1000;
+    return str("%.3g %s", size, units[unit]);
+}

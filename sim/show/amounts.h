@@ -1,4 +1,4 @@
-/* Writes the times, distributions and probabilities of a scenario in few words. */
+/* Writes the times, distributions, sizes and probabilities of a scenario in few words. */
 #ifndef SIM_SHOW_AMOUNTS_H
 #define SIM_SHOW_AMOUNTS_H
 
@@ -16,5 +16,7 @@ const char *distribution_brief(const struct distribution *distribution);
 const char *round_trip_text(const struct distribution *latency);
 /* Returns "30 %". */
 const char *probability_text(uint64_t share);
+/* Returns "1.5 MB". */
+const char *format_byte_size(uint64_t bytes);
 
 #endif

@@ -42,6 +42,8 @@ static const char *parameter_text(const struct item *item, const struct field *f
         return str("%s %s", field->name, rounded_time(*number));
     if (field->kind == FIELD_COUNT && *number > 1 && strcmp(field->name, "count") == 0)
         return str_times(*number);
+    if (field->read == bind_command_size && *number)
+        return format_byte_size(*number);
     if (field->kind == FIELD_KINDS)
         return kinds_text(*number);
     if (field->kind == FIELD_FACTOR && *number)
@@ -63,10 +65,31 @@ const char *action_size_text(const struct item *item)
 
 /* ---- targets ---- */
 
+/* A single node keeps its own name, even if it is a whole zone. */
+static const char *nodes_or_zone_text(const struct scenario *scenario, const struct raft_set *nodes)
+{
+    const char *names = node_names_or_count(scenario, nodes, NAMES_WIDTH);
+    for (uint32_t i = 0; raft_set_count(nodes) > 1 && i < scenario->zone_count; i++)
+        if (memcmp(&scenario->zones[i].nodes, nodes, sizeof *nodes) == 0)
+            return str("zone:%s (%s)", str_escaped(scenario->zones[i].name), names);
+    return names;
+}
+
+static const char *new_replicas_text(const struct scenario *scenario, const struct item *item)
+{
+    if (!action_does(item->action, EFFECT(REASSIGNS)))
+        return "";
+    const struct reassignment *move = item->params;
+    struct strs names = {0};
+    for (uint32_t i = 0; i < move->to.count; i++)
+        strs_add(&names, scenario->nodes[move->to.items[i]].name);
+    return str(" to %s", strs_and(strs_first(names, NAMED_MAX)));
+}
+
 static const char *target_text(const struct scenario *scenario, const struct target *target)
 {
     if (target->kind == TARGET_NODES || target->kind == TARGET_EACH)
-        return JOIN(" ", node_names_or_count(scenario, &target->nodes, NAMES_WIDTH),
+        return JOIN(" ", nodes_or_zone_text(scenario, &target->nodes),
                     IF(target->kind == TARGET_EACH, "in turn"));
     if (target->kind == TARGET_SAME_AS)
         return str("same-as:%s", str_escaped(scenario->items[target->item].id));
@@ -103,8 +126,9 @@ static const char *aim_text(const struct scenario *scenario, const struct item *
     /* "topic" is the first member of a struct partitions. */
     const struct partitions *partitions = item_param(item, "topic", FIELD_SPECIAL);
     if (partitions && partitions->topic_given)
-        return str("%s%s", scenario->topic_names[partitions->topic],
-                   IF(partitions->number_given, "/%" PRIu64, partitions->number));
+        return str("%s%s%s", scenario->topic_names[partitions->topic],
+                   IF(partitions->number_given, "/%" PRIu64, partitions->number),
+                   new_replicas_text(scenario, item));
     const char *from = targets_text(scenario, item_param(item, "from", FIELD_TARGETS));
     const char *to = targets_text(scenario, item_param(item, "to", FIELD_TARGETS));
     const bool *both = item_param(item, "both", FIELD_BOOL);

@@ -17,6 +17,7 @@ done <<'EOF'
 "clock-drift", "node": "n1", "ppm": 200|clock-drift n1 (+200 ppm)
 "drop", "kinds": ["vote"], "to": "n3"|drop all > n3 (vote messages)
 "flap", "node": "n1", "down": "1s", "up": "2s"|flap n1 (down 1 s, up 2 s)
+"propose", "count": 3, "size": "1MB"|propose (3 times, 1 MB)
 EOF
 "$program" run "$quiet" --set 'timeline=[{"at": "4s", "do": "loss", "probability": 0.3}]' >"$folder/out"
 holds "a run lists a fault with its size under ACTIONS, and not in its head" eval 'says "4 s loss all > all (30 %)" && ! said ^faults'
@@ -45,3 +46,14 @@ holds "  and the regression once" lacks -E "(rises from [0-9.]+ s to [0-9.]+ s).
 holds "  and its page has the edit and a timeline" eval 'grep -qF "$edit" "$folder/page/index.html" && grep -q worst-run.svg "$folder/page/index.html"'
 expect "a shorter timeout passes" 0 "$program" test "$crash" --set cluster.raft.election_ticks=10
 tells "  and test says what became better" "better than the baseline" "falls from"
+
+plan zones '{"duration": "8s", "cluster": {"nodes": 4, "zones": {"east": ["n1", "n2"], "west": ["n3", "n4"]}},
+    "topics": [{"name": "t", "partitions": 1}], "timeline": [{"at": "4s", "do": "pause", "node": "zone:east", "for": "1ms"},
+    {"at": "5s", "do": "reassign", "topic": "t", "to": ["n4", "n3", "n2"]}]}'
+"$program" sweep "$folder/zones.json" --runs 1 >"$folder/out"
+tells "a head names a zone, and a partition's new replicas" "pause zone:east (n1 n2)" "reassign t to n4, n3 and n2"
+rm "$folder/crash.baseline"
+expect "a lost quorum fails a strict test" 1 "$program" test "$crash" --strict --runs 40 --set 'timeline[0].node=all'
+holds "  whose head does not count its runs twice" lacks "also all 40 runs"
+"$program" compare "$crash" --runs 20 --set cluster.raft.election_ticks=5 --objective 'failover_ms<=2s' >"$folder/out"
+holds "a comparison states the objective that it now meets once" eval 'says "is now met" && lacks -E "A missed|B met"'

@@ -129,6 +129,8 @@ enum rating weigh_timeout_risk(struct change_verdict *verdict, enum rating ratin
 enum rating weigh_objectives(struct change_verdict *verdict, enum rating rating,
                              const struct objective_answers *before,
                              const struct objective_answers *after);
+/* Returns the words with which its reason begins to describe this objective. */
+const char *flipped_objective_lead(const struct objective_answer *answer);
 
 /* Lets a change pass a CI gate if its only drawback comes from the choice of timeout. Returns
  * VERDICT_PASS in two cases, and `otherwise` in all others:

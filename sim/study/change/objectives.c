@@ -13,6 +13,11 @@ static bool same_limit(const struct objective_answer *one, const struct objectiv
            one->limit->op == other->limit->op && one->limit->number == other->limit->number;
 }
 
+const char *flipped_objective_lead(const struct objective_answer *answer)
+{
+    return str("the objective %s is now", objective_name_text(answer));
+}
+
 /* Describes the first objective that clearly flipped between met and missed and is now in `state`.
  * Returns "" if there is none. */
 static const char *describe_flipped_objective(const struct objective_answers *before,
@@ -26,7 +31,7 @@ static const char *describe_flipped_objective(const struct objective_answers *be
             if (now->state != state || old->state == state || old->state == OBJECTIVE_UNDECIDED ||
                 now->too_close || old->too_close || !same_limit(now, old))
                 continue;
-            return str("the objective %s is now %s (%s instead of %s)", objective_name_text(now),
+            return str("%s %s (%s instead of %s)", flipped_objective_lead(now),
                        objective_state_name(state), now->value_text, old->value_text);
         }
     return "";

@@ -1,8 +1,21 @@
 /* Fills the head of a comparison of two scenarios. */
+#include <string.h>
+
 #include "sim/base/interrupt.h"
 #include "sim/scenario/edits.h"
 #include "sim/show/terminal/page.h"
 #include "sim/study/compare/report.h"
+
+/* The reason has both values of an objective that only one side meets. */
+static struct objective_rows without_flipped(struct objective_rows rows, const char *reason)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < rows.count; i++)
+        if (!strstr(reason, flipped_objective_lead(&rows.items[i].answer)))
+            rows.items[kept++] = rows.items[i];
+    rows.count = kept;
+    return rows;
+}
 
 /* A's objectives matter if A did not meet them either. */
 static struct objective_rows objectives_of_sides(const struct compare_report *report)
@@ -43,8 +56,8 @@ void compare_print_head(const struct compare_report *report, struct doc *doc)
             scenario_subject(&a->scenario, str_counted(report->runs->done, "seed"), doc->format),
         .faults_of = &a->scenario,
         .changes = describe_scenario_changes(&a->scenario, &b->scenario, &b->settings),
-        .changes_title = "Changed from A to B",
-        .objectives = objectives_of_sides(report)};
+        .changes_title = "Changed from A to B"};
+    head.objectives = without_flipped(objectives_of_sides(report), head.judgement.reason);
     const char *unmet = first_unmet_objective(&b->objectives)
                             ? objective_reason_text(deciding_objective(&b->objectives))
                             : "";

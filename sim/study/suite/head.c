@@ -23,12 +23,22 @@ bool suite_case_improved(const struct suite_case *one)
     return one->change_words && strcmp(one->change, rating_name(RATING_BETTER)) == 0;
 }
 
+/* Returns the bit of the harm that failed a strict sweep, or 0. */
+static uint32_t harm_counted_by_verdict(const struct suite_case *one)
+{
+    for (enum harm_id id = 0; one->failure_count && id < HARM_COUNT; id++)
+        if (one->failures->source == SUITE_OF_RUNS && one->failures->runs &&
+            strcmp(one->failures->key, harm_at(id)->name) == 0)
+            return 1U << id;
+    return 0;
+}
+
 static struct strs case_findings(const struct suite_case *one)
 {
     struct strs findings =
         STRS(IF(suite_case_improved(one), "better than the baseline: %s", one->change_words));
     uint32_t named = one->kind == SUITE_SAFETY || one->kind == SUITE_LIBRARY ? HARM_BIT(safety) : 0;
-    named |= one->seeds ? 0 : one->stated;
+    named |= one->seeds ? harm_counted_by_verdict(one) : one->stated;
     for (uint32_t left = one->harms & ~named; left;) {
         enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
         bool is_restated = !one->seeds && harms_have(one->restated, id);
