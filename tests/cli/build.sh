@@ -115,6 +115,7 @@ out/slow: ; @sleep 0.2; touch built
 out/broken: ; @echo no compiler; false
 out/waits: ; @for _ in $$(seq 300); do [ ! -e started ] || exit 0; sleep 0.1; done; false
 starts: ; @touch started; echo 1 passed, 0 failed
+lint: ; @sleep 0.2; echo 0 passed, 1 failed
 uses: ; @test -e built && echo 1 passed, 0 failed
 END
 expect "a stage that checked nothing does not fail the check" 0 scripts/checks/check good empty
@@ -125,6 +126,7 @@ holds "  the last line counts both" said '^2 passed, 0 failed, 1 skipped$'
 expect "a check can name the command for the other tests" 0 scripts/checks/check --next 'make more' good
 holds "  and does so before the total" diff <(tail -n 2 "$folder/out") - <<<$'To run the rest of the tests: make more\n2 passed, 0 failed'
 expect "a failed claim fails the check" 1 scripts/checks/check wrong good
+expect "  also in lint, which may end last" 1 scripts/checks/check lint good
 expect "so does a stage that ends with an error" 1 scripts/checks/check good broken
 holds "  which counts as one failure" said '^3 passed, 1 failed$'
 expect "a stage waits for the builds before it" 0 scripts/checks/check out/slow uses
