@@ -105,7 +105,8 @@ static struct focus focus_on_symptoms(const struct run *run, struct symptom_quer
     if (!best.words ||
         (query.marking == MARK_IF_ALL_COUNT && total.count != (uint64_t)query.value.number))
         return (struct focus){0};
-    if (query.marking == MARK_WORST || total.count == 1 || has_measured_length(&query, &best))
+    if (query.marking == MARK_WORST || total.count == best.count ||
+        has_measured_length(&query, &best))
         return (struct focus){best.words, best.from_ns, best.to_ns, 1U << best.kind,
                               best.partition};
     const char *words = JOIN("; ", symptom_count_text(run, best.kind, total.count),

@@ -42,6 +42,10 @@ holds "  whose chart of epochs names the controller" grep -q 'over time: control
 page report "$folder/kafka.json" --runs 2 --set cluster.raft.preset=chronik --set elector.rules=chronik-2.2.3 \
     --set 'timeline=[]' --set 'clients=[]' --set duration=90s
 holds "churn of partitions is not drawn as Raft's" opens_with verdict 'partition.elections per run'
+page report "$folder/kafka.json" --runs 2 --set 'clients[0].produce.acks=all' --set duration=60s --set 'topics[0].unclean_leader_election=true' \
+    --set cluster.raft.pre_vote=false --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "partition-leader:orders/0", "for": "35s"}]'
+holds "nor is a partition's outage" opens_with verdict 'partition.longest_outage_ms per run'
+holds "  and the head names the risky settings" grep -q 'no pre-vote; unclean elections for' "$folder/page/index.html"
 
 "$program" baseline save "$folder/raft.json" --runs 30 >"$folder/out"
 page test "$folder/raft.json" --runs 30 --set election-timeout=1500

@@ -174,9 +174,17 @@ const char *scenario_title(const struct scenario *scenario)
     return JOIN(", ", size, system, network_loss_text(scenario));
 }
 
-/* The settings that most often explain a partition's failover, a producer's wait or lost records.
- */
-static const char *kafka_timeouts_and_acks(const struct scenario *scenario)
+static const char *unclean_topics_text(const struct scenario *scenario)
+{
+    struct strs names = {0};
+    for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
+        if (scenario->topics[i].unclean)
+            strs_add(&names, scenario->topic_names[i]);
+    return IF(names.count, "unclean elections for %s", strs_and(strs_first(names, 3)));
+}
+
+/* The settings that most often explain a failure, and that settings_words leaves out. */
+static const char *telling_settings(const struct scenario *scenario)
 {
     static const char *const acks[] = {[ACKS_NONE] = "0", [ACKS_LEADER] = "1", [ACKS_ALL] = "all"};
     const char *producers = "";
@@ -186,7 +194,8 @@ static const char *kafka_timeouts_and_acks(const struct scenario *scenario)
                              acks[client->acks], rounded_time(client->timeout_ns));
         producers = strstr(producers, one) ? producers : JOIN(", or ", producers, one);
     }
-    return JOIN("; ",
+    return JOIN("; ", IF(!usual_node(scenario)->options.pre_vote, "no pre-vote"),
+                unclean_topics_text(scenario),
                 IF(scenario->elector, "elector timeout %s",
                    rounded_time(scenario->elector_options.timeout_ns)),
                 IF(*producers, "producers with %s", producers));
@@ -196,7 +205,7 @@ const char *scenario_subject(const struct scenario *scenario, const char *seeds,
                              enum doc_format format)
 {
     return format == DOC_HTML
-               ? JOIN("; ", seeds, settings_words(scenario), kafka_timeouts_and_acks(scenario))
+               ? JOIN("; ", seeds, settings_words(scenario), telling_settings(scenario))
                : JOIN(", ", scenario_title(scenario), seeds);
 }
 

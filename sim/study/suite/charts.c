@@ -70,9 +70,8 @@ bool suite_find_worst_seed(const struct suite_case *one, uint64_t *seed)
     return true;
 }
 
-/* Draws a run of the case that decided the suite's verdict, if one shows its problem. */
-static enum drawn draw_timeline(const struct suite *suite, const char *folder, struct doc *page,
-                                struct error *error)
+enum drawn suite_draw_timeline(const struct suite *suite, const char *folder, struct doc *page,
+                               struct error *error)
 {
     const struct suite_case *one = suite_deciding_case(suite);
     uint64_t seed;
@@ -120,7 +119,7 @@ bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc
                                               "The same seeds in the baseline and now."});
     }
     if (suite->count == 1 && drawn != DRAWN_FAILED) /* many cases open with their table */
-        drawn = (enum drawn)max_u64(drawn, draw_timeline(suite, folder, page, error));
+        drawn = (enum drawn)max_u64(drawn, suite_draw_timeline(suite, folder, page, error));
     doc_print(page, "</div>\n");
     DOC_SAY(page, IF(drawn > DRAWN_NO_PNG, "The charts are missing: they need gnuplot."));
     return drawn != DRAWN_FAILED;

@@ -3,6 +3,7 @@
 #define SIM_STUDY_SUITE_CHARTS_H
 
 #include "sim/show/folder/writer.h"
+#include "sim/show/gnuplot/diagram.h"
 #include "sim/study/suite/cases.h"
 
 /* Builds the charts of a case's baseline check. They outlive the check and its runs. */
@@ -16,5 +17,8 @@ void suite_charts_declare(struct out_folder *folder);
 /* Finds the seed of the run to draw. Returns false if no single run shows the problem, or if
  * repeating the run would crash this process. */
 bool suite_find_worst_seed(const struct suite_case *one, uint64_t *seed);
+/* Draws a run of the case that decided the suite's verdict, if one shows its problem. */
+enum drawn suite_draw_timeline(const struct suite *suite, const char *folder, struct doc *page,
+                               struct error *error);
 
 #endif

@@ -27,7 +27,7 @@ bool suite_case_improved(const struct suite_case *one)
 static uint32_t harm_counted_by_verdict(const struct suite_case *one)
 {
     for (enum harm_id id = 0; one->failure_count && id < HARM_COUNT; id++)
-        if (one->failures->source == SUITE_OF_RUNS && one->failures->runs &&
+        if (one->failures->kind == SUITE_HARM && one->failures->runs &&
             strcmp(one->failures->key, harm_at(id)->name) == 0)
             return 1U << id;
     return 0;
@@ -56,6 +56,15 @@ struct head suite_case_head(const struct suite *suite, const struct suite_case *
     if (!one->refusal && !one->swarm && (suite->count == 1 || one->kind < SUITE_AS_EXPECTED)) {
         head.subject = scenario_subject(&one->scenario, "", format);
         head.faults_of = &one->scenario;
+    }
+    /* A terminal lists the other failures right below. */
+    for (uint32_t i = 1; format != DOC_TEXT && i < one->failure_count && i <= OTHER_FAILURES_MAX;
+         i++) {
+        const struct suite_failure *other = &one->failures[i];
+        if (other->source == SUITE_OF_RUNS && other->kind != SUITE_HARM && other->runs &&
+            other->reason)
+            strs_add(&head.findings,
+                     str("on %s, %s", str_counted(other->runs, "other seed"), other->reason));
     }
     objective_rows_add(&head.objectives, &one->objectives, NULL);
     if (one->kind == SUITE_UNDECIDED && one->failure_count && one->failures->runs_needed) {

@@ -35,7 +35,7 @@ static const char *failure_reason(const struct suite_case *one)
     return JOIN(": ", suite_kind_name(failure->kind), failure->key);
 }
 
-static const char *outcome_reason(const struct suite_case *one)
+const char *suite_outcome_reason(const struct suite_case *one)
 {
     if (one->failure_count)
         return failure_reason(one);
@@ -66,7 +66,7 @@ static const char *case_reason(const struct suite_case *one)
     if (one->refusal || !one->over)
         return str("%s: %s", name,
                    one->refusal ? one->refusal : "the test stopped before it finished");
-    return str("%s (%s): %s%s", name, suite_describe_seeds(one), outcome_reason(one),
+    return str("%s (%s): %s%s", name, suite_describe_seeds(one), suite_outcome_reason(one),
                one->kind == SUITE_PASSED ? unjudged_objective_text(&one->objectives) : "");
 }
 

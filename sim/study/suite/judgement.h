@@ -7,6 +7,8 @@
 
 /* Returns the word of the case's judgement, or "skipped". */
 const char *suite_case_word(const struct suite *suite, const struct suite_case *one);
+/* Returns why a finished case has its verdict. */
+const char *suite_outcome_reason(const struct suite_case *one);
 /* The reason begins with the case's name. */
 struct judgement suite_case_judgement(const struct suite *suite, const struct suite_case *one);
 /* The same as one line. */

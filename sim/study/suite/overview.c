@@ -51,6 +51,9 @@ static const char *row_details(const struct suite_case *one)
     const char *outcome = one->refusal ? one->refusal : one->over ? suite_describe_seeds(one) : "";
     if (needs_more_runs(one))
         outcome = str("%s, but %s", outcome, describe_runs_needed(one));
+    else if (one->kind > SUITE_AMBER && one->kind < SUITE_PASSED && one->kind != SUITE_AS_EXPECTED)
+        outcome =
+            JOIN(": ", outcome, suite_outcome_reason(one)); /* no harm explains this warning */
     else if (one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
         outcome = JOIN(": ", outcome, suite_failure_key(one));
     return JOIN("; ", outcome, one->change_words, suite_describe_harms(one));
@@ -223,8 +226,10 @@ static bool write_page(struct overview *overview, const char *folder, struct err
     table_print(&overview->table, 0, overview->table.count, &doc);
     table_legend(&overview->table, &doc);
     web_table_links(&doc);
-    if (suite->count > 1)
+    if (suite->count > 1) {
+        drawn = drawn && suite_draw_timeline(suite, folder, &doc, error) != DRAWN_FAILED;
         suite_objectives_table(suite, &doc);
+    }
     add_failure_details(overview, &doc);
     const struct web_page page = {str("%s/index.html", folder), "test", "Regression run",
                                   "raftsim " RAFTSIM_VERSION};

@@ -299,7 +299,9 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
 static void add_verdict_and_summary(const struct page_source *source, cJSON *tree)
 {
     const struct run *run = source->report->run;
-    const struct head head = run_head(source->report);
+    struct head head = run_head(source->report);
+    if (head.judgement.word != JUDGED_PASS && !source->report->live)
+        head.subject = scenario_subject(run->scenario, str("seed %" PRIu64, run->seed), DOC_HTML);
     struct explain explain = *source->explain;
     explain.below_head = true;
     ADD_KEYS(tree, KEY("schema", "raftsim-picture/1"),

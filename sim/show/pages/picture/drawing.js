@@ -68,7 +68,10 @@ function drawAxis(scene) {
   g.font = PLAIN;
   g.textAlign = 'center';
   for (let x = size.left; x < size.width - 24;) {
-    const from = xToTime(scene, x), step = roundUpAxisStep(Math.max(xToTime(scene, x + 64) - from, 1));
+    const from = xToTime(scene, x);
+    let step = roundUpAxisStep(Math.max(xToTime(scene, x + 64) - from, 1));
+    // A shortened axis is not linear, so its end needs a label, even if that is a less round time.
+    if (scene.scale.shortened && step >= 10 && timeToX(scene, Math.ceil(from / step) * step) >= size.width - 26) step /= 10;
     const time = Math.ceil(from / step) * step, at = timeToX(scene, time);
     if (at > size.left + 14 && at < size.width - 26 && time >= 0 && time <= run.facts.end) {
       const decimals = Math.min(6, Math.max(0, 6 - Math.floor(Math.log10(step) + 1e-9)));

@@ -6,6 +6,7 @@
 
 #include "sim/base/statistics.h"
 #include "sim/observe/harms/churn.h"
+#include "sim/observe/harms/outages.h"
 #include "sim/show/objectives.h"
 #include "sim/study/compare/limit_charts.h"
 #include "sim/study/report/chart.h"
@@ -19,24 +20,41 @@ struct subject {
     const char *value_text; /* NULL: `value` is a number of runs */
 };
 
-/* A stored run does not say whether its churn was Raft's or a partition's, so it is run again. */
+/* The harm's own metric is Raft's, which says nothing about a partition or a client. */
+static const char *metric_of_harm(enum harm_id id, const struct harm_sign *sign)
+{
+    struct flow_id who;
+    if (is_partition_churn(id, sign))
+        return "partition.elections";
+    if (id == HARM_long_outage && sign->subject)
+        return "partition.longest_outage_ms";
+    if (id == HARM_not_survived && find_flow_not_survived(sign, &who))
+        return who.kind == FLOW_PARTITION ? "partition.longest_outage_ms" : RESULTS_WAIT;
+    return harm_at(id)->metric;
+}
+
+/* A stored run does not say whose harm it had, so it is run again. */
 static struct subject subject_of_harm(const struct study *study, enum harm_id id)
 {
     const struct harm_runs *runs = &study->sweep.harms[id];
     struct subject subject = {str_capital(harm_at(id)->title), harm_at(id)->metric,
                               .value = value_of((double)runs->runs)};
-    if (id != HARM_term_churn || !study->sweep.results.topics)
+    uint32_t of_anyone =
+        HARM_BIT(not_survived) |
+        (study->sweep.results.topics ? HARM_BIT(term_churn) | HARM_BIT(long_outage) : 0);
+    if (!harms_have(of_anyone, id))
         return subject;
     struct run *run = run_new();
     run_execute(run, &study->own.scenario, runs->seed, NULL);
-    bool of_partitions = is_partition_churn(id, &run->account.signs[id]);
+    subject.metric = metric_of_harm(id, &run->account.signs[id]);
     bool reproduced = harms_have(run->account.harms, id);
     run_free(run);
     if (!reproduced) /* another version stored it */
         return (struct subject){subject.title, .value = subject.value};
-    subject.title =
-        str("%s%s", subject.title, of_partitions ? ": partitions" : chart_raft_suffix(study));
-    subject.metric = of_partitions ? "partition.elections" : subject.metric;
+    if (starts_with(subject.metric, "partition."))
+        subject.title = str("%s: partitions", subject.title);
+    else if (id == HARM_term_churn)
+        subject.title = str("%s%s", subject.title, chart_raft_suffix(study));
     return subject;
 }
 
