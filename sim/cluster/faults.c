@@ -118,6 +118,8 @@ bool fault_matches(const struct cluster_state *cluster, const struct deed *fault
     if (!matches_action_filters(fault, query) ||
         (during->bounded && fault->began_ns > during->to_ns))
         return false;
+    if (!fault->running && (query->running || fault->ended_ns < during->from_ns))
+        return false;
     struct impact impact = compute_fault_impact(cluster, fault, query);
     if (!impact.hits)
         return false;
