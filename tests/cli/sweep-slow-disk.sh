@@ -42,6 +42,15 @@ for sizes in '{"do": "loss", "probability": 1}, {"probability": 0.01}' '{"do": "
     expect "bursts run: $sizes" 0 "$program" run "$folder/bursts.json" --format json
     holds "  and each excuses its election" json_has '.metrics | ."leaders.count" > 4 and ."elections.unnecessary" == 0'
 done
+plan reset "$(jq '.timeline = [range(6) * 30 + 10 | {at: "\(.)s", do: "disk-slow", node: "leader", fsync: "3s"},
+    {at: "\(. + 4)s", do: "disk-slow", node: "all", fsync: "1ms"}]' "$folder/stalls.json")"
+"$program" run "$folder/reset.json" --format json >"$folder/out"
+holds "a later write time ends a slowdown" json_has '.metrics | .leader_changes == 6 and ."elections.unnecessary" == 0'
+plan broker '{"duration": "10m", "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.1"}},
+    "elector": {"rules": "kraft", "rebalance": "5s"}, "topics": [{"name": "t", "partitions": 1}],
+    "chaos": [{"do": "drop", "from": "b1", "kinds": ["broker_heartbeat"], "probability": 0.85, "every": "30s", "for": "30s"}]}'
+"$program" sweep "$folder/broker.json" --runs 6 >"$folder/out"
+tells "returns to the preferred leader do not hide a broker's lasting loss" "all 6 runs had term churn"
 
 expect "slow disks fail --strict" 1 "$program" run "$folder/slow.json" --strict
 expect "  unless client-outage is expected" 0 "$program" run "$folder/slow.json" --strict --set 'expected_harms=["client-outage"]'

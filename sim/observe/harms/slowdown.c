@@ -43,8 +43,8 @@ static bool is_as_strong_in(const struct field *field, const struct item *one,
 
 static bool is_as_strong(const struct item *one, const struct item *other)
 {
-    if (one->action != other->action)
-        return false;
+    if (one == other || one->action != other->action)
+        return one == other;
     for (const struct field *field = one->action->fields; field->name; field++)
         if (!is_as_strong_in(field, one, other))
             return false;
@@ -85,36 +85,57 @@ static bool reaches_targets(const struct deed *piece, const struct deed *fault)
            (!fault->both || reaches_links(piece, fault->to, fault->from));
 }
 
-/* A stronger fault that comes and goes during another one is new each time. */
 static bool is_piece_before(const struct slowdowns *slowdowns, const struct item *items,
-                            const struct deed *piece, const struct deed *fault)
-{
-    return piece->action == fault->action && slowdowns->is_harmful[piece->item] &&
-           reaches_targets(piece, fault) &&
-           (fault_end_ns(piece) <= fault_end_ns(fault) ||
-            is_as_strong(&items[piece->item], &items[fault->item]));
-}
-
-/* Compares the time for which the leader withstood the pieces with the breaks between them. A piece
- * that began before its election is neither: the start of that piece might have deposed it. */
-static bool was_mostly_slowed(const struct slowdowns *slowdowns,
-                              const struct cluster_state *cluster, const struct hindrance *cause,
-                              uint64_t elected_ns)
+                            const struct deed *piece, const struct hindrance *cause)
 {
     const struct deed *fault = cause->fault;
-    uint64_t withstood_ns = cause->from_ns - fault->began_ns, breaks_ns = 0, until_ns = elected_ns;
-    for (uint32_t i = slowdowns->oldest; i < fault->number; i++) {
-        const struct deed *piece = &cluster->deeds[i];
-        uint64_t from_ns = max_u64(piece->began_ns, until_ns);
-        uint64_t to_ns = min_u64(fault_end_ns(piece), fault->began_ns);
-        if (to_ns <= from_ns || !is_piece_before(slowdowns, cluster->scenario->items, piece, fault))
+    if (piece->action != fault->action || !slowdowns->is_harmful[piece->item] ||
+        !reaches_targets(piece, fault))
+        return false;
+    /* A stronger fault is new if it struck at once, or if it came and went during the piece. */
+    bool stands_out = cause->from_ns - fault->began_ns < cause->length_ns ||
+                      fault_end_ns(fault) < fault_end_ns(piece);
+    return !stands_out || is_as_strong(&items[piece->item], &items[fault->item]);
+}
+
+/* Returns until when `piece` was in full effect before `fault` began. Other slowdowns add up, but a
+ * later write time replaces an earlier one. */
+static uint64_t piece_end_ns(const struct cluster_state *cluster, const struct deed *piece,
+                             const struct deed *fault)
+{
+    uint64_t end_ns = min_u64(min_u64(fault_end_ns(piece), fault->began_ns),
+                              fault_partly_healed_ns(cluster, piece));
+    if (!action_does(piece->action, EFFECT(SLOWS_WRITES)))
+        return end_ns;
+    for (const struct deed *later = piece + 1; later->began_ns < end_ns; later++)
+        if (later->action == piece->action && fault_end_ns(later) >= end_ns &&
+            reaches_targets(later, fault))
+            return later->began_ns;
+    return end_ns;
+}
+
+/* Compares the time for which the leader has withstood the pieces with the breaks between them. A
+ * piece that began before `since_ns` is neither: the start of that piece might have deposed it. */
+static bool was_mostly_slowed(const struct slowdowns *slowdowns,
+                              const struct cluster_state *cluster, const struct hindrance *cause,
+                              uint64_t since_ns)
+{
+    const struct deed *fault = cause->fault;
+    uint64_t withstood_ns = cause->from_ns - fault->began_ns, breaks_ns = 0, until_ns = since_ns;
+    for (const struct deed *piece = &cluster->deeds[slowdowns->oldest]; piece < fault; piece++) {
+        if (fault_end_ns(piece) <= until_ns ||
+            !is_piece_before(slowdowns, cluster->scenario->items, piece, cause))
+            continue;
+        uint64_t from_ns = max_u64(piece->began_ns, until_ns),
+                 to_ns = piece_end_ns(cluster, piece, fault);
+        if (to_ns <= from_ns)
             continue;
         breaks_ns += from_ns - until_ns;
-        if (piece->began_ns >= elected_ns)
+        if (piece->began_ns >= since_ns)
             withstood_ns += to_ns - from_ns;
         until_ns = to_ns;
     }
-    return until_ns > elected_ns && withstood_ns >= breaks_ns + (fault->began_ns - until_ns);
+    return until_ns > since_ns && withstood_ns >= breaks_ns + (fault->began_ns - until_ns);
 }
 
 void slowdowns_next_leader(struct slowdowns *slowdowns)
@@ -131,11 +152,16 @@ bool slowdowns_note_election(struct slowdowns *slowdowns, const struct cluster_s
     must(cause->from_ns >= fault->began_ns);
     mark_harmful(slowdowns, cluster->scenario, fault->item);
     while (slowdowns->oldest < fault->number &&
-           fault_end_ns(&cluster->deeds[slowdowns->oldest]) <= elected_ns)
+           fault_end_ns(&cluster->deeds[slowdowns->oldest]) <= slowdowns->struck_ns)
         slowdowns->oldest++;
-    bool was_charged = action_does(fault->action, slowdowns->charged);
+    /* A leader that was elected during this piece, as on a return to the preferred leader, has seen
+     * no other. */
+    uint64_t since_ns = elected_ns < fault->began_ns ? elected_ns : slowdowns->struck_ns;
+    bool continues = action_does(fault->action, slowdowns->charged) &&
+                     was_mostly_slowed(slowdowns, cluster, cause, since_ns);
     slowdowns->charged |= fault->action->effects;
-    return was_charged && was_mostly_slowed(slowdowns, cluster, cause, elected_ns);
+    slowdowns->struck_ns = cause->from_ns;
+    return continues;
 }
 
 void slowdowns_close(struct slowdowns *slowdowns)

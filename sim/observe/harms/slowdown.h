@@ -12,8 +12,9 @@
 struct slowdowns {
     /* For each timeline entry: it is at least as strong as one that has caused an election. */
     bool *is_harmful;
-    uint64_t charged; /* the effects that have caused an election of the leader being judged */
-    uint32_t oldest;  /* no earlier fault is a piece for its remaining elections */
+    uint64_t charged;   /* the effects that have caused an election of the leader being judged */
+    uint64_t struck_ns; /* when one last did */
+    uint32_t oldest;    /* no earlier fault is a piece for its remaining elections */
 };
 
 /* Call this before judging the elections of another partition. */

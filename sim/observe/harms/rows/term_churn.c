@@ -115,7 +115,7 @@ const struct harm harm_term_churn = {
     .help =
         "Raft or one partition had 4 unplanned elections within an hour, or 10 terms began within "
         "30 election timeouts. Each occurrence of a fault excuses one election, and so does its "
-        "repair",
+        "repair. A slowdown with short breaks is one occurrence",
     .metric = "terms.begun",
     .kind = HARM_EXCESS,
     .counts_in = "terms.begun term.last elections.unplanned",
