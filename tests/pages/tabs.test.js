@@ -25,8 +25,8 @@ function native(scenario, command, ...flags) {
   return JSON.parse(spawnSync(RAFTSIM, [command, file, ...flags, '--format', 'json'], {encoding: 'utf8', maxBuffer: 1 << 26}).stdout);
 }
 
-/* Returns the trace hash that the flags of each advised fix give. */
-const hashesOfFixes = (scenario, {advice, advice_about: staging}) => advice.filter(fix => fix.helps)
+/* Returns the trace hash that the flags of each advised fix or prevention give. */
+const hashesOfFixes = (scenario, {advice, preventions = [], advice_about: staging}) => [...advice.filter(fix => fix.helps), ...preventions]
   .map(fix => native(scenario, 'run', ...[...staging, ...fix.set].flatMap(one => ['--set', one])).trace_hash);
 
 async function openTab(page, tab) {
