@@ -18,9 +18,8 @@ struct findings_out {
 static void write_detailed(struct findings_out out, const char *label, const char *words,
                            const char *detail)
 {
-    bool is_stated = strstr(out.verdict, words);
-    DOC_SAY(out.doc, JOIN(". ", is_stated ? "" : words, detail),
-            .label = str("    %s", is_stated ? "note" : label), .indent = 11);
+    DOC_SAY(out.doc, JOIN(". ", strstr(out.verdict, words) ? "" : words, detail),
+            .label = str("    %s", label), .indent = 11);
 }
 
 static void write_finding(struct findings_out out, const char *label, const char *words)
