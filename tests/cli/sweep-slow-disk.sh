@@ -46,6 +46,10 @@ plan reset "$(jq '.timeline = [range(6) * 30 + 10 | {at: "\(.)s", do: "disk-slow
     {at: "\(. + 4)s", do: "disk-slow", node: "all", fsync: "1ms"}]' "$folder/stalls.json")"
 "$program" run "$folder/reset.json" --format json >"$folder/out"
 holds "a later write time ends a slowdown" json_has '.metrics | .leader_changes == 6 and ."elections.unnecessary" == 0'
+plan resets "$(jq '.timeline = [range(9) * 20 + 10 | {at: "\(.)s", do: "disk-slow", node: "all", fsync: {mixture: [[0.6, "3ms"], [0.4, "3s"]]}},
+    {at: "\(. + 4)s", do: "disk-slow", node: ("n1", "n2", "n3"), fsync: "1ms"}]' "$folder/stalls.json")"
+"$program" sweep "$folder/resets.json" --runs 20 >"$folder/out"
+holds "  also if it is set node by node" lacks "had term churn"
 plan broker '{"duration": "10m", "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.1"}},
     "elector": {"rules": "kraft", "rebalance": "5s"}, "topics": [{"name": "t", "partitions": 1}],
     "chaos": [{"do": "drop", "from": "b1", "kinds": ["broker_heartbeat"], "probability": 0.85, "every": "30s", "for": "30s"}]}'

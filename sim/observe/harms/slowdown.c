@@ -107,10 +107,13 @@ static uint64_t piece_end_ns(const struct cluster_state *cluster, const struct d
                               fault_partly_healed_ns(cluster, piece));
     if (!action_does(piece->action, EFFECT(SLOWS_WRITES)))
         return end_ns;
-    for (const struct deed *later = piece + 1; later->began_ns < end_ns; later++)
-        if (later->action == piece->action && fault_end_ns(later) >= end_ns &&
-            reaches_targets(later, fault))
+    struct raft_set slowed = fault->hit;
+    for (const struct deed *later = piece + 1; later->began_ns < end_ns; later++) {
+        if (later->action == piece->action && fault_end_ns(later) >= end_ns)
+            set_remove_all(&slowed, &later->hit);
+        if (set_empty(&slowed))
             return later->began_ns;
+    }
     return end_ns;
 }
 
