@@ -171,6 +171,11 @@ const char *story_faults_text(const struct explain *explain, const struct story 
     return partition_faults_text(explain, story->partition, story_period(explain, story));
 }
 
+const char *story_old_leader_text(const struct explain *explain, const struct story *story)
+{
+    return partition_old_leader_text(explain, story->partition, story_period(explain, story));
+}
+
 /* ---- in words ---- */
 
 /* Returns how much of a failover passed without a working leader. */

@@ -27,6 +27,8 @@ const char *story_title(const struct explain *explain, const struct story *story
 const char *story_summary(const struct explain *explain, const struct story *story);
 /* Names the faults in the story's timeline. */
 const char *story_faults_text(const struct explain *explain, const struct story *story);
+/* Says how long the producer waited for a leader that had been replaced, if it did. */
+const char *story_old_leader_text(const struct explain *explain, const struct story *story);
 struct lines story_timeline(const struct explain *explain, const struct story *story);
 /* Says how often a healthy partition leader was replaced or re-elected, if any was. */
 const char *spurious_elections_summary(const struct explain *explain);

@@ -18,11 +18,34 @@ static struct raft_set linked_nodes(const struct cluster_state *cluster, uint32_
     return found;
 }
 
+/* Returns the node's last membership change at or before `by_ns`, or NULL. Searches only the first
+ * `before` stored changes. */
+static const struct membership *last_membership_change(const struct watch *watch, uint32_t node,
+                                                       uint64_t by_ns, uint32_t before)
+{
+    for (uint32_t i = before; i-- > 0;)
+        if (watch->memberships[i].node == node && watch->memberships[i].at_ns <= by_ns)
+            return &watch->memberships[i];
+    return NULL;
+}
+
+/* A broker that has never been a voter has no bearing on the quorum. */
+static bool is_only_broker(const struct watch *watch, const struct cluster_state *cluster,
+                           const struct no_quorum *state, uint32_t id)
+{
+    return cluster->brokers && raft_set_has(&cluster->scenario->brokers, id) &&
+           !members_vote(&state->members, id) &&
+           !last_membership_change(watch, id, cluster->now_ns, watch->membership_count);
+}
+
 /* Fills in which nodes are up, and which voters are running, paused or blocked by a disk write. */
-static void classify_nodes(const struct cluster_state *cluster, struct no_quorum *state)
+static void classify_nodes(const struct watch *watch, const struct cluster_state *cluster,
+                           struct no_quorum *state)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         const struct node_state *node = cluster->nodes[id];
+        if (is_only_broker(watch, cluster, state, id))
+            continue;
         /* A node that exited because it was removed did not fail, so do not report it as down. */
         if (node->running || world_of(cluster)->nodes[id].exited)
             raft_set_add(&state->up, id);
@@ -135,7 +158,7 @@ void quorum_update(struct watch *watch, const struct cluster_state *cluster)
                             .to_ns = NONE_NS,
                             .members = *newest_members(cluster)};
     watch->needs_review = false;
-    classify_nodes(cluster, &now);
+    classify_nodes(watch, cluster, &now);
     watch->connected = health_quorum_is_connected(cluster);
     if (!watch->connected)
         find_best_connected_voter(cluster, &now);
@@ -226,17 +249,6 @@ const struct no_quorum *quorum_loss_explaining(const struct explain *explain, ui
 }
 
 /* ---- in words ---- */
-
-/* Returns the node's last membership change at or before `by_ns`, or NULL. Searches only the first
- * `before` stored changes. */
-static const struct membership *last_membership_change(const struct watch *watch, uint32_t node,
-                                                       uint64_t by_ns, uint32_t before)
-{
-    for (uint32_t i = before; i-- > 0;)
-        if (watch->memberships[i].node == node && watch->memberships[i].at_ns <= by_ns)
-            return &watch->memberships[i];
-    return NULL;
-}
 
 /* Returns the operator action that removed or demoted the voter, or NULL. That is the last
  * membership action on the node since it became a voter. */

@@ -75,6 +75,14 @@ const char *partition_faults_text(const struct explain *explain, uint32_t partit
     return timeline_faults_text(&timeline);
 }
 
+const char *partition_old_leader_text(const struct explain *explain, uint32_t partition,
+                                      struct interval outage)
+{
+    struct timeline timeline = timeline_around(explain, partition, outage);
+    timeline_add_stuck_records(&timeline);
+    return IF(timeline.old_leader_wait.words, "%s.", timeline.old_leader_wait.words);
+}
+
 struct lines partition_timeline(const struct explain *explain, uint32_t partition,
                                 struct interval outage, enum row_labels labels)
 {

@@ -12,6 +12,10 @@ struct lines partition_timeline(const struct explain *explain, uint32_t partitio
 /* Returns a sentence that names the faults in that timeline, or "" if it has none. */
 const char *partition_faults_text(const struct explain *explain, uint32_t partition,
                                   struct interval outage);
+/* Returns that timeline's sentence on the longest wait for a leader that had been replaced, or "".
+ */
+const char *partition_old_leader_text(const struct explain *explain, uint32_t partition,
+                                      struct interval outage);
 /* Returns a clause such as "b1 still acted as the leader, and acknowledged 8 writes until 9.000 s".
  */
 const char *late_writes_text(const struct explain *explain, const struct late_writes *late);

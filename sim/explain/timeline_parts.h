@@ -28,6 +28,10 @@ struct timeline {
     struct timeline_event *events; /* belongs to the string scope */
     size_t count;
     bool named_session_timeout;
+    struct {
+        uint64_t length_ns;
+        const char *words;
+    } old_leader_wait; /* the longest of its rows on a producer that waited for a replaced leader */
 };
 
 static inline bool timeline_covers(const struct timeline *timeline, uint64_t at_ns)

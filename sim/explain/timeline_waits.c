@@ -87,13 +87,19 @@ static void add_wait_for_old_leader(struct timeline *timeline, const struct deli
          change = timeline_previous_state(timeline, change))
         from_ns = max_u64(change->at_ns, stuck->from_ns);
     uint64_t timeout_ns = explain->page.scenario->clients[stuck->client - 1].timeout_ns;
-    if (stuck->to_ns - from_ns >= LONG_WAIT_NS && timeline_covers(timeline, from_ns))
-        timeline_add(timeline, from_ns,
-                     str("For %s, the producer still waited for the old leader %s%s",
-                         str_span(stuck->to_ns - from_ns), name_of(explain, stuck->broker),
-                         IF(stuck->to_ns - stuck->sent_ns >= timeout_ns, " (%s is %s)",
-                            setting_name(explain, "request.timeout.ms", "produce.timeout"),
-                            str_duration(timeout_ns))));
+    uint64_t length_ns = stuck->to_ns - from_ns;
+    if (length_ns < LONG_WAIT_NS || !timeline_covers(timeline, from_ns))
+        return;
+    const char *words = str("For %s, the producer still waited for the old leader %s%s",
+                            str_span(length_ns), name_of(explain, stuck->broker),
+                            IF(stuck->to_ns - stuck->sent_ns >= timeout_ns, " (%s is %s)",
+                               setting_name(explain, "request.timeout.ms", "produce.timeout"),
+                               str_duration(timeout_ns)));
+    timeline_add(timeline, from_ns, words);
+    if (length_ns > timeline->old_leader_wait.length_ns) {
+        timeline->old_leader_wait.length_ns = length_ns;
+        timeline->old_leader_wait.words = words;
+    }
 }
 
 /* Returns until when, during the wait, its broker kept running. */

@@ -98,7 +98,7 @@ struct no_quorum {
     /* nodes that were up and had working links with `hub` in both directions, including
      * non-voters */
     struct raft_set near;
-    struct raft_set up;              /* nodes that were not down */
+    struct raft_set up; /* nodes that were not down, except those that are only brokers */
     struct raft_set paused, writing; /* voters blocked by a pause; voters blocked by a disk write */
 };
 

@@ -2,6 +2,7 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/observe/harms/churn.h"
 #include "sim/observe/run/account.h"
@@ -109,8 +110,9 @@ static struct focus focus_on_symptoms(const struct run *run, struct symptom_quer
         has_measured_length(&query, &best))
         return (struct focus){best.words, best.from_ns, best.to_ns, 1U << best.kind,
                               best.partition};
-    const char *words = JOIN("; ", symptom_count_text(run, best.kind, total.count),
-                             IF(best.to_ns > best.from_ns, "at worst, %s", best.words));
+    const char *words = JOIN(
+        "; ", symptom_count_text(run, best.kind, total.count),
+        IF(best.to_ns > best.from_ns && best.kind != SYMPTOM_LOSS, "at worst, %s", best.words));
     return (struct focus){words, total.from_ns, total.to_ns, query.kinds, best.partition};
 }
 
@@ -118,7 +120,6 @@ static struct focus focus_on_symptoms(const struct run *run, struct symptom_quer
 static struct symptom_query symptoms_behind(enum harm_id id, const struct harm_sign *sign)
 {
     static const uint32_t kinds[HARM_COUNT] = {[HARM_data_lost] = SYMPTOMS_OF(LOSS),
-                                               [HARM_long_outage] = SYMPTOMS_OF(LEADER),
                                                [HARM_records_dropped] = SYMPTOMS_OF(FAILURE),
                                                [HARM_term_churn] = SYMPTOMS_OF(TERM)};
     if (is_partition_churn(id, sign))
@@ -146,11 +147,16 @@ static struct focus focus_on_harm(const struct run *run, enum harm_id id)
     if (harm_at(id)->kind == HARM_STATE)
         focus =
             (struct focus){.from_ns = now_ns - min_u64(now_ns, sign.length_ns), .to_ns = now_ns};
-    /* These two describe the total time without a leader, to which other outages may have added. */
     bool of_leader = id == HARM_no_leader || (id == HARM_long_outage && !sign.subject);
-    if (of_leader && harm_leaderless_ns(&view) > sign.length_ns + sign.limit_ns)
+    if (of_leader && harm_spans_several_outages(&view, &sign))
         focus = focus_on_symptoms(
             run, (struct symptom_query){.kinds = RAFT_OUTAGES, .marking = MARK_ALL});
+    else if (of_leader &&
+             id == HARM_long_outage) /* the sign omits the time that nodes took to start */
+        focus = focus_on_symptoms(
+            run, (struct symptom_query){
+                     .kinds = RAFT_OUTAGES,
+                     .window = &(struct window){.from_ns = sign.ended_ns, .to_ns = sign.ended_ns}});
     if (!focus.to_ns)
         focus = focus_on_symptoms(run, symptoms_behind(id, &sign));
     if (!focus.to_ns) /* for example, data on failed nodes is counted over the whole run */
@@ -196,9 +202,8 @@ struct focus run_focus(const struct run *run)
         focus = focus_on_check(run, grounds.check, grounds.value);
     else if (grounds.liveness)
         focus = focus_on_symptoms(run, (struct symptom_query){.kinds = RAFT_OUTAGES});
+    const char *from = str_at(focus.from_ns), *to = str_at(focus.to_ns);
     if (focus.words)
-        focus.words =
-            str("%s%s: %s", str_at(focus.from_ns),
-                IF(focus.to_ns > focus.from_ns, " to %s", str_at(focus.to_ns)), focus.words);
+        focus.words = str("%s%s: %s", from, IF(strcmp(from, to) != 0, " to %s", to), focus.words);
     return focus;
 }

@@ -130,6 +130,7 @@ static struct rows list_rows(const struct head *head, size_t shown, bool with_ch
         if (!is_stated(head, head->findings.items[i]))
             ADD_ROW(&rows, "also", head->findings.items[i]);
     add_objectives(head, &rows);
+    ADD_ROW(&rows, "decide", head->decision);
     ADD_ROW(&rows, head->command_label ? head->command_label : "why", head->command,
             .command = true);
     return rows;

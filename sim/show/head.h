@@ -19,6 +19,8 @@ struct head {
     const char *changes_title;        /* of their list in Markdown */
     struct objective_rows objectives;
     struct strs findings; /* harms and caveats */
+    const char
+        *decision; /* what would settle an UNDECIDED, if the reason or command does not say */
     const char *command, *command_label;
     bool indented; /* in a terminal, because it is one entry of a list */
 };

@@ -123,7 +123,7 @@ static const char *first_term_wins(const struct results *results, struct first_t
         return str("%s %% won in the first %s",
                    percent_text((double)first.won / (double)first.elections), term);
     if (first.elections == 1)
-        return first.won ? "won at the first attempt"
+        return first.won ? str("won in one %s", term)
                          : str("the election needed more than one %s", term);
     return str("%s of %s won in the first %s", str_count(first.won), str_count(first.elections),
                term);
@@ -498,7 +498,10 @@ const char *results_wait_name(const struct results *results)
 
 const char *results_wait_caption(const struct results *results)
 {
-    return str("%s%s", per_run_caption(&results->waits), failed_share(results));
+    return str("%s%s%s", per_run_caption(&results->waits),
+               IF(results->stopped, "; may be longer, as %s stopped early",
+                  str_counted(results->stopped, "run")),
+               failed_share(results));
 }
 
 const char *results_caption(const struct results *results, enum result_kind kind)

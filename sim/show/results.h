@@ -72,10 +72,11 @@ struct first_terms {
 /* The results of one or many runs. The struct owns no memory, and {0} means no runs. */
 struct results {
     uint64_t runs;
-    bool producers;  /* the waits are of producers only */
-    bool topics;     /* `partitions` is filled in, and is printed before `raft` */
-    bool controller; /* the Raft leader is called "controller" */
-    bool epochs;     /* terms are called "epochs" */
+    uint64_t stopped; /* as in struct pool */
+    bool producers;   /* the waits are of producers only */
+    bool topics;      /* `partitions` is filled in, and is printed before `raft` */
+    bool controller;  /* the Raft leader is called "controller" */
+    bool epochs;      /* terms are called "epochs" */
     /* True if the runs do not show when followers learn of a leader. Convergence then ends at the
      * leader's first commit. */
     bool followers_unseen;

@@ -64,7 +64,7 @@ static struct symptom symptom_of_outage(const struct run *run, const struct outa
         const struct harm_view view = harm_view_of(run->cluster, run->measures);
         symptom.routine = outage->cold_start && !symptom.open;
         symptom.kind = outage->cold_start ? SYMPTOM_COLD_START : SYMPTOM_LEADER;
-        symptom.words = str("no working %s for %s", leader_or_controller_noun(&view), length);
+        symptom.words = leader_outage_text(&view, outage);
         return symptom;
     }
     const char *who = client_or_partition_text(run->scenario, outage->who);
@@ -157,18 +157,23 @@ static void add_terms(const struct run *run, struct symptoms *all)
     free(unnecessary);
 }
 
+static const char *loss_text(const struct run *run, const struct records_lost *loss)
+{
+    return str("%s%s", symptom_count_text(run, SYMPTOM_LOSS, loss->count),
+               IF(loss->acks_1, " (%s, acks=1)", partition_name(run->scenario, loss->partition)));
+}
+
 static void add_partition_events(const struct run *run, struct symptoms *all)
 {
     const struct records_lost *losses;
     const struct partition_episode *elections;
     for (size_t i = 0, count = measures_records_lost(run->measures, &losses); i < count; i++)
-        add_symptom(
-            all, (struct symptom){.kind = SYMPTOM_LOSS,
-                                  .partition = 1 + losses[i].partition,
-                                  .from_ns = losses[i].at_ns,
-                                  .to_ns = losses[i].last_ns,
-                                  .count = losses[i].count,
-                                  .words = symptom_count_text(run, SYMPTOM_LOSS, losses[i].count)});
+        add_symptom(all, (struct symptom){.kind = SYMPTOM_LOSS,
+                                          .partition = 1 + losses[i].partition,
+                                          .from_ns = losses[i].written_ns,
+                                          .to_ns = losses[i].last_ns,
+                                          .count = losses[i].count,
+                                          .words = loss_text(run, &losses[i])});
     uint32_t election_count = measures_partitions(run->measures, &elections);
     bool *unnecessary =
         find_unnecessary_partition_elections(run->cluster, elections, election_count);
@@ -229,8 +234,8 @@ static struct symptom merge_overlapping(const struct run *run, const struct symp
             longest = *one;
     }
     several |= merged.from_ns < longest.from_ns || merged.to_ns > longest.to_ns;
-    if (merged.count > 1)
-        merged.words = merged.from_ns == merged.to_ns
+    if (merged.count > longest.count)
+        merged.words = merged.from_ns == merged.to_ns || merged.kind == SYMPTOM_LOSS
                            ? symptom_count_text(run, merged.kind, merged.count)
                            : str("%s%s", longest.words, IF(several, ", among others"));
     return merged;

@@ -13,7 +13,7 @@ enum symptom_kind {
     SYMPTOM_CLIENT,
     SYMPTOM_CONSUMER,
     SYMPTOM_FAILURE, /* from the first failed request of a client to its last */
-    SYMPTOM_LOSS,
+    SYMPTOM_LOSS,    /* from when the oldest lost record was written until the last went missing */
     SYMPTOM_TERM,
     SYMPTOM_ELECTION, /* of a partition's leader */
     SYMPTOM_KINDS
@@ -23,7 +23,7 @@ enum symptom_kind {
 struct symptom {
     enum symptom_kind kind;
     uint32_t partition;      /* 1 + the partition, or 0 */
-    uint64_t from_ns, to_ns; /* equal for a loss, a term or an election */
+    uint64_t from_ns, to_ns; /* equal for a term or an election */
     uint64_t count;          /* lost records, failed requests, or else merged symptoms */
     const char *words;
     bool open;    /* it never ended */

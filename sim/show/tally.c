@@ -402,6 +402,7 @@ struct results results_of_pool(const struct pool *pool, struct result_curves *cu
     results.run_convergence = summarise_runs(pool, "convergence_ms", "failover.convergence_ms",
                                              "partition.convergence_ms");
     results.waits = summarise_times(pool, metric_named(RESULTS_WAIT), true, NULL);
+    results.stopped = pool->stopped;
     results.failed_share = mean_share(pool, "client.failed_share");
     results.cold_failed_share = mean_share(pool, "client.cold_start_failed_share");
     return results;

@@ -81,7 +81,7 @@ expect "a full disk exits 74" 74 sh -c "'$program' compare '$plan' --set seed=1 
 compare_outages() { "$program" compare scenarios/deaf-leader.json --runs 100 --set "cluster.raft.check_quorum=$1" >"$folder/out"; }
 compare_outages true
 holds "a shorter outage is better, though a leader is deposed for it" \
-    says_like "^BETTER [0-9]+ of 100 runs went a long time without a leader, compared with all 100 under A.* Better: time without a working leader falls from (99|100)[.0-9]* s to [56][.0-9]* s"
+    says_like "^BETTER [0-9]+ of 100 runs went a long time without a working leader, compared with all 100 under A.* Better: time without a working leader falls from (99|100)[.0-9]* s to [56][.0-9]* s"
 expect "a leader that waits 5 s for its disk is an outage under any election timeout" 0 \
     "$program" compare scenarios/stalled-disk-leader.json --set cluster.raft.election_ticks=60 --seeds 1..20
 holds "so a longer one is worse" judged WORSE

@@ -182,7 +182,7 @@ holds "  and is named" judged FAIL "failed a check (command.acked >= 60)"
 
 expect "a cure of the failure that a scenario expects" 0 "$program" compare scenarios/deaf-leader.json --runs 100 \
     --set cluster.raft.check_quorum=true
-holds "  is better, though it misses those expectations" judged BETTER "of 100 runs went a long time without a leader"
+holds "  is better, though it misses those expectations" judged BETTER "of 100 runs went a long time without a working leader"
 
 # ---- outage limits that differ because A and B have different timeouts ----
 
@@ -192,7 +192,7 @@ check_compare_exit_status "a shorter timeout, by whose limit a shorter outage is
 holds "  though the harm is named" said "long time without a leader  *0  *30"
 check_compare_exit_status "a longer timeout does not hide a longer outage" 1 down --both 'timeline[0].for=6s' \
     --set cluster.raft.tick=400ms --metric leaders.count
-holds "  whatever the metric" judged FAIL "no run went a long time without a leader"
+holds "  whatever the metric" judged FAIL "no run went a long time without a working leader"
 plan stall "{\"duration\": \"30s\", $etcd, \"expect\": {\"outage.count\": \"== 0\"},
     \"timeline\": [{\"at\": \"20s\", \"do\": \"delay\", \"kinds\": [\"append_reply\", \"heartbeat_reply\"], \"add\": \"1500ms\", \"for\": \"2s\"}]}"
 "$program" sweep "$folder/stall.json" --runs 20 --set cluster.raft.tick=500ms >"$folder/out"

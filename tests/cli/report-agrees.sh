@@ -34,3 +34,59 @@ expect "a sweep of partitions passes" 0 "$program" sweep scenarios/kraft-broker-
 holds "  and lists only the parts of the total above it" \
     test "$(grep -oE '^  (detect|elect|publish|produce|TOTAL|acked) +[0-9]' "$folder/out" | awk '{ printf "%s ", $1 }')" = \
     'detect elect publish TOTAL produce acked '
+
+plan quorum '{"duration": "25s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}},
+ "timeline": [{"at": "4s", "do": "crash", "node": "majority", "for": "10s"}]}'
+for strict in false true; do
+    page report "$folder/quorum.json" --runs 8 --set strict=$strict
+    longest=$(grep -oE 'max [0-9.]+ s' "$folder/page/verdict.gp" | sed -n '1s/max //p')
+    holds "with strict=$strict, a harm's timeline is of the chart's longest outage, without the cold start" \
+        marks timeline "there was no working leader for $longest\""
+done
+page plot "$folder/quorum.json" --set cluster.startup=3s \
+    --set 'timeline=[{"at": "0s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]], "for": "12s"}]'
+holds "a long cold start is marked from the start of the run" marks quorum-seed1 '"0.000 s to'
+"$program" sweep "$folder/quorum.json" --runs 2 --set duration=50s --set 'clients=[{"propose": {"every": "100ms"}}]' \
+    --set 'timeline=[{"at": "4s", "do": "crash", "node": "majority", "for": "10s"},
+    {"at": "20s", "do": "apply-stall", "node": "all", "for": "20s"}]' >"$folder/out"
+tells "a count of clients' outages says which it leaves out" "for a long time, apart from long outages of a leader"
+
+block() # plot, name: prints the rows of that block of its data
+{
+    awk -v name="# $2" '/^# / { inside = index($0, name) == 1 } inside && /^[0-9]/' "$folder/page/$1.dat"
+}
+page plot "$raft" --set 'clients=[{"propose": {"every": "100ms"}}]' --set cluster.raft.tick=1s --set duration=90s \
+    --set 'timeline=[{"at": "30s", "do": "drop", "kinds": ["append"], "for": "50s"}]'
+holds "a leader that cannot commit is not drawn as effective" \
+    awk '$1 < 31 && $2 > 79 { found = 1 } END { exit !found }' <(block raft-seed1 'leader, not effective')
+
+gist() { python3 -B -c 'import base64, json, re, sys, zlib
+packed = re.search(r"id=.data.[^>]*>([^<]*)", sys.stdin.read())[1]
+print(json.loads(zlib.decompress(base64.b64decode(packed)).split(b"\n")[0])["gist"])' <"$folder/page/$1.html"; }
+plan kafka '{"duration": "70s", "network": {"transport": "tcp"},
+ "cluster": {"nodes": 6, "controllers": 3, "raft": {"preset": "kafka"}},
+ "topics": [{"name": "t", "partitions": 1, "replication_factor": 3}],
+ "clients": [{"produce": {"topic": "t", "every": "200ms"}}],
+ "timeline": [{"at": "15s", "do": "disk-stall", "node": "partition-leader:t/0", "for": "45s"}]}'
+kafka=$folder/kafka.json
+"$program" run "$kafka" -v >"$folder/out"
+tells "a stuck leader counts in the gauge for as long as in the verdict" 'no working leader for 45 s' 'without a working leader: 45 s'
+page plot "$kafka" --set 'timeline[0].do=isolate' --set 'clients[0].produce.acks=1' --objective 'data.lost==0'
+holds "the bar of lost records begins with the first write after the fault" \
+    grep -qE '"15\.[0-2][0-9]* s to .* records lost \(t/0, acks=1\)' "$folder/page/kafka-seed1.gp"
+page plot "$kafka" --set 'timeline[0].do=pause'
+holds "a picture says why a wait outlasted the failover" grep -q 'still waited for the old leader' <(gist kafka-seed1)
+"$program" explain "$kafka" -v --runs 1 --set 'timeline=[{"at": "15s", "do": "crash", "node": ["n4", "n5"], "for": "35s"},
+    {"at": "22s", "do": "crash", "node": "n1"}]' >"$folder/out"
+holds "a broker's crash does not move the loss of the quorum" says_like 'From 15.000 s to [0-9.]+ s, only n6 could respond'
+
+short_session=("$kafka" --runs 20 --both 'timeline[0].do=pause' --both 'timeline[0].for=5s' --set broker.session.timeout.ms=3000)
+page compare "${short_session[@]}"
+tells "a trade-off says what would decide it" UNDECIDED 'decide This is a trade-off. Add an --objective'
+holds "  and a timeout that is too short is charted by its cost" grep -q 'leader changes per run' "$folder"/page/kafka-compared-*.gp
+expect "  and such an objective does decide it" 1 "$program" compare "${short_session[@]}" --strict --objective 'partition.leader_changes==0'
+
+page report scenarios/read-lease-limited-slow-clock.json --runs 4
+holds "the card of waits says that unsafe runs stopped early" grep -q 'may be longer, as . runs\? stopped early' "$folder/page/index.html"
+"$program" test --preset etcd --quick --objective 'client.wait_ms<=9s' >"$folder/out"
+tells "an objective accounts for every standard fault" 'of 12 faults, and does not apply to 1 more'

@@ -115,7 +115,7 @@ expect "an outage that began with the loss of the quorum" 0 "$program" run -v sc
     --set cluster.startup=0s
 holds "tells how long there was none" said "^  *10000.0 without a quorum$"
 expect "a long outage stands beside PASS" 0 "$program" run scenarios/deaf-leader.json
-holds "with its length" judged WARN "as expected, there was no working leader for 101 s of 130 s"
+holds "with its length" judged WARN "as expected, there was no working leader for 100 s"
 expect "the JSON has the same outages" 0 "$program" run scenarios/majority-lost.json --format json
 holds "whose parts add up" python3 -c "
 import json

@@ -22,4 +22,4 @@ holds "votes are not blamed where nobody campaigned" lacks "Votes must"
 plan alone '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "hashicorp-1.6"}},
     "timeline": [{"at": "5s", "do": "crash", "node": "followers", "for": "15s"}]}'
 expect "one voter campaigns alone" 0 "$program" run "$folder/alone.json"
-tells "the first term is counted from the return of the quorum" "won at the first attempt that had a quorum"
+tells "the first term is counted from the return of the quorum" "won in one term that had a quorum"

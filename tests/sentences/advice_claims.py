@@ -22,7 +22,7 @@ OTHER_SEEDS = 4
 HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader": "no-leader",
          "ended with leaderless partitions": "partitions-down", "had term churn": "term-churn",
          "ended with clients still waiting for service": "clients-unserved",
-         "went a long time without a leader": "long-outage", "did not survive the fault": "not-survived",
+         "went a long time without a working leader": "long-outage", "did not survive the fault": "not-survived",
          "waited for a fault to end instead of failing over": "not-survived",
          "left clients without service for a long time": "client-outage", "had a backlog of requests": "backlog",
          "had many failed requests": "requests-failed", "had records that a producer gave up on": "records-dropped",

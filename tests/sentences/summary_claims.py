@@ -52,10 +52,16 @@ def ends_with_leader(ctx):
     return ctx.facts.outages[-1].leader
 
 
-@checks_sentence("^there was no working leader for (?:at least |the entire )?{d}(?: of {d})?")
-def time_without_leader_matches(ctx, total, run):
-    """Checks the total time without a leader, which includes the startup election, and the length of the run."""
-    return total.contains(ctx.facts.outages[0].end + sum(lengths(ctx))) and (run or total).contains(ctx.facts.end)
+@checks_sentence("^there was no working leader for (?:at least )?{d}(?: of {d})?")
+def time_without_leader_matches(ctx, length, run):
+    """Checks the longest outage. With the length of the run, checks the total, which includes the startup election."""
+    outages = [ctx.facts.outages[0].end, *lengths(ctx)]
+    return length.contains(sum(outages)) and run.contains(ctx.facts.end) if run else length.contains(max(outages))
+
+
+@checks_sentence("^there was no working leader for the entire {d}")
+def never_had_leader(ctx, run):
+    return run.contains(ctx.facts.outages[0].end + sum(lengths(ctx))) and run.contains(ctx.facts.end)
 
 
 @checks_sentence("^there was no working leader for (?:.*, including )?the last {d}")

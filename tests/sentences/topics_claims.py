@@ -754,6 +754,12 @@ def time_without_controller(ctx, total, run):
     return run.has(ctx.trace.end) and total.has(startup + sum(one[3] - one[1] for one in ctx.trace.controller_outages()))
 
 
+@checks("there was no working controller for <d>")
+def longest_time_without_controller(ctx, length):
+    startup = ctx.trace.find("serving")[0]["at_ns"]
+    return length.has(max([startup, *(one[3] - one[1] for one in ctx.trace.controller_outages())]))
+
+
 @checks("In addition, the election at startup took <d>")
 def startup_took(ctx, wait):
     return wait.has(ctx.trace.find("serving")[0]["at_ns"])

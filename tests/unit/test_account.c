@@ -231,7 +231,7 @@ static const struct {
      "'until': {'record': 'crashed'}, 'timeline': [{'at': '5s', 'do': 'crash', 'node': 'all'}], "
      "'expect': {'liveness': 'holds'}",
      "no-leader long-outage not-survived", "", 6},
-    {"many short outages are a long time without a leader",
+    {"many short outages are a long time without a working leader",
      "'duration': '60s', " ETCD LAN "'chaos': [{'every': '2200ms', 'until': '57s', 'do': 'crash', "
      "'node': 'leader', 'for': '200ms'}]",
      "long-outage", "", 0},

@@ -90,7 +90,8 @@ static const struct row harms[] = {
     {"a harm is traded for a lesser one", MIXED,
      {{10, .a.harms = LOST}, {10, .b = {.harms = OUTAGE, .amount = 1}}},
      .reason = REASON_TRADED_HARMS,
-     .says = "none did after the change; but 10 of 40 runs went a long time without a leader"},
+     .says = "none did after the change; but 10 of 40 runs went a long time "
+     "without a working leader"},
     {"for a more serious one", WORSE,
      {{10, .a = {.harms = OUTAGE, .amount = 1}}, {10, .b.harms = LOST}}, .says = "lost"},
     {"slower, with a harm in half as many runs", BETTER,

@@ -26,7 +26,7 @@ static const struct decision leader_outages[] = {
      "long-outage: none | long-outage/limit: 6 | long-outage/size: 5.9..5.95"},
     {"just beyond it",
      RAFT("20s") LED(OUTAGE("5s", "11.1s")),
-     "text: there was no working leader for 6.1* s of 20 s | long-outage/count: 1 | "
+     "text: there was no working leader for 6.1* s | long-outage/count: 1 | "
      "long-outage/began: 5 | long-outage/ended: 11.1..11.11 | long-outage/length: 6.1..6.11"},
     {"the longest of three is reported, and all cost time",
      RAFT("50s") LED(OUTAGE("5s", "12s") OUTAGE("15s", "24s") OUTAGE("30s", "38s")),
@@ -72,7 +72,7 @@ static const struct decision leader_outages[] = {
     {"a leader that is missing at the end",
      RAFT("20s") LED(THEN("5s", "crash", ON_TWO)),
      "text: there was no working leader for the last 15 s of 20 s | no-leader/limit: 6 | "
-     "outage.open_ms: 15000 | long-outage: * for at least 15* s of 20 s | "
+     "outage.open_ms: 15000 | long-outage: * for at least 15 s | "
      "long-outage/size: 0..0.1 | not-survived/size: 0"},
     {"after an earlier outage",
      RAFT("30s") LED(OUTAGE("5s", "12s") THEN("20s", "crash", ON_TWO)),

@@ -237,7 +237,8 @@ static const struct {
     {NULL, {&good, &meant_churn}, 0, "WARN as expected, 1 of 2 runs had term churn"},
     {NULL, {&churned, &meant_churn}, 0, "WARN all 2 runs had term churn (expected in 1 of them)"},
     {NULL, {&meant_churn, HARMED(OUTAGE | HARM_BIT(backlog), .expected = 0)}, 0,
-     "WARN 1 of 2 runs went a long time without a leader; 1 of 2 runs had term churn, as expected"},
+     "WARN 1 of 2 runs went a long time "
+     "without a working leader; 1 of 2 runs had term churn, as expected"},
     {NULL, {&good, &strict_churn}, 1,
      "FAIL 1 of 2 runs had term churn; strict mode fails on any unexpected harm"},
     {NULL, {&good, HARMED(0, .excused = HARM_BIT(backlog))}, 0,

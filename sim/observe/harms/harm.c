@@ -188,6 +188,11 @@ uint64_t harm_leaderless_ns(const struct harm_view *view)
     return without_ns;
 }
 
+bool harm_spans_several_outages(const struct harm_view *view, const struct harm_sign *sign)
+{
+    return sign->repeated || harm_leaderless_ns(view) > sign->length_ns + sign->limit_ns;
+}
+
 const char *harm_leaderless_text(const struct harm_view *view)
 {
     const struct episode *episodes;

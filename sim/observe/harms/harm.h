@@ -89,6 +89,7 @@ struct harm {
     const char *predicate; /* completes "3 runs ...", such as "ended without a working leader" */
     const char *help;      /* the definition for users, with any threshold, such as "over 1 s" */
     const char *metric;    /* the name of the metric that measures this harm */
+    const char *partition_metric; /* replaces `metric` if a partition has the harm; may be NULL */
     enum harm_kind kind;
     /* `metric` also grows in runs without this harm, so the harm alone does not show that the value
      * is still growing. Used only if `kind` is HARM_STATE. */
@@ -196,6 +197,9 @@ uint64_t scenario_ordinary_failover_max_ns(const struct scenario *scenario);
 const char *leader_or_controller_noun(const struct harm_view *view);
 /* Returns the total time without a working leader. */
 uint64_t harm_leaderless_ns(const struct harm_view *view);
+/* Returns true if the leader's outages other than that of `sign` add up to more than an ordinary
+ * failover, or if `sign` is a series. The harm's text and its picture then cover all outages. */
+bool harm_spans_several_outages(const struct harm_view *view, const struct harm_sign *sign);
 /* Returns a clause such as "there was no working leader for 420 ms of 4 s", or "" if
  * there was always a working leader. */
 const char *harm_leaderless_text(const struct harm_view *view);

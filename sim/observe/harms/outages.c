@@ -59,6 +59,12 @@ uint64_t long_downtime_ns(const struct harm_view *view, const struct outage *out
     return length_ns > ordinary_failover_max_ns(view, of_partition) ? length_ns : 0;
 }
 
+const char *leader_outage_text(const struct harm_view *view, const struct outage *outage)
+{
+    return str("no working %s for %s%s", leader_or_controller_noun(view),
+               IF(outage->ending == ENDED_NEVER, "at least "), str_span(outage_length_ns(outage)));
+}
+
 /* Returns the LATE_ACK_* bits of the partition's gaps that overlap the period. */
 static uint8_t late_acks(const struct measures *measures, uint32_t partition,
                          struct interval period)

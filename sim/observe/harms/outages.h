@@ -27,6 +27,8 @@ uint64_t quorum_start_ns(const struct harm_view *view);
 struct interval outage_downtime(const struct harm_view *view, const struct outage *outage);
 /* Returns that downtime if it exceeds the limit of an ordinary failover, and otherwise 0. */
 uint64_t long_downtime_ns(const struct harm_view *view, const struct outage *outage);
+/* Describes an outage of the Raft leader: "no working leader for 15.3 s". */
+const char *leader_outage_text(const struct harm_view *view, const struct outage *outage);
 /* Returns the outage's length without the time spent asking a faulty node. A wait that was mostly
  * the cluster's counts in full, because finding the new leader is part of every failover. */
 uint64_t outage_unexcused_ns(const struct harm_view *view, const struct outage *outage);

@@ -46,6 +46,7 @@ void pool_add(struct pool *pool, const struct result *run)
     pool->has_several[METRIC_EPISODE] |= run->episode_count > 2; /* one is the cold start */
     pool->has_several[METRIC_PARTITION] |= run->partition_count > 1;
     pool->has_unended |= run->open != 0;
+    pool->stopped += run->broken && run->simulated_ns < pool->columns->scenario->duration_ns;
     pool->runs++;
     objectives_add_result(&pool->objectives, pool->columns, run);
 }

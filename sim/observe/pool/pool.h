@@ -32,6 +32,7 @@ struct pool {
     bool omits_starts; /* set it to leave out the cold starts of partitions, which can be many */
     bool of_servers;   /* set it for real servers, whose logs do not time the cold start */
     uint64_t runs;
+    uint64_t stopped; /* runs that violated safety and ended before their duration */
     struct objective_tally objectives;
     /* [kind][cause][field, or POOL_FIELDS + column]; NULL until there is a row. Runs have cause 0.
      */

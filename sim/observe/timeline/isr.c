@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/cluster/brokers/state.h"
-#include "sim/observe/measure/outage.h"
+#include "sim/observe/harms/outages.h"
 
 struct latest {
     uint32_t change;      /* 1 + the index of the partition's latest change; 0: none */
@@ -172,16 +172,15 @@ const char *isr_gauge_words(enum isr_gauge gauge)
     return words[gauge];
 }
 
-/* Returns which of three conditions `change` leaves the partition in: no leader, under min ISR and
- * under-replicated. The result has one bit per enum isr_gauge. */
+/* Returns whether `change` leaves the partition under min ISR, and under-replicated. The result has
+ * one bit per enum isr_gauge. */
 static uint32_t partition_conditions(const struct isr_change *change,
                                      const struct metadata_layout *layout)
 {
     uint32_t in_sync = metadata_count(change->isr);
     uint32_t least = metadata_min_insync(layout, change->partition, change->factor);
-    return (uint32_t)(change->leader == 0) << GAUGE_NO_LEADER |
-           (uint32_t)(in_sync < least) << GAUGE_UNDER_MIN_ISR |
-           (uint32_t)(in_sync < change->factor) << GAUGE_UNDER_REPLICATED;
+    return (uint32_t)(in_sync < least) << GAUGE_UNDER_MIN_ISR | (uint32_t)(in_sync < change->factor)
+                                                                    << GAUGE_UNDER_REPLICATED;
 }
 
 /* An increment or decrement of one gauge. */
@@ -202,7 +201,7 @@ static void add_step(struct steps *steps, struct step step)
     steps->items[steps->count++] = step;
 }
 
-/* Adds the increments and decrements of the gauges that depend on a partition's leader and ISR. */
+/* Adds the increments and decrements of the gauges that depend on a partition's ISR. */
 static void add_isr_gauge_steps(struct steps *steps, const struct isr_history *history,
                                 const struct scenario *scenario)
 {
@@ -221,6 +220,20 @@ static void add_isr_gauge_steps(struct steps *steps, const struct isr_history *h
     }
     free(gauges);
     free(begun);
+}
+
+/* A leader that is handing over still works, so the gauge counts only from when it stopped. */
+static void add_leader_gauge_steps(struct steps *steps, const struct measures *measures)
+{
+    const struct harm_view view = harm_view_of(measures_cluster(measures), measures);
+    for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(PARTITION), &one);) {
+        const struct interval down = outage_downtime(&view, &one);
+        if (down.from_ns == down.to_ns)
+            continue;
+        add_step(steps, (struct step){down.from_ns, GAUGE_NO_LEADER, true});
+        if (one.ending != ENDED_NEVER)
+            add_step(steps, (struct step){down.to_ns, GAUGE_NO_LEADER, false});
+    }
 }
 
 /* Adds the increments and decrements of the "cannot acknowledge" and "producer waits" gauges. */
@@ -273,6 +286,7 @@ size_t isr_readings(const struct isr_history *history, const struct scenario *sc
     struct steps steps = {0};
     add_isr_gauge_steps(&steps, history, scenario);
     add_consumer_gauge_steps(&steps, measures_service(measures));
+    add_leader_gauge_steps(&steps, measures);
     add_outage_gauge_steps(&steps, measures);
     stable_sort(steps.items, steps.count, sizeof *steps.items, compare_step_times);
     struct isr_reading *items = allocate(steps.count + 1, sizeof *items);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/observe/measure/outage.h"
 #include "sim/show/gnuplot/draw.h"
 #include "sim/show/names.h"
 #include "sim/show/terminal/page.h"
@@ -37,6 +38,56 @@ double plot_column(const struct plot *plot, uint64_t at_ns)
 
 /* ---- what is drawn ---- */
 
+static void add_stretch(struct plot *plot, struct look_stretch stretch)
+{
+    plot->stretches =
+        make_room(plot->stretches, &plot->stretch_room, plot->stretch_count + 1, sizeof stretch);
+    plot->stretches[plot->stretch_count++] = stretch;
+    plot->looks |= 1U << stretch.look;
+}
+
+/* A leader is not effective during an outage, unless it was elected in that outage and ended it.
+ * Only the list of outages can tell, because a stall is recognised some time after it began.
+ * `passed` is the last outage that ended before the stretch. */
+static void add_leadership(struct plot *plot, struct look_stretch rest, struct outage *passed)
+{
+    const struct measures *measures = plot->report->run->measures;
+    for (struct outage one = *passed;
+         outage_next(measures, OUTAGES_OF(LEADER), &one) && one.from_ns < rest.to_ns;) {
+        bool ended = one.ending != ENDED_NEVER && one.to_ns <= rest.to_ns;
+        if (ended)
+            *passed = one;
+        if (ended && one.from_ns <= rest.from_ns)
+            continue;
+        uint64_t from_ns = max_u64(one.from_ns, rest.from_ns),
+                 to_ns = min_u64(one.to_ns, rest.to_ns);
+        if (from_ns > rest.from_ns)
+            add_stretch(plot, (struct look_stretch){rest.from_ns, from_ns, rest.lane, LOOK_LEADER});
+        add_stretch(plot, (struct look_stretch){from_ns, to_ns, rest.lane, LOOK_CUT_LEADER});
+        if (to_ns == rest.to_ns)
+            return;
+        rest.from_ns = to_ns;
+    }
+    add_stretch(plot, rest);
+}
+
+static void add_stretches(struct plot *plot, uint32_t position, const struct lane *lane)
+{
+    struct outage passed = {0};
+    for (size_t i = 0, next; i < lane->count; i = next) {
+        for (next = i + 1; next < lane->count && lane->items[next].look == lane->items[i].look;)
+            next++;
+        uint64_t to_ns =
+            next < lane->count ? lane->items[next].at_ns : plot->report->run->simulated_ns;
+        const struct look_stretch stretch = {lane->items[i].at_ns, to_ns, position,
+                                             lane->items[i].look};
+        if (stretch.look == LOOK_LEADER)
+            add_leadership(plot, stretch, &passed);
+        else
+            add_stretch(plot, stretch);
+    }
+}
+
 static void choose_lanes(struct plot *plot)
 {
     uint32_t nodes = plot->report->run->scenario->node_count;
@@ -50,8 +101,7 @@ static void choose_lanes(struct plot *plot)
         if (better >= PLOT_LANES_MAX)
             continue;
         plot->lanes[plot->lane_count++] = node;
-        for (size_t i = 0; i < lane->count; i++)
-            plot->looks |= 1u << lane->items[i].look;
+        add_stretches(plot, plot->lane_count - 1, lane);
     }
 }
 
@@ -187,6 +237,7 @@ void plot_open(struct plot *plot, const struct report *report)
 void plot_close(struct plot *plot)
 {
     free(plot->symptoms.items);
+    free(plot->stretches);
     free(plot->readings);
     free_led_partitions(&plot->led);
     text_close(&plot->summary);
@@ -194,21 +245,15 @@ void plot_close(struct plot *plot)
 
 /* ---- its data ---- */
 
-/* Stretches of one look, whatever terms they have: from, to, bottom, top. */
+/* The stretches of one look: from, to, bottom, top. */
 static void look_data(const struct plot *plot, enum look look, FILE *out)
 {
-    for (uint32_t i = 0; i < plot->lane_count; i++) {
-        const struct lane *lane = strip_lane(plot->report->strip, plot->lanes[i]);
-        double bottom = plot->lane_count - i - 0.4;
-        for (size_t c = 0, next; c < lane->count; c = next) {
-            for (next = c + 1; next < lane->count && lane->items[next].look == lane->items[c].look;)
-                next++;
-            uint64_t to_ns =
-                next < lane->count ? lane->items[next].at_ns : plot->report->run->simulated_ns;
-            if (lane->items[c].look == look)
-                fprintf(out, "%.9f %.9f %.2f %.2f\n", plot_seconds(lane->items[c].at_ns),
-                        plot_seconds(to_ns), bottom, bottom + styles[look].height);
-        }
+    for (size_t i = 0; i < plot->stretch_count; i++) {
+        const struct look_stretch *one = &plot->stretches[i];
+        double bottom = plot->lane_count - one->lane - 0.4;
+        if (one->look == look)
+            fprintf(out, "%.9f %.9f %.2f %.2f\n", plot_seconds(one->from_ns),
+                    plot_seconds(one->to_ns), bottom, bottom + styles[look].height);
     }
 }
 

@@ -13,6 +13,12 @@ struct plot {
     const struct report *report;
     uint32_t lanes[PLOT_LANES_MAX];
     uint32_t lane_count;
+    struct look_stretch { /* a period of one look, whatever terms it has */
+        uint64_t from_ns, to_ns;
+        uint32_t lane;
+        enum look look;
+    } * stretches;
+    size_t stretch_count, stretch_room;
     uint32_t looks; /* those that are drawn, a bit each */
     struct plot_fault {
         uint64_t begin_ns, end_ns;

@@ -324,9 +324,12 @@ static void gauges(const struct sheet *sheet)
                 "set yrange [0:%s]\nset ytics (0, %" PRIu32 ") nomirror out font ',10'\n", top,
                 most);
         begin_plot(sheet, "0", top);
-        fprintf(sheet->out,
-                "data index %d using 1:%d with fillsteps fs solid 0.6 lc rgb '%s'\nunset label\n",
-                BLOCK_PARTITIONS, (int)gauge + 2, colours[gauge]);
+        const char *counts = str("data index %d using 1:%d", BLOCK_PARTITIONS, (int)gauge + 2);
+        /* The outline keeps a period visible that is narrower than a pixel. */
+        fprintf(
+            sheet->out,
+            "%s with fillsteps fs solid 0.6 lc rgb '%s', %s with steps lc rgb '%s'\nunset label\n",
+            counts, colours[gauge], counts, colours[gauge]);
         y += GAUGE;
     }
 }

@@ -72,6 +72,8 @@ struct change_request {
     const struct objective_answers *objectives[2]; /* of both sides, or NULL to ignore them */
 };
 struct change_verdict judge_change(const struct change_request *request);
+/* Returns true if a further objective that only A meets would make B worse. */
+bool change_yields_to_objective(const struct change_verdict *verdict);
 /* Returns true if more seeds may decide a comparison or an objective that these runs leave open. */
 bool change_needs_seeds(const struct change_request *request);
 /* Returns "objectives=JSON", where JSON is this scenario's objectives. Applying that text to

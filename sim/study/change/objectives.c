@@ -68,13 +68,25 @@ static enum rating verdict_if_objective_gained(const struct change_verdict *verd
     return unsure ? RATING_UNSURE : RATING_BETTER;
 }
 
+static bool data_outranks_objectives(const struct change_verdict *verdict)
+{
+    return data_safety_verdict(&verdict->harms) == RATING_WORSE ||
+           verdict->harms.acks.rating != RATING_SAME ||
+           verdict->deciding->rates[RATE_BROKEN].sides[1].hits;
+}
+
+bool change_yields_to_objective(const struct change_verdict *verdict)
+{
+    return verdict->reason != REASON_OBJECTIVE && !data_outranks_objectives(verdict) &&
+           data_safety_verdict(&verdict->harms) != RATING_BETTER;
+}
+
 enum rating weigh_objectives(struct change_verdict *verdict, enum rating so_far,
                              const struct objective_answers *before,
                              const struct objective_answers *after)
 {
     enum rating data = data_safety_verdict(&verdict->harms);
-    if (data == RATING_WORSE || verdict->harms.acks.rating != RATING_SAME ||
-        verdict->deciding->rates[RATE_BROKEN].sides[1].hits)
+    if (data_outranks_objectives(verdict))
         return so_far;
     const char *gained = describe_flipped_objective(before, after, OBJECTIVE_MET);
     const char *lost = describe_flipped_objective(before, after, OBJECTIVE_MISSED);

@@ -149,7 +149,7 @@ enum drawn draw_comparison_charts(const struct compare_report *report, const cha
 {
     struct diagram curves = new_titled_diagram(report, "distribution");
     struct diagram quantiles = new_titled_diagram(report, "tail");
-    const struct result_summary summary = summarise_main_result(report);
+    const struct result_summary summary = summarise_for_first_chart(report);
     struct diagram bars = new_titled_diagram(report, summary.title);
     const char *names[] = {"A", "B"};
     const char *labels[] = {scenario_legend_label(report, 0), scenario_legend_label(report, 1)};

@@ -173,3 +173,19 @@ struct result_summary summarise_main_result(const struct compare_report *report)
     return summarise_change(change, first.kind == FOUND_HARMS,
                             first.comparison ? first.comparison : change->deciding);
 }
+
+struct result_summary summarise_for_first_chart(const struct compare_report *report)
+{
+    const struct result_summary lead = summarise_main_result(report);
+    const struct change_verdict *change = &report->variants[1].change;
+    if (lead.kind != SUMMARY_OF_TIMES || !change->veto.count || change_gate(change) != VERDICT_PASS)
+        return lead;
+    struct result_summary churn = {SUMMARY_OF_AMOUNT, "leader changes per run", .unit = "mean"};
+    for (int side = 0; side < 2; side++) {
+        const struct results *results = &report->runs->sides[side].sweep.results;
+        uint64_t changes = (results->topics ? &results->partitions : &results->raft)->changes.total;
+        churn.values[side] = value_of((double)changes / (double)max_u64(results->runs, 1));
+        churn.texts[side] = str_number(churn.values[side].number, 2);
+    }
+    return churn.values[1].number > churn.values[0].number ? churn : lead;
+}

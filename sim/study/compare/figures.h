@@ -26,6 +26,9 @@ struct result_summary summarise_metric_change(const struct comparison *c);
 /* Returns both scenarios' values of the objective, harm or metric that the report's opening verdict
  * names first. */
 struct result_summary summarise_main_result(const struct compare_report *report);
+/* Returns the main result, unless the verdict begins with a timeout that is too short and B changed
+ * leaders more often. The chart then shows those changes, not the time that B gained. */
+struct result_summary summarise_for_first_chart(const struct compare_report *report);
 /* The same without objectives: the change's overriding reason, else its main harm, else `metric`.
  */
 struct result_summary summarise_change(const struct change_verdict *change, bool harms_first,

@@ -45,6 +45,18 @@ const char *compare_next_command(const struct compare_report *report, uint32_t s
                : "";
 }
 
+const char *compare_decision_hint(const struct compare_report *report, uint32_t side)
+{
+    const struct variant *b = &report->variants[side];
+    bool is_trade = b->change.rating == RATING_MIXED ||
+                    (b->change.rating == RATING_BETTER && b->change.veto.count);
+    if (!is_trade || objectives_find(&b->objectives, OBJECTIVE_UNDECIDED))
+        return "";
+    return change_yields_to_objective(&b->change)
+               ? "This is a trade-off. Add an --objective for what must not get worse."
+               : "This is a trade-off that only you can weigh.";
+}
+
 void compare_print_head(const struct compare_report *report, struct doc *doc)
 {
     const struct variant *a = &report->variants[0], *b = &report->variants[1];
@@ -62,6 +74,8 @@ void compare_print_head(const struct compare_report *report, struct doc *doc)
                             ? objective_reason_text(deciding_objective(&b->objectives))
                             : "";
     head.deciding_words = starts_with(head.judgement.reason, unmet) ? unmet : NULL;
+    if (is_finished && head.judgement.word == JUDGED_UNDECIDED)
+        head.decision = compare_decision_hint(report, 1);
     if (!head.changes.count)
         strs_add(&head.findings, "No setting that raftsim simulates has changed.");
     if (is_finished && stated == VERDICT_PASS)

@@ -46,6 +46,8 @@ const char *parameter_plain_value_text(const char *value);
 /* Returns a value as a label for a sentence or a legend, such as "pre-vote on", "5 nodes" or "1000
  * ms". */
 const char *parameter_label_text(const struct parameter *parameter, const char *value);
+/* Like parameter_label_text, but always says what was set: "election-timeout = 1000 ms". */
+const char *parameter_setting_text(const struct parameter *parameter, const char *value);
 /* Returns true if the labels already identify the parameter, as "5 nodes" does. */
 bool is_parameter_named_in_labels(const struct parameter *parameter);
 

@@ -135,3 +135,11 @@ const char *parameter_label_text(const struct parameter *parameter, const char *
                 str_escaped(parameter_plain_value_text(value)),
                 is_node_count(parameter) ? nodes : IF(parameter->in_ms, "ms"));
 }
+
+const char *parameter_setting_text(const struct parameter *parameter, const char *value)
+{
+    bool label_suffices =
+        parameter->of_files || parameter_is_boolean(value) || is_node_count(parameter);
+    return JOIN(" = ", label_suffices ? "" : parameter->title,
+                parameter_label_text(parameter, value));
+}

@@ -149,6 +149,9 @@ struct judgement compare_judgement(const struct compare_report *report);
 void compare_explain_no_gate(const struct compare_report *report, struct judgement *judgement);
 /* Returns the command that shows why this side is worse than A, or "". */
 const char *compare_next_command(const struct compare_report *report, uint32_t side);
+/* Says how to decide a side that has both a gain and a cost, which more seeds cannot do; else "".
+ */
+const char *compare_decision_hint(const struct compare_report *report, uint32_t side);
 /* Prints the head, and the runs that failed on either side. */
 void compare_print_head(const struct compare_report *report, struct doc *doc);
 

@@ -67,7 +67,7 @@ static bool write_index_html(const struct compare_report *report, const char *fo
     compare_print_head(report, &doc);
     compare_notes(report, &doc);
     add_tiles(report, &doc);
-    struct result_summary lead = summarise_main_result(report);
+    struct result_summary lead = summarise_for_first_chart(report);
     doc_print(&doc, "<div class=\"figures\">\n");
     if (lead.kind == SUMMARY_OF_AMOUNT)
         add_headline_bar_chart(&lead, folder, name, &doc);

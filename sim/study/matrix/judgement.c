@@ -77,13 +77,24 @@ static const char *row_reason(const struct matrix *matrix, uint32_t row)
     return ends_with(reason, ".") ? reason : str("%s.", reason);
 }
 
+/* The verdict stands above the table, so it names the parameters too. */
+static const char *settings_of_side(const struct compare_report *report, uint32_t side)
+{
+    struct strs settings = {0};
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        strs_add(&settings,
+                 parameter_setting_text(&report->axes[i], report->variants[side].values[i]));
+    return strs_and(settings);
+}
+
 static const char *describe_worst_rows(const struct matrix *matrix)
 {
     uint32_t worst = worst_row(matrix);
     enum judgement_word word = matrix_row_word(matrix, worst);
     const char *rows = describe_row_count(count_rows(matrix, word), matrix->table.count, word);
     if (word != JUDGED_PASS)
-        return str("%s. At %s, %s", rows, matrix_row_name(matrix, worst),
+        return str("%s. With %s, %s", rows,
+                   settings_of_side(matrix->report, matrix->report->first_row + worst),
                    row_reason(matrix, worst));
     for (uint32_t row = 0; row < matrix->table.count; row++)
         if (matrix_row_variant(matrix, row)->scenario.accept.count)
@@ -122,7 +133,7 @@ static struct judgement judge_against_original(const struct matrix *matrix)
     const char *count = describe_row_count(report->is_gate ? count_rows(matrix, word) : rows,
                                            matrix->table.count, word);
     struct judgement judgement =
-        judgement_of(word, str("%s. At %s (B), %s", count, side_name(report, worst).text,
+        judgement_of(word, str("%s. With %s (B), %s", count, settings_of_side(report, worst),
                                compare_side_reason(report, worst)));
     compare_explain_no_gate(report, &judgement);
     return judgement;

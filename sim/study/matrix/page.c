@@ -109,9 +109,12 @@ static void print_head(const struct matrix *matrix, struct doc *doc)
                         .faults_of = scenario,
                         .changes_title = "Varied",
                         .command = text_of(&matrix->table.rows[row].command)};
-    if (!*head.command && report->judged && report->first_row + row > 0 &&
-        runs_are_complete(report->runs))
-        head.command = compare_next_command(report, report->first_row + row);
+    uint32_t side = report->first_row + row;
+    bool is_compared = report->judged && side > 0 && runs_are_complete(report->runs);
+    if (is_compared && !*head.command)
+        head.command = compare_next_command(report, side);
+    if (is_compared && head.judgement.word == JUDGED_UNDECIDED)
+        head.decision = compare_decision_hint(report, side);
     for (uint32_t axis = 0; axis < report->axis_count; axis++)
         strs_add(&head.changes, describe_parameter(matrix, axis));
     head_print(&head, doc);

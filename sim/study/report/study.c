@@ -150,9 +150,7 @@ static uint64_t worst_seed(const struct study *study, const char **name)
     uint64_t seed;
     if (sweep_deciding_seed(sweep, &seed)) {
         const struct sweep_grounds grounds = sweep_grounds(sweep);
-        *name = grounds.group               ? "failed run"
-                : grounds.harm < HARM_COUNT ? "first run with this harm"
-                                            : "worst run";
+        *name = grounds.group && grounds.harm == HARM_COUNT ? "failed run" : "worst run";
         return seed;
     }
     *name = sweep->worst_count ? "longest outage" : "slowest start";
@@ -212,7 +210,7 @@ void study_choose_runs(struct study *study)
     keep(study, study->worst->seed);
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (sweep->news[id].runs)
-            keep(study, sweep->news[id].seed);
+            keep(study, sweep->news[id].worst.seed);
     for (size_t i = 0; i < sweep->group_count; i++)
         if (sweep->groups[i].verdict != VERDICT_DIED) /* raftsim would crash again */
             keep(study, sweep->groups[i].seed);

@@ -15,7 +15,7 @@ static void add_harm(const struct report_page *report_page, enum harm_id id, str
                      struct doc *doc)
 {
     const struct study *study = report_page->study;
-    uint64_t seed = study->sweep.news[id].seed;
+    uint64_t seed = study->sweep.news[id].worst.seed;
     if (run->scenario == NULL || run->seed != seed)
         run_execute(run, &study->own.scenario, seed, NULL);
     const char *words =

@@ -58,10 +58,11 @@ static void print_objectives(const struct standard *standard, struct doc *doc)
 {
     const struct objective_answers *first = standard_faults_objectives(standard);
     for (uint32_t i = 0; i < first->count; i++) {
-        uint32_t judged = 0, met = 0, close = 0;
+        uint32_t judged = 0, exempt = 0, met = 0, close = 0;
         const struct objective_answer *cautioned = NULL;
         for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
             const struct objective_answer *answer = row_answer(row, &first->items[i]);
+            exempt += !answer && row->outcome.sweep.runs;
             if (!answer)
                 continue;
             cautioned = answer->caution ? answer : cautioned;
@@ -72,8 +73,9 @@ static void print_objectives(const struct standard *standard, struct doc *doc)
         print_fault_note(
             doc, "Objective",
             SENTENCES(
-                str("%s is met under %u of %s.", objective_name_text(&first->items[i]), met,
-                    str_counted(judged, "fault")),
+                str("%s is met under %u of %s%s.", objective_name_text(&first->items[i]), met,
+                    str_counted(judged, "fault"),
+                    IF(exempt, ", and does not apply to %u more", exempt)),
                 IF(close, "It is too close to call under %s.", str_counted(close, "fault")),
                 IF(cautioned, "It %s; use %s.", cautioned->caution, cautioned->suggested_metric)));
     }

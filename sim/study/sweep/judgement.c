@@ -115,13 +115,13 @@ bool sweep_deciding_seed(const struct sweep *sweep, uint64_t *seed)
     const struct blame *blame =
         grounds.check ? blames_find(&sweep->blames, grounds.check->bound) : NULL;
     if (grounds.group && grounds.group->verdict != VERDICT_DIED)
-        *seed = grounds.group->seed;
+        *seed = grounds.harm < HARM_COUNT ? grounds.group->worst.seed : grounds.group->seed;
     else if (grounds.objective && grounds.objective->has_seed)
         *seed = grounds.objective->seed;
     else if (blame)
         *seed = blame->seed;
     else if (!grounds.group && grounds.harm < HARM_COUNT)
-        *seed = sweep->news[grounds.harm].seed;
+        *seed = sweep->news[grounds.harm].worst.seed;
     else
         return false;
     return true;

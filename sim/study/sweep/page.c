@@ -50,7 +50,7 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
         widest = max_u64(widest, news[id].runs ? strlen(harm_at(id)->name) : 0);
     for (uint32_t left = sweep_primary_harms(report->sweep); left;) {
         enum harm_id id = harms_pop_most_serious(&left, report->sweep->outweighed);
-        DOC_COMMAND(doc, sweep_seed_command(report, "run", news[id].seed),
+        DOC_COMMAND(doc, sweep_seed_command(report, "run", news[id].worst.seed),
                     .label = str("  %s", harm_at(id)->name), .indent = widest + 4);
     }
 }

@@ -36,6 +36,7 @@ struct totals {
     struct {
         uint32_t longest, partition_longest, stall, unplanned, steps, wrong_model; /* of runs */
         uint32_t outage, terms;                                                    /* of episodes */
+        uint32_t harm[HARM_COUNT], partition_harm[HARM_COUNT];
     } at; /* the columns of these metrics */
     struct spool_file file;
 };

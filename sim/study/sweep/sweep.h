@@ -47,6 +47,12 @@ struct summary {
     struct value slowest[PHASE_COUNT]; /* of failover[cause].total_ms: means, from its p99 up */
 };
 
+/* The run that has the most of a harm, by the harm's metric. Among equals, the lowest seed. */
+struct most_harmed {
+    uint64_t seed;
+    double amount;
+};
+
 /* Runs that failed alike (the same verdict and rule, the same first missed expectation, or under
  * "strict" the same harm): listed once, by the least seed. */
 struct failure_group {
@@ -57,6 +63,7 @@ struct failure_group {
     char *detail;
     struct last_output last_output;
     enum harm_id harm; /* the gravest unexpected one, if only "strict" failed; else HARM_COUNT */
+    struct most_harmed worst; /* if there is such a harm */
 };
 
 /* The runs that have one harm. */
@@ -66,6 +73,7 @@ struct harm_runs {
     uint64_t seed;       /* the least of the unexpected ones, or else of all */
     uint64_t hash;       /* of that seed, as is `verdict` */
     enum verdict verdict;
+    struct most_harmed worst; /* of the same runs as `seed` */
 };
 
 /* A rule that broke after the first one of a run (continue_after). */

@@ -32,6 +32,12 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
                                                                               : "produce.stall_ms");
     totals->at.outage = find_column(columns, "failover.outage_ms");
     totals->at.terms = find_column(columns, "failover.terms");
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        const char *of_partition = harm_at(id)->partition_metric;
+        totals->at.harm[id] = find_column(columns, harm_at(id)->metric);
+        totals->at.partition_harm[id] =
+            of_partition ? find_column(columns, of_partition) : NO_COLUMN;
+    }
     return totals;
 }
 
@@ -51,6 +57,22 @@ static enum harm_id harm_failing_strict(const struct result *run)
     return harms_most_serious(strict ? run->harms & ~run->expected : 0, run->outweighed);
 }
 
+static double value_or_zero(const struct result *run, uint32_t column)
+{
+    return column == NO_COLUMN || isnan(run->values[column]) ? 0 : run->values[column];
+}
+
+/* Returns this run if it is worse than `before`, which is NULL for the first run. */
+static struct most_harmed more_harmed(const struct totals *totals, enum harm_id id,
+                                      const struct result *run, const struct most_harmed *before)
+{
+    double amount = fmax(value_or_zero(run, totals->at.harm[id]),
+                         value_or_zero(run, totals->at.partition_harm[id]));
+    bool is_worse = !before || amount > before->amount ||
+                    (amount == before->amount && run->seed < before->seed);
+    return is_worse ? (struct most_harmed){run->seed, amount} : *before;
+}
+
 static bool belongs_to_group(const struct failure_group *group, const struct result *run)
 {
     return group->verdict == run->verdict && strcmp(group->rule, run->rule) == 0 &&
@@ -60,8 +82,9 @@ static bool belongs_to_group(const struct failure_group *group, const struct res
 
 /* Counts the run in the group of runs that failed in the same way, and creates that group if
  * needed. The group keeps the details of its lowest seed. */
-static void add_to_failure_group(struct sweep *sweep, const struct result *run)
+static void add_to_failure_group(struct totals *totals, const struct result *run)
 {
+    struct sweep *sweep = &totals->sweep;
     size_t at = 0;
     while (at < sweep->group_count && !belongs_to_group(&sweep->groups[at], run))
         at++;
@@ -73,6 +96,8 @@ static void add_to_failure_group(struct sweep *sweep, const struct result *run)
                                    .harm = harm_failing_strict(run)};
     }
     struct failure_group *group = &sweep->groups[at];
+    if (group->harm < HARM_COUNT)
+        group->worst = more_harmed(totals, group->harm, run, group->runs ? &group->worst : NULL);
     if (group->runs++ > 0 && group->seed < run->seed)
         return;
     free(group->detail);
@@ -164,18 +189,24 @@ static void rank_by_raft_outage(struct totals *totals, const struct result *run)
         insert_into_ranking(&totals->worst, run->values[totals->at.longest], worst);
 }
 
-/* Counts the run under each of `harms`. Also keeps an example seed for each harm: the lowest,
+/* Counts the run under each of `harms`. Also keeps the lowest and the worst seed for each harm,
  * preferring runs in which the harm was unexpected. */
-static void count_harms_and_pick_seeds(struct harm_runs *counts, uint32_t harms,
-                                       const struct result *run)
+static void count_harms_and_pick_seeds(const struct totals *totals, struct harm_runs *counts,
+                                       uint32_t harms, const struct result *run)
 {
     for (; harms; harms &= harms - 1) {
-        struct harm_runs *harm = &counts[harms_first_in_table(harms)];
-        bool unexpected = !harms_have(run->expected, harms_first_in_table(harms));
+        enum harm_id id = harms_first_in_table(harms);
+        struct harm_runs *harm = &counts[id];
+        bool unexpected = !harms_have(run->expected, id);
+        bool competes = unexpected || harm->unexpected == 0;
         bool first = unexpected ? harm->unexpected == 0 : harm->runs == 0;
-        if (first || (run->seed < harm->seed && (unexpected || harm->unexpected == 0)))
-            *harm = (struct harm_runs){harm->runs, harm->unexpected, run->seed, run->trace_hash,
-                                       (enum verdict)run->verdict};
+        if (competes)
+            harm->worst = more_harmed(totals, id, run, first ? NULL : &harm->worst);
+        if (first || (competes && run->seed < harm->seed)) {
+            harm->seed = run->seed;
+            harm->hash = run->trace_hash;
+            harm->verdict = (enum verdict)run->verdict;
+        }
         harm->runs++;
         harm->unexpected += unexpected;
     }
@@ -190,8 +221,9 @@ static bool has_lasting_harm(uint32_t harms)
     return false;
 }
 
-static void count_liveness_and_harms(struct sweep *sweep, const struct result *run)
+static void count_liveness_and_harms(struct totals *totals, const struct result *run)
 {
+    struct sweep *sweep = &totals->sweep;
     sweep->judged += run->judged;
     sweep->missed_failover |= run->missed_failover;
     sweep->cut_off += run->verdict == VERDICT_UNDECIDED && sweep->scenario->max_events &&
@@ -206,8 +238,8 @@ static void count_liveness_and_harms(struct sweep *sweep, const struct result *r
     sweep->harmed++;
     sweep->unexpected_news |= unexpected & ~harms_implied(unexpected);
     sweep->outweighed |= run->outweighed;
-    count_harms_and_pick_seeds(sweep->harms, run->harms, run);
-    count_harms_and_pick_seeds(sweep->news, run->harms & ~harms_implied(run->harms), run);
+    count_harms_and_pick_seeds(totals, sweep->harms, run->harms, run);
+    count_harms_and_pick_seeds(totals, sweep->news, run->harms & ~harms_implied(run->harms), run);
     sweep->liveness_in_doubt += !run->judged && harms_have(unexpected, HARM_no_leader);
 }
 
@@ -249,7 +281,7 @@ static void count_run(struct totals *totals, const struct result *run)
     totals->sweep.lacking_starts += run->lacks_starts;
     totals->sweep.verdicts[run->verdict]++;
     if (run->verdict != VERDICT_PASS || run->unjudged)
-        add_to_failure_group(&totals->sweep, run);
+        add_to_failure_group(totals, run);
     if (run->verdict == VERDICT_DIED)
         return;
     add_run_metrics(totals, run);
@@ -259,7 +291,7 @@ static void count_run(struct totals *totals, const struct result *run)
     if (run->later[0])
         count_violations_after_first(&totals->sweep, run);
     rank_by_raft_outage(totals, run);
-    count_liveness_and_harms(&totals->sweep, run);
+    count_liveness_and_harms(totals, run);
 }
 
 void totals_count(struct totals *totals, const struct result *run)

@@ -262,7 +262,7 @@ def expected_phrases(found, runs):
     if runs > 1:
         yield f"{format_mean(share) if share < 10 else round(share)} % won in the first {term}"
     elif won == 1:
-        yield "; won at the first attempt" if first else f"; the election needed more than one {term}"
+        yield f"; won in one {term}" if first else f"; the election needed more than one {term}"
     else:
         yield f"; {first} of {won} won in the first {term}"
     yield f"Term churn {'partitions: ' * topics}" + format_mean((lead["term_churn"]["leader_changes"] if topics else churn["terms"])["mean"])

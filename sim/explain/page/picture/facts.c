@@ -7,6 +7,7 @@
 #include "sim/explain/cause.h"
 #include "sim/explain/connections.h"
 #include "sim/explain/page/picture/parts.h"
+#include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
 #include "sim/explain/summary.h"
 #include "sim/observe/judge/holdup.h"
@@ -294,6 +295,14 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
                                   KEY("told", lines_to_json(violation_lines(source->explain))))));
 }
 
+/* The picture shows the election, but not why a producer's wait outlasted it. */
+static const char *gist_text(const struct explain *explain)
+{
+    const struct story story = partition_story(explain);
+    return SENTENCES(summary_text(explain),
+                     story.found ? story_old_leader_text(explain, &story) : "");
+}
+
 /* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, summary, replay
  * command, end time and event counts. */
 static void add_verdict_and_summary(const struct page_source *source, cJSON *tree)
@@ -313,7 +322,7 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     add_node_behaviour_warning_json(tree, silent_node_find(run->silence, run->cluster));
     ADD_KEYS(tree, KEY("passed", (bool)(run_verdict_with_objectives(run) == VERDICT_PASS)),
              KEY_IF(scenario_is_kraft(run->scenario), "kraft", (bool)true),
-             KEY("gist", summary_text(&explain)), KEY("replay", report_replay(source->report)),
+             KEY("gist", gist_text(&explain)), KEY("replay", report_replay(source->report)),
              KEY("end", microseconds_json(run->simulated_ns)),
              KEY("count", source->recording->count), KEY("seen", source->recording->seen));
 }

@@ -41,11 +41,22 @@ static struct harm_sign detect_long_outage(const struct harm_view *view)
     return result;
 }
 
+static const char *describe_raft_outage(const struct harm_view *view,
+                                        const struct harm_sign *result)
+{
+    bool is_single = !harm_spans_several_outages(view, result);
+    for (struct outage one = {0};
+         is_single && outage_next(view->measures, OUTAGES_OF(LEADER), &one);)
+        if (one.to_ns == result->ended_ns)
+            return str("there was %s", leader_outage_text(view, &one));
+    return harm_leaderless_text(view);
+}
+
 static const char *describe_long_outage(const struct harm_view *view,
                                         const struct harm_sign *result)
 {
     if (!result->subject)
-        return harm_leaderless_text(view);
+        return describe_raft_outage(view, result);
     uint32_t partition = result->subject - 1;
     const struct interval period = {result->began_ns, result->ended_ns};
     return str("%s had no working leader for %s%s",
@@ -56,10 +67,11 @@ static const char *describe_long_outage(const struct harm_view *view,
 const struct harm harm_long_outage = {
     .name = "long-outage",
     .title = "long time without a leader",
-    .predicate = "went a long time without a leader",
+    .predicate = "went a long time without a working leader",
     .help = "the cluster or a partition had no leader for longer than an ordinary failover, or "
             "four or more shorter outages took more than a tenth of the time",
     .metric = "outage.longest_ms",
+    .partition_metric = "partition.longest_outage_ms",
     .kind = HARM_EXCESS,
     .implies = CLIENT_TROUBLE,
     .counts_in = OUTAGE_TIMES,

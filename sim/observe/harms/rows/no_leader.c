@@ -23,8 +23,7 @@ static const char *describe_missing_leader(const struct harm_view *view,
         return harm_leaderless_text(view);
     if (result->length_ns == 0)
         return str("there was no working %s at the end", leader_or_controller_noun(view));
-    /* Report the earlier outages too. */
-    if (harm_leaderless_ns(view) > result->length_ns + result->limit_ns)
+    if (harm_spans_several_outages(view, result))
         return str("%s, including the last %s", harm_leaderless_text(view),
                    str_span(result->length_ns));
     return str("there was no working %s for the last %s of %s", leader_or_controller_noun(view),

@@ -306,6 +306,7 @@ const struct harm harm_not_survived = {
             "without a quorum or with too few replicas, or behind a stuck node that nobody tried "
             "to replace although the timeouts had expired",
     .metric = "outage.longest_ms",
+    .partition_metric = "partition.longest_outage_ms",
     .kind = HARM_EXCESS,
     .counts_in = OUTAGE_TIMES " " CLIENT_WAITS,
     .expected_through = {.word = "liveness=absent",

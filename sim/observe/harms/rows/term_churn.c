@@ -117,6 +117,7 @@ const struct harm harm_term_churn = {
         "30 election timeouts. Each occurrence of a fault excuses one election, and so does its "
         "repair. A slowdown with short breaks is one occurrence",
     .metric = "terms.begun",
+    .partition_metric = "partition.elections",
     .kind = HARM_EXCESS,
     .counts_in = "terms.begun term.last elections.unplanned",
     .expected_through = {.high = "terms.* term.last campaigns split_votes leaders.count "

@@ -174,7 +174,7 @@ function drawFaults(scene) {
     g.fillStyle = ink.shade;
     g.fillRect(from, y, to - from, ROW - 2);
     g.fillStyle = fault.harmless ? ink.good : ink.no;
-    g.fillRect(from, y, 3, ROW - 2);
+    if (fault.at >= scene.from) g.fillRect(from, y, 3, ROW - 2);
     const words = firstFittingText(g, [fault.words], fault.room - from - 10);
     g.textAlign = 'left';
     if (words) g.fillText(words, from + 7, y + 11);
@@ -220,7 +220,7 @@ function drawSymptomRow(scene, {shapes}, y) {
     g.fillStyle = ink.precandidate;
     g.fillRect(from, y, to - from, ROW - 1);
     g.fillStyle = ink.bad;
-    g.fillRect(from, y, 3, ROW - 1);
+    if (at >= scene.from) g.fillRect(from, y, 3, ROW - 1);
     const next = Math.min(size.width, shapes[i + 1] ? timeToX(scene, shapes[i + 1].at) : Infinity), width = widthOf(g, words) + 10;
     const x = from + width <= next ? from : next === size.width && from - width >= free ? from - width : null;
     g.fillStyle = ink.ink;

@@ -150,7 +150,8 @@ function showFocus(scene) {
   const from = overlaps[nearest] < 0 ? focus.at : Math.min(focus.at, outage.session?.[1] ?? outage.at);
   const shifted = (time, units) => scale.time(scale.place(time) + units * scale.usual);
   showTimeRange(scene, Math.max(0, shifted(from, -4)), shifted(focus.end, 4), false);
-  if (overlaps[nearest] < 0 || (outage.startup && outage.end !== null && outage.end < focus.end)) $('which').textContent = 'verdict';
+  const spansOthers = outages.some(({end}) => end !== null && end > focus.at && end < outage.at);
+  if (overlaps[nearest] < 0 || spansOthers || (outage.startup && outage.end !== null && outage.end < focus.end)) $('which').textContent = 'verdict';
   setCursor(scene, focus.at);
 }
 

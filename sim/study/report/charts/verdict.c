@@ -24,16 +24,14 @@ struct subject {
 static const char *metric_of_harm(enum harm_id id, const struct harm_sign *sign)
 {
     struct flow_id who;
-    if (is_partition_churn(id, sign))
-        return "partition.elections";
-    if (id == HARM_long_outage && sign->subject)
-        return "partition.longest_outage_ms";
+    if (is_partition_churn(id, sign) || (id == HARM_long_outage && sign->subject))
+        return harm_at(id)->partition_metric;
     if (id == HARM_not_survived && find_flow_not_survived(sign, &who))
-        return who.kind == FLOW_PARTITION ? "partition.longest_outage_ms" : RESULTS_WAIT;
+        return who.kind == FLOW_PARTITION ? harm_at(id)->partition_metric : RESULTS_WAIT;
     return harm_at(id)->metric;
 }
 
-/* A stored run does not say whose harm it had, so it is run again. */
+/* A stored run does not say whose harm it had, but the worst one was run again. */
 static struct subject subject_of_harm(const struct study *study, enum harm_id id)
 {
     const struct harm_runs *runs = &study->sweep.harms[id];
@@ -44,12 +42,9 @@ static struct subject subject_of_harm(const struct study *study, enum harm_id id
         (study->sweep.results.topics ? HARM_BIT(term_churn) | HARM_BIT(long_outage) : 0);
     if (!harms_have(of_anyone, id))
         return subject;
-    struct run *run = run_new();
-    run_execute(run, &study->own.scenario, runs->seed, NULL);
-    subject.metric = metric_of_harm(id, &run->account.signs[id]);
-    bool reproduced = harms_have(run->account.harms, id);
-    run_free(run);
-    if (!reproduced) /* another version stored it */
+    const struct account *account = &study->worst->account;
+    subject.metric = metric_of_harm(id, &account->signs[id]);
+    if (!harms_have(account->harms, id)) /* another version stored it */
         return (struct subject){subject.title, .value = subject.value};
     if (starts_with(subject.metric, "partition."))
         subject.title = str("%s: partitions", subject.title);
