@@ -108,12 +108,13 @@ static struct focus focus_on_symptoms(const struct run *run, struct symptom_quer
         return (struct focus){0};
     if (query.marking == MARK_WORST || total.count == best.count ||
         has_measured_length(&query, &best))
-        return (struct focus){best.words, best.from_ns, best.to_ns, 1U << best.kind,
-                              best.partition};
+        return (struct focus){best.words,      best.from_ns,   best.to_ns,
+                              1U << best.kind, best.partition, best.kind == SYMPTOM_LOSS};
     const char *words = JOIN(
         "; ", symptom_count_text(run, best.kind, total.count),
         IF(best.to_ns > best.from_ns && best.kind != SYMPTOM_LOSS, "at worst, %s", best.words));
-    return (struct focus){words, total.from_ns, total.to_ns, query.kinds, best.partition};
+    return (struct focus){words,       total.from_ns,  total.to_ns,
+                          query.kinds, best.partition, best.kind == SYMPTOM_LOSS};
 }
 
 /* Returns the symptoms behind a harm that has no period of its own. */
@@ -203,7 +204,9 @@ struct focus run_focus(const struct run *run)
     else if (grounds.liveness)
         focus = focus_on_symptoms(run, (struct symptom_query){.kinds = RAFT_OUTAGES});
     const char *from = str_at(focus.from_ns), *to = str_at(focus.to_ns);
-    if (focus.words)
+    if (focus.of_loss)
+        focus.words = str("%s: %s; the oldest was sent at %s", to, focus.words, from);
+    else if (focus.words)
         focus.words = str("%s%s: %s", from, IF(strcmp(from, to) != 0, " to %s", to), focus.words);
     return focus;
 }

@@ -10,6 +10,7 @@ struct focus {
     uint64_t from_ns, to_ns;
     uint32_t kinds;     /* the set of symptoms that the picture must show */
     uint32_t partition; /* 1 + a partition that the picture must show, or 0 */
+    bool of_loss;       /* from_ns is when the oldest lost record was sent; the harm is at to_ns */
 };
 
 struct focus run_focus(const struct run *run);

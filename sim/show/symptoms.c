@@ -170,7 +170,7 @@ static void add_partition_events(const struct run *run, struct symptoms *all)
     for (size_t i = 0, count = measures_records_lost(run->measures, &losses); i < count; i++)
         add_symptom(all, (struct symptom){.kind = SYMPTOM_LOSS,
                                           .partition = 1 + losses[i].partition,
-                                          .from_ns = losses[i].written_ns,
+                                          .from_ns = losses[i].sent_ns,
                                           .to_ns = losses[i].last_ns,
                                           .count = losses[i].count,
                                           .words = loss_text(run, &losses[i])});

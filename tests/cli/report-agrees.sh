@@ -59,6 +59,10 @@ page plot "$raft" --set 'clients=[{"propose": {"every": "100ms"}}]' --set cluste
     --set 'timeline=[{"at": "30s", "do": "drop", "kinds": ["append"], "for": "50s"}]'
 holds "a leader that cannot commit is not drawn as effective" \
     awk '$1 < 31 && $2 > 79 { found = 1 } END { exit !found }' <(block raft-seed1 'leader, not effective')
+page plot "$raft" --set 'clients=[{"propose": {"every": "100ms"}}]' --set duration=60s --set 'timeline=[
+    {"at": "10s", "do": "drop", "kinds": ["append"], "for": "40s"}, {"at": "10s", "do": "crash", "node": "leader"}]'
+holds "nor is a new leader that cannot commit its first entry" \
+    awk '$1 < 15 && $2 > 49 { found = 1 } END { exit !found }' <(block raft-seed1 'leader, not effective')
 
 gist() { python3 -B -c 'import base64, json, re, sys, zlib
 packed = re.search(r"id=.data.[^>]*>([^<]*)", sys.stdin.read())[1]
@@ -71,9 +75,11 @@ plan kafka '{"duration": "70s", "network": {"transport": "tcp"},
 kafka=$folder/kafka.json
 "$program" run "$kafka" -v >"$folder/out"
 tells "a stuck leader counts in the gauge for as long as in the verdict" 'no working leader for 45 s' 'without a working leader: 45 s'
+"$program" run "$kafka" -v --set 'timeline=[{"at": "0s", "do": "crash", "node": ["n1", "n2", "n3"]}]' >"$folder/out"
+holds "so does a partition that never had a leader" says "without a working leader: $(named 'the entire [0-9.]+ s' | cut -c12-) (1"
 page plot "$kafka" --set 'timeline[0].do=isolate' --set 'clients[0].produce.acks=1' --objective 'data.lost==0'
 holds "the bar of lost records begins with the first write after the fault" \
-    grep -qE '"15\.[0-2][0-9]* s to .* records lost \(t/0, acks=1\)' "$folder/page/kafka-seed1.gp"
+    grep -qE 'records lost \(t/0, acks=1\); the oldest was sent at 15\.[0-2]' "$folder/page/kafka-seed1.gp"
 page plot "$kafka" --set 'timeline[0].do=pause'
 holds "a picture says why a wait outlasted the failover" grep -q 'still waited for the old leader' <(gist kafka-seed1)
 "$program" explain "$kafka" -v --runs 1 --set 'timeline=[{"at": "15s", "do": "crash", "node": ["n4", "n5"], "for": "35s"},
@@ -85,6 +91,8 @@ page compare "${short_session[@]}"
 tells "a trade-off says what would decide it" UNDECIDED 'decide This is a trade-off. Add an --objective'
 holds "  and a timeout that is too short is charted by its cost" grep -q 'leader changes per run' "$folder"/page/kafka-compared-*.gp
 expect "  and such an objective does decide it" 1 "$program" compare "${short_session[@]}" --strict --objective 'partition.leader_changes==0'
+"$program" compare "$kafka" --runs 20 --both 'timeline[0].do=crash' --set broker.session.timeout.ms=3000 >"$folder/out"
+holds "a short timeout that cost nothing in these runs is no trade-off" lacks trade-off
 
 page report scenarios/read-lease-limited-slow-clock.json --runs 4
 holds "the card of waits says that unsafe runs stopped early" grep -q 'may be longer, as . runs\? stopped early' "$folder/page/index.html"

@@ -72,7 +72,7 @@ static void count_lost(struct partition_logs *logs, const struct cluster_state *
                        uint32_t record, struct records_lost lost)
 {
     lost.acks_1 = produced_at(brokers_of(cluster), record)->acks == ACKS_LEADER;
-    lost.written_ns = produced_at(brokers_of(cluster), record)->first_ns;
+    lost.sent_ns = produced_at(brokers_of(cluster), record)->first_ns;
     struct records_lost *last = logs->loss_count ? &logs->losses[logs->loss_count - 1] : NULL;
     logs->tally.now[COUNT_LOST]++;
     if (last && last->partition == lost.partition && last->from == lost.from &&
@@ -80,7 +80,7 @@ static void count_lost(struct partition_logs *logs, const struct cluster_state *
         last->count++;
         last->first_count += lost.at_ns == last->at_ns;
         last->last_ns = lost.at_ns;
-        last->written_ns = min_u64(last->written_ns, lost.written_ns);
+        last->sent_ns = min_u64(last->sent_ns, lost.sent_ns);
         last->acks_1 &= lost.acks_1;
         return;
     }

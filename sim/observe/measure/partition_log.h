@@ -22,7 +22,7 @@ struct last_leader {
  * one that had been replaced. */
 struct records_lost {
     uint64_t at_ns, last_ns;     /* when the first and the last of them went missing */
-    uint64_t written_ns;         /* when the oldest of them was written */
+    uint64_t sent_ns;            /* when the application sent the oldest of them */
     uint64_t count, first_count; /* in all, and at at_ns */
     uint32_t partition;
     uint16_t from, to; /* brokers: the leader before, and the one that lacks them */

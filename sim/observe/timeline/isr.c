@@ -227,7 +227,8 @@ static void add_leader_gauge_steps(struct steps *steps, const struct measures *m
 {
     const struct harm_view view = harm_view_of(measures_cluster(measures), measures);
     for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(PARTITION), &one);) {
-        const struct interval down = outage_downtime(&view, &one);
+        const struct interval down = one.cold_start ? (struct interval){one.from_ns, one.to_ns}
+                                                    : outage_downtime(&view, &one);
         if (down.from_ns == down.to_ns)
             continue;
         add_step(steps, (struct step){down.from_ns, GAUGE_NO_LEADER, true});

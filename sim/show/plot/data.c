@@ -46,9 +46,9 @@ static void add_stretch(struct plot *plot, struct look_stretch stretch)
     plot->looks |= 1U << stretch.look;
 }
 
-/* A leader is not effective during an outage, unless it was elected in that outage and ended it.
- * Only the list of outages can tell, because a stall is recognised some time after it began.
- * `passed` is the last outage that ended before the stretch. */
+/* A leader is not effective during an outage. Only the list of outages can tell, because a stall is
+ * recognised some time after it began. The usual short wait for a new leader's first commit is not
+ * marked. `passed` is the last outage that ended before the stretch. */
 static void add_leadership(struct plot *plot, struct look_stretch rest, struct outage *passed)
 {
     const struct measures *measures = plot->report->run->measures;
@@ -57,7 +57,10 @@ static void add_leadership(struct plot *plot, struct look_stretch rest, struct o
         bool ended = one.ending != ENDED_NEVER && one.to_ns <= rest.to_ns;
         if (ended)
             *passed = one;
-        if (ended && one.from_ns <= rest.from_ns)
+        bool is_first_commit = ended && one.ending == ENDED_REPLACED &&
+                               one.from_ns <= rest.from_ns &&
+                               one.to_ns < rest.from_ns + LONG_WAIT_NS;
+        if (one.to_ns <= rest.from_ns || is_first_commit)
             continue;
         uint64_t from_ns = max_u64(one.from_ns, rest.from_ns),
                  to_ns = min_u64(one.to_ns, rest.to_ns);

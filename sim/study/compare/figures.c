@@ -181,10 +181,8 @@ struct result_summary summarise_for_first_chart(const struct compare_report *rep
     if (lead.kind != SUMMARY_OF_TIMES || !change->veto.count || change_gate(change) != VERDICT_PASS)
         return lead;
     struct result_summary churn = {SUMMARY_OF_AMOUNT, "leader changes per run", .unit = "mean"};
-    for (int side = 0; side < 2; side++) {
-        const struct results *results = &report->runs->sides[side].sweep.results;
-        uint64_t changes = (results->topics ? &results->partitions : &results->raft)->changes.total;
-        churn.values[side] = value_of((double)changes / (double)max_u64(results->runs, 1));
+    for (uint32_t side = 0; side < 2; side++) {
+        churn.values[side] = value_of(side_leader_changes(report, side));
         churn.texts[side] = str_number(churn.values[side].number, 2);
     }
     return churn.values[1].number > churn.values[0].number ? churn : lead;

@@ -48,8 +48,11 @@ const char *compare_next_command(const struct compare_report *report, uint32_t s
 const char *compare_decision_hint(const struct compare_report *report, uint32_t side)
 {
     const struct variant *b = &report->variants[side];
-    bool is_trade = b->change.rating == RATING_MIXED ||
-                    (b->change.rating == RATING_BETTER && b->change.veto.count);
+    /* If a short timeout had no cost in these runs, the verdict itself says what is missing. */
+    bool is_trade = b->change.veto.count
+                        ? b->change.rating != RATING_UNSURE &&
+                              side_leader_changes(report, side) > side_leader_changes(report, 0)
+                        : b->change.rating == RATING_MIXED;
     if (!is_trade || objectives_find(&b->objectives, OBJECTIVE_UNDECIDED))
         return "";
     return change_yields_to_objective(&b->change)

@@ -93,6 +93,8 @@ uint32_t parameter_value_index(const struct compare_report *report, uint32_t row
 const char *side_id(const struct compare_report *report, uint32_t side);
 /* Returns a scenario's label for people: its parameter values in a study, otherwise "A" or "B". */
 struct short_text side_name(const struct compare_report *report, uint32_t side);
+/* Returns the mean number of leader changes per run; with topics, those of the partitions. */
+double side_leader_changes(const struct compare_report *report, uint32_t side);
 /* The sides under which the system would not start; then the first transport_warning
  * of a side, unless another side runs over TCP. */
 const char *compare_caveat(const struct compare_report *report);

@@ -292,3 +292,10 @@ const char *compare_seed_command(const struct compare_report *report, uint32_t s
                settings_command(&variant->settings, report->program, "explain", variant->file),
                seed);
 }
+
+double side_leader_changes(const struct compare_report *report, uint32_t side)
+{
+    const struct results *results = &report->runs->sides[side].sweep.results;
+    const struct leader_results *leaders = results->topics ? &results->partitions : &results->raft;
+    return (double)leaders->changes.total / (double)max_u64(results->runs, 1);
+}

@@ -278,7 +278,9 @@ static void add_symptoms_json(const struct page_source *source, cJSON *tree)
     }
     free(all.items);
     if (focus->words)
-        ADD_KEYS(tree, KEY("focus", shape_json(focus->from_ns, focus->to_ns, focus->words)));
+        ADD_KEYS(tree, KEY("focus", ADD_KEYS(shape_json(focus->from_ns, focus->to_ns, focus->words),
+                                             KEY_IF(focus->of_loss, "lost",
+                                                    microseconds_json(focus->to_ns)))));
 }
 
 /* ---- the run ---- */

@@ -76,7 +76,7 @@ function fillExplanationList(list, told) {
 
 /* ---- safety violations ---- */
 
-const opensOnViolation = ({broken, focus}) => broken && (!focus || focus.at === broken.at);
+const opensOnViolation = ({broken, focus}) => broken && (!focus || (focus.lost ?? focus.at) === broken.at);
 
 /* Highlights and lists the trace events that violate a safety rule, and moves the view to the time of the violation. */
 function showViolation(scene) {
@@ -152,7 +152,7 @@ function showFocus(scene) {
   showTimeRange(scene, Math.max(0, shifted(from, -4)), shifted(focus.end, 4), false);
   const spansOthers = outages.some(({end}) => end !== null && end > focus.at && end < outage.at);
   if (overlaps[nearest] < 0 || spansOthers || (outage.startup && outage.end !== null && outage.end < focus.end)) $('which').textContent = 'verdict';
-  setCursor(scene, focus.at);
+  setCursor(scene, focus.lost ?? focus.at);
 }
 
 /* Moves the time cursor to `time`, and shows the outage that contains that time, if any. */
