@@ -82,7 +82,7 @@ for command in compare test; do
     holds "  and escapes the name of its file" test "$(grep -c '<b>' "$folder/comment.md")" -eq 0
 done
 write_pr_comment compare etcd --matrix election-timeout=1000,2000 --strict --runs 20
-tells "a study shows why its gate fails" "**FAIL**" "At 2000 ms (B)"
+tells "a study shows why its gate fails" "**FAIL**" "With election-timeout = 2000 ms (B)"
 holds "  with one table" is_short_with_one_table
 holds "  and folds its legend and method" lacks -E "Times are medians|Each row ran"
 

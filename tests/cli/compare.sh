@@ -104,7 +104,7 @@ holds "has the verdict and the failures" \
     json "c['verdict'] == 'unsafe' and [(f['side'], f['runs']) for f in page['failures']] == [('A', 20), ('B', 20)]"
 compare "a matrix with an unsafe setting" 3 --runs 20 --both cluster.raft.persist_after_send=false \
     --matrix cluster.raft.persist_after_send=false,true
-holds "begins with it" judged FAIL "At persist after send on," "durable-before-claimed was violated in all 20 runs"
+holds "begins with it" judged FAIL "With persist after send on," "durable-before-claimed was violated in all 20 runs"
 holds "and marks its row" said "^on  *FAIL "
 
 # ---- what the usual failover does not show ----

@@ -87,7 +87,7 @@ tells "  are noted for each row" "Note on 5 nodes: n4, n5 are not in any zone" "
 expect "a single value" 0 run_report --runs 10 --matrix cluster.nodes=3
 holds "  has no trend" said "^Client wait: p50 is "
 expect "expected violations" 0 "$program" compare scenarios/read-local.json --runs 20 --matrix network.loss=0,1%
-holds "  still come first" judged UNDECIDED "At 0 (B), B violates a safety rule"
+holds "  still come first" judged UNDECIDED "With network loss = 0 (B), B violates a safety rule"
 long=$folder/a-folder-whose-name-is-longer-than-any-label
 mkdir "$long" && cp "$crash" "$long/one.json" && cp "$crash" "$long/two.json"
 expect "long names" 0 "$program" compare "$crash" --with "$long/one.json" --with "$long/two.json" --runs 5 --out "$folder/long"
@@ -115,7 +115,7 @@ holds "  has a column for each parameter, before the newer columns" \
     says_like "^side,.*,cluster.nodes,network.loss,client.failed_share,failover_ms,convergence_ms,elections.unnecessary. A,.* 2,[^ ]* [^ ]*,5,1%"
 expect "a gate over a study fails" 1 "$program" compare "$crash" --runs 30 --strict --matrix election-timeout=1000,2000 \
     --summary "$folder/summary.md"
-holds "  and says at which value" judged FAIL "At 2000 ms (B)"
+holds "  and says at which value" judged FAIL "With election-timeout = 2000 ms (B)"
 holds "  Markdown has the table" grep -q '^| 2000 | FAIL | worse | 2\.[0-9]* s (2\.' "$folder/summary.md"
 expect "several files" 0 "$program" compare scenarios/leader-crash.json --with scenarios/leader-crash-no-pre-vote.json \
     --with "$crash" --runs 20 --format json
