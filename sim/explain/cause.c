@@ -262,7 +262,13 @@ static const char *quorum_loss_cause_text(const struct explain *explain,
                                           const struct lost_leader *former)
 {
     const struct deed *fault = fault_causing_outage(explain, outage);
-    const char *failure = outage->by ? follower_failure_phrase(outage, former, fault) : "";
+    /* The outage may be charged to a fault of another follower, which says nothing of this one. */
+    const struct deed *ending =
+        outage->by && !former->by_up
+            ? fault_that_ended_process(explain->cluster, outage->by, outage->begin_ns)
+            : NULL;
+    const char *failure =
+        outage->by ? follower_failure_phrase(outage, former, ending ? ending : fault) : "";
     const char *when = fault_has_any_effect(fault, EFFECTS_ON_MEMBERS)
                            ? "when the membership changed"
                            : IF(*failure, "when %s %s", name_of(explain, outage->by), failure);

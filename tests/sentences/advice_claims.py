@@ -32,7 +32,7 @@ HARMS = {"lost acknowledged data": "data-lost", "ended without a working leader"
          "had a fault that never fired": "fault-not-fired"}
 HARM = f"({'|'.join(HARMS)})"
 ENDLESS = {"no-leader", "partitions-down", "clients-unserved"}
-LENGTHS_OF_HARMS = {"Longest partition outage": "long-outage", "Time without service": "client-outage",
+LENGTHS_OF_HARMS = {"Longest time without a partition leader": "long-outage", "Time without service": "client-outage",
                     "Wait for the fault to end": "not-survived", "Longest delay in a backlog": "backlog"}
 # The metrics that grow with a problem.
 SIZES = ["data.lost", "client.wait_ms", "partition.longest_outage_ms", "outage.total_ms", "terms.begun"]
@@ -102,6 +102,12 @@ def harms_of(run: Json) -> set[str]:
 
 def metric(run: Json, name: str) -> float:
     return float(run["metrics"].get(name) or 0)
+
+
+def leaderless_partition_ms(run: Json) -> float:
+    """Returns the longest time that a partition had no working leader. Its writes may have stalled for longer."""
+    return max(((one["end_ms"] or run["simulated_ms"]) - one["start_ms"] for one in run["outages"]
+                if one["subject"] == "partition"), default=0)
 
 
 def is_smaller(before: Json, after: Json) -> bool:
@@ -271,6 +277,8 @@ def share_of_harm(case: Case, kept: list[str | None]) -> list[float]:
     worst = before["harms"][0]["name"] if before["harms"] else None
     if worst and worst not in harms_of(after):
         return [0]
+    if worst == "long-outage" and re.match(r"\S+/\d+ had no working leader", before["harms"][0]["text"]):
+        return [leaderless_partition_ms(after) / leaderless_partition_ms(before)]
     sizes = SIZES[:1] if worst == "data-lost" else SIZES
     return [1] if worst in ENDLESS | {"safety"} else [
         metric(after, name) / metric(before, name) for name in sizes if metric(before, name)]
@@ -494,7 +502,9 @@ def routine_pairs(case: Case, entry: Entry, routine: str) -> Iterator[tuple[Json
     sets = case.sets_of(entry)
     brokers = "topics" in case.tree and "cluster.raft." not in " ".join(sets)
     leaders = [f"partition-leader:{topic['name']}/0" for topic in case.tree["topics"]] if brokers else ["leader"]
-    steps = [{"do": "crash", "node": leader, "for": "60s"} for leader in leaders] if "crash" in routine else [{
+    # A long crash can have the harm even without the fix, so a short one is tried too.
+    crashes = [{"do": "crash", "node": leader, "for": length} for length in ("60s", "18s") for leader in leaders]
+    steps = crashes if "crash" in routine else [{
         "do": "stop", "node": "each:broker" if brokers else "each:controller", "every": "25s", "for": "5s"}]
     for offset in range(OTHER_SEEDS):
         for step in steps:

@@ -16,7 +16,7 @@ struct sums {
     /* the runs that had no harm without the fix, and how many of them have each harm with it */
     uint32_t harmless, spoiled[HARM_COUNT];
     uint32_t ordinary[2];
-    uint64_t amount[2], leaderless_ns[2], wait_ns[2], lost[2], failover_ns;
+    uint64_t amount[2], leaderless_ns[2], wait_ns[2], unwritable_ns[2], lost[2], failover_ns;
     uint64_t amounts[2][TRIALS_MAX], json_sizes[2][TRIALS_MAX];
 };
 
@@ -56,6 +56,7 @@ static void add_run_pair_to_totals(struct sums *sums, const struct score *const 
         sums->leaderless_ns[with_fix] += scores[with_fix]->leaderless_ns;
         sums->lost[with_fix] += scores[with_fix]->lost;
         sums->wait_ns[with_fix] += scores[with_fix]->wait_ns;
+        sums->unwritable_ns[with_fix] += scores[with_fix]->unwritable_ns;
     }
     sums->harmless += !scores[0]->harms;
     for (enum harm_id id = 0; id < HARM_COUNT && !scores[0]->harms; id++)
@@ -127,6 +128,17 @@ static enum level rate_remaining_harm(const struct sums *sums, const struct goal
                : LEVEL_SAME;
 }
 
+/* Returns true if a shorter time without a partition leader is a real gain. A partition with a
+ * leader may still refuse writes, and a longer timeout keeps a leader that nobody reaches. So the
+ * clients' wait must fall. If the fix ends the outage, the clients may be waiting for something
+ * else: then it is enough that the partitions accept writes sooner, or that a fault is gone. */
+static bool restores_service(const struct sums *sums, const struct fix *fix, enum level level)
+{
+    return is_at_most_percent(sums->wait_ns, 85) ||
+           (level == LEVEL_GONE && fix->effort != EFFORT_LONGER &&
+            (fix->traits & REMOVES_FAULTS || is_at_most_percent(sums->unwritable_ns, 85)));
+}
+
 uint64_t lower_median(uint64_t *numbers, uint32_t count)
 {
     stable_sort(numbers, count, sizeof *numbers, compare_numbers);
@@ -178,11 +190,10 @@ enum gain_evidence evidence_of(const struct fix_result *judgement)
 struct score comparable_baseline(const struct goal *goal, const struct score *before,
                                  const struct score *after)
 {
-    /* Without this harm, a run's amount is its longest wait. That may be a different wait, which is
-     * longer than the harm, and which the run without the fix has too. */
+    /* Without this harm, a run's amount is its longest wait. That may be a different wait than the
+     * harm, so compare it with the longest wait of the run without the fix. */
     struct score baseline = *before;
-    if (goal->harm == HARM_client_outage && !harms_have(after->harms, goal->harm) &&
-        after->amount > before->amount)
+    if (goal->harm == HARM_client_outage && !harms_have(after->harms, goal->harm))
         baseline.amount = max_u64(before->amount, before->wait_ns);
     return baseline;
 }
@@ -244,11 +255,7 @@ struct fix_result judge_fix(const struct trials *trials, const struct trial_vari
     if ((sums.runs - unlike) * 2 < count ||
         (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
         judgement.level = LEVEL_SAME;
-    /* A partition with a leader may still refuse writes, and a longer timeout keeps a leader that
-     * nobody reaches. So the gain of a partial fix or of a longer timeout must reach clients. */
-    if (goal->gauge == GAUGE_PARTITION &&
-        (judgement.level == LEVEL_LOWER || fix->effort == EFFORT_LONGER) &&
-        !is_at_most_percent(sums.wait_ns, 85))
+    if (goal->gauge == GAUGE_PARTITION && !restores_service(&sums, fix, judgement.level))
         judgement.level = LEVEL_SAME;
     /* If a cluster keeps losing its leader, other timers only change which runs end without one. */
     if (goal->harm == HARM_no_leader && fix->traits & TIMERS && judgement.level == LEVEL_LOWER &&

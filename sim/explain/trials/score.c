@@ -247,7 +247,7 @@ static uint64_t longest_stall_ns(const struct run *run, const struct score *scor
         return score->wait_ns;
     return max_u64(max_u64(metric_ns(run, "produce.stall_ms"),
                            run->scenario->consumer_count ? score->client_wait_ns : 0),
-                   metric_ns(run, "partition.longest_outage_ms"));
+                   score->unwritable_ns);
 }
 
 /* Returns the run's value of the quantity that advice tries to reduce: a count, or a time in ns. */
@@ -352,6 +352,7 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .wait_ns =
             ends_waiting ? longest_wait_with_unended_ns(run, goal) : longest_wait_ns(run, &view),
         .client_wait_ns = metric_ns(run, "client.wait_ms"),
+        .unwritable_ns = metric_ns(run, "partition.longest_outage_ms"),
         .lost = (uint64_t)run_metric(run, "data.lost"),
         .hides_outage = run->yardstick.hidden.count > 0,
         .catch_up_ns = longest_catch_up_ns(run, goal),
@@ -416,13 +417,13 @@ static enum gauge shown_gauge(const struct goal *goal)
 
 const char *goal_quantity_name(const struct goal *goal)
 {
-    static const char *const names[] = {[GAUGE_LEADERLESS] = "the time without a leader",
-                                        [GAUGE_PARTITION] = "the longest partition outage",
-                                        [GAUGE_WAIT] = "the longest time without service",
-                                        [GAUGE_TERMS] = "the number of unnecessary terms",
-                                        [GAUGE_CATCH_UP] =
-                                            "the time spent catching up from snapshots",
-                                        [GAUGE_LATENCY] = "the measured latency"};
+    static const char *const names[] = {
+        [GAUGE_LEADERLESS] = "the time without a leader",
+        [GAUGE_PARTITION] = "the longest time without a partition leader",
+        [GAUGE_WAIT] = "the longest time without service",
+        [GAUGE_TERMS] = "the number of unnecessary terms",
+        [GAUGE_CATCH_UP] = "the time spent catching up from snapshots",
+        [GAUGE_LATENCY] = "the measured latency"};
     enum gauge shown = shown_gauge(goal);
     if (goal->harm == HARM_data_lost && goal->of_partitions)
         return "the number of lost records";

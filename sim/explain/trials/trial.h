@@ -58,7 +58,8 @@ struct score {
     uint64_t client_wait_ns; /* the metric client.wait_ms, or 0 without a client */
     uint64_t wait_ns;    /* the longest time without service, even if no client was there to wait */
     uint64_t unended_ns; /* the longest wait that never ended, or 0 */
-    uint64_t failover_ns; /* the time allowed for an ordinary failover */
+    uint64_t unwritable_ns; /* the metric partition.longest_outage_ms, or 0 without topics */
+    uint64_t failover_ns;   /* the time allowed for an ordinary failover */
     uint32_t terms, losses;
     uint32_t changes; /* leaders elected after the first */
     uint32_t deposed; /* Raft and partition leaders that were replaced while running */
