@@ -162,6 +162,25 @@ const char *headline_text(const struct explain *explain)
 
 /* ---- where the time went ---- */
 
+/* Returns why the term failed in this episode. The term's own reason may be that of a campaign
+ * before the episode, which the episode's table of campaigns does not show. */
+static enum failure failure_within_episode(const struct explain *explain, uint32_t at,
+                                           const struct term_begun *term)
+{
+    const struct episode *episode = &explain->page.episodes[at];
+    enum failure failure = term->failure;
+    for (uint32_t i = 0; term->at_ns < episode->begin_ns && i < episode->campaign_count; i++) {
+        const struct campaign *campaign = &explain->page.campaigns[episode->campaign_first + i];
+        if (campaign->episode != at || campaign->prevote || campaign->term != term->term ||
+            !campaign->ended)
+            continue;
+        failure = campaign->failure;
+        if (failure == term->failure)
+            break;
+    }
+    return failure;
+}
+
 /* Why the episode's terms failed, most often first. */
 static const char *failures_text(const struct explain *explain, uint32_t at)
 {
@@ -172,7 +191,7 @@ static const char *failures_text(const struct explain *explain, uint32_t at)
         if (terms[i].episode != at || !term_failed(&terms[i]))
             continue;
         failed++;
-        failures[terms[i].failure]++;
+        failures[failure_within_episode(explain, at, &terms[i])]++;
     }
     for (uint32_t i = 0; !failed && i < explain->page.campaign_count; i++) {
         const struct campaign *campaign = &explain->page.campaigns[i];
@@ -254,8 +273,10 @@ static const char *phase_text(const struct explain *explain, uint32_t at)
         return str("The new leader needed %s to %s.", str_span(commit_ns),
                    first_commit_ns(explain, episode) == episode->end_ns ? "commit its first entry"
                                                                         : "start serving");
-    return str("The election ended %s after the first campaign began.",
-               str_span(episode->elected_ns - episode->detect_ns));
+    /* If a campaign was under way when the leader was lost, this time does not begin with it. */
+    return IF(detecting_campaign(explain, episode) != NO_CAMPAIGN,
+              "The election ended %s after the first campaign began.",
+              str_span(episode->elected_ns - episode->detect_ns));
 }
 
 /* Is a missing quorum all that needs to be said of an episode? */

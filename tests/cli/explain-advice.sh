@@ -38,3 +38,10 @@ print(results.count(False), results.count(None), len(results) - results.count(No
 holds "the checker accepts the cause and the advice" test "$(count_flaws '')" = "0 0 True"
 holds "it rejects another fault, setting and figure" \
     test "$(count_flaws 's/crash of/restart of/; s/factor 3)/factor 4)/; s/ to 0\./ to 1./')" = "3 0 True"
+
+"$program" explain tests/cli/schedules/two-crashes-and-message-loss.json --runs 1 --jobs 1 >"$folder/out"
+holds "each crash without which the outage of writes is no harm is a cause" says_like 'Cause: the crash of b2 .* and the crash of b3 '
+
+"$program" explain tests/cli/schedules/zone-and-controller-lost.json --runs 1 --jobs 1 >"$folder/out"
+holds "a stuck leader waits for the controllers" judged WARN "orders/0 had no working leader for 26 s"
+holds "  and a third replica, which would stall writes for as long, is not advised" lacks "replication factor 3"

@@ -46,3 +46,18 @@ tells "an ordinary failover names its fault's line, although no cause is printed
 explain etcd-3.5 '{"at": "1s", "do": "heal"}' --set 'timeline=[{"at": "1ms", "do": "campaign", "node": "n1"},
  {"at": "10s", "do": "crash", "node": "n1"}]'
 tells "an entry from --set is named by its position" "n1 crashed (timeline[1])."
+
+plan restart '{"seed": 48, "duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.3"}},
+ "network": {"latency": "2ms", "transport": "tcp"}, "disk": {"fsync": {"uniform": ["1ms", "4ms"]}}, "clients": [{"propose": {"every": "250ms"}}],
+ "timeline": [{"at": "8186ms", "do": "slow", "node": "n2", "add": "431ms"},
+  {"at": "6187ms", "do": "slow", "node": "n3", "add": "2832ms", "for": "3278ms"}, {"at": "7709ms", "do": "restart", "node": "n2"}]}'
+"$program" explain "$folder/restart.json" --runs 1 --jobs 1 >"$folder/out"
+tells "a follower's restart is named, although the outage is charged to another follower" "lost its quorum when n2 was restarted"
+
+plan rejoin '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
+ "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "3ms"]}}, "disk": {"fsync": {"uniform": ["1ms", "4ms"]}},
+ "clients": [{"propose": {"every": "100ms"}, "timeout": "2s"}], "timeline": [{"at": "5s", "do": "isolate", "node": "follower", "for": "10s"}]}'
+"$program" explain "$folder/rejoin.json" --runs 1 --jobs 1 >"$folder/out"
+tells "a term that began before the outage counts with the reason that the table gives" \
+    "n1 term 2 1 of 3 a newer term overtook the candidate" "3 elections failed, one of them because"
+holds "  and the election is not timed from a campaign that began earlier" lacks "after the first campaign began"

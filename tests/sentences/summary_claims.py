@@ -169,7 +169,7 @@ def election_duration_matches(ctx, took):
     """Checks that a campaign began `took` before the election. If a quorum was missing in between, `took` omits that
     time."""
     elected = ctx.facts.find("became_leader", 0, ctx.end)[-1]["at_ns"]
-    starts = [max(ctx.begin, one["at_ns"]) for one in ctx.facts.find("campaign", 0, elected)]
+    starts = [one["at_ns"] for one in ctx.facts.find("campaign", 0, elected)]
     return any(took.contains(elected - start) for start in starts) or (
         ctx.facts.time_without_quorum(ctx.begin, elected, hindsight=True) and took.low <= elected - ctx.begin)
 
