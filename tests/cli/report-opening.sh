@@ -50,3 +50,18 @@ holds "  and the head names the risky settings" grep -q 'no pre-vote; unclean el
 "$program" baseline save "$folder/raft.json" --runs 30 >"$folder/out"
 page test "$folder/raft.json" --runs 30 --set election-timeout=1500
 holds "a failed baseline draws the deciding metric of both sides" opens_with baseline-1 'client wait' 'baseline p50' 'now p50'
+"$program" baseline save "$folder/raft.json" --runs 3 >"$folder/out" 2>&1
+page test "$folder/raft.json" --set 'clients[0].timeout=2s' --set election-timeout=3000
+holds "without a sweep, the table says that its figures are of one run" grep -q 'are from one run' "$folder/page/index.html"
+holds "  and the head gives the client's timeout" grep -q 'clients with a timeout of 2 s' "$folder/page/index.html"
+
+echo 'election-timeout: 1000' >"$folder/old.yaml"
+echo 'election-timeout: 3000' >"$folder/new.yaml"
+page compare --preset etcd-3.6 --nodes 3 --settings "$folder/old.yaml" --settings "$folder/new.yaml" --only crash --runs 8
+holds "a fault that got slower is not drawn as passed" opens_with waits 'FAIL or UNDECIDED'
+holds "  and its bar gives the old wait" grep -qF '(A had ' "$folder/page/waits.dat"
+page test --preset kraft --quick --only crash,power --objective 'client.wait_ms<=5s'
+holds "the verdict names the fault that misses the objective by most" judged FAIL "Broker loses power"
+holds "  and does not list the lesser miss again" lacks "FAIL broker crashes:"
+page test --preset kraft --quick --only crash,hung-disk --objective 'client.wait_ms<=5s'
+holds "a wait that lasts until the repair has a bar too" test "$(grep -cE '^0( [0-9.]+){3}$' "$folder/page/objective-1.dat")" = 2

@@ -343,7 +343,7 @@ static void brokers(const struct sheet *sheet)
     if (!led->count)
         return;
     begin_panel(sheet, top, top + led->lane_count * LED_LANE);
-    const char *words = str("led by each broker (partitions)%s",
+    const char *words = str("led by each broker, unless it is paused or blocked (partitions)%s",
                             IF(led->omitted, ", %u with fewer changes omitted", led->omitted));
     put(sheet, PLOT_LEFT, sheet->led + HEADING / 2, words, "left font ',10'");
     for (uint32_t i = 0; i < led->lane_count; i++)

@@ -3,13 +3,17 @@
 
 #include "sim/show/objectives.h"
 #include "sim/study/compare/limit_charts.h"
+#include "sim/study/standard/compare.h"
 #include "sim/study/standard/parts.h"
 
 #define WAITS_NAME "waits"
 #define OBJECTIVE_NAME "objective-%u"
+/* The bar of a time that did not end by itself is this much longer than the longest other. */
+#define ENDLESS_BAR 1.2
 
 struct canvas {
     const struct standard *standard;
+    const struct fault_comparison *comparison; /* may be NULL */
     const char *folder;
     struct doc *page;
     struct error *error;
@@ -86,6 +90,18 @@ static enum drawn draw_chart(const struct canvas *canvas, struct diagram *diagra
     return drawn;
 }
 
+/* Returns NULL unless the page is that of a comparison, which has this row. */
+static const struct compared_fault *compared_fault_of(const struct canvas *canvas,
+                                                      const struct standard_row *row)
+{
+    const struct fault_comparison *all = canvas->comparison;
+    for (size_t i = 0; all && all->faults + i < all->end; i++)
+        if (all->faults[i].b == row)
+            return &all->faults[i];
+    return NULL;
+}
+
+/* In a comparison, a bar is B's wait, and has the colour of the change. */
 static enum drawn draw_wait_chart(const struct canvas *canvas)
 {
     static const char *const meanings[] = {
@@ -103,13 +119,18 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
         if (!has_lane(row))
             continue;
         struct result_time wait = row->outcome.sweep.results.waits.longest;
-        enum light light = standard->table.rows[i].light;
+        const struct compared_fault *compared = compared_fault_of(canvas, row);
+        enum light light =
+            compared ? traffic_light_of_fault(compared) : standard->table.rows[i].light;
+        const char *before = IF(compared && compared->a && compared->a != row, " (A had %s)",
+                                result_time_text(compared->a->outcome.sweep.results.waits.longest));
         add_bar(&diagram, standard, row,
-                (struct bar){{.known = wait.known,
-                              .number = wait.at_least && widest_ms > 0 ? 1.2 * widest_ms : wait.ms},
-                             result_time_text(wait),
-                             light,
-                             meanings[light]});
+                (struct bar){
+                    {.known = wait.known,
+                     .number = wait.at_least && widest_ms > 0 ? ENDLESS_BAR * widest_ms : wait.ms},
+                    str("%s%s", result_time_text(wait), before),
+                    light,
+                    meanings[light]});
     }
     return draw_chart(canvas, &diagram, WAITS_NAME,
                       "Each bar is the longest wait in any run. One that did not end by itself may "
@@ -127,23 +148,35 @@ static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t pos
     struct diagram diagram = new_fault_diagram(
         standard, (struct axis){.label = "value", .time = limit->time, .to = limit->number});
     text_add(&diagram.title, "%s", objective_name_text(first));
+    double widest = limit->number;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        const struct objective_answer *answer = row_answer(row, first);
+        if (answer && answer->value.known && isfinite(answer->value.number))
+            widest = fmax(widest, answer->value.number);
+    }
     for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         const struct objective_answer *answer = row_answer(row, first);
         if (!answer)
             continue;
+        struct value value = answer->value;
+        if (limit->time && answer->state == OBJECTIVE_MISSED &&
+            (!value.known || !isfinite(value.number)))
+            value = (struct value){.known = true, .number = ENDLESS_BAR * widest};
         add_bar(&diagram, standard, row,
-                (struct bar){answer->value, answer->value_text, lights[answer->state],
+                (struct bar){value, answer->value_text, lights[answer->state],
                              objective_state_name(answer->state)});
     }
     diagram_mark(&diagram, (double[]){limit->number, diagram.y.to}, BLACK, "limit");
     return draw_chart(canvas, &diagram, str(OBJECTIVE_NAME, position + 1),
-                      "The vertical line is the objective's limit.");
+                      "The vertical line is the objective's limit. A time that did not end by "
+                      "itself is not to scale.");
 }
 
-enum drawn draw_fault_charts(const struct standard *standard, const char *folder, struct doc *page,
-                             struct error *error)
+enum drawn draw_fault_charts(const struct standard *standard,
+                             const struct fault_comparison *comparison, const char *folder,
+                             struct doc *page, struct error *error)
 {
-    const struct canvas canvas = {standard, folder, page, error};
+    const struct canvas canvas = {standard, comparison, folder, page, error};
     enum drawn drawn = DRAWN;
     doc_print(page, "<div class=\"figures\">\n");
     for (uint32_t i = 0; drawn != DRAWN_FAILED && i < standard_faults_objectives(standard)->count;

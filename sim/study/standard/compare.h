@@ -68,7 +68,10 @@ const char *fault_result_label(const struct compared_fault *fault);
 /* Returns the reason for one fault's result. */
 const char *describe_fault_result(const struct compared_fault *fault);
 struct judgement fault_comparison_judgement(const struct fault_comparison *all);
-/* Prints what changed, and what was assumed or not tested. */
+enum light traffic_light_of_fault(const struct compared_fault *fault);
+void fault_comparison_print_head(const struct fault_comparison *all, struct doc *doc);
+/* Prints what could not be judged, the preset's evidence, and the changes that are not simulated.
+ */
 void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc);
 /* Prints B's table as `test` does. Below each row that differs comes A's. */
 void fault_comparison_print_table(const struct fault_comparison *all, struct doc *doc);

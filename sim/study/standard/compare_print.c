@@ -46,7 +46,7 @@ static bool calls_for_warning(const struct compared_fault *fault)
                                         : change_has_caveat(&fault->report.variants[1].change)));
 }
 
-static enum light traffic_light_of_fault(const struct compared_fault *fault)
+enum light traffic_light_of_fault(const struct compared_fault *fault)
 {
     return light_of(fault->result.gate == VERDICT_PASS, calls_for_warning(fault) ||
                                                             has_shared_weakness(fault) ||
@@ -281,7 +281,7 @@ static bool is_brief(const struct fault_comparison *all, const struct doc *doc)
     return passes_unchanged(all) && !all->verbose && doc->format != DOC_HTML;
 }
 
-void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc)
+void fault_comparison_print_head(const struct fault_comparison *all, struct doc *doc)
 {
     bool has_failed_fault = all->leading && all->gate != VERDICT_PASS;
     const struct head head = {.judgement = fault_comparison_judgement(all),
@@ -291,6 +291,10 @@ void fault_comparison_print_findings(const struct fault_comparison *all, struct 
                               .command =
                                   has_failed_fault ? explain_command(all, all->leading) : NULL};
     head_print(&head, doc);
+}
+
+void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc)
+{
     if (all->leading)
         print_fault_note(doc, "Not judged", all->unjudged);
     const struct compared_fault *first = all->faults;
@@ -304,16 +308,17 @@ void fault_comparison_print_findings(const struct fault_comparison *all, struct 
         standard_faults_print_doubt(all->b, all->gate == VERDICT_PASS && !deciding_row(all->b),
                                     doc);
     print_changes(all, doc);
-    if (!is_brief(all, doc))
-        print_fault_note(doc, "Assumed", properties_with_origin(all->b, SPEC_ASSUMED));
-    standard_faults_print_untested(all->b, doc);
 }
 
 void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
 {
     if (doc->format == DOC_MARKDOWN)
         pr_comment_add_title(doc, all->clusters[0]->preset->name);
+    fault_comparison_print_head(all, doc);
     fault_comparison_print_findings(all, doc);
+    if (!is_brief(all, doc))
+        print_fault_note(doc, "Assumed", properties_with_origin(all->b, SPEC_ASSUMED));
+    standard_faults_print_untested(all->b, doc);
     if (is_brief(all, doc))
         return;
     fault_comparison_print_table(all, doc);

@@ -58,19 +58,41 @@ static bool write_scenario_and_animation(const struct faults_page *page, uint32_
     return ok;
 }
 
-static void add_verdict_and_table(const struct faults_page *page, struct doc *doc)
+static void add_findings(const struct faults_page *page, struct doc *doc)
 {
-    if (page->comparison) {
+    if (page->comparison)
         fault_comparison_print_findings(page->comparison, doc);
-        doc_print(doc, "<div class=\"results\">\n");
-        fault_comparison_print_table(page->comparison, doc);
-    } else {
-        standard_faults_print_head(page->standard, doc);
+    else
         standard_faults_print_findings(page->standard, doc);
-        doc_print(doc, "<div class=\"results\">\n");
+}
+
+/* Adds the head, the table, the charts and the findings. A pass is only as good as its caveats, so
+ * its findings follow the head. Those of a failure would push the results off the first screen. */
+static enum drawn add_results(const struct faults_page *page, const char *folder, struct doc *doc,
+                              struct error *error)
+{
+    const struct fault_comparison *comparison = page->comparison;
+    bool passes =
+        (comparison ? comparison->gate : standard_faults_gate(page->standard)) == VERDICT_PASS;
+    if (comparison)
+        fault_comparison_print_head(comparison, doc);
+    else
+        standard_faults_print_head(page->standard, doc);
+    if (passes)
+        add_findings(page, doc);
+    doc_print(doc, "<div class=\"results\">\n");
+    if (comparison)
+        fault_comparison_print_table(comparison, doc);
+    else
         standard_faults_print_table(page->standard, doc);
-    }
     doc_print(doc, "</div>\n<p>Click a verdict to play a run of that fault.</p>\n");
+    web_table_links(doc);
+    enum drawn drawn = draw_fault_charts(page->standard, comparison, folder, doc, error);
+    if (!passes) {
+        DOC_SECTION(doc, "Findings", .anchor = "findings");
+        add_findings(page, doc);
+    }
+    return drawn;
 }
 
 static void add_details_section(const struct standard *standard, struct doc *doc)
@@ -102,9 +124,7 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
             ok = write_scenario_and_animation(page, i, runs, error);
     if (!ok)
         return DRAWN_FAILED;
-    add_verdict_and_table(page, &doc);
-    web_table_links(&doc);
-    enum drawn drawn = draw_fault_charts(standard, folder, &doc, error);
+    enum drawn drawn = add_results(page, folder, &doc, error);
     DOC_SECTION(&doc, "The cluster", .anchor = "cluster");
     standard_faults_print_cluster(standard, &doc);
     add_details_section(standard, &doc);

@@ -87,8 +87,11 @@ const char *describe_cluster_flaws(const struct standard *standard);
 /* ---- charts.c ---- */
 
 void declare_fault_chart_files(struct out_folder *folder);
-/* Draws the charts into the folder, and adds them to the page. */
-enum drawn draw_fault_charts(const struct standard *standard, const char *folder, struct doc *page,
-                             struct error *error);
+struct fault_comparison;
+/* Draws the charts into the folder, and adds them to the page. `comparison` is NULL unless
+ * `standard` is its side B. */
+enum drawn draw_fault_charts(const struct standard *standard,
+                             const struct fault_comparison *comparison, const char *folder,
+                             struct doc *page, struct error *error);
 
 #endif

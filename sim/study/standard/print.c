@@ -46,7 +46,9 @@ static void print_reasons(const struct standard *standard, enum standard_verdict
     const struct standard_row *end = standard->end, *first = deciding_row(standard);
     for (const struct standard_row *row = standard->rows; row < end; row++) {
         uint32_t others = count_same_cause(row, row + 1, end);
-        if (row->verdict == verdict && row != first && !count_same_cause(row, standard->rows, row))
+        bool is_told = row == first || (first && have_same_cause(row, first)) ||
+                       count_same_cause(row, standard->rows, row);
+        if (row->verdict == verdict && !is_told)
             print_fault_note(doc, standard_row_label(row),
                              str("%s%s: %s", row->fault.title,
                                  IF(others, " (and %s)", str_counted(others, "more fault")),

@@ -1,4 +1,5 @@
 /* Gives the verdict on all standard faults, and the reason that decided it. */
+#include <math.h>
 #include <string.h>
 
 #include "sim/base/interrupt.h"
@@ -19,14 +20,36 @@ const char *standard_row_label(const struct standard_row *row)
     return judgement_word_name(needs_operator ? JUDGED_WARN : words[row->verdict]);
 }
 
+/* A time that never ended has no value, and is further from the limit than any other. */
+static double distance_from_limit(const struct objective_answer *answer)
+{
+    return answer->value.known ? fabs(answer->value.number - answer->limit->number) : INFINITY;
+}
+
+/* Returns true if one objective decides both rows, and `row` misses it by more. */
+static bool misses_by_more(const struct standard_row *row, const struct standard_row *other)
+{
+    const struct objective_answer *mine = deciding_objective(&row->outcome.sweep.objectives);
+    const struct objective_answer *theirs = deciding_objective(&other->outcome.sweep.objectives);
+    return mine && mine->state == OBJECTIVE_MISSED && theirs && theirs == row_answer(other, mine) &&
+           theirs->state == OBJECTIVE_MISSED &&
+           distance_from_limit(mine) > distance_from_limit(theirs);
+}
+
+static bool loses_data(const struct standard_row *row)
+{
+    return row->outcome.sweep.harms[HARM_data_lost].unexpected;
+}
+
 static bool is_more_serious(const struct standard_row *row, const struct standard_row *other)
 {
     if (row->verdict != other->verdict)
         return row->verdict < other->verdict;
     if (standard_row_gate(row) != standard_row_gate(other))
         return standard_row_gate(row) < standard_row_gate(other);
-    return row->outcome.sweep.harms[HARM_data_lost].unexpected &&
-           !other->outcome.sweep.harms[HARM_data_lost].unexpected;
+    if (loses_data(row) != loses_data(other))
+        return loses_data(row);
+    return standard_row_gate(row) == VERDICT_EXPECTATION && misses_by_more(row, other);
 }
 
 const struct standard_row *deciding_row(const struct standard *standard)

@@ -85,7 +85,7 @@ void suite_markdown(const struct overview *overview, const struct suite_end *end
                           str_counted(suite->ended, "run"), str_span_ms(end->elapsed_s * 1e3)),
                       overview_caveats(suite)));
     pr_comment_begin_collapsed(&doc, "Legend and limits");
-    table_legend(&overview->table, &doc);
+    overview_print_legend(overview, &doc);
     suite_default_limits(suite, &doc);
     pr_comment_end_collapsed(&doc);
     add_all_details(overview, doc_text(&doc));

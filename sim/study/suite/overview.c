@@ -93,6 +93,17 @@ void overview_close(struct overview *overview)
     table_close(&overview->table);
 }
 
+void overview_print_legend(const struct overview *overview, struct doc *doc)
+{
+    const struct suite *suite = overview->suite;
+    bool has_single_run = false;
+    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
+        has_single_run |= one->has_baseline && one->results.runs && !one->seeds;
+    table_legend(&overview->table, doc);
+    DOC_SAY(doc, IF(has_single_run, "The figures of a scenario without a sweep are from one run, "
+                                    "not from the runs of its baseline check."));
+}
+
 /* ---- the whole suite ---- */
 
 /* Returns the traffic-light colour of the whole suite: red if a scenario failed or did not run,
@@ -224,7 +235,7 @@ static bool write_page(struct overview *overview, const char *folder, struct err
     if (has_links)
         DOC_SAY(&doc, "Click an underlined verdict to see a picture of the scenario's worst run.");
     table_print(&overview->table, 0, overview->table.count, &doc);
-    table_legend(&overview->table, &doc);
+    overview_print_legend(overview, &doc);
     web_table_links(&doc);
     if (suite->count > 1) {
         drawn = drawn && suite_draw_timeline(suite, folder, &doc, error) != DRAWN_FAILED;

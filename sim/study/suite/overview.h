@@ -16,6 +16,8 @@ struct overview {
 /* Builds the table of scenarios, most serious first. `status` is the command's exit status. */
 struct overview overview_open(const struct suite *suite, int status);
 void overview_close(struct overview *overview);
+/* Explains the columns of the table. */
+void overview_print_legend(const struct overview *overview, struct doc *doc);
 /* Returns sentences on what was not run or not checked. */
 const char *overview_caveats(const struct suite *suite);
 /* Returns the overview as JSON, which the caller owns. */
