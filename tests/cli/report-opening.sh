@@ -58,10 +58,11 @@ holds "  and the head gives the client's timeout" grep -q 'clients with a timeou
 echo 'election-timeout: 1000' >"$folder/old.yaml"
 echo 'election-timeout: 3000' >"$folder/new.yaml"
 page compare --preset etcd-3.6 --nodes 3 --settings "$folder/old.yaml" --settings "$folder/new.yaml" --only crash --runs 8
-holds "a fault that got slower is not drawn as passed" opens_with waits 'FAIL or UNDECIDED'
+holds "a fault that got slower is not drawn as passed" opens_with waits 'the change does not pass'
 holds "  and its bar gives the old wait" grep -qF '(A had ' "$folder/page/waits.dat"
 page test --preset kraft --quick --only crash,power --objective 'client.wait_ms<=5s'
 holds "the verdict names the fault that misses the objective by most" judged FAIL "Broker loses power"
 holds "  and does not list the lesser miss again" lacks "FAIL broker crashes:"
-page test --preset kraft --quick --only crash,hung-disk --objective 'client.wait_ms<=5s'
-holds "a wait that lasts until the repair has a bar too" test "$(grep -cE '^0( [0-9.]+){3}$' "$folder/page/objective-1.dat")" = 2
+page test --preset kraft --quick --only crash,power,hung-disk --objective 'client.wait_ms<=5s'
+holds "a wait that lasts until the repair has a bar too" test "$(grep -cE '^0( [0-9.]+){3}$' "$folder/page/objective-1.dat")" = 3
+tells "  and a note on several faults quotes the worst" "broker loses power (and 1 more fault)"

@@ -106,6 +106,9 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
 {
     static const char *const meanings[] = {
         [LIGHT_GREEN] = "PASS", [LIGHT_AMBER] = "WARN", [LIGHT_RED] = "FAIL or UNDECIDED"};
+    static const char *const meanings_of_change[] = {[LIGHT_GREEN] = "the change passes",
+                                                     [LIGHT_AMBER] = "warning",
+                                                     [LIGHT_RED] = "the change does not pass"};
     const struct standard *standard = canvas->standard;
     struct diagram diagram =
         new_fault_diagram(standard, (struct axis){.label = "wait", .time = true});
@@ -130,7 +133,7 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
                      .number = wait.at_least && widest_ms > 0 ? ENDLESS_BAR * widest_ms : wait.ms},
                     str("%s%s", result_time_text(wait), before),
                     light,
-                    meanings[light]});
+                    (compared ? meanings_of_change : meanings)[light]});
     }
     return draw_chart(canvas, &diagram, WAITS_NAME,
                       "Each bar is the longest wait in any run. One that did not end by itself may "

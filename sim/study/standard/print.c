@@ -39,7 +39,7 @@ static uint32_t count_same_cause(const struct standard_row *row, const struct st
 }
 
 /* Prints the reasons for this verdict, except the one that the first line gave. Faults with the
- * same cause share a paragraph. */
+ * same cause share a paragraph, which describes the most serious of them. */
 static void print_reasons(const struct standard *standard, enum standard_verdict verdict,
                           struct doc *doc)
 {
@@ -48,11 +48,16 @@ static void print_reasons(const struct standard *standard, enum standard_verdict
         uint32_t others = count_same_cause(row, row + 1, end);
         bool is_told = row == first || (first && have_same_cause(row, first)) ||
                        count_same_cause(row, standard->rows, row);
-        if (row->verdict == verdict && !is_told)
-            print_fault_note(doc, standard_row_label(row),
-                             str("%s%s: %s", row->fault.title,
-                                 IF(others, " (and %s)", str_counted(others, "more fault")),
-                                 row->reason));
+        if (row->verdict != verdict || is_told)
+            continue;
+        const struct standard_row *worst = row;
+        for (const struct standard_row *other = row + 1; other < end; other++)
+            if (have_same_cause(row, other) && is_more_serious_row(other, worst))
+                worst = other;
+        print_fault_note(doc, standard_row_label(worst),
+                         str("%s%s: %s", worst->fault.title,
+                             IF(others, " (and %s)", str_counted(others, "more fault")),
+                             worst->reason));
     }
 }
 

@@ -14,6 +14,7 @@ void standard_faults_print_head(const struct standard *standard, struct doc *doc
 struct judgement judge_incomplete_test(bool crashed);
 /* The fault must have been tested. */
 const char *standard_row_label(const struct standard_row *row);
+bool is_more_serious_row(const struct standard_row *row, const struct standard_row *other);
 /* Returns the most serious row that did not pass, or NULL if no such row decides the verdict. */
 const struct standard_row *deciding_row(const struct standard *standard);
 /* Returns sentences on a doubt about the cluster, or else on a warning without a harm, or "". */

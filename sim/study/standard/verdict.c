@@ -41,7 +41,7 @@ static bool loses_data(const struct standard_row *row)
     return row->outcome.sweep.harms[HARM_data_lost].unexpected;
 }
 
-static bool is_more_serious(const struct standard_row *row, const struct standard_row *other)
+bool is_more_serious_row(const struct standard_row *row, const struct standard_row *other)
 {
     if (row->verdict != other->verdict)
         return row->verdict < other->verdict;
@@ -56,7 +56,7 @@ const struct standard_row *deciding_row(const struct standard *standard)
 {
     const struct standard_row *worst = standard->rows;
     for (const struct standard_row *row = worst; row < standard->end; row++)
-        if (is_more_serious(row, worst))
+        if (is_more_serious_row(row, worst))
             worst = row;
     bool doubt_decides = *standard->doubt.reason && worst->verdict == STANDARD_WEAKNESS;
     return worst->verdict < STANDARD_SURVIVED && !doubt_decides ? worst : NULL;
