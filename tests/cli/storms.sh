@@ -60,8 +60,7 @@ expect "a test of a library that breaks a rule" 3 test_random_scenarios 20 --bac
 holds "  ends with one shrunk failure" [ "$(grep -c '^SHRUNK' "$folder/out")" -eq 1 ]
 save_shrunk_command
 expect "  whose command fails" 3 replay_shrunk bug
-replay_shrunk sound >"$folder/out"
-tells "  until the bug is fixed" "safe,"
+expect "  until the bug is fixed" 0 replay_shrunk sound
 
 late='s/if \(message->index > node->match\[peer\]\)//'
 build_library bug "$late"

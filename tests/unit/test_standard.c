@@ -263,7 +263,7 @@ static void set_rows(struct opened *test, const struct made_row made[2])
         row->verdict = made[i].verdict;
         row->outcome = outcome_of(made[i].outcome);
         row->outcome.complete &= is_tested(row);
-        row->cause = "of a cause";
+        row->cause = made[i].outcome.harms ? "a harm" : "of a cause";
         row->reason = str("<%s>", made[i].fault);
         row->skipped = made[i].trait == SKIPPED;
         row->fault.missing = made[i].trait == SEALED ? &seal : NULL;
@@ -329,7 +329,7 @@ static const struct {
     {{FAILED("crash", .harms = HARM_BIT(data_lost)), FAILED("pause", .verdicts = HAD(LIVENESS))},
      KNOWN, 4, JUDGED_FAIL,
      "failed under 2 of 13 faults. Leader pauses: <pause>",
-     "FAIL leader crashes (and 1 more fault)"},
+     "FAIL leader crashes: &lt;crash"},
     {{FAILED("crash", .verdicts = HAD(LIVENESS)),
      FAILED("pause", .verdicts = HAD(SAFETY) | HAD(LIVENESS))}, KNOWN, 3, JUDGED_FAIL,
      "failed under 2 of 13 faults. Leader pauses: <pause>", "message=\"FAIL"},
