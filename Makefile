@@ -2,8 +2,8 @@
 PREFIX   ?= /usr/local
 SCENARIO ?= split-vote.json
 SERVERS  ?= build/servers
-# The commit of the last release, for `make compatible`.
-released := 9122b8ce970a467da950cb5f24c65517fd1d83bc
+# The commit of the last release, for `make compatible` and `make lint`.
+released := bb6bb471c432f85843582d54e1dcd2194a5d67d0
 OLD      ?= build/released/$(released)/build/raftsim
 # Searching the built-in rules would take most of the time of a make that has nothing to do.
 .SUFFIXES:
@@ -135,9 +135,9 @@ quick: build/quick ## units, tidy, goldens and transcripts: run it after each ch
 	@PROGRAMS=$< scripts/checks/check test tidy golden transcripts
 tidy: ## layers, include cycles, banned words, tables and files
 	@scripts/checks/tidy.py
-lint: ## clang-tidy, shellcheck, mypy and actionlint
-	@UNBUILT='$(if $(io),,$(with_io))' scripts/checks/lint $(language) $(includes) $(CPPFLAGS) \
-	    $(archive:%=-DRAFTSIM_ARCHIVE_%)
+lint: ## lint what differs from the last release, or all: [THOROUGH=1]
+	@UNBUILT='$(if $(io),,$(with_io))' scripts/checks/lint $(if $(THOROUGH),,--since $(released)) \
+	    $(language) $(includes) $(CPPFLAGS) $(archive:%=-DRAFTSIM_ARCHIVE_%)
 docs: $(BUILD)/raftsim ## the docs show what the program prints, and have no dead link
 	@scripts/docs/readme $< compare
 test: $(call tested,unit) ## all unit tests

@@ -22,6 +22,8 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates etcd-server
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # lint compares with the last release
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Debian 12 has no actionlint, and its Node.js is too old for the page tests.
       - uses: actions/setup-node@v7
