@@ -1,0 +1,13 @@
+"""Checks the laws of raftsim's results on random incidents. Each law is stated in its docstring, in the folder laws/.
+
+usage: check_laws.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LAW...]
+A LAW may also be the name of a file in laws/, such as one_run. Even seeds have topics.
+Prints each violation and the folder with its scenarios, and then the counts of each law. The exit status is 1 if a law
+is broken, if it never applied, or if raftsim refused a scenario."""
+import sys
+
+from laws import against_trace, distributions, harmless_faults, one_run, outputs, two_runs  # These register their laws.
+from laws.runner import main
+
+if __name__ == "__main__":
+    sys.exit(main(__doc__))

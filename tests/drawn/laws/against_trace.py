@@ -1,0 +1,119 @@
+"""Laws that compare the figures of a run with the events in its trace."""
+from bisect import bisect
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+
+from incidents import parse_ms, workload
+from laws.case import Case, require
+from laws.reading import ROUNDING_MS, figure, interval_ms, leader_outages, partition_outages
+from laws.runner import law
+from laws.writes import leader_before, longest_gap_ms, success_times, writable_until_ms
+
+STALL_MARGIN_MS = 1000  # By the manual, a leader that cannot commit for less than this need not count as stalled.
+
+
+@law()
+def outage_stops_writes(case: Case) -> Iterator[str]:
+    """No write that is made during an outage succeeds within it. For partitions, this needs acks=all, and does not hold
+    for a leader that has lost only the controllers. A Raft leader whose disk hangs may commit, but cannot reply."""
+    acks_all = case.has_topics and workload(case.incident)["acks"] == "all"
+    outages = [outage for outage in leader_outages(case.result()) if (acks_all if outage.name else outage.cause != "disk")]
+    require(outages)
+    for outage in outages:
+        start = writable_until_ms(case, outage)
+        gap = longest_gap_ms(success_times(case, outage.name, start), start, outage.end_ms)
+        if outage.end_ms - start > gap + STALL_MARGIN_MS:
+            yield f"writes pause for at most {gap:.0f} ms in {outage}"
+
+
+@law()
+def commit_gap_is_failover(case: Case) -> Iterator[str]:
+    """If Raft commits nothing although its client always knows the leader, `failover_ms` covers that time."""
+    require(not case.has_topics and "timeout" not in case.incident["clients"][0])
+    commits = success_times(case, None)
+    require(commits)
+    gap, failover = longest_gap_ms(commits, commits[0], parse_ms(case.incident["duration"])), figure(case.result(), "failover_ms")
+    if gap > failover + interval_ms(case.incident) + STALL_MARGIN_MS:
+        yield f"nothing is committed for {gap:.0f} ms, but failover_ms is {failover:.0f}"
+
+
+@law()
+def leaderless_time_is_failover(case: Case) -> Iterator[str]:
+    """`failover_ms` covers each time in which no running broker leads a partition."""
+    require(case.has_topics)
+    leaders: dict[int, set[str]] = defaultdict(set)
+    paused: set[str] = set()
+    leaderless_since: dict[int, float] = {}
+    longest, failover = 0.0, figure(case.result(), "failover_ms")
+    for record in case.records("partition_led", "partition_left", "paused", "resumed", "crashed"):
+        if "partition" not in record:
+            (paused.add if record["record"] == "paused" else paused.discard)(record["node"])
+        elif record["partition"] < case.incident["topics"][0]["partitions"]:
+            nodes = leaders[record["partition"]]
+            (nodes.add if record["record"] == "partition_led" else nodes.discard)(record["node"])
+        for partition, nodes in leaders.items():
+            if nodes <= paused:
+                leaderless_since.setdefault(partition, record["at_ms"])
+            elif partition in leaderless_since:
+                longest = max(longest, record["at_ms"] - leaderless_since.pop(partition))
+    if longest > failover + ROUNDING_MS:
+        yield f"a partition has no leader for {longest:.0f} ms, but failover_ms is {failover:.0f}"
+
+
+@law()
+def follower_fault_is_no_failover(case: Case) -> Iterator[str]:
+    """A fault that hits other nodes than a partition's leader causes no outage of that leader."""
+    fault = case.keep_first_fault()
+    require(case.has_topics and "node" in fault and case.result()["actions"])
+    hit = case.result()["actions"][0]["nodes"]
+    for outage in partition_outages(case.result()):
+        leader = leader_before(case, str(outage.name), parse_ms(fault["at"]))
+        if leader not in hit:
+            yield f"{leader} led and the fault hit {' '.join(hit)}, but the list has {outage}"
+
+
+@law()
+def leader_changes_are_counted(case: Case) -> Iterator[str]:
+    """`leader_changes` and `partition.leader_changes` count how often another node took over. A Raft leader takes over
+    when it first commits an entry of its term."""
+    elected: dict[str, tuple[int, int]] = {}  # This maps a new Raft leader to its term and first index.
+    leaders: dict[int | None, str] = {}
+    changes: Counter[str] = Counter()
+    for record in case.records("became_leader", "committed", "partition_led"):
+        node, partition = record["node"], record.get("partition")
+        if record["record"] == "became_leader":
+            elected[node] = record["term"], record["index"]
+            continue
+        if partition is not None:
+            takes_over = partition < case.incident["topics"][0]["partitions"]
+        elif takes_over := node in elected and elected[node][0] == record["term"] and elected[node][1] <= record["index"]:
+            del elected[node]
+        if takes_over:
+            changes["leader_changes" if partition is None else "partition.leader_changes"] += leaders.get(partition, node) != node
+            leaders[partition] = node
+    for name in ("leader_changes", "partition.leader_changes"):
+        if figure(case.result(), name) != changes[name]:
+            yield f"{name} is {figure(case.result(), name)}, but the trace has {changes[name]}"
+
+
+@law()
+def producer_wait_is_slowest_record(case: Case) -> Iterator[str]:
+    """If every record is acknowledged, `client.wait_ms` is the longest time that one of them took."""
+    require(case.has_topics and len(case.incident["clients"]) == 1)
+    produced = {record["produced"]: record["at_ms"] for record in case.records("produced")}
+    latencies = [record["at_ms"] - produced[record["produced"]] for record in case.records("acked")]
+    require(latencies and not figure(case.result(), "produce.unknown"))
+    if abs(max(latencies) - figure(case.result(), "client.wait_ms")) > ROUNDING_MS:
+        yield f"the slowest record took {max(latencies):.0f} ms, but client.wait_ms is {figure(case.result(), 'client.wait_ms'):.0f}"
+
+
+@law()
+def wait_covers_time_without_success(case: Case) -> Iterator[str]:
+    """`client.wait_ms` covers the longest time from a Raft client's request to its next success."""
+    require(not case.has_topics and "timeout" in case.incident["clients"][0])
+    successes = [record["at_ms"] for record in case.records("answered") if record["outcome"] == "ok"]
+    calls = [record["at_ms"] for record in case.records("called") if successes and successes[0] < record["at_ms"] < successes[-1]]
+    require(calls)
+    longest = max(successes[bisect(successes, call)] - call for call in calls)
+    if longest > figure(case.result(), "client.wait_ms") + ROUNDING_MS:
+        yield f"no request succeeds for {longest:.0f} ms, but client.wait_ms is {figure(case.result(), 'client.wait_ms'):.0f}"

@@ -1,0 +1,92 @@
+"""Laws about a fault that is too small to matter: only what happened may change a result, not what is listed."""
+from collections.abc import Iterator
+
+from incidents import Json, actions_of, broker_names, election_timeout_ms, ms, node_names, parse_ms, with_lossy_node
+from laws.case import Case, require
+from laws.reading import changed_results, figure, leader_outages
+from laws.runner import law
+
+# A harmless fault may move an event by this much: a drift of 50 ppm adds up to 5 ms in 100 s.
+SHIFT_MS = 5
+TINY_DRIFT: Json = {"do": "clock-drift", "ppm": 1}
+
+
+def run_with_fault(case: Case, scenario: Json, fault: Json, name: str = "harmless") -> Json:
+    harmless = {"id": "harmless", "optional": True, "at": "1000ms"} | fault
+    return case.run(name, scenario | {"timeline": [*scenario["timeline"], harmless]})
+
+
+def behaves_alike(before: Json, after: Json) -> bool:
+    """Returns whether the nodes and clients did the same in both runs, so that any difference lies in the measuring.
+    Even a tiny fault can swap two events, and from then on the runs draw different random numbers."""
+    return before["events"] + 4 >= after["events"] >= before["events"] and \
+        all(figure(before, name) == figure(after, name) for name in ("messages.sent", "messages.lost", "entries.applied")) and \
+        abs(figure(before, "client.slowest_ms") - figure(after, "client.slowest_ms")) <= SHIFT_MS
+
+
+def changes(case: Case, scenario: Json, fault: Json) -> Iterator[str]:
+    """Yields each result, harm and cause that the fault changes."""
+    before, after = case.run("before", scenario), run_with_fault(case, scenario, fault)
+    require(behaves_alike(before, after))
+    yield from changed_results(before, after, SHIFT_MS)
+    causes = [sorted((str(outage.name), outage.cause) for outage in leader_outages(result)) for result in (before, after)]
+    if causes[0] != causes[1]:
+        yield f"the causes change from {causes[0]} to {causes[1]}"
+
+
+def random_server(case: Case) -> str:
+    return case.chance.choice(broker_names(case.incident) or node_names(case.incident))
+
+
+@law()
+def drift_of_all_clocks(case: Case) -> Iterator[str]:
+    """A drift of 1 ppm on every clock changes no result, no harm and no cause."""
+    yield from changes(case, case.incident, TINY_DRIFT | {"node": "all"})
+
+
+@law()
+def drift_of_one_clock(case: Case) -> Iterator[str]:
+    """A drift of 1 ppm on one node changes no result, no harm and no cause."""
+    yield from changes(case, case.incident, TINY_DRIFT | {"node": case.chance.choice(node_names(case.incident))})
+
+
+@law()
+def drift_of_lossy_node(case: Case) -> Iterator[str]:
+    """A drift of 1 ppm on a node with lossy links changes no result, no harm and no cause."""
+    node = random_server(case)
+    yield from changes(case, with_lossy_node(case.incident, node), TINY_DRIFT | {"node": node})
+
+
+@law()
+def harmless_fault_during_outage(case: Case) -> Iterator[str]:
+    """A harmless fault that begins late in an outage changes no result, no harm and no cause."""
+    outages = leader_outages(case.result())
+    require(outages)
+    longest = max(outages, key=lambda outage: outage.length_ms)
+    start = longest.start_ms + 0.8 * longest.length_ms
+    require(start < parse_ms(case.incident["duration"]) - 1)
+    fault: Json = case.chance.choice([TINY_DRIFT, {"do": "slow", "add": "1ns"}, {"do": "clock-jump", "by": "1us"}])
+    yield from changes(case, case.incident, fault | {"node": "all", "at": ms(start)})
+
+
+@law()
+def harmless_fault_takes_no_blame(case: Case) -> Iterator[str]:
+    """A drift of 50 ppm or a disk sync of 2 ms is never the cause of an outage, even where bad hardware deposes leaders.
+    An outage that ends at the same time with and without that fault has the same cause, and does not begin a
+    timeout earlier or later. Unlike the laws above, this one holds even if the runs diverge."""
+    node = random_server(case)
+    scenario = with_lossy_node(case.incident, node) if case.chance.random() < 0.6 else case.incident
+    faults: dict[str, Json] = {"clock": {"do": "clock-drift", "node": case.chance.choice([node, "all"]), "ppm": 50}}
+    if not any(action.startswith("disk-") for action in actions_of(scenario)):
+        scenario = scenario | {"disk": {"fsync": "2ms"}}
+        faults["disk"] = {"do": "disk-slow", "node": "all", "fsync": "2ms"}
+    before = leader_outages(case.run("before", scenario))
+    require(before)
+    timeout = election_timeout_ms(scenario) / 3  # No preset has a shorter election timeout or session.
+    for cause, fault in faults.items():
+        for new in leader_outages(run_with_fault(case, scenario, fault, cause)):
+            twins = [old for old in before if old.name == new.name and abs(old.end_ms - new.end_ms) <= SHIFT_MS]
+            if new.cause == cause:
+                yield f"{fault['do']} is blamed for {new}"
+            elif twins and not any(old.cause == new.cause and abs(old.start_ms - new.start_ms) < timeout for old in twins):
+                yield f"{fault['do']} turns {twins[0]} into {new}"

@@ -1,0 +1,87 @@
+"""Reads and compares the results of runs."""
+import math
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
+
+from incidents import Json, parse_ms, workload
+
+ROUNDING_MS = 0.001
+ELECTION_FIGURES = ["failover_ms", "terms.begun", "leader_changes", "partition.leader_changes"]
+FIGURES = [*ELECTION_FIGURES, "convergence_ms", "client.wait_ms", "data.lost", "partition.longest_outage_ms",
+           "elections.unnecessary", "partition.spurious", "leaders.disrupted"]
+
+
+class Outage(NamedTuple):
+    name: str | None  # This is a partition, such as "t/0", or None for the Raft leader.
+    start_ms: float
+    end_ms: float  # For an outage that never ended, this is the end of the run.
+    cause: str
+    ended: str
+
+    @property
+    def length_ms(self) -> float:
+        return self.end_ms - self.start_ms
+
+    def __str__(self) -> str:
+        return f"the outage of {self.name or 'the Raft leader'} from {self.start_ms:.0f} to {self.end_ms:.0f} ms ({self.cause})"
+
+
+def run_length_ms(result: Json) -> float:
+    return result["simulated_ms"] + (result["metrics"]["ran_on_ms"] or 0)
+
+
+def leader_outages(result: Json) -> list[Outage]:
+    """Returns the listed outages of the Raft leader and of partitions' leaders, without the cold start."""
+    return [Outage(row["name"], row["start_ms"], run_length_ms(result) if row["end_ms"] is None else row["end_ms"],
+                   row["cause"], row["ended"])
+            for row in result["outages"] if row["subject"] in ("leader", "partition") and row["cause"] != "start"]
+
+
+def partition_outages(result: Json) -> list[Outage]:
+    """Returns the outages of the leaders of the topic "t"."""
+    return [outage for outage in leader_outages(result) if str(outage.name).startswith("t/")]
+
+
+def lists_all_outages(result: Json) -> bool:
+    return len(result["outages"]) == result["outage_count"]
+
+
+def partition_episodes(result: Json) -> list[Json]:
+    return result.get("partitions", {}).get("episodes", [])
+
+
+def figure(result: Json, name: str) -> float:
+    """Returns a metric, or 0 if there was nothing to measure. A failover that never ended is infinite."""
+    if name == "failover_ms" and any(outage.ended == "never" for outage in leader_outages(result)):
+        return math.inf
+    return result["metrics"].get(name) or 0
+
+
+def cell(row: dict[str, str], name: str) -> float:
+    """Returns a metric from a sweep's CSV row, or 0 if there was nothing to measure."""
+    return float(row.get(name) or 0)
+
+
+def harms(run: Json) -> set[str]:
+    """Returns the harms of a run's JSON or CSV row. An added fault may have no effect, so `fault-not-fired` is omitted."""
+    names = run["harms"].split() if isinstance(run["harms"], str) else [harm["name"] for harm in run["harms"]]
+    return set(names) - {"fault-not-fired"}
+
+
+def interval_ms(scenario: Json) -> int:
+    """Returns the time between the first client's requests to one leader. A producer takes the partitions in turn."""
+    return parse_ms(workload(scenario)["every"]) * (scenario["topics"][0]["partitions"] if "topics" in scenario else 1)
+
+
+def changed_figures(before: Json, after: Json, names: Iterable[str], slack_ms: float = ROUNDING_MS) -> Iterator[str]:
+    for name in names:
+        old, new = figure(before, name), figure(after, name)
+        if old != new and abs(old - new) > (slack_ms if name.endswith("_ms") else 0):
+            yield f"{name} changes from {old:g} to {new:g}"
+
+
+def changed_results(before: Json, after: Json, slack_ms: float = ROUNDING_MS) -> Iterator[str]:
+    """Yields each difference in the main figures and in the harms."""
+    yield from changed_figures(before, after, FIGURES, slack_ms)
+    if harms(before) != harms(after):
+        yield f"the harms change from {sorted(harms(before))} to {sorted(harms(after))}"

@@ -1,0 +1,73 @@
+"""Finds out from the trace of a seed's incident who led, and when writes succeeded."""
+import math
+from collections.abc import Iterable
+from itertools import pairwise
+
+from incidents import broker_names
+from laws.case import Case
+from laws.reading import ROUNDING_MS, Outage
+
+LINK_ACTIONS = {"cut", "isolate", "loss", "delay"}
+
+
+def partition_number(name: str) -> int:
+    """Returns the number of a partition of "t" in the trace. That topic is listed first."""
+    return int(name.removeprefix("t/"))
+
+
+def leader_before(case: Case, name: str, time_ms: float) -> str | None:
+    """Returns the broker that last took over the partition before that time."""
+    leaders = [record["node"] for record in case.records("partition_led")
+               if record["partition"] == partition_number(name) and record["at_ms"] < time_ms]
+    return leaders[-1] if leaders else None
+
+
+def success_times(case: Case, name: str | None, since_ms: float = 0) -> list[float]:
+    """Returns when writes that were made after `since_ms` were acknowledged by a partition, or committed by Raft."""
+    if name:
+        new = {record["produced"] for record in case.records("produced")
+               if record["partition"] == partition_number(name) and record["at_ms"] > since_ms}
+        return [record["at_ms"] for record in case.records("acked") if record["produced"] in new]
+    times, index = [], max((record["last"] for record in case.records("log") if record["at_ms"] <= since_ms), default=0)
+    for record in case.records("committed"):
+        if record["index"] > index:
+            index = record["index"]
+            times.append(record["at_ms"])
+    return times
+
+
+def longest_gap_ms(times: Iterable[float], start_ms: float, end_ms: float) -> float:
+    return max(b - a for a, b in pairwise([start_ms, *(time for time in times if start_ms < time < end_ms), end_ms]))
+
+
+def may_lose_only_controllers(case: Case, leader: str | None, outage: Outage) -> bool:
+    """Returns whether a link fault during the outage can hide the leader from the controllers, but not from all brokers."""
+    others = set(broker_names(case.incident)) - {leader}
+    separated: set[str] = set()
+    active = [action for action in case.result()["actions"] if action["do"] in LINK_ACTIONS
+              and action["at_ms"] <= outage.end_ms and outage.start_ms <= (action["end_ms"] or math.inf)]
+    for action in active:
+        if action["at_ms"] <= outage.start_ms and action["do"] == "isolate" and leader in action["nodes"]:
+            separated |= others - set(action["nodes"])
+        elif action["at_ms"] <= outage.start_ms and action["do"] == "cut" and leader in action["from"]:
+            separated |= others & set(action["to"])
+    return bool(active) and separated != others
+
+
+def writable_until_ms(case: Case, outage: Outage) -> float:
+    """Returns the time until which the old leader may have gone on writing. That is usually the outage's start.
+
+    A partition's leader that is replaced although it works is the exception. In a planned handover, the failover counts
+    from the decision, but the leader writes until it learns of that. If the leader has lost only the controllers, the
+    failover counts from the fault, but the leader writes until its replacement is committed."""
+    if not outage.name:
+        return outage.start_ms
+    leader = leader_before(case, outage.name, outage.start_ms)
+    during = [record for record in case.records("partition_decided", "partition_changed", "partition_left", "broker_fenced")
+              if outage.start_ms - ROUNDING_MS <= record["at_ms"] <= outage.end_ms + ROUNDING_MS]
+    own = [record for record in during if record.get("partition") == partition_number(outage.name)]
+    if any(record["record"] == "partition_decided" and record["at_ms"] <= outage.start_ms + ROUNDING_MS for record in own):
+        return next((record["at_ms"] for record in own if record["record"] == "partition_left"), outage.end_ms)
+    if any(record.get("broker") == leader for record in during) and may_lose_only_controllers(case, leader, outage):
+        return next((record["at_ms"] for record in own if record.get("leader", leader) != leader), outage.end_ms)
+    return outage.start_ms
