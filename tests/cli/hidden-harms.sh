@@ -85,11 +85,6 @@ warns "compare warns" compare "$stuck" --strict --runs 20 --both 'timeline[0].no
 warns "a baseline warns" baseline check "$stuck"
 expect "a client that is never served still fails" 1 "$program" run "$stuck" --strict --set 'timeline[0].at=1ms'
 
-if at_full_speed; then
-    holds "idle topics, quiet time and percentiles remove no harm of a random scenario" \
-        python3 -B tests/drawn/unrelated_changes.py "$program" "$folder" 1 "$(few_or_all 17 40)"
-fi
-
 # ---- an expected harm hides neither another harm nor more of itself ----
 
 plan lossy "$(jq '.clients = [{"propose": {"every": "100ms", "ask": "any"}, "timeout": "1s"}] | .duration = "100s" |

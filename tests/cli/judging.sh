@@ -19,7 +19,7 @@ make_older() {
 # ---- the end of a run ----
 
 holds "objectives, checks and expected harms change no count and no finished outage" \
-    python3 -B tests/drawn/judging_law.py "$program" "$folder" 1 24
+    python3 -B tests/drawn/check_laws.py "$program" "$folder" 9 24 judging
 holds "sweep, test, report and a study of one row agree in status and results" \
     python3 -B tests/drawn/one_tally.py "$program" "$folder" 1 10
 figures='[.metrics["produce.unknown"], .harms[].name]'

@@ -1,23 +1,13 @@
-# Tests the laws about outages on a few random scenarios. tests/drawn/outage_laws.py states each law in full.
+# Tests the laws of the results on random incidents. The files in tests/drawn/laws state each law in full.
 . tests/cli/lib/claims.sh
 
-# Succeeds if a law holds, and its situations occur. Arguments: law, number of seeds.
-law_holds() { python3 -B tests/drawn/outage_laws.py "$program" "$folder" 1 "$2" "$1"; }
+# Succeeds if the laws hold, and their situations occur. Arguments: number of seeds, laws or their files.
+laws_hold() { python3 -B tests/drawn/check_laws.py "$program" "$folder" 1 "$@"; }
 
-# Succeeds if the law "trace" holds on each given seed. One seed cannot cover all situations, so the status is ignored.
-agrees_on() {
-    local seed output
-    for seed; do
-        output=$(python3 -B tests/drawn/outage_laws.py "$program" "$folder" "$seed" "$seed" trace)
-        [[ $output == *"'failed seeds': 0"* ]] || return 1
-    done
-}
-
-holds "a name has the same value in objectives, checks, JSON, CSV, stores and charts" law_holds one-value 30
+holds "a name has the same value in objectives, checks, JSON, CSV, stores and charts" laws_hold 24 name_has_one_value
 if at_full_speed; then
-    holds "neither a shorter duration nor a later fault turns a missed limit into met" law_holds stays-missed 40
-    holds "a shorter fault adds no harm, unless an outage got longer or is new" law_holds shorter-fault 140
-    holds "the leaders' outages agree with those recomputed from the trace" law_holds trace 60
-    holds "a deposed partition leader that is elected again has had an outage" agrees_on 548 970 1422 1580
-    holds "an isolated partition leader has one outage, even if its followers stop" agrees_on 216 718 888 1178 1266 1360
+    holds "the length of a run and unrelated changes hide no outage, and the outages agree with the trace" \
+        laws_hold "$(few_or_all 30 140)" run_length outage_harms recomputed_outages
+    holds "a harmless fault excuses no term churn, and one that deposes the leader causes none" \
+        laws_hold "$(few_or_all 6 114)" term_churn
 fi

@@ -90,7 +90,7 @@ holds "which does not draw it as no leader" page_satisfies "
 holds "and marks its outage as the reason for the verdict" page_satisfies "(facts['focus']['at'], facts['focus']['end']) == (20e6, 40e6)"
 holds "plot prints that verdict" grep -q '^WARN .*orders/0' "$folder/err"
 holds "the pictures of random scenarios draw the reason for the verdict" \
-    python3 -B tests/drawn/picture_law.py "$program" "$folder" 1 12
+    python3 -B tests/drawn/picture_law.py "$program" "$folder" 13 24
 
 plan calm '{"duration": "15s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "clients": [{"propose": {"every": "100ms"}}]}'
 faults='timeline=[{"at": "5s", "do": "crash", "node": "leader", "for": "3s"}, {"at": "10s", "do": "pause", "node": "leader", "for": "3s"}]'

@@ -1,7 +1,8 @@
 # Tests the head of the commands that judge: it says what was run and what changed, and each fact once.
 . tests/cli/lib/claims.sh
 
-holds "every head states the deciding measure once" python3 -B tests/drawn/head_law.py "$program" "$folder" 1 "$(few_or_all 8 100)"
+holds "every head states the deciding measure once" \
+    python3 -B tests/drawn/head_law.py "$program" "$folder" "$(few_or_all 17 1)" "$(few_or_all 24 100)"
 
 plan quiet '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}}'
 quiet=$folder/quiet.json

@@ -6,7 +6,9 @@ Prints each violation and the folder with its scenarios, and then the counts of 
 is broken, if it never applied, or if raftsim refused a scenario."""
 import sys
 
-from laws import against_trace, distributions, harmless_faults, one_run, outputs, two_runs  # These register their laws.
+# Importing a file registers its laws.
+from laws import (against_trace, distributions, harmless_faults, judging, one_run, outage_harms, outputs, recomputed_outages,
+                  run_length, term_churn, two_runs)
 from laws.runner import main
 
 if __name__ == "__main__":

@@ -8,16 +8,12 @@ The elections are read from the metrics, so the law also fails if the harm overl
 The law needs two provisos. Gates use a sign test, so churn on a few seeds may be chance. And a cluster that ended
 without a leader could not show its churn, so a change that gives it one may pass."""
 import csv
-import json
-import os
 import random
-import shutil
 import sys
-from collections import Counter
 from collections.abc import Iterator
-from pathlib import Path
 
-from outage_laws import Case
+from laws.case import Case, require
+from laws.runner import law, main
 from outside_judge import KRAFT, Json
 
 RUNS = ["--runs", "10", "--jobs", "1"]  # the fewest seeds on which the sign test can reject
@@ -52,7 +48,9 @@ def has_churn(run: dict[str, str], partitions: int) -> bool:
     return int(run["elections.unplanned"]) >= LIMIT or int(run.get("partition.spurious", 0)) > (LIMIT - 1) * partitions
 
 
-def gates_that_pass(case: Case) -> Iterator[str]:
+@law("Raft", "partition", "compare", "baseline")
+def gate_stops_new_churn(case: Case) -> Iterator[str]:
+    """Neither `compare` nor a baseline passes a change that adds term churn on every seed."""
     chance, kind = case.chance, "Raft" if case.seed % 2 else "partition"
     scenario, setting = (raft_change if kind == "Raft" else partition_change)(chance)
     seconds = chance.randint(12, 20) if kind == "Raft" else chance.randint(80, 110)
@@ -62,12 +60,10 @@ def gates_that_pass(case: Case) -> Iterator[str]:
                                  "node": "random", "for": f"{seconds * chance.randint(10, 200)}ms"}]
     if chance.random() < 0.3:
         scenario["expected_harms"] = ["term-churn"]
-    (case.folder / "s.json").write_text(json.dumps(scenario))
+    case.save("s", scenario)
     partitions = sum(topic["partitions"] for topic in scenario.get("topics", []))
-    if (not all(has_churn(run, partitions) for run in sweep(case, "--set", setting))
-            or any(has_churn(run, partitions) or EXCLUDING_HARMS & set(run["harms"].split()) for run in sweep(case))):
-        case.counts["no new churn"] += 1
-        return
+    require(all(has_churn(run, partitions) for run in sweep(case, "--set", setting)))
+    require(not any(has_churn(run, partitions) or EXCLUDING_HARMS & set(run["harms"].split()) for run in sweep(case)))
     gate = chance.choice([["compare", "s.json", "--strict", *RUNS], ["baseline", "check", "s.json", "--jobs", "1"]])
     if gate[0] == "baseline":
         case.command("baseline", "save", "s.json", *RUNS)
@@ -77,23 +73,5 @@ def gates_that_pass(case: Case) -> Iterator[str]:
         yield f"{' '.join(gate)} --set '{setting}' says: {verdict}"
 
 
-def main() -> int:
-    if len(sys.argv) != 5:
-        sys.exit(__doc__)
-    counts = Counter({"failed seeds": 0})
-    for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
-        case = Case(os.path.abspath(sys.argv[1]), Path(sys.argv[2]) / f"churn-{seed}", seed, random.Random(seed), counts)
-        shutil.rmtree(case.folder, ignore_errors=True)
-        case.folder.mkdir(parents=True)
-        if violation := next(gates_that_pass(case), None):
-            print(f"seed {seed}: {violation} (see {case.folder})", flush=True)
-            counts["failed seeds"] += 1
-        else:
-            shutil.rmtree(case.folder)
-    untested = [situation for situation in ("Raft", "partition", "compare", "baseline") if not counts[situation]]
-    print(f"{dict(counts)}; never occurred: {untested}")
-    return 1 if counts["failed seeds"] or untested else 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(__doc__))

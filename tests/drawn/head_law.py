@@ -4,15 +4,15 @@ usage: head_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Even seeds have topics. The heads are those of run, sweep, test and explain, and of their pages and Markdown.
 Prints each violation, keeps its files in FOLDER, and counts the situations that occurred."""
 import html
-import os
 import re
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from outage_laws import LAWS, Case, law_holds, outage_metrics, wait_metrics
-from outage_scenarios import ALL_FAULTS, random_scenario
-from picture_law import page_data
+from incidents import with_loose_ends
+from laws.case import FEATURES, Case, require
+from laws.reading import outage_metrics, page_data, wait_metrics
+from laws.runner import law, main
 
 SUBJECT = re.compile(r"\b\d+ nodes\b")
 UNITS_MS = {"ms": 1, "s": 1e3, "min": 6e4}
@@ -64,16 +64,17 @@ def repetitions(rows: list[str]) -> Iterator[str]:
             yield f"'{row}' repeats '{verdict}'"
 
 
+@law("objectives", "expect", "harm", *FEATURES)
 def measure_is_stated_once(case: Case) -> Iterator[str]:
-    scenario = random_scenario(case.seed, ALL_FAULTS)
+    """Each head of a bad verdict says what was run, has a verdict of at most three lines, and repeats no measure."""
+    scenario = with_loose_ends(case.incident)
     situation = ["objectives", "expect", "harm"][case.seed % 3]
     if situation == "harm":
         scenario["strict"] = case.chance.random() < 0.5
     else:
         name = case.chance.choice([*outage_metrics(scenario), *wait_metrics(scenario), "terms.begun"])
         scenario[situation] = {name: "<= 100ms" if "_ms" in name else "== 0"}
-    if case.run("scenario", scenario)["judgement"]["word"] == "PASS":
-        return
+    require(case.run("scenario", scenario)["judgement"]["word"] != "PASS")
     case.count(situation, scenario)
     for name, rows in heads(case):
         yield from (f"{name}: {one}" for one in repetitions(rows))
@@ -83,13 +84,5 @@ def measure_is_stated_once(case: Case) -> Iterator[str]:
             yield f"{name}: the head does not say what was run"
 
 
-def main() -> int:
-    if len(sys.argv) != 5:
-        sys.exit(__doc__)
-    LAWS["head"] = (measure_is_stated_once, ["objectives", "expect", "harm"])
-    seeds = range(int(sys.argv[3]), int(sys.argv[4]) + 1)
-    return 0 if law_holds("head", os.path.abspath(sys.argv[1]), Path(sys.argv[2]), seeds) else 1
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(__doc__))

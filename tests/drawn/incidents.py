@@ -261,6 +261,23 @@ def with_lossy_node(scenario: Json, node: str) -> Json:
     return scenario | {"network": scenario["network"] | {"links": [{"from": node, "both": True, "loss": loss}]}}
 
 
+def with_recurring_fault(scenario: Json) -> Json:
+    """Returns the scenario with many short faults of a leader instead of its timeline."""
+    chance, start = random.Random(f"recurring {scenario['seed']}"), parse_ms(scenario["timeline"][0]["at"])
+    every = election_timeout_ms(scenario) * chance.uniform(0.7, 3)
+    fault = {"id": "recurring", "do": chance.choice(["crash", "pause", "isolate"]),
+             "node": chance.choice(["leader", "partition-leader:t/0"]) if has_topics(scenario) else "leader",
+             "every": ms(every), "from": ms(start), "until": ms(start + every * chance.randint(8, 24)),
+             "for": ms(every * chance.uniform(0.3, 0.7))}
+    return with_calm_end(scenario | {"timeline": [], "chaos": [fault]})
+
+
+def cut_short(chance: random.Random, scenario: Json) -> Json:
+    """Returns the scenario with the same faults, and a duration that ends soon after the last one begins."""
+    last_start = max(last_start_ms(scenario, fault) for fault in faults_of(scenario))
+    return scenario | {"duration": ms(last_start + ordinary_failover_ms(scenario) * chance.choice([0.005, 0.05, 0.4]))}
+
+
 def with_loose_ends(scenario: Json, kinds: Collection[str] = ()) -> Json:
     """Returns the scenario with features that most laws cannot allow: faults that are never repaired, faults at random
     times, and a Raft cluster without clients."""

@@ -15,7 +15,7 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-from outage_scenarios import ALL_FAULTS, random_scenario
+from incidents import random_incident, with_loose_ends
 
 PREFIX = ".".join(["production.inventory"] * 10)[:200]
 SHORT = {"t": "qqa", "u": "qqb"}  # No other word of the output contains these.
@@ -28,7 +28,7 @@ VARYING = {"elapsed_s"}  # real time
 
 def scenario_with_two_topics(seed):
     """Returns a scenario with the topics "t" and "u". Every third one has a bug that breaks a safety rule."""
-    scenario, chance = random_scenario(2 * seed, ALL_FAULTS), random.Random(seed)
+    scenario, chance = with_loose_ends(random_incident(2 * seed)), random.Random(seed)
     scenario["topics"].append({"name": "u", "partitions": 1, "replication_factor": chance.choice([1, 2])})
     scenario["clients"].append({"produce": {"topic": "u", "every": "900ms", "from": "4s"}})
     scenario["timeline"].append({"at": "9s", "do": chance.choice(["crash", "wipe"]), "node": "partition-leader:u/0",
@@ -76,7 +76,7 @@ def replaced(text, names):
 
 def cut_names(output, may_shorten):
     """Yields the words that begin like a long name, and are none."""
-    nodes = [NODE.format(f"{kind}{number}") for kind in "bc" for number in "123"]
+    nodes = [NODE.format(f"{kind}{number}") for kind in "bc" for number in "123456"]
     output = re.sub(r"\S+\.(?:jsonl|html)", "", output)  # Names of files have at most 100 characters.
     rest = replaced(output, dict.fromkeys([*LONG.values(), GROUP, TITLE, ACTION, *nodes], " "))
     for word in re.findall(r"(?<![\w./~-])prod(?!uc(?:e|ing))[\w.~-]*|[\w.-]*~[\w.~-]*[x0]\b", rest):

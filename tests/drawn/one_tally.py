@@ -15,8 +15,7 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-from outage_scenarios import ALL_FAULTS, ordinary_failover, random_scenario, starting_at
-from outside_judge import Json
+from incidents import Json, ordinary_failover_ms, random_incident, with_loose_ends
 
 RESULT_LINES = re.compile(r"^(?:Convergence|Term churn|Failover)  .*(?:\n {8}.*)*", re.MULTILINE)
 
@@ -25,10 +24,9 @@ def judged_scenario(seed: int) -> Json:
     """Each pair of seeds, one with topics and one without, is judged in another way.
 
     `test` also runs the scenario's own seed, so that must be one of the swept seeds."""
-    scenario = random_scenario(seed, ALL_FAULTS) | {"seed": 1}
-    unit = ordinary_failover(scenario)
-    limit = f"<= {round(1000 * unit * random.Random(seed).uniform(0.01, 0.5))}ms"
-    lost_quorum = starting_at(unit * 0.7) | {"do": "crash", "node": "all"}
+    scenario: Json = with_loose_ends(random_incident(seed)) | {"seed": 1}
+    limit = f"<= {round(ordinary_failover_ms(scenario) * random.Random(seed).uniform(0.01, 0.5))}ms"
+    lost_quorum = {"at": scenario["timeline"][0]["at"], "do": "crash", "node": "all"}
     ways: list[Json] = [{}, {"strict": True}, {"objectives": {"failover_ms": limit}},
                         {"expect": {"terms.begun": "<= 1"}},
                         {"expect": {"liveness": "holds"}, "timeline": [lost_quorum], "chaos": []}]

@@ -3,28 +3,19 @@
 usage: picture_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Even seeds have topics. Prints each violation, keeps its files in FOLDER, and counts the situations that occurred.
 tests/pages/picture.test.js checks that the page's first view contains the period in `focus`."""
-import base64
-import json
-import os
 import re
 import sys
-import zlib
 from collections.abc import Iterator
-from pathlib import Path
 
-from outage_laws import LAWS, Case, law_holds, outage_metrics, wait_metrics
-from outage_scenarios import ALL_FAULTS, random_scenario
-from outside_judge import Json
+from incidents import Json, with_loose_ends
+from laws.case import FEATURES, Case
+from laws.reading import outage_metrics, page_data, wait_metrics
+from laws.runner import law, main
 
 ROUNDING_US = 2
 UNITS_US = {"ms": 1e3, "s": 1e6}
 TROUBLE = re.compile("no working|not served|never served|acknowledge|received nothing|could not (read|commit)|survive|lost|"
                      "churn|backlog|gave up|violated|_ms was")
-
-
-def page_data(page: Path) -> Json:
-    packed = page.read_text().split('<script type="text/plain" id="data">')[1].split("</script>")[0]
-    return json.loads(zlib.decompress(base64.b64decode(packed)).partition(b"\n")[0])
 
 
 def missing_shapes(result: Json, facts: Json) -> Iterator[str]:
@@ -40,9 +31,10 @@ def missing_shapes(result: Json, facts: Json) -> Iterator[str]:
         yield f"the page shows {lost} lost records"
 
 
+@law("limit", "harm", *FEATURES)
 def reason_is_drawn(case: Case) -> Iterator[str]:
     """Every wait and loss is a shape. If the reason names trouble, both pictures mark a period that is long enough."""
-    scenario = random_scenario(case.seed, ALL_FAULTS)
+    scenario = with_loose_ends(case.incident)
     if case.chance.random() < 0.4:
         name = case.chance.choice([*outage_metrics(scenario), *wait_metrics(scenario)])
         scenario[case.chance.choice(["objectives", "expect"])] = {name: "<= 100ms"}
@@ -66,13 +58,5 @@ def reason_is_drawn(case: Case) -> Iterator[str]:
         yield f"the plot lacks {focus}"
 
 
-def main() -> int:
-    if len(sys.argv) != 5:
-        sys.exit(__doc__)
-    LAWS["picture"] = (reason_is_drawn, ["limit", "harm"])
-    seeds = range(int(sys.argv[3]), int(sys.argv[4]) + 1)
-    return 0 if law_holds("picture", os.path.abspath(sys.argv[1]), Path(sys.argv[2]), seeds) else 1
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(__doc__))

@@ -4,18 +4,14 @@ usage: slow_disk_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Each cluster's disk is written as `disk.fsync`, as a `disk-slow` fault that lasts for the whole run, and as that fault in
 pieces. If one form has term-churn or backlog on all of ten seeds, the others must have it on some. Other harms may differ,
 because the forms do not mean quite the same. Half of the clusters with stalls also have a harmless flap, in all forms."""
-import csv
-import json
-import os
 import random
-import shutil
 import sys
 from collections import Counter
 from collections.abc import Iterator
-from pathlib import Path
 
-from outage_laws import Case
-from outside_judge import Json
+from incidents import Json
+from laws.case import Case
+from laws.runner import law, main
 
 RUNS = 10
 HARMS = ("term-churn", "backlog")
@@ -62,12 +58,12 @@ def all_forms(case: Case) -> dict[str, Json]:
 
 def count_harms(case: Case, form: str, scenario: Json) -> Counter[str]:
     """Returns how many of the runs had each harm."""
-    (case.folder / f"{form}.json").write_text(json.dumps(scenario))
-    table = case.command("sweep", f"{form}.json", "--runs", str(RUNS), "--jobs", "1", "--format", "csv")
-    return Counter(harm for run in csv.DictReader(table.splitlines()) for harm in run["harms"].split())
+    return Counter(harm for run in case.sweep(form, scenario, range(1, RUNS + 1)) for harm in run["harms"].split())
 
 
-def violations(case: Case) -> Iterator[str]:
+@law(*HARMS)
+def forms_are_judged_alike(case: Case) -> Iterator[str]:
+    """A harm that one form of a slow disk has on all seeds, the other forms have on some."""
     runs = {form: count_harms(case, form, scenario) for form, scenario in all_forms(case).items()}
     for harm in HARMS:
         fewest, *_, most = sorted(counts[harm] for counts in runs.values())
@@ -76,23 +72,5 @@ def violations(case: Case) -> Iterator[str]:
             yield f"runs with {harm}: " + ", ".join(f"{counts[harm]} as {form}" for form, counts in runs.items())
 
 
-def main() -> int:
-    if len(sys.argv) != 5:
-        sys.exit(__doc__)
-    counts = Counter({"failed seeds": 0})
-    for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
-        case = Case(os.path.abspath(sys.argv[1]), Path(sys.argv[2]) / f"disk-{seed}", seed, random.Random(seed), counts)
-        shutil.rmtree(case.folder, ignore_errors=True)
-        case.folder.mkdir(parents=True)
-        if found := list(violations(case)):
-            print(f"seed {seed}: {'; '.join(found)} (see {case.folder})", flush=True)
-            counts["failed seeds"] += 1
-        else:
-            shutil.rmtree(case.folder)
-    untested = [harm for harm in HARMS if not counts[harm]]
-    print(f"{dict(counts)}; never occurred: {untested}")
-    return 1 if counts["failed seeds"] or untested else 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(__doc__))

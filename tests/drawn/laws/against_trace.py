@@ -1,5 +1,4 @@
 """Laws that compare the figures of a run with the events in its trace."""
-from bisect import bisect
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
@@ -109,11 +108,27 @@ def producer_wait_is_slowest_record(case: Case) -> Iterator[str]:
 
 @law()
 def wait_covers_time_without_success(case: Case) -> Iterator[str]:
-    """`client.wait_ms` covers the longest time from a Raft client's request to its next success."""
+    """`client.wait_ms` covers the longest time from a Raft client's request to its next success. If the client was idle
+    after its last failure, the cluster may have recovered meanwhile, so the times before and after that count apart."""
     require(not case.has_topics and "timeout" in case.incident["clients"][0])
-    successes = [record["at_ms"] for record in case.records("answered") if record["outcome"] == "ok"]
-    calls = [record["at_ms"] for record in case.records("called") if successes and successes[0] < record["at_ms"] < successes[-1]]
-    require(calls)
-    longest = max(successes[bisect(successes, call)] - call for call in calls)
-    if longest > figure(case.result(), "client.wait_ms") + ROUNDING_MS:
-        yield f"no request succeeds for {longest:.0f} ms, but client.wait_ms is {figure(case.result(), 'client.wait_ms'):.0f}"
+    pending: set[int] = set()
+    waits: list[float] = []
+    start: float | None = None
+    idle: tuple[float, float] | None = None
+    served, last_answer = False, 0.0
+    for record in case.records("called", "answered"):
+        now = record["at_ms"]
+        if record["record"] == "called":
+            idle = (last_answer, now) if start is not None and not pending else idle
+            start = now if start is None else start
+            pending.add(record["call"])
+            continue
+        if record["outcome"] == "ok":
+            if served and start is not None:
+                waits += [idle[0] - start, now - idle[1]] if idle else [now - start]
+            served, start = True, None
+        pending.discard(record["call"])
+        idle, last_answer = None, now
+    require(waits)
+    if max(waits) > figure(case.result(), "client.wait_ms") + ROUNDING_MS:
+        yield f"no request succeeds for {max(waits):.0f} ms, but client.wait_ms is {figure(case.result(), 'client.wait_ms'):.0f}"

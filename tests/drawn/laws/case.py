@@ -14,6 +14,7 @@ from incidents import Json, has_topics, is_rolling, random_incident, with_calm_e
 
 VERDICTS = {0, 1, 3, 4, 6}  # These are the exit statuses of a command that ran.
 HUNG_SECONDS = 120
+FEATURES = ("Raft", "Kafka", "consumers", "chaos")  # `Case.count` counts these.
 
 
 class CommandFailed(Exception):
@@ -39,6 +40,7 @@ class Case:
     chance: random.Random
     counts: Counter[str]  # This counts the situations that the law has met, over all seeds.
     outputs: dict[tuple[str, ...], str] = field(default_factory=dict)  # This cache is shared by the laws of the seed.
+    last_status: int = 0  # This is the exit status of the latest call of `command`.
 
     def __post_init__(self) -> None:
         self.incident = random_incident(self.seed)

@@ -2,11 +2,12 @@
 
 A figure differs if 10 of 12 runs of one side lie clearly above 10 of 12 runs of the other, and again on 12 fresh seeds.
 To save time, the sweeps stop after three seeds if those agree, which overlooks at most 2 % of such differences."""
+from collections import Counter
 from collections.abc import Iterator
 
 from incidents import OFFSETS, Json, actions_of, is_rolling, ms, parse_ms, workload
 from laws.case import Case, require
-from laws.reading import ELECTION_FIGURES, cell, harms
+from laws.reading import ELECTION_FIGURES, cell, figure, harms
 from laws.runner import law
 from laws.two_runs import temporary_faults, with_node_names
 
@@ -77,13 +78,17 @@ def later_incident_is_alike(case: Case) -> Iterator[str]:
 
 @law()
 def repeated_fault_is_alike(case: Case) -> Iterator[str]:
-    """The only fault, repeated long after it ended, gives the same longest failover, longest wait and harms."""
+    """The only fault, repeated long after it ended, gives the same longest failover, longest wait and harms.
+
+    Four outages or unnecessary elections are a harm of their own, so the harms may differ if one fault causes two."""
     fault, *others = case.incident["timeline"]
     require(not others and "for" in fault and not is_rolling(fault))
     duration = parse_ms(case.incident["duration"])
     again = fault | {"id": "again", "at": ms(parse_ms(fault["at"]) + duration + 30000)}
     twice = case.incident | {"timeline": [fault, again], "duration": ms(2 * duration + 30000)}
-    yield from changes(case, twice, ["failover_ms", "client.wait_ms", ANY_HARM])
+    outages = Counter((row["subject"], row["name"]) for row in case.result()["outages"] if row["start_ms"] >= parse_ms(fault["at"]))
+    may_add_up = max([*outages.values(), figure(case.result(), "elections.unnecessary")]) >= 2
+    yield from changes(case, twice, ["failover_ms", "client.wait_ms"] + [ANY_HARM] * (not may_add_up))
 
 
 @law()

@@ -1,10 +1,17 @@
 """Laws that require all commands and formats to show the same figures."""
+import csv
+import math
 import re
+import sqlite3
 from collections.abc import Iterator
+from contextlib import closing
 
-from laws.case import Case, require
-from laws.reading import figure
+from incidents import Json, cut_short, with_loose_ends
+from laws.case import FEATURES, Case, require
+from laws.reading import FIGURES, figure, leader_rows, outage_metrics, row_end_ms, row_length_ms, same, wait_metrics
 from laws.runner import law
+
+CHART_SHARE = 0.25  # Charts are slow, so only this share of the scenarios gets them.
 
 
 @law()
@@ -33,3 +40,66 @@ def missed_objective_has_one_value(case: Case) -> Iterator[str]:
               for where, text in texts.items()}
     if not quoted["run"] or any(found != quoted["run"] for found in quoted.values()):
         yield f"the quoted values are {quoted}"
+
+
+def charted_values(case: Case, names: list[str]) -> Json:
+    """Returns the median that a study of the single run plots for each metric, or None if it plots none."""
+    case.command("report", "scenario.json", "--seeds", f"{case.seed}..{case.seed}", "--jobs", "1", "--out", "charts",
+                 "--matrix", f"seed={case.seed}", *(f"--metric={name}" for name in names))
+    values = dict.fromkeys(names)
+    for file in (case.folder / "charts").glob("*.dat"):
+        point = re.match(r'# (\S+) by seed\n.*\n# "p50".*\n(\d\S*)', file.read_text())
+        if point and point[1] in names:
+            values[point[1]] = float(point[2])
+    return values
+
+
+def swept_values(case: Case) -> tuple[dict[str, str], Json]:
+    """Returns the CSV row and the stored row of a sweep of the single run."""
+    table = case.command("sweep", "scenario.json", "--seeds", f"{case.seed}..{case.seed}", "--jobs", "1",
+                         "--store", "runs.db", "--format", "csv")
+    with closing(sqlite3.connect(case.folder / "runs.db")) as store:
+        store.row_factory = sqlite3.Row
+        return next(csv.DictReader(table.splitlines())), dict(store.execute("SELECT * FROM run").fetchone())
+
+
+@law("outage within the duration", "outage past the duration", "charted", *FEATURES)
+def name_has_one_value(case: Case) -> Iterator[str]:
+    """A name has the same value in objectives, checks, JSON, CSV, stores and charts, and a sweep of one run exits like
+    that run. `failover_ms` also equals the longest outage of a leader in the run's list. An objective may differ only by
+    saying that it left out the cold start.
+
+    All commands get the same limits, because a larger limit lets a wait that never ends grow for longer. With
+    `chaos`, the exit statuses may differ: only a sweep is undecided if a random fault missed in every run."""
+    scenario = with_loose_ends(case.incident) | {"strict": case.chance.random() < 0.5}
+    if case.chance.random() < 0.5:
+        scenario = cut_short(case.chance, scenario)
+    limited = [*outage_metrics(scenario), *wait_metrics(scenario), "convergence_ms"]
+    limits = {name: case.chance.choice(["<= 500ms", "<= 3s", "<= 20s", "<= 60s"]) for name in limited}
+    result = case.run("scenario", scenario | {"objectives": limits, "expect": limits})
+    cells, stored = swept_values(case)
+    if case.last_status != result["exit_status"] and not scenario["chaos"]:
+        yield f"the run exits with {result['exit_status']}, but its sweep with {case.last_status}"
+    values = {name: {"JSON": result["metrics"].get(name), "CSV": float(cells[name]) if cells.get(name) else None,
+                     "store": stored.get(name)} for name in [*limited, *FIGURES]}
+    for objective in result["objectives"]:
+        if objective.get("without_cold_start"):
+            values[objective["name"]]["cold start"] = result["metrics"]["cold_start_ms"]
+        else:
+            values[objective["name"]]["objective"] = objective["value"]
+    for check in result["expectations"]:
+        if check["metric"] != "strict":
+            values[check["metric"]]["check"] = check["got"]
+    outages = leader_rows(result)
+    longest = max(map(row_length_ms, outages), default=math.inf)
+    values["failover_ms"]["outages"] = longest if longest < math.inf else None
+    if case.chance.random() < CHART_SHARE:
+        for name, value in charted_values(case, case.chance.sample(limited, 3)).items():
+            values[name]["chart"] = value
+            case.counts["charted"] += value is not None
+    if outages:
+        late = max(map(row_end_ms, outages)) > result["simulated_ms"]
+        case.count("outage past the duration" if late else "outage within the duration", scenario)
+    for name, found in values.items():
+        if not all(same(value, found["JSON"]) for value in found.values()):
+            yield f"{name} is {found}"

@@ -1,9 +1,13 @@
 """Reads and compares the results of runs."""
+import base64
+import json
 import math
+import zlib
 from collections.abc import Iterable, Iterator
+from pathlib import Path
 from typing import NamedTuple
 
-from incidents import Json, parse_ms, workload
+from incidents import Json, has_topics, parse_ms, workload
 
 ROUNDING_MS = 0.001
 ELECTION_FIGURES = ["failover_ms", "terms.begun", "leader_changes", "partition.leader_changes"]
@@ -30,11 +34,14 @@ def run_length_ms(result: Json) -> float:
     return result["simulated_ms"] + (result["metrics"]["ran_on_ms"] or 0)
 
 
-def leader_outages(result: Json) -> list[Outage]:
+def leader_rows(result: Json) -> list[Json]:
     """Returns the listed outages of the Raft leader and of partitions' leaders, without the cold start."""
-    return [Outage(row["name"], row["start_ms"], run_length_ms(result) if row["end_ms"] is None else row["end_ms"],
-                   row["cause"], row["ended"])
-            for row in result["outages"] if row["subject"] in ("leader", "partition") and row["cause"] != "start"]
+    return [row for row in result["outages"] if row["subject"] in ("leader", "partition") and row["cause"] != "start"]
+
+
+def leader_outages(result: Json) -> list[Outage]:
+    return [Outage(row["name"], row["start_ms"], min(row_end_ms(row), run_length_ms(result)), row["cause"], row["ended"])
+            for row in leader_rows(result)]
 
 
 def partition_outages(result: Json) -> list[Outage]:
@@ -70,7 +77,7 @@ def harms(run: Json) -> set[str]:
 
 def interval_ms(scenario: Json) -> int:
     """Returns the time between the first client's requests to one leader. A producer takes the partitions in turn."""
-    return parse_ms(workload(scenario)["every"]) * (scenario["topics"][0]["partitions"] if "topics" in scenario else 1)
+    return parse_ms(workload(scenario)["every"]) * (scenario["topics"][0]["partitions"] if has_topics(scenario) else 1)
 
 
 def changed_figures(before: Json, after: Json, names: Iterable[str], slack_ms: float = ROUNDING_MS) -> Iterator[str]:
@@ -85,3 +92,31 @@ def changed_results(before: Json, after: Json, slack_ms: float = ROUNDING_MS) ->
     yield from changed_figures(before, after, FIGURES, slack_ms)
     if harms(before) != harms(after):
         yield f"the harms change from {sorted(harms(before))} to {sorted(harms(after))}"
+
+
+def outage_metrics(scenario: Json) -> list[str]:
+    return ["failover_ms", "outage.longest_ms"] + ["partition.longest_outage_ms"] * has_topics(scenario)
+
+
+def wait_metrics(scenario: Json) -> list[str]:
+    names = {"propose": ["client.wait_ms"], "produce": ["client.wait_ms", "produce.stall_ms"], "consume": ["consume.stall_ms"]}
+    return [name for client in scenario["clients"] for key in client for name in names.get(key, [])]
+
+
+def row_end_ms(row: Json) -> float:
+    """Returns the end of a row of `outages`, which is infinite if the outage never ended."""
+    return math.inf if row["end_ms"] is None else row["end_ms"]
+
+
+def row_length_ms(row: Json) -> float:
+    return row_end_ms(row) - row["start_ms"]
+
+
+def same(a: float | None, b: float | None) -> bool:
+    return a is b if a is None or b is None else math.isclose(a, b, abs_tol=ROUNDING_MS)
+
+
+def page_data(page: Path) -> Json:
+    """Returns the facts that the HTML page of a run has embedded."""
+    packed = page.read_text().split('<script type="text/plain" id="data">')[1].split("</script>")[0]
+    return json.loads(zlib.decompress(base64.b64decode(packed)).partition(b"\n")[0])

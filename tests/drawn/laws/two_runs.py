@@ -3,10 +3,9 @@ import json
 import re
 from collections.abc import Iterator
 
-from incidents import SPORADIC, Json, actions_of, is_rolling, last_start_ms, ms, parse_ms
+from incidents import SPORADIC, Json, actions_of, is_rolling, ms, parse_ms
 from laws.case import Case, require
-from laws.reading import (FIGURES, ROUNDING_MS, cell, changed_figures, changed_results, figure, harms, leader_outages,
-                          lists_all_outages)
+from laws.reading import FIGURES, ROUNDING_MS, cell, changed_results, figure, leader_outages
 from laws.runner import law
 
 
@@ -34,38 +33,6 @@ def names_equal_roles(case: Case) -> Iterator[str]:
     named = with_node_names(case)
     require(named != case.incident)
     yield from changed_results(case.result(), case.run("named", named))
-
-
-@law()
-def quiet_time_changes_nothing(case: Case) -> Iterator[str]:
-    """A quiet minute at the end changes no result and no harm."""
-    longer = case.incident | {"duration": ms(parse_ms(case.incident["duration"]) + 60000)}
-    yield from changed_results(case.result(), case.run("longer", longer))
-
-
-@law()
-def early_end_keeps_failover(case: Case) -> Iterator[str]:
-    """A duration that ends just after the last fault begins changes neither the failover nor the lost data, because the
-    run continues until it settles. Sporadic faults are left out: they may strike long after they began."""
-    require(not actions_of(case.incident) & SPORADIC)
-    last_start = max(last_start_ms(case.incident, fault) for fault in case.incident["timeline"])
-    shorter = case.run("shorter", case.incident | {"duration": ms(last_start + 500)})
-    yield from changed_figures(case.result(), shorter, ["failover_ms", "data.lost"])
-
-
-@law()
-def later_fault_keeps_outages(case: Case) -> Iterator[str]:
-    """A crash after the end of a settled run changes no earlier outage, and removes no harm."""
-    before, end = case.result(), parse_ms(case.incident["duration"])
-    require(not figure(before, "ran_on_ms") and lists_all_outages(before))
-    require(all(row["ended"] != "never" for row in before["outages"]))
-    crash = {"id": "late", "at": ms(end + 1000), "do": "crash", "for": "3000ms",
-             "node": "partition-leader:t/0" if case.has_topics else "leader"}
-    after = case.run("later-fault", case.incident | {"timeline": [*case.incident["timeline"], crash], "duration": ms(end + 5000)})
-    for outage in set(leader_outages(before)) ^ {outage for outage in leader_outages(after) if outage.start_ms < end}:
-        yield f"only one run has {outage}"
-    if removed := harms(before) - harms(after):
-        yield f"the crash removes {sorted(removed)}"
 
 
 @law()

@@ -41,7 +41,8 @@ def longest_gap_ms(times: Iterable[float], start_ms: float, end_ms: float) -> fl
 
 
 def may_lose_only_controllers(case: Case, leader: str | None, outage: Outage) -> bool:
-    """Returns whether a link fault during the outage can hide the leader from the controllers, but not from all brokers."""
+    """Returns whether a link fault during the outage can hide the leader from the controllers, but not from all brokers.
+    The only replica of a partition has no followers to lose."""
     others = set(broker_names(case.incident)) - {leader}
     separated: set[str] = set()
     active = [action for action in case.result()["actions"] if action["do"] in LINK_ACTIONS
@@ -51,7 +52,7 @@ def may_lose_only_controllers(case: Case, leader: str | None, outage: Outage) ->
             separated |= others - set(action["nodes"])
         elif action["at_ms"] <= outage.start_ms and action["do"] == "cut" and leader in action["from"]:
             separated |= others & set(action["to"])
-    return bool(active) and separated != others
+    return bool(active) and (separated != others or case.incident["topics"][0]["replication_factor"] == 1)
 
 
 def writable_until_ms(case: Case, outage: Outage) -> float:

@@ -1,23 +1,12 @@
-"""Checks on random clusters that a harmless fault does not excuse the term churn of a lasting slowdown.
-
-usage: harmless_fault_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Each seed takes the next action of `raftsim list actions`, and repeats a small form of it. If the fault alone causes no
-election, and the slowdown has term-churn in every run, then the slowdown with the fault must have term-churn in most
-of the runs that still have enough elections. The other way round, a repeated fault that does depose the leader must
-cause no term-churn, also beside a harmless fault that lasts."""
-import csv
-import json
-import os
+"""Laws about which faults excuse an election. Term churn takes hundreds of election timeouts to show, so these laws
+use small clusters of their own instead of incidents."""
 import random
 import re
-import shutil
-import sys
-from collections import Counter
 from collections.abc import Iterator
-from pathlib import Path
 
-from outage_laws import Case
-from outside_judge import Json
+from incidents import Json
+from laws.case import Case, require
+from laws.runner import law
 
 RUNS = 4
 ENOUGH_ELECTIONS = 8
@@ -82,29 +71,45 @@ def random_slowdown(chance: random.Random, preset: str) -> Json:
 
 def sweep(case: Case, name: str, scenario: Json, runs: int) -> list[tuple[int, bool]]:
     """Returns for each run how often its leader was replaced, and whether it had term churn."""
-    (case.folder / f"{name}.json").write_text(json.dumps(scenario))
-    table = case.command("sweep", f"{name}.json", "--runs", str(runs), "--jobs", "1", "--format", "csv")
     # Each loss of a partition's preferred leader is followed by its return.
     return [(int(run["partition.leader_changes"]) // 2 if "topics" in scenario else int(run["leaders.count"]) - 1,
-             "term-churn" in run["harms"].split()) for run in csv.DictReader(table.splitlines())]
+             "term-churn" in run["harms"].split()) for run in case.sweep(name, scenario, range(1, runs + 1))]
 
 
-def violations(case: Case, action: str) -> Iterator[str]:
-    chance = case.chance
+def leader_and_other(cluster: Json) -> tuple[str, str]:
+    return ("partition-leader:t/0", "b3") if "topics" in cluster else ("leader", "follower")
+
+
+@law("Raft", "topics")
+def harmless_fault_excuses_no_churn(case: Case) -> Iterator[str]:
+    """If a repeated fault alone causes no election, and a lasting slowdown has term-churn in every run, then both
+    together have term-churn in most of the runs that still have enough elections.
+
+    Each seed takes the next action of `raftsim list actions`, and repeats a small form of it."""
+    actions = [name for name in re.findall(r"^  ([a-z-]+) ", case.command("list", "actions"), re.MULTILINE)
+               if name not in NOT_REPEATABLE]
+    chance, action = case.chance, actions[case.seed % len(actions)]
     preset = "kraft-4.3" if action in OF_TOPICS else chance.choice(list(TIMEOUTS_MS))
     timeout_ms, cluster = TIMEOUTS_MS[preset], random_cluster(chance, preset)
-    leader, other = ("partition-leader:t/0", "b3") if "topics" in cluster else ("leader", "follower")
-    fault = {"do": action} | small_faults(chance, timeout_ms, leader, other)[action]
+    fault = {"do": action} | small_faults(chance, timeout_ms, *leader_and_other(cluster))[action]
     harmless = {"chaos": [fault | {"every": f"{timeout_ms * chance.randint(2, 3)}ms"}]}
     slowdown = random_slowdown(chance, preset)
-    if all(not elections for elections, _ in sweep(case, "fault", cluster | harmless, 1)) and \
-            all(churns for _, churns in sweep(case, "slowdown", cluster | slowdown, 2)):
-        runs = [churns for elections, churns in sweep(case, "both", cluster | slowdown | harmless, RUNS)
-                if elections >= ENOUGH_ELECTIONS]
-        case.counts["topics" if "topics" in cluster else "Raft"] += bool(runs)
-        if 2 * sum(runs) < len(runs):
-            yield f"a repeated {action} leaves term-churn in only {sum(runs)} of {len(runs)} runs"
+    require(all(not elections for elections, _ in sweep(case, "fault", cluster | harmless, 1)))
+    require(all(churns for _, churns in sweep(case, "slowdown", cluster | slowdown, 2)))
+    runs = [churns for elections, churns in sweep(case, "both", cluster | slowdown | harmless, RUNS) if elections >= ENOUGH_ELECTIONS]
+    require(runs)
+    case.counts["topics" if "topics" in cluster else "Raft"] += 1
+    if 2 * sum(runs) < len(runs):
+        yield f"a repeated {action} leaves term-churn in only {sum(runs)} of {len(runs)} runs"
 
+
+@law("deposed")
+def real_fault_causes_no_churn(case: Case) -> Iterator[str]:
+    """A repeated fault that does depose the leader causes no term-churn, also beside a harmless fault that lasts."""
+    chance = case.chance
+    preset = chance.choice(list(TIMEOUTS_MS))
+    timeout_ms, cluster = TIMEOUTS_MS[preset], random_cluster(chance, preset)
+    leader, _ = leader_and_other(cluster)
     real: Json = chance.choice(
         [{"do": name, "node": leader} for name in ("crash", "pause", "isolate")] +
         [{"do": "cut", "from": leader, "to": "others", "both": True},
@@ -116,27 +121,3 @@ def violations(case: Case, action: str) -> Iterator[str]:
         case.counts["deposed"] += elections >= 4
         if churns:
             yield f"a repeated {real['do']} of the leader is term-churn"
-
-
-def main() -> int:
-    if len(sys.argv) != 5:
-        sys.exit(__doc__)
-    program, counts = os.path.abspath(sys.argv[1]), Counter({"failed seeds": 0})
-    listed = Case(program, Path(), 0, random.Random(0), counts).command("list", "actions")
-    actions = [name for name in re.findall(r"^  ([a-z-]+) ", listed, re.MULTILINE) if name not in NOT_REPEATABLE]
-    for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
-        case = Case(program, Path(sys.argv[2]) / f"harmless-{seed}", seed, random.Random(seed), counts)
-        shutil.rmtree(case.folder, ignore_errors=True)
-        case.folder.mkdir(parents=True)
-        if found := list(violations(case, actions[seed % len(actions)])):
-            print(f"seed {seed}: {'; '.join(found)} (see {case.folder})", flush=True)
-            counts["failed seeds"] += 1
-        else:
-            shutil.rmtree(case.folder)
-    untested = [situation for situation in ("Raft", "topics", "deposed") if not counts[situation]]
-    print(f"{dict(counts)}; never occurred: {untested}")
-    return 1 if counts["failed seeds"] or untested else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

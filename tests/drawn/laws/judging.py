@@ -1,15 +1,10 @@
-"""Checks on random scenarios that an objective, a check or an expected harm does not change what is measured.
-
-usage: judging_law.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Even seeds have topics. Prints each violation, keeps its files in FOLDER, and counts the situations that occurred."""
-import os
-import sys
+"""The law that an objective, a check or an expected harm does not change what is measured."""
 from collections.abc import Iterator
-from pathlib import Path
 
-from outage_laws import LAWS, Case, cut_short, law_holds, outage_metrics, wait_metrics
-from outage_scenarios import ALL_FAULTS, ordinary_failover, random_scenario
-from outside_judge import Json, format_ms
+from incidents import Json, cut_short, is_rolling, ms, ordinary_failover_ms, with_loose_ends
+from laws.case import FEATURES, Case
+from laws.reading import outage_metrics, wait_metrics
+from laws.runner import law
 
 HARMS = ["no-leader", "partitions-down", "clients-unserved", "not-survived"]
 DAMAGE = ["data.lost", "produce.lost", "produce.conflicting"]
@@ -27,6 +22,7 @@ def differences(before: Json, after: Json) -> Json:
     return {name: (value, after.get(name)) for name, value in before.items() if value != after.get(name)}
 
 
+@law("same end", "waited longer", *FEATURES)
 def judging_changes_nothing(case: Case) -> Iterator[str]:
     """Expected harms, and checks and objectives that limit no time, change no metric and no outage. A limit on a time
     changes no finished outage. Nor does it change a count, unless the cluster recovers while the limit is awaited.
@@ -38,12 +34,13 @@ def judging_changes_nothing(case: Case) -> Iterator[str]:
     on acknowledging records with acks=1.
 
     Counts of waiting clients and partitions follow the list of outages, which includes the awaited time. For example,
-    on seed 628 a producer first stalls while a partition's leader is being awaited."""
+    a producer may first stall while a partition's leader is being awaited."""
     chance = case.chance
-    scenario = random_scenario(case.seed, ALL_FAULTS)
+    scenario = with_loose_ends(case.incident)
     if chance.random() < 0.6:
         for fault in scenario["timeline"]:
-            fault.pop("for", None)
+            if not is_rolling(fault):
+                fault.pop("for", None)
     if chance.random() < 0.7:
         scenario = cut_short(chance, scenario)
     plain = case.run("scenario", scenario)
@@ -56,7 +53,7 @@ def judging_changes_nothing(case: Case) -> Iterator[str]:
         yield "expecting.json changes the outages"
 
     name = chance.choice([*outage_metrics(scenario), *wait_metrics(scenario), "cold_start_ms", "convergence_ms"])
-    limit = {name: f"<= {format_ms(ordinary_failover(scenario) * chance.uniform(8, 20))}"}
+    limit = {name: f"<= {ms(ordinary_failover_ms(scenario) * chance.uniform(8, 20))}"}
     limited = case.run("limited", scenario | {chance.choice(["objectives", "expect"]): limit})
     for row in plain["outages"]:
         if row["ended"] != "never" and row not in limited["outages"]:
@@ -75,15 +72,3 @@ def judging_changes_nothing(case: Case) -> Iterator[str]:
 def is_unsettled(result: Json) -> bool:
     return any(result["metrics"].get(name) for name in
                ("not_converged", "partition.not_converged", "partition.leaderless", "clients.unserved"))
-
-
-def main() -> int:
-    if len(sys.argv) != 5:
-        sys.exit(__doc__)
-    LAWS["judging"] = (judging_changes_nothing, ["same end", "waited longer"])
-    seeds = range(int(sys.argv[3]), int(sys.argv[4]) + 1)
-    return 0 if law_holds("judging", os.path.abspath(sys.argv[1]), Path(sys.argv[2]), seeds) else 1
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -1,0 +1,83 @@
+"""Laws about the length of a run: where it ends, and what happens afterwards, changes nothing that came before."""
+from collections.abc import Iterator
+
+from incidents import (SPORADIC, Json, actions_of, cut_short, faults_of, last_change_ms, ms, ordinary_failover_ms, parse_ms,
+                       random_fault, with_loose_ends)
+from laws.case import FEATURES, Case, require
+from laws.outage_harms import HARMS, harmful_incident, removed_harms
+from laws.reading import (changed_figures, changed_results, harms, leader_outages, lists_all_outages, outage_metrics,
+                          row_end_ms, wait_metrics)
+from laws.runner import law
+
+
+def is_temporary(scenario: Json) -> bool:
+    """Returns whether every fault ends. An operator's step, such as a reassignment, is no fault."""
+    return all("for" in fault or fault["do"] in ("reassign", "add-node", "remove-node") for fault in faults_of(scenario))
+
+
+def with_tight_limits(case: Case, scenario: Json) -> Json:
+    """Returns the scenario with objectives that its run only just misses. Waits get at least 1 s: a shorter one need
+    not be an outage."""
+    metrics = case.run("unlimited", scenario)["metrics"]
+    least_ms = dict.fromkeys(outage_metrics(scenario), 1) | dict.fromkeys(wait_metrics(scenario), 1000)
+    return scenario | {"objectives": {name: f"<= {max(least, int(0.95 * (metrics[name] or 0)))}ms" for name, least in least_ms.items()}}
+
+
+def newly_met(before: Json, after: Json) -> Iterator[str]:
+    for old, new in zip(before["objectives"], after["objectives"]):
+        if (old["answer"], new["answer"]) == ("missed", "met"):
+            yield f"{old['name']} {old['limit_text']} was missed ({old['value_text']}), but is now met ({new['value_text']})"
+
+
+@law(*HARMS)
+def quiet_time_changes_nothing(case: Case) -> Iterator[str]:
+    """A quiet minute at the end changes no result and no harm. If a fault is never repaired, figures may grow in that
+    minute, but it still removes no harm of outages or churn, unless an outage got shorter."""
+    for name, scenario in ("incident", case.incident), ("harmful", harmful_incident(case)):
+        before = case.run(name, scenario)
+        after = case.run(f"{name}-longer", scenario | {"duration": ms(parse_ms(scenario["duration"]) + 60000)})
+        case.counts.update(harms(before) & set(HARMS))
+        yield from changed_results(before, after) if name == "incident" or is_temporary(scenario) else removed_harms(before, after)
+
+
+@law("same failover", "missed limit", *FEATURES)
+def early_end_hides_nothing(case: Case) -> Iterator[str]:
+    """A duration that ends just after the last fault begins hides nothing, because the run continues until it settles.
+    If all faults end and none is sporadic, the failover and the lost data are the same. In any case, a missed limit on
+    the longest outage or wait stays missed, provided that every outage begins within an ordinary failover of the
+    timeline's last change.
+
+    Counterexample without the proviso: permanent packet loss can depose a leader at any later time, so a long enough
+    run has an outage that a short run cannot see. The proviso does not depend on when raftsim ends the short run."""
+    if not actions_of(case.incident) & SPORADIC:
+        case.counts["same failover"] += 1
+        shorter = case.run("incident-shorter", cut_short(case.chance, case.incident))
+        yield from changed_figures(case.result(), shorter, ["failover_ms", "data.lost"])
+    scenario = with_tight_limits(case, with_loose_ends(case.incident))
+    before = case.run("limited", scenario)
+    settled = max(last_change_ms(scenario, fault) for fault in scenario["timeline"]) + ordinary_failover_ms(scenario)
+    if any(one["answer"] == "missed" for one in before["objectives"]) and all(row["start_ms"] < settled for row in before["outages"]):
+        case.count("missed limit", scenario)
+        yield from newly_met(before, case.run("limited-shorter", cut_short(case.chance, scenario)))
+
+
+@law("missed limit", *FEATURES)
+def later_fault_hides_nothing(case: Case) -> Iterator[str]:
+    """A fault that begins after all faults and outages have ended changes no earlier outage, removes no harm, and turns
+    no missed limit into met."""
+    scenario = with_loose_ends(case.incident)
+    scenario = with_tight_limits(case, scenario if is_temporary(scenario) else case.incident)
+    before, duration = case.run("before", scenario), parse_ms(scenario["duration"])
+    calm = max([*(last_change_ms(scenario, fault) for fault in faults_of(scenario)), *map(row_end_ms, before["outages"])])
+    require(lists_all_outages(before) and calm + 100 < duration)
+    start = round(case.chance.uniform(calm + 10, duration - 10))
+    fault = random_fault(case.chance, scenario) | {"id": "later", "optional": True, "at": ms(start),
+                                                   "for": case.chance.choice(["20ms", "3000ms"])}
+    after = case.run("after", scenario | {"timeline": [*scenario["timeline"], fault]})
+    if any(one["answer"] == "missed" for one in before["objectives"]):
+        case.count("missed limit", scenario)
+    yield from newly_met(before, after)
+    for outage in set(leader_outages(before)) ^ {outage for outage in leader_outages(after) if outage.end_ms < start}:
+        yield f"only one run has {outage}"
+    if removed := harms(before) - harms(after):
+        yield f"the later {fault['do']} removes {sorted(removed)}"
