@@ -6,6 +6,7 @@
 
 #include "sim/observe/run/failure.h"
 #include "sim/observe/run/objective.h"
+#include "sim/show/run_judgement.h"
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
@@ -66,6 +67,7 @@ static const char *fact_of(const struct run *run, const char *key)
         {"harms", harms_text(account->harms, account->outweighed)},
         {"expected", harms_text(account->expected, account->outweighed)},
         {"excused", harms_text(account->excused, 0)},
+        {"verdict", judgement_word_name(run_judgement(run).word)},
         {"status", str("%d", verdict_status(run_verdict_with_objectives(run)))},
         {"why", run->why},
         {"failure", str("%s", run_failure(run).key)},

@@ -7,6 +7,7 @@
  *
  *   harms, expected, excused   sets of harms, most serious first
  *   text                       the description of all harms
+ *   verdict                    the verdict's word, which tells PASS from WARN
  *   status, why, failure       the exit status, why the run is undecided, and its failure's key
  *   got, objectives            the result of each check, and of each objective
  *   liveness, stuck            the liveness of Raft, and the partition that needed a leader
@@ -46,6 +47,9 @@ const char *decision_objectives_text(const struct objective_answers *answers);
     "}}, " "'topics': [{'name': 't', " topic "}], 'elector': {" elector "}"
 #define SESSIONS "'rules': 'kraft', 'timeout': '9s', 'heartbeat': '2s', 'check': '0s'"
 #define KAFKA(duration) KAFKA_WITH(duration, "'partitions': 1, 'min_insync_replicas': 2", SESSIONS)
+/* n1 has the only replica of t/0, and n2 that of t/1. */
+#define UNREPLICATED(duration) \
+    KAFKA_WITH(duration, "'partitions': 2, 'replication_factor': 1", SESSIONS)
 
 #define TIMELINE(items) ", 'timeline': [" items "]"
 /* A timeline that first makes n1 the leader. */
@@ -59,6 +63,12 @@ const char *decision_objectives_text(const struct objective_answers *answers);
 /* All nodes are down between these times, and n1 leads again 4 ms later. */
 #define OUTAGE(from, to) \
     THEN(from, "crash", ON("all")) THEN(to, "heal", ON("all")) THEN(to, "campaign", ON("n1"))
+#define N2_CRASHES(more) TIMELINE(AT("10s", "crash", ON("n2") more))
+#define N2_PAUSES(at, length) AT(at, "pause", ON("n2") FOR(length))
+/* With UNREPLICATED, t/1 has four outages of this length. */
+#define N2_PAUSES_OFTEN(length) \
+    TIMELINE(N2_PAUSES("10s", length) ", " N2_PAUSES("18s", length) ", " \
+    N2_PAUSES("26s", length) ", " N2_PAUSES("34s", length))
 #define CHAOS(item) ", 'chaos': [{" item "}]"
 #define CLIENTS(list) ", 'clients': [" list "]"
 #define WRITER "{'propose': {'every': '100ms'}}"

@@ -74,7 +74,8 @@ static const struct {
     uint64_t ms;
 } ordinary[] = {{ETCD("1s"), 5700},
                 {KAFKA("1s"), 15000},
-                {CLUSTER("1s", 3, "'election_timeout': ['9s', '21s'], 'heartbeat': '1s'"), 60000}};
+                {CLUSTER("1s", 3, "'election_timeout': ['9s', '21s'], 'heartbeat': '1s'"), 60000},
+                {KAFKA_WITH("1s", "'partitions': 1", "'rules': 'kraft', 'timeout': '55s'"), 60000}};
 
 TEST_EACH(an_ordinary_failover_is_three_timeouts_and_a_session_up_to_a_minute, 0, countof(ordinary))
 {

@@ -128,6 +128,11 @@ static const struct decision survivals[] = {
     {"a stuck leader that nobody replaces",
      ETCD("20s") CLIENTS(WRITER) LED(HOLD_APPENDS("4s")),
      "not-survived: *n1 stayed leader although it was stuck for 4* s | not-survived/limit: 1.9"},
+    {"the stuck leader is named, not the first",
+     ETCD("20s") CLIENTS(WRITER)
+     LED(THEN("2s", "transfer", "'to': 'n2'")
+     THEN("5s", "hold", "'from': 'n2', 'kinds': ['append']" FOR("4s"))),
+     "not-survived: *n2 stayed leader although it was stuck for *"},
     {"one that recovers within the election timeout",
      CLUSTER("20s", 3, "'preset': 'etcd-3.5', 'tick': '300ms'") CLIENTS(WRITER)
      LED(HOLD_APPENDS("4s")),
@@ -284,7 +289,12 @@ static const struct decision clients[] = {
      RAFT("15s") CLIENTS(WRITER) LED(STALL("5s", "1.2s")),
      "text: the state machine of n1 stalled for 1.* s | apply-stalled/began: 5..5.1 | "
      "apply-stalled/ended: 6.2 | apply-stalled/limit: 1"},
-    {"twice",
+    {"a follower stalls with a client's request",
+     RAFT("15s") AT_N3
+     LED(THEN("2s", "apply-stall", ON("n2") FOR("2s"))
+     THEN("5s", "apply-stall", ON("n3") FOR("1.5s"))),
+     "apply-stalled: the state machine of n3 stalled for 1.* s"},
+    {"a leader stalls twice",
      RAFT("15s") CLIENTS(WRITER) LED(STALL("5s", "1.2s") STALL("8s", "1.7s")),
      "apply-stalled: * (the longest of 2 stalls) | apply-stalled/length: 1.6..1.7"},
     {"a longer outage is more serious than a stall",
@@ -482,6 +492,125 @@ static const struct decision partitions[] = {
 
 DECISIONS(partitions_and_their_clients_have_their_own_harms, partitions)
 
+#define N2_DOWN(at, length) THEN(at, "crash", ON("n2") FOR(length))
+#define THREE_PAUSES \
+    N2_PAUSES("10s", "7s") ", " N2_PAUSES("20s", "7s") ", " N2_PAUSES("30s", "7s")
+/* The producer writes to t/0 on n1 and to t/1 on n2, which flush each record. */
+#define FLUSHING(duration) \
+    KAFKA_WITH(duration, "'partitions': 2, 'replication_factor': 1, 'flush_each_record': true", \
+    SESSIONS) CLIENTS(PRODUCER(""))
+#define N2_FLUSHES(fsync, length) \
+    TIMELINE(AT("10s", "disk-slow", ON("n2") ", 'fsync': '" fsync "'" FOR(length)))
+/* t/0 is on n1 and n2, and t/1 on n2 and n3. Both need both replicas. */
+#define PAIRS(duration) \
+    KAFKA_WITH(duration, "'partitions': 2, 'replication_factor': 2, 'min_insync_replicas': 2", \
+    SESSIONS)
+#define N3_CRASHES(more) TIMELINE(AT("10s", "crash", ON("n3") more))
+
+/* Only t/1 is harmed, unless a row says otherwise. */
+static const struct decision thresholds_of_partitions[] = {
+    {"just within an ordinary failover",
+     UNREPLICATED("40s") N2_CRASHES(FOR("14.5s")),
+     "long-outage: none | partition.unavailable_ms: 14500..15000"},
+    {"just beyond it",
+     UNREPLICATED("40s") N2_CRASHES(FOR("15.1s")),
+     "long-outage: t/1 had no working leader for 15* s | long-outage/count: 1 | "
+     "long-outage/began: 10 | long-outage/ended: 25.1..25.6"},
+    {"the longest of three is reported",
+     UNREPLICATED("100s")
+     TIMELINE(AT("10s", "crash", ON("n1") FOR("17s")) N2_DOWN("35s", "22s")
+     THEN("65s", "crash", ON("n1") FOR("18s"))),
+     "long-outage: t/1 * for 22* s | long-outage/count: 3 | long-outage/began: 35 | "
+     "not-survived: *t/1 *"},
+    {"huge sessions allow 60 s",
+     KAFKA_WITH("100s", "'partitions': 2", "'rules': 'kraft', 'timeout': '70s'") N2_CRASHES(""),
+     "long-outage: t/1 * | long-outage/limit: 60"},
+    {"the controller's limit has no session",
+     KAFKA("30s") TIMELINE(AT("10s", "crash", ON("n4") FOR("7s"))),
+     "long-outage: there was no working controller for * | long-outage/limit: 6"},
+    {"four outages just within the downtime budget",
+     UNREPLICATED("45s") N2_PAUSES_OFTEN("3.1s"),
+     "client-outage: none"},
+    {"four just beyond it are no long-outage",
+     UNREPLICATED("45s") N2_PAUSES_OFTEN("3.3s"),
+     "client-outage: t/1 was unavailable for writes for 13.2* s across 4 outages | "
+     "client-outage/began: 10 | long-outage: none"},
+    {"three beyond it", UNREPLICATED("45s") TIMELINE(THREE_PAUSES), "client-outage: none"},
+    {"an outage under 100 ms is no fourth",
+     UNREPLICATED("45s") TIMELINE(THREE_PAUSES ", " N2_PAUSES("40s", "80ms")),
+     "client-outage: none"},
+    {"one over 100 ms is",
+     UNREPLICATED("45s") TIMELINE(THREE_PAUSES ", " N2_PAUSES("40s", "120ms")),
+     "client-outage: t/1 * across 4 outages"},
+    {"an outage of another partition is not",
+     UNREPLICATED("45s") TIMELINE(THREE_PAUSES THEN("40s", "pause", ON("n1") FOR("1s"))),
+     "client-outage: none"},
+    {"a leader that is missing at the end",
+     UNREPLICATED("40s") N2_CRASHES(""),
+     "text: t/1 had no working leader for the last * | no-leader: none | long-outage/size: 0..2"},
+    {"too few replicas for just under 2 s",
+     PAIRS("40s") TIMELINE(AT("10s", "pause", ON("n3") FOR("1.9s"))),
+     "harms: none"},
+    {"for just over 2 s",
+     PAIRS("40s") TIMELINE(AT("10s", "pause", ON("n3") FOR("2.1s"))),
+     "harms: not-survived | not-survived: *t/1 had too few replicas to accept writes for 2.1* s"},
+    {"a leader's disk hangs beyond its session",
+     KAFKA_WITH("40s", "'partitions': 2", SESSIONS) CLIENTS(PRODUCER(""))
+     TIMELINE(AT("10s", "disk-stall", ON("n2") FOR("13s"))),
+     "not-survived: *t/1 was stalled, without a failover, for *"},
+    {"a long session does not excuse waiting for a repair",
+     KAFKA_WITH("40s", "'partitions': 2", SESSIONS)
+     TIMELINE(AT("10s", "pause", ON("n2") FOR("4s") ", 'until_repaired': true")),
+     "not-survived: *it did not recover before the repair, and was unavailable for 4* s"},
+    {"the same pause with a known length",
+     KAFKA_WITH("40s", "'partitions': 2", SESSIONS) TIMELINE(N2_PAUSES("10s", "4s")),
+     "harms: none"},
+    {"no writes for just under an ordinary failover",
+     PAIRS("40s") N3_CRASHES(FOR("14s")),
+     "client-outage: none"},
+    {"for just over it",
+     PAIRS("40s") N3_CRASHES(FOR("15.1s")),
+     "client-outage: t/1 was unavailable for writes for 15* s | long-outage: none"},
+    {"or for ever",
+     PAIRS("40s") N3_CRASHES(""),
+     "text: t/1 could not acknowledge writes for the last *"},
+    {"with a producer",
+     PAIRS("40s") CLIENTS(PRODUCER("")) N3_CRASHES(""),
+     "clients-unserved: t/1 acknowledged no writes for the last *"},
+    {"time reported as long-outage counts towards no wait",
+     UNREPLICATED("70s") CLIENTS(PRODUCER("")) N2_CRASHES(FOR("50s")),
+     "harms: long-outage not-survived"},
+    {"unless it is another topic's",
+     KAFKA_WITH("40s", "'partitions': 1, 'replication_factor': 1}, "
+     "{'name': 'u', 'partitions': 1, 'min_insync_replicas': 3", SESSIONS)
+     TIMELINE(AT("10s", "crash", ON("n1") FOR("20s"))),
+     "long-outage: t/0 * | client-outage: u/0 was unavailable for writes for 2* s"},
+    {"records take over 1 s for longer than an ordinary failover",
+     FLUSHING("45s") N2_FLUSHES("1200ms", "20s"),
+     "backlog: there was a backlog of requests to t/1 for * | backlog/limit: 1"},
+    {"for longer than only Raft's", FLUSHING("45s") N2_FLUSHES("1200ms", "10s"), "backlog: none"},
+    {"they take under 1 s", FLUSHING("45s") N2_FLUSHES("400ms", "20s"), "harms: none"},
+    {"a follower stays out of one ISR",
+     KAFKA_WITH("120s", "'partitions': 2, 'replication_factor': 2", SESSIONS)
+     CLIENTS(PRODUCER("")) TIMELINE(AT("10s", "cut", "'from': 'n2', 'to': 'n3', 'both': true")),
+     "replica-out-of-sync: n3 was running but out of the ISR of t/1 for the last *"},
+    {"the only copies are on a broker that never returns",
+     UNREPLICATED("20s") CLIENTS(PRODUCER("")) N2_CRASHES(""),
+     "data-lost: * acknowledged records are only on brokers that never return | data.lost: 4..6"},
+    {"it returns",
+     UNREPLICATED("20s") CLIENTS(PRODUCER("")) N2_CRASHES(FOR("30s")),
+     "data-lost: none | data.lost: 0"},
+    {"a survivor has a copy",
+     PAIRS("20s") CLIENTS(PRODUCER("")) N2_CRASHES(""),
+     "data-lost: none"},
+    {"the partition holds no record", UNREPLICATED("20s") N2_CRASHES(""), "data-lost: none"},
+    {"the only copies were on a lost disk",
+     UNREPLICATED("20s") CLIENTS(PRODUCER("")) TIMELINE(AT("10s", "destroy", ON("n2"))),
+     "data-lost: * acknowledged *lost | data.lost: 4..6"},
+};
+
+DECISIONS(the_thresholds_of_harms_hold_for_each_partition, thresholds_of_partitions)
+
 #define PLAIN(duration) CLUSTER(duration, 3, TIMEOUTS)
 /* Heartbeats are too rare, so a healthy leader is replaced after each election timeout. */
 #define RESTLESS(duration, least, most) \
@@ -677,7 +806,10 @@ static const struct decision excuses[] = {
     {"a slow broker loses its partition again and again",
      REBALANCING("600s") TIMELINE(AT("5s", "slow", ON("n1") HICCUP("12s", "0.003"))),
      "term-churn: t/0 had term churn *"},
-    {"also if its links flap briefly",
+    {"the partition of that broker is named",
+     REBALANCING("600s") TIMELINE(AT("5s", "slow", ON("n2") HICCUP("12s", "0.003"))),
+     "term-churn: t/1 had term churn *"},
+    {"a slow broker is not excused if its links flap briefly",
      REBALANCING("600s")
      TIMELINE(AT("5s", "slow", ON("n1") HICCUP("12s", "0.003")) ", " FLAP("n1", "20ms", "10s")),
      "term-churn: t/0 had term churn *"},
@@ -752,6 +884,10 @@ static const struct decision actions[] = {
      RAFT("10s") LED(IDLE_DROP("")),
      "text: the drop in $.timeline?1? had no effect because *; "
      "mark it \"optional\" if that may happen"},
+    {"the fault without effect is named, not the others",
+     RAFT("10s")
+     LED(N3_DOWN("2s", "1s") IDLE_DROP("") THEN("4s", "pause", ON("n2") FOR("500ms"))),
+     "text: the drop in $.timeline?2? had no effect * | timeline.not_fired: 1"},
     {"a fault of no length need not", RAFT("10s") LED(IDLE_DROP(FOR("0s"))), "harms: none"},
     {"nor need a repair", RAFT("10s") LED(THEN("2s", "heal", ON("all"))), "harms: none"},
     {"chaos is too rare for the run",
@@ -804,10 +940,20 @@ static const struct decision actions[] = {
     {"a reassignment gets the run's length again",
      TWO_REPLICAS("100s", "") TIMELINE(REASSIGN("")),
      "step-unfinished: the reassign at 11*s remained unfinished for * | end: 200..203"},
+    {"a reassignment completes",
+     TWO_REPLICAS("30s", "") TIMELINE(AT("11s", "reassign", "'topic': 't', 'to': ['n1', 'n3']")),
+     "harms: none | steps.unfinished: 0"},
+    {"an optional one need not",
+     TWO_REPLICAS("30s", "") TIMELINE(REASSIGN(", 'optional': true")),
+     "step-unfinished: none"},
     {"a broker shuts down", KAFKA("30s") TIMELINE(AT("10s", "stop", ON("n1"))), "harms: none"},
     {"it cannot reach the controller",
      KAFKA("30s") TIMELINE(AT("10s", "isolate", ON("n3")) THEN("11s", "stop", ON("n3"))),
      "step-unfinished: the stop at 11*s remained unfinished for * | step-unfinished/limit: 60"},
+    {"the stop that hangs is named, not the one that finished",
+     KAFKA("50s") TIMELINE(AT("5s", "stop", ON("n2") FOR("3s")) THEN("25s", "isolate", ON("n3"))
+     THEN("26s", "stop", ON("n3"))),
+     "step-unfinished: the stop at 26*s remained unfinished for * | steps.unfinished: 1"},
     {"a stopped leader exits before its handover",
      ETCD("20s") LED(THEN("2s", "drop", "'kinds': ['timeout_now']") THEN("3s", "stop", ON("n1"))),
      "step-unfinished: the stop at 3*s timed out before n1 had handed over leadership"},

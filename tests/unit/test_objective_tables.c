@@ -7,6 +7,7 @@
 #include "sim/base/paths.h"
 #include "sim/observe/run/expectation.h"
 #include "sim/observe/run/objective.h"
+#include "sim/study/sides/runs.h"
 #include "tests/unit/decision.h"
 #include "tests/unit/rig.h"
 #include "tests/unit/stage.h"
@@ -64,6 +65,7 @@ static const struct {
     {WAIT("", "<= 100ms"), "10 >101", "missed at least 101 ms", 1, 2, false},
     {WAIT("", ">= 10ms"), ">10", "met at least 10 ms", 0, 0, false},
     {"'failover_ms': '<= 1h'", "10 never 10", "missed never ended", 1, 2, false},
+    {"'partition.total_ms': '<= 1h'", "10 10 never", "missed never ended", 1, 3, false},
     /* A p95 needs 72 runs: 0.95^72 is just below 2.5 %. */
     {WAIT(".p95", "<= 100ms"), "71x10", "undecided 10 ms (needs 72 runs)", 6, 0, false},
     {WAIT(".p95", "<= 100ms"), "72x10", "met 10 ms", 0, 0, false},
@@ -105,6 +107,16 @@ static const struct {
     {"'failover_ms.p99': '<= 1s'", "- -", "met no failover", 0, 0, false},
     {"'failover_ms': '>= 1s'", "- -", "undecided not measured (no failover happened)", 6, 0, false},
     {"'failover.total_ms.count': '>= 1'", "- -", "missed 0", 1, 0, false},
+    {"'partition.total_ms.p99': '<= 1s'", "- -", "met no failover", 0, 0, false},
+    {"'partition.total_ms': '>= 1s'",
+     "- -",
+     "undecided not measured (no failover happened)",
+     6, 0, false},
+    {"'partition.total_ms.count': '>= 1'", "- -", "missed 0", 1, 0, false},
+    {"'partition.total_ms.p95': '<= 100ms'",
+     "50x10 50x-",
+     "undecided 10 ms (needs 144 runs)",
+     6, 0, false},
 };
 
 /* clang-format on */
@@ -140,11 +152,14 @@ static void add_runs(struct objective_tally *tally, const char *words)
     }
 }
 
+/* The scenario has a topic if the objective needs one. */
 static void open_with_objective(struct stage *stage, const char *objective)
 {
-    stage_open(stage, str(RAFT("10s") CLIENTS(WRITER) OBJECTIVES("%s")
-                              CHAOS("'every': '5s', 'do': 'crash', 'node': 'leader'"),
-                          objective));
+    const char *cluster = starts_with(objective, "'partition") ? KAFKA("10s") CLIENTS(PRODUCER(""))
+                                                               : RAFT("10s") CLIENTS(WRITER);
+    stage_open(stage,
+               str("%s" OBJECTIVES("%s") CHAOS("'every': '5s', 'do': 'crash', 'node': 'leader'"),
+                   cluster, objective));
 }
 
 TEST_EACH(an_objective_is_met_missed_or_undecided_over_all_runs, 0, countof(batches))
@@ -165,6 +180,45 @@ TEST_EACH(an_objective_is_met_missed_or_undecided_over_all_runs, 0, countof(batc
         ck_assert_uint_eq(answers.items[0].seed, batches[_i].worst_seed);
     }
     objectives_close(&tally);
+    stage_close(&stage);
+}
+
+/* clang-format off */
+
+#define CRASH(node) TIMELINE(AT("10s", "crash", ON(node)))
+#define BROKER_DIES KAFKA("30s") CRASH("n1")
+/* t/0 never gets its first leader, but t/1 does. */
+#define ONLY_T1_STARTS UNREPLICATED("30s") TIMELINE(AT("0s", "crash", ON("n1")))
+
+static const struct {
+    const char *scenario, *objective;
+    const char *instead; /* the metric that the warning suggests, or "" without a warning */
+} cautions[] = {
+    {RAFT("15s") CRASH("leader"), "'failover[pause].total_ms': '<= 5s'", "failover_ms"},
+    {BROKER_DIES, "'partition[pause].total_ms': '<= 15s'", "failover_ms"},
+    {RAFT("15s") CRASH("leader"), "'failover[crash].total_ms': '<= 5s'", ""},
+    {BROKER_DIES, "'partition[crash].total_ms': '<= 15s'", ""},
+    {RAFT("15s") CRASH("follower"), "'failover[pause].total_ms': '<= 5s'", ""},
+    {KAFKA("30s") CRASH("n3"), "'partition[pause].total_ms': '<= 15s'", ""},
+    {RAFT("15s") CRASH("leader"), "'leader_changes': '<= 1'", ""},
+    {BROKER_DIES, "'leader_changes': '<= 1'", "partition.leader_changes"},
+    {ONLY_T1_STARTS, "'leader_changes': '<= 1'", "partition.leader_changes"},
+    {KAFKA("30s") CRASH("n3"), "'leader_changes': '<= 1'", ""},
+};
+
+/* clang-format on */
+
+TEST_EACH(an_objective_that_overlooks_the_failovers_of_a_sweep_warns, 0, countof(cautions))
+{
+    struct stage stage;
+    stage_open(&stage, str("%s" OBJECTIVES("%s"), cautions[_i].scenario, cautions[_i].objective));
+    struct runs *runs = runs_new_of(&stage.scenario, 1, 2);
+    runs_execute(runs, 1, "seeds");
+    const struct objective_answers answers = runs_objectives(runs, 0);
+    const struct objective_answer *warning = objectives_find_caution(&answers);
+    ck_assert_int_eq(answers.items[0].state, OBJECTIVE_MET);
+    ck_assert_str_eq(warning ? warning->suggested_metric : "", cautions[_i].instead);
+    runs_free(runs);
     stage_close(&stage);
 }
 
@@ -268,6 +322,11 @@ static const struct {
     {OBJECTIVES("'failover_ms.p99': '>= 1s'"), NULL},
     {SWEEP("'availability.p99': '>= 99%'"), NULL},
     {EXPECT("'failover[crahs].total_ms': '<= 1s'"), "unknown cause \"crahs\""},
+    {EXPECT("'partition[crahs].total_ms': '<= 1s'"), "partition[crash].total_ms"},
+    {EXPECT("'partition.total_ms': '<= 5'"), "is a time"},
+    {EXPECT("'partition.total_ms.count': '<= 5'"), NULL},
+    {EXPECT("'partition.leader_changes': '<= 5s'"), "has no unit"},
+    {OBJECTIVES("'partition.total_ms.first': '<= 1s'"), "statistic of all runs"},
     {EXPECT("'failover[crash].totl_ms': '<= 1s'"), "unknown metric"},
     {EXPECT("'tail_latency.p99': '<= 1s'"), "request.latency_ms"},
     {EXPECT("'zzzzzz': '<= 1s'"), "common ones are"},
@@ -322,6 +381,9 @@ static const struct {
     {EXPECT("'leaderless_ms': ['<= 9s', '>= 1s']"), false},
     {EXPECT("'leaderless_ms': '>= 9s'"), false},
     {EXPECT("'failover.total_ms': '<= 9s'"), false},
+    {EXPECT("'partition.total_ms': '<= 9s'"), false},
+    {EXPECT("'leaderless_ms': '<= 9s', 'partition.unavailable_ms': '<= 9s'"), false},
+    {EXPECT("'leaderless_ms': '<= 9s'") EXPECTING("partitions-down"), false},
     {EXPECT("'followers.lag_ms': '<= 9s'"), false},
     {EXPECT("'leaderless_ms@w': '<= 9s'") ", 'windows': {'w': ['1s', '2s']}", false},
 };

@@ -131,6 +131,129 @@ static const struct decision allowed[] = {
 
 DECISIONS(a_scenario_allows_the_harms_that_it_names_requires_or_limits, allowed)
 
+#define T1_DOWN_20S UNREPLICATED("40s") N2_CRASHES(FOR("20s"))
+#define T1_DOWN_FOR_EVER UNREPLICATED("40s") N2_CRASHES("")
+#define T1_DOWN_OFTEN UNREPLICATED("45s") N2_PAUSES_OFTEN("5s")
+/* t/0 keeps its leader, but has too few replicas to accept writes. */
+#define T0_BLOCKED(more) KAFKA("40s") TIMELINE(AT("10s", "crash", "'node': ['n2', 'n3']" more))
+#define PRODUCES CLIENTS(PRODUCER(""))
+/* The producer writes to t, which n1 flushes. Topic u is only on n2. */
+#define TWO_TOPICS(duration) \
+    KAFKA_WITH(duration, "'partitions': 1, 'replication_factor': 1, 'flush_each_record': true}, " \
+    "{'name': 'u', 'partitions': 1, 'replication_factor': 1", SESSIONS) PRODUCES
+#define SLOW_FLUSHES(at) AT(at, "disk-slow", ON("n1") ", 'fsync': '900ms'" FOR("25s"))
+#define LEADER_DOWN(topic, at, length) \
+    THEN(at, "crash", ON("partition-leader:" topic "/0") FOR(length))
+#define BACKLOG_AND(slow, down) \
+    TWO_TOPICS("130s") STRICT EXPECTING("long-outage") TIMELINE(SLOW_FLUSHES(slow) down)
+
+static const struct decision allowed_of_partitions[] = {
+    {"strict without a harm", KAFKA("20s") PRODUCES STRICT, "verdict: PASS | got: met none"},
+    {"without strict a harm warns", T1_DOWN_20S, "verdict: WARN | status: 0"},
+    {"strict names the most serious harm",
+     T1_DOWN_20S STRICT,
+     NONE_OF_IT " | got: missed long-outage | failure: long-outage"},
+    {"an outage allows not-survived", T1_DOWN_20S STRICT EXPECTING("long-outage"), ALL_OF_IT},
+    {"not-survived allows long outages", T1_DOWN_20S STRICT EXPECTING("not-survived"), ALL_OF_IT},
+    {"also of writes",
+     T0_BLOCKED(FOR("20s")) STRICT EXPECTING("not-survived"),
+     "status: 0 | expected: client-outage not-survived"},
+    {"a lasting outage allows a long one",
+     T1_DOWN_20S STRICT EXPECTING("partitions-down"),
+     ALL_OF_IT},
+    {"also of writes",
+     T0_BLOCKED(FOR("20s")) STRICT EXPECTING("clients-unserved"),
+     "status: 0 | expected: client-outage not-survived"},
+    {"a long outage allows no lasting one",
+     T1_DOWN_FOR_EVER STRICT EXPECTING("long-outage"),
+     "status: 1 | failure: partitions-down"},
+    {"nor does the controller's lasting outage",
+     T1_DOWN_FOR_EVER STRICT EXPECTING("no-leader"),
+     "status: 1 | failure: partitions-down"},
+    {"an outage allows not-survived without occurring",
+     UNREPLICATED("40s") N2_CRASHES(FOR("10s")) STRICT EXPECTING("long-outage"),
+     "status: 0 | expected: not-survived"},
+    {"another harm allows nothing", T1_DOWN_20S STRICT EXPECTING("term-churn"), NONE_OF_IT},
+    {"client-outage does not allow a long outage of the leader",
+     T1_DOWN_20S STRICT EXPECTING("client-outage"),
+     "status: 1 | expected: not-survived"},
+    {"it allows frequent ones",
+     T1_DOWN_OFTEN STRICT EXPECTING("client-outage"),
+     "status: 0 | expected: client-outage*"},
+    {"an outage allows dropped records",
+     T1_DOWN_20S CLIENTS(PRODUCER(", 'give_up': '3s'")) STRICT EXPECTING("long-outage"),
+     "status: 0 | expected: *records-dropped*"},
+    {"and a backlog that began with it",
+     BACKLOG_AND("35s", LEADER_DOWN("t", "10s", "20s")),
+     "status: 0 | expected: *backlog"},
+    {"but no later one",
+     BACKLOG_AND("95s", LEADER_DOWN("t", "10s", "20s")),
+     "status: 1 | failure: backlog"},
+    {"nor an earlier one",
+     BACKLOG_AND("10s", LEADER_DOWN("t", "90s", "20s")),
+     "status: 1 | failure: backlog"},
+    {"nor one of another topic",
+     BACKLOG_AND("35s", LEADER_DOWN("u", "10s", "20s")),
+     "status: 1 | failure: backlog"},
+    {"nor one after an ordinary failover",
+     BACKLOG_AND("100s", LEADER_DOWN("t", "10s", "20s") LEADER_DOWN("t", "85s", "10s")),
+     "status: 1 | failure: backlog"},
+    {"a limit allows the outage that it measured",
+     T1_DOWN_20S STRICT EXPECT("'partition.unavailable_ms': '<= 25s'"),
+     ALL_OF_IT},
+    {"a missed limit does not",
+     T1_DOWN_20S STRICT EXPECT("'partition.unavailable_ms': '<= 19s'"),
+     NONE_OF_IT},
+    {"nor does a limit on another window",
+     T1_DOWN_20S STRICT ", 'windows': {'late': ['35s', '40s']}"
+     EXPECT("'partition.unavailable_ms@late': '<= 25s'"),
+     NONE_OF_IT},
+    {"nor one on the controller",
+     T1_DOWN_20S STRICT EXPECT("'leaderless_ms': '<= 25s'"),
+     NONE_OF_IT},
+    {"a limit on waits allows the leader's outage",
+     T1_DOWN_20S PRODUCES STRICT EXPECT("'client.wait_ms': '<= 25s'"),
+     ALL_OF_IT},
+    {"a limit on the number of failovers allows no long outage",
+     T1_DOWN_20S STRICT EXPECT("'partition.total_ms.count': '<= 1'"),
+     "status: 1 | failure: long-outage"},
+    {"a limit on each outage does not allow frequent ones",
+     T1_DOWN_OFTEN STRICT EXPECT("'partition.longest_outage_ms': '<= 6s'"),
+     "status: 1 | failure: client-outage"},
+    {"a limit on their total does",
+     T1_DOWN_OFTEN STRICT EXPECT("'client.unserved_ms': '<= 25s'"),
+     "status: 0 | expected: client-outage*"},
+    {"a check requires more than an ordinary failover",
+     T1_DOWN_20S STRICT EXPECT("'partition.longest_outage_ms': '>= 15s'"),
+     ALL_OF_IT},
+    {"or just less",
+     T1_DOWN_20S STRICT EXPECT("'partition.longest_outage_ms': '>= 14.9s'"),
+     "status: 1 | failure: long-outage"},
+    {"a check requires that no record is acknowledged",
+     KAFKA("30s") PRODUCES STRICT EXPECT("'produce.acked': '== 0'")
+     TIMELINE(AT("0s", "crash", ON_BROKERS)),
+     "status: 0 | expected: partitions-down*"},
+    {"or a failover that never ends",
+     T1_DOWN_FOR_EVER STRICT EXPECT("'partition.total_ms': '== null'"),
+     "status: 0 | expected: partitions-down*"},
+    {"a failover that never happened requires nothing",
+     T1_DOWN_FOR_EVER STRICT EXPECT("'partition[pause].total_ms': '== null'"),
+     NONE_OF_IT},
+    {"nor does a window before the harm",
+     T1_DOWN_FOR_EVER STRICT ", 'windows': {'early': ['2s', '4s']}"
+     EXPECT("'produce.acked@early': '== 0'"),
+     "status: 1 | failure: partitions-down"},
+    {"a window within it does",
+     T1_DOWN_FOR_EVER STRICT ", 'windows': {'late': ['20s', '40s']}"
+     EXPECT("'produce.acked@late': '== 0'"),
+     "status: 0 | expected: partitions-down*"},
+    {"a check on a harm's own metric requires it",
+     T1_DOWN_FOR_EVER STRICT EXPECT("'partition.leaderless': '== 1'"),
+     "status: 0 | expected: partitions-down*"},
+};
+
+DECISIONS(a_scenario_allows_the_harms_of_partitions_by_the_same_rules, allowed_of_partitions)
+
 #define FAILOVER RAFT("15s") LED(THEN("5s", "crash", ON("n1")))
 #define UNTIL_REPAIRED \
     RAFT("30s") AT_N3 LED(THEN("5s", "crash", ON_TWO FOR("10s") ", 'until_repaired': true"))
@@ -216,10 +339,10 @@ static const struct decision objectives[] = {
      "status: 0 | objectives: met no failover"},
     {"without faults a failover limit warns",
      RAFT("10s") OBJECTIVES("'failover_ms': '<= 5s'"),
-     "objectives: met no failover, but see cold_start_ms"},
+     "verdict: WARN | objectives: met no failover, but see cold_start_ms"},
     {"so does a cause that did not occur",
      FAILOVER OBJECTIVES("'failover[pause].total_ms': '<= 5s'"),
-     "objectives: met no failover, but see failover_ms"},
+     "verdict: WARN | objectives: met no failover, but see failover_ms"},
     {"a maximum of means",
      RAFT("10s") AT_N3 OBJECTIVES("'command.latency_ms.max': '<= 5s'"),
      "objectives: met *, but see request.latency_ms"},
@@ -276,6 +399,121 @@ static const struct decision objectives[] = {
 };
 
 DECISIONS(an_objective_is_judged_on_one_run_and_may_replace_a_threshold, objectives)
+
+#define T1_UNTIL_REPAIRED \
+    UNREPLICATED("40s") PRODUCES N2_CRASHES(FOR("20s") ", 'until_repaired': true")
+#define WARNS "verdict: WARN | harms: none | "
+
+static const struct decision objectives_of_partitions[] = {
+    {"an objective on failover replaces the threshold of long-outage, never not-survived",
+     T1_DOWN_20S OBJECTIVES("'failover_ms': '<= 25s'"),
+     "harms: not-survived | verdict: WARN | objectives: met 2* s"},
+    {"only within its limit",
+     T1_DOWN_20S OBJECTIVES("'failover_ms': '<= 19s'"),
+     "harms: long-outage not-survived | status: 1 | objectives: missed 2* s"},
+    {"also as a percentile, which one run cannot miss",
+     T1_DOWN_20S OBJECTIVES("'failover_ms.p99': '<= 19s'"),
+     "harms: long-outage not-survived | status: 0 | objectives: undecided 2* s (a sweep decides)"},
+    {"a lower bound replaces nothing",
+     T1_DOWN_20S OBJECTIVES("'failover_ms': '>= 19s'"),
+     "harms: long-outage not-survived"},
+    {"nor does a limit on the controller",
+     T1_DOWN_20S OBJECTIVES("'leaderless_ms': '<= 25s'"),
+     "harms: long-outage not-survived"},
+    {"nor one on a window",
+     T1_DOWN_20S ", 'windows': {'w': ['1s', '40s']}"
+     OBJECTIVES("'partition.unavailable_ms@w': '<= 25s'"),
+     "harms: long-outage not-survived"},
+    {"frequent outages count as one",
+     T1_DOWN_OFTEN OBJECTIVES("'partition.longest_outage_ms': '<= 6s'"),
+     "harms: client-outage*"},
+    {"an objective on failover leaves client-outage",
+     T0_BLOCKED(FOR("20s")) OBJECTIVES("'failover_ms': '<= 30s'"),
+     "harms: client-outage not-survived"},
+    {"one on waits replaces it",
+     T0_BLOCKED(FOR("20s")) PRODUCES OBJECTIVES("'client.wait_ms': '<= 30s'"),
+     "harms: not-survived"},
+    {"and long-outage",
+     T1_DOWN_20S PRODUCES OBJECTIVES("'client.wait_ms': '<= 25s'"),
+     "harms: not-survived"},
+    {"and backlog",
+     TWO_TOPICS("45s") TIMELINE(SLOW_FLUSHES("10s")) OBJECTIVES("'client.wait_ms': '<= 15s'"),
+     "harms: none | backlog/count: 1..60"},
+    {"no objective excuses an outage that never ends",
+     T1_DOWN_FOR_EVER OBJECTIVES("'partition.unavailable_ms': '<= 2h'"),
+     "harms: partitions-down long-outage not-survived | status: 6 | "
+     "objectives: undecided at least * (it had not ended)"},
+    {"such a failover misses any limit",
+     T1_DOWN_FOR_EVER OBJECTIVES("'failover_ms': '<= 60s', 'partition.total_ms': '<= 60s'"),
+     "status: 1 | objectives: missed never ended; missed never ended"},
+    {"also one on convergence",
+     T1_DOWN_FOR_EVER OBJECTIVES("'convergence_ms': '<= 60s'"),
+     "objectives: missed never ended"},
+    {"but none on the controller's",
+     T1_DOWN_FOR_EVER OBJECTIVES("'failover.total_ms': '<= 60s'"),
+     "verdict: WARN | objectives: met no controller failover, but see failover_ms"},
+    {"a first leader that never comes misses it too",
+     KAFKA("20s") TIMELINE(AT("0s", "crash", ON_BROKERS))
+     OBJECTIVES("'failover_ms': '<= 60s', 'partition.total_ms': '<= 60s'"),
+     "objectives: missed never ended; missed never ended"},
+    {"so does an outage until a repair",
+     T1_UNTIL_REPAIRED OBJECTIVES("'partition.unavailable_ms': '<= 60s', "
+     "'client.wait_ms': '<= 60s', 'produce.latency_ms': '<= 60s'"),
+     "status: 1 | objectives: missed until repaired; missed until repaired; missed until repaired"},
+    {"one run proves a miss of a maximum",
+     BROKER_DIES OBJECTIVES("'partition.total_ms.max': '<= 5s'"),
+     "status: 1"},
+    {"of a count", BROKER_DIES OBJECTIVES("'partition.total_ms.count': '<= 0'"), "status: 1"},
+    {"and of a mean of 0",
+     BROKER_DIES OBJECTIVES("'partition.leader_changes.mean': '<= 0'"),
+     "status: 1"},
+    {"but not of another mean",
+     BROKER_DIES OBJECTIVES("'failover_ms.mean': '<= 5s'"),
+     "verdict: WARN | objectives: undecided * (a sweep decides)"},
+    {"an endless wait keeps dropping records",
+     T0_BLOCKED("") PRODUCES OBJECTIVES("'produce.unknown': '<= 1000'"),
+     "status: 6 | objectives: undecided at least *"},
+    {"a partition's endless outage begins no terms",
+     T1_DOWN_FOR_EVER OBJECTIVES("'terms.begun': '<= 1000'"),
+     "status: 0 | objectives: met 1"},
+    {"convergence covers a partition's failover",
+     BROKER_DIES OBJECTIVES("'convergence_ms': '<= 5s'"),
+     "status: 1"},
+    {"without faults a failover limit warns",
+     KAFKA("20s") OBJECTIVES("'partition.total_ms': '<= 15s'"),
+     WARNS "objectives: met no failover, but see cold_start_ms"},
+    {"so does a cause that did not occur",
+     BROKER_DIES OBJECTIVES("'partition[pause].total_ms': '<= 5s'"),
+     WARNS "objectives: met no failover, but see failover_ms"},
+    {"but not the cause that did",
+     BROKER_DIES OBJECTIVES("'partition[crash].total_ms': '<= 15s'"),
+     "verdict: PASS"},
+    {"nor any cause, if no leader failed",
+     KAFKA("40s") TIMELINE(AT("10s", "crash", ON("n3")))
+     OBJECTIVES("'partition[pause].total_ms': '<= 5s'"),
+     "verdict: PASS | objectives: met no failover"},
+    {"a limit on the controller warns if partitions failed",
+     BROKER_DIES OBJECTIVES("'leader_changes': '<= 1'"),
+     WARNS "objectives: met 0, but see partition.leader_changes"},
+    {"but not if only the controller did",
+     KAFKA("30s") TIMELINE(AT("10s", "restart", ON("n4"))) OBJECTIVES("'leader_changes': '<= 1'"),
+     "verdict: PASS"},
+    {"a maximum of means",
+     KAFKA("10s") PRODUCES OBJECTIVES("'produce.latency_ms.max': '<= 5s'"),
+     WARNS "objectives: met *, but see request.latency_ms"},
+    {"a dropped record exceeds every limit",
+     BROKER_DIES CLIENTS(PRODUCER(", 'give_up': '3s'"))
+     OBJECTIVES("'request.latency_ms': '<= 1min'"),
+     "status: 1 | objectives: missed requests failed"},
+    {"an objective on waits needs a client, although writes were blocked",
+     T0_BLOCKED(FOR("20s")) OBJECTIVES("'client.wait_ms': '<= 30s'"),
+     "status: 6 | " UNMEASURED("the scenario has no client")},
+    {"a run that is stopped early",
+     BROKER_DIES ", 'max_events': 100" OBJECTIVES("'partition.leader_changes': '<= 5'"),
+     "objectives: undecided 0 (a run was stopped early)"},
+};
+
+DECISIONS(an_objective_on_partitions_is_judged_by_the_same_rules, objectives_of_partitions)
 
 #define LEAVES(duration) \
     CLUSTER(duration, 3, "'preset': 'raft-rs-0.7'") \
@@ -350,8 +588,8 @@ static const struct decision verdicts[] = {
      "status: 6 | why: $.timeline?0? (crash at *) matched no target; "
      "there was no leader, so try * | failure: $.timeline?0? | harms: none"},
     {"or beside a leader",
-     RAFT("10s") LED(THEN("5s", "crash", ON("candidate"))),
-     "status: 6 | why: * matched no target"},
+     RAFT("10s") LED(THEN("5s", "crash", ON("candidate")) THEN("6s", "pause", ON("n2"))),
+     "status: 6 | why: $.timeline?1? (crash at 5*s) matched no target"},
     {"or in the ISR",
      KAFKA("20s") TIMELINE(AT("10s", "crash", ON("non-isr-follower:t/0"))),
      "why: *; it needs a running follower outside the ISR"},
@@ -393,6 +631,61 @@ static const struct decision verdicts[] = {
 };
 
 DECISIONS(a_run_gets_the_most_serious_verdict_and_its_reason, verdicts)
+
+#define BROKER_CUT_OFF BROKER_DIES ", 'max_events': 100"
+#define CHRONIK(elector) \
+    CLUSTER("20s", 3, "'preset': 'chronik-2.10'") ", 'topics': [{'name': 't', 'partitions': 1}]" \
+    elector STRICT
+
+static const struct decision verdicts_of_partitions[] = {
+    {"a pass",
+     BROKER_DIES
+     EXPECT("'safety': 'holds', 'liveness': 'holds', 'partition.leader_changes': '== 1'"),
+     "verdict: PASS | got: met holds; met holds; met 1 | why: none"},
+    {"the first missed check identifies a failure",
+     BROKER_DIES EXPECT("'partition.leaderless': '== 0', 'partition.leader_changes': '== 0', "
+     "'partition.unclean': '== 1'"),
+     "status: 1 | failure: partition.leader_changes"},
+    {"a built-in elector that misses its deadline only warns",
+     KAFKA_WITH("120s", "'partitions': 1", "'rules': 'chronik-2.2.7', 'check': '0s'")
+     TIMELINE(AT("10s", "crash", ON("n1"))),
+     "verdict: WARN | liveness: holds | stuck: t/0 *"},
+    {"a Chronik preset without its elector warns, even if strict",
+     CHRONIK(""),
+     WARNS "status: 0"},
+    {"but not if the scenario chose another",
+     CHRONIK(", 'elector': {'rules': 'fixed'}"),
+     "verdict: PASS"},
+    {"an endless outage within its limit",
+     T1_DOWN_FOR_EVER EXPECT("'partition.unavailable_ms': '<= 2h'"),
+     "status: 6 | why: partition.unavailable_ms is at least * and has not ended, *"},
+    {"it meets a lower bound",
+     T1_DOWN_FOR_EVER EXPECT("'partition.unavailable_ms': '>= 1s'"),
+     "status: 0 | got: met at least *"},
+    {"and a limit on an earlier window",
+     T1_DOWN_FOR_EVER ", 'windows': {'w': ['6s', '9s']}"
+     EXPECT("'partition.unavailable_ms@w': '<= 1s'"),
+     "status: 0 | got: met 0 ms"},
+    {"and one on the controller",
+     T1_DOWN_FOR_EVER EXPECT("'leaderless_ms': '<= 5s'"),
+     "status: 0"},
+    {"its failover has no time",
+     T1_DOWN_FOR_EVER EXPECT("'partition.total_ms': '<= 60s'"),
+     "status: 1 | got: missed it did not end"},
+    {"the second target is missing for want of a leader",
+     UNREPLICATED("40s")
+     TIMELINE(AT("10s", "crash", ON("partition-leader:t/1"))
+     THEN("30s", "pause", ON("partition-leader:t/1"))),
+     "status: 6 | why: $.timeline?1? (pause at *) matched no target* | failure: $.timeline?1?"},
+    {"the limit of events leaves open what could still pass",
+     BROKER_CUT_OFF EXPECT("'partition.leader_changes': '>= 1'"),
+     "status: 6 | got: undecided the run was cut off | harms: none"},
+    {"a check on requests needs acknowledgements",
+     KAFKA("10s") CLIENTS(PRODUCER(", 'acks': '0'")) EXPECT("'request.latency_ms.max': '<= 1s'"),
+     "status: 1"},
+};
+
+DECISIONS(a_run_with_partitions_gets_its_verdict_by_the_same_rules, verdicts_of_partitions)
 
 #define NO_VOTES THEN("5s", "crash", ON("n1")) THEN("5s", "drop", "'kinds': ['prevote']")
 
@@ -453,6 +746,40 @@ static const struct decision ends[] = {
 
 DECISIONS(a_run_goes_on_until_it_has_settled, ends)
 
+static const struct decision ends_of_partitions[] = {
+    {"a calm run ends on time", KAFKA("20s") PRODUCES, "end: 20"},
+    {"so does one whose fault had an ordinary failover to show",
+     KAFKA("20s") TIMELINE(AT("4.9s", "crash", ON("n3"))),
+     "end: 20"},
+    {"a planned repair is awaited",
+     UNREPLICATED("20s") N2_CRASHES(FOR("30s")),
+     "end: 55..56 | partitions-down: none"},
+    {"one after more than ten minutes is permanent",
+     UNREPLICATED("20s") N2_CRASHES(FOR("611s")),
+     "end: 20..100 | harms: partitions-down *"},
+    {"beside a quorum an outage is awaited for four ordinary failovers",
+     T1_DOWN_FOR_EVER,
+     "end: 70..71"},
+    {"plus the producer's timeout", T1_DOWN_FOR_EVER PRODUCES, "end: 100..102"},
+    {"or for the limit of a check",
+     T1_DOWN_FOR_EVER EXPECT("'partition.unavailable_ms': '<= 100s'"),
+     "end: 110..112 | status: 1"},
+    {"or of an objective",
+     T1_DOWN_FOR_EVER OBJECTIVES("'failover_ms': '<= 100s'"),
+     "end: 110..112"},
+    {"a lower bound adds no time",
+     T1_DOWN_FOR_EVER EXPECT("'partition.unavailable_ms': '>= 100s'"),
+     "end: 70..71"},
+    {"blocked writes are awaited for a limit on waits",
+     T0_BLOCKED("") EXPECT("'partition.longest_outage_ms': '<= 100s'"),
+     "end: 110..112"},
+    {"but not for another limit",
+     T0_BLOCKED("") EXPECT("'leaderless_ms': '<= 100s'"),
+     "end: 70..71"},
+};
+
+DECISIONS(a_run_goes_on_until_its_partitions_have_settled, ends_of_partitions)
+
 /* This elector never looks for failed leaders. */
 #define IDLE_ELECTOR(topic) \
     KAFKA_WITH("120s", "'partitions': 1" topic, "'rules': 'chronik-2.2.7', 'check': '0s'")
@@ -466,7 +793,11 @@ static const struct decision stuck[] = {
      IDLE_ELECTOR("") TIMELINE(N1_FAILS("crash")),
      "stuck: t/0 should have had a leader by *, because n2 was in sync and healthy. However, "
      "the controller did not * n1, which was down"},
-    {"nor a leader that is cut off",
+    {"the stuck partition is named",
+     KAFKA_WITH("120s", "'partitions': 2", "'rules': 'chronik-2.2.7', 'check': '0s'")
+     TIMELINE(AT("10s", "crash", ON("n2"))),
+     "stuck: t/1 should have had a leader * n2, which was down"},
+    {"it does not replace a leader that is cut off either",
      IDLE_ELECTOR("") TIMELINE(N1_FAILS("isolate")),
      "stuck: * n1, which was cut off"},
     {"a dead replica cannot lead",
