@@ -184,9 +184,18 @@ static const struct row timers[] = {
            ", 'snapshot': {'every': 20, 'keep': " keep ", 'size': '5MB', 'interval': '1s'}")       \
     ", 'network': {'bandwidth': '8Mbit/s'}, 'clients': [{'propose': {'every': '100ms'}}]" THEN(    \
         FOR("1s", "crash", "n3", "12s"))
+#define TWO_LINKS(first, second)                                                                   \
+    LATENCY("'1ms', 'links': [{" LINK(                                                             \
+        ", " first) "}, {'from': 'n1', 'to': 'n3', 'both': true, " second "}]")
+#define DISK_PAUSE_AND_CUT                                                                         \
+    NODES(3)                                                                                       \
+    THEN(FOR("5s", "disk-stall", "n1", "5s") AND FOR("12s", "pause", "n2", "1s")                   \
+             AND DO("15s", "cut", LINK(", 'for': '5s'")))
 static const struct row removals[] = {
-    {"a stalled disk", NODES(3) THEN(FOR("5s", "disk-stall", "n1", "5s")), "healthy disks",
+    {"a stalled disk among other faults", DISK_PAUSE_AND_CUT, "healthy disks",
      "timeline[1].for=0s"},
+    {"a pause among them", DISK_PAUSE_AND_CUT, "enough CPU", "timeline[2].for=0s"},
+    {"a cut among them", DISK_PAUSE_AND_CUT, "Fix the network", "timeline[3].for=0s"},
     {"a full disk", NODES(3) THEN(FOR("5s", "disk-full", "n2", "5s")), "filling up",
      "timeline[1].for=0s"},
     {"a lying disk", NODES(3) THEN(FOR("5s", "disk-lie", "n2", "5s")), "durable",
@@ -227,9 +236,15 @@ static const struct row removals[] = {
      "cause: messages that take up to 250 ms"},
     {"far servers are no broken network", NODES(3) LATENCY("'250ms'"), "Fix the network", NONE},
     {"nearer servers", NODES(3) LATENCY("'249ms'"), "closer", NONE},
-    {"only the slow link changes",
-     NODES(3) LATENCY("'1ms', 'links': [{" LINK(", 'rtt': '600ms'") "}]"), "closer",
-     "network.links[0].rtt=20ms"},
+    {"only the slow link changes", NODES(3) TWO_LINKS("'rtt': '4ms'", "'rtt': '600ms'"), "closer",
+     "network.links[1].rtt=20ms", "cause: messages that take up to 300 ms"},
+    {"also if it comes first", NODES(3) TWO_LINKS("'rtt': '600ms'", "'rtt': '4ms'"), "closer",
+     "network.links[0].rtt=20ms", "cause: messages that take up to 300 ms"},
+    {"only the lossy link changes", NODES(3) TWO_LINKS("'rtt': '4ms'", "'loss': 0.05"),
+     "Fix the network", "network.links[1].loss=0", "cause: 5 % packet loss"},
+    {"the worse loss is the cause", NODES(3) TWO_LINKS("'loss': 0.05", "'loss': 0.02"),
+     "Fix the network", "network.links[0].loss=0 network.links[1].loss=0",
+     "cause: 5 % packet loss"},
     {"latency spikes", NODES(3) LATENCY("{'lognormal': ['2ms', 2]}"), "Fix the network",
      "network.latency=2ms"},
     {"spikes are no distance", NODES(3) LATENCY("{'lognormal': ['2ms', 2]}"), "closer", NONE},
@@ -390,6 +405,10 @@ static const struct row procedures[] = {
      "timeline[3]=" AT("6s", "remove-node", "n2")},
     {"no time to remove it", NODES(3) THEN(AT("5s", "crash", "n2") AND AT("6.9s", "crash", "n3")),
      "permanently down", NONE},
+    {"the voter that stays down is removed",
+     NODES(5) THEN(FOR("2s", "crash", "n2", "1s") AND AT("5s", "crash", "n4")
+                       AND AT("7s", "crash", "n3")),
+     "permanently down", "timeline[4]=" AT("6s", "remove-node", "n4")},
     {"the voter came back",
      NODES(3) THEN(FOR("5s", "crash", "n2", "1s") AND AT("20s", "crash", "n3")), "permanently down",
      NONE},
@@ -429,6 +448,10 @@ static const struct row procedures[] = {
     {"a second failure follows",
      NODES(3) THEN(AT("5s", "crash", "n2") AND AT("20s", "crash", "n3")), "Restart",
      "timeline[1].for=4s", "Restart n2 after 4 s of downtime"},
+    {"the server that stays down is restarted",
+     NODES(3) THEN(FOR("2s", "crash", "n3", "1s") AND AT("5s", "crash", "n2")
+                       AND AT("20s", "crash", "n3")),
+     "Restart", "timeline[2].for=4s", "Restart n2 after"},
     {"the first server is back in time",
      NODES(3) THEN(FOR("5s", "crash", "n2", "3s") AND AT("20s", "crash", "n3")), "Restart", NONE},
     {"no other server fails meanwhile",
@@ -446,6 +469,9 @@ static const struct row procedures[] = {
     {"no failure follows", NODES(3) THEN(AT("5s", "destroy", "n2")), "Replace", NONE},
     {"a node hangs for four timeouts", NODES(3) THEN(FOR("5s", "disk-stall", "n1", "8s")),
      "Stop the faulty", "timeline[2]=" AT("9s", "crash", "n1")},
+    {"the node that hangs is stopped, not the one that recovers",
+     NODES(3) THEN(FOR("2s", "disk-stall", "n2", "1s") AND FOR("5s", "disk-stall", "n3", "8s")),
+     "Stop the faulty", "timeline[3]=" AT("9s", "crash", "n3"), "the faulty node, n3,"},
     {"it recovers sooner", NODES(3) THEN(FOR("5s", "disk-stall", "n1", "7.9s")), "Stop the faulty",
      NONE},
     {"it is already down", NODES(3) THEN(AT("5s", "crash", "n1")), "Stop the faulty", NONE},
@@ -516,6 +542,10 @@ static const struct row topics[] = {
      "elector.replica_lag=90s | elector.replica_lag=10s"},
     {"acks=1", USUAL PRODUCER(", 'acks': 1"), "producers wait", "clients[0].produce.acks=all",
      "(acks = all"},
+    {"only the producer with acks=1 changes",
+     USUAL ", 'clients': [{'produce': {'topic': 't', 'every': '1s', 'acks': 'all'}}, {'produce': "
+           "{'topic': 't', 'every': '1s', 'acks': 1}}]",
+     "producers wait", "clients[1].produce.acks=all"},
     {"acks=all", USUAL PRODUCER(", 'acks': 'all'"), "producers wait", NONE},
     {"a full buffer",
      USUAL PRODUCER(", 'size': '100kB', 'buffer': '200kB'") TIMELINE(CRASH("'n1', 'n2', 'n3'")),

@@ -12,6 +12,7 @@
 #define LOSS HARM_BIT(data_lost)
 #define UNSAFE HARM_BIT(safety)
 #define UNSERVED HARM_BIT(clients_unserved)
+#define WAITED HARM_BIT(client_outage)
 
 /* clang-format off */
 #define OUTAGE {HARM_long_outage, GAUGE_LEADERLESS}
@@ -35,7 +36,7 @@ static const struct row {
         struct score without, with;
     } runs[3];
     uint32_t traits;
-    bool only_mitigates, forces_leader;
+    bool only_mitigates, forces_leader, lengthens_timeout;
 } rows[] = {
     {"a third remains", OUTAGE, "gone", {{8, RUN(100), RUN(33)}}},
     {"more than a third remains", OUTAGE, "lower", {{8, RUN(100), RUN(34)}}},
@@ -97,6 +98,14 @@ static const struct row {
      "same",
      {{19, RUN(1, .harms = UNSAFE), RUN(0)},
       {1, RUN(1, .harms = UNSAFE), RUN(1, .harms = UNSAFE)}}},
+    {"the same records are lost without a violation",
+     COUNT_OF(safety),
+     "same",
+     {{8, RUN(1, .harms = UNSAFE, .lost = 100), RUN(0, .lost = 71)}}},
+    {"far fewer are lost",
+     COUNT_OF(safety),
+     "gone",
+     {{8, RUN(1, .harms = UNSAFE, .lost = 100), RUN(0, .lost = 70)}}},
     {"a leader at the end may be luck",
      COUNT_OF(no_leader),
      "same",
@@ -123,6 +132,14 @@ static const struct row {
      {{4, RUN(1), RUN(0, .ordinary = true)}, {4, RUN(1), RUN(0)}}},
     {"all clients are served again", COUNT_OF(clients_unserved), "gone", {{8, RUN(2), RUN(0)}}},
     {"some wait as long as before", COUNT_OF(clients_unserved), "same", {{8, RUN(2), RUN(1)}}},
+    {"all partitions have a leader again",
+     COUNT_OF(partitions_down),
+     "gone",
+     {{8, RUN(2), RUN(0)}}},
+    {"some are down for as long as before",
+     COUNT_OF(partitions_down),
+     "same",
+     {{8, RUN(2), RUN(1)}}},
     {"timers only move a lasting outage",
      COUNT_OF(no_leader),
      "same, leaves term-churn",
@@ -165,7 +182,13 @@ static const struct row {
      "same",
      {{8, RUN(100, .wait_ns = 100, .unwritable_ns = 100),
        RUN(0, .wait_ns = 100, .unwritable_ns = 86)}}},
-    {"a fault is then still a cause",
+    {"or a longer timeout only keeps an unreachable leader",
+     PARTITION_OUTAGE,
+     "same",
+     {{8, RUN(100, .wait_ns = 100, .unwritable_ns = 100),
+       RUN(0, .wait_ns = 100, .unwritable_ns = 85)}},
+     .lengthens_timeout = true},
+    {"a fault is a cause even if writes are refused for as long",
      PARTITION_OUTAGE,
      "gone",
      {{8, RUN(100, .wait_ns = 100, .unwritable_ns = 100),
@@ -198,6 +221,10 @@ static const struct row {
      {{8, RUN(9), RUN(0, .leaderless_ns = 2000, .wait_ns = 2000)}},
      MOVES_LEADER},
     {"but no more", OUTAGE, "same", {{8, RUN(9), RUN(0, .leaderless_ns = 2001)}}, MOVES_LEADER},
+    {"a partition's gain may not cost the controller's time",
+     PARTITION_OUTAGE,
+     "same",
+     {{8, RUN(9, .wait_ns = 9, .leaderless_ns = 400), RUN(0, .leaderless_ns = 601)}}},
     {"saving data may cost any time",
      COUNT_OF(data_lost),
      "gone",
@@ -229,6 +256,14 @@ static const struct row {
      COUNT_OF(data_lost),
      "gone, leaves client-outage, adds client-outage",
      {{8, RUN(1, .harms = LOSS), RUN(0, .harms = HARM_BIT(client_outage))}}},
+    {"a wait that a long outage hid is not new",
+     OUTAGE,
+     "gone, leaves client-outage",
+     {{8, RUN(9, .harms = LONG, .wait_ns = 400), RUN(0, .harms = WAITED, .wait_ns = 400)}}},
+    {"a longer wait is",
+     OUTAGE,
+     "gone, leaves client-outage, adds client-outage",
+     {{8, RUN(9, .harms = LONG, .wait_ns = 400), RUN(0, .harms = WAITED, .wait_ns = 401)}}},
     {"the harm moves to most sound runs",
      OUTAGE,
      "gone, adds long-outage",
@@ -292,6 +327,11 @@ static const struct row {
      "same",
      {{4, RUN(9), RUN(0)}, {5, RUN(9, .seen.on_leader = 1), RUN(0)}}},
     {"on purpose", OUTAGE, "gone", {{8, RUN(9, .seen.on_leader = 1), RUN(0)}}, MOVES_LEADER},
+    {"because it is removed",
+     OUTAGE,
+     "gone",
+     {{8, RUN(9, .seen.on_leader = 1), RUN(0)}},
+     REMOVES_FAULTS},
     {"a later fault misses by chance",
      OUTAGE,
      "gone",
@@ -373,11 +413,13 @@ static struct fix_result judge_row(const struct row *row)
             without[count] = row->runs[i].without;
             with[count++] = row->runs[i].with;
         }
-    return judge_fix(&(struct trials){.goal = row->goal, .first_leader = row->forces_leader},
-                     &(struct trial_variant){.scores = without, .tried = count},
-                     &(struct fix){.variant = {.scores = with, .tried = count},
-                                   .traits = row->traits,
-                                   .only_mitigates = row->only_mitigates});
+    return judge_fix(
+        &(struct trials){.goal = row->goal, .first_leader = row->forces_leader},
+        &(struct trial_variant){.scores = without, .tried = count},
+        &(struct fix){.variant = {.scores = with, .tried = count},
+                      .effort = row->lengthens_timeout ? EFFORT_LONGER : EFFORT_SETTING,
+                      .traits = row->traits,
+                      .only_mitigates = row->only_mitigates});
 }
 
 TEST_EACH(a_fix_is_rated_by_what_it_leaves_and_adds_in_comparable_runs, 0, countof(rows))
@@ -421,6 +463,15 @@ TEST(a_routine_gains_a_harm_that_most_runs_have_with_the_fix_and_none_without)
     ck_assert_uint_eq(compare_routine_runs(calm, once, 3).harms, 0);
     ck_assert_uint_eq(compare_routine_runs(once, twice, 3).harms, 0);
     ck_assert_uint_eq(compare_routine_runs(calm, calm, 3).wait_before_ns, 2);
+}
+END_TEST
+
+TEST_EACH(a_new_harm_in_either_routine_counts_against_a_fix, 0, ROUTINE_COUNT)
+{
+    struct fix fix = {0};
+    ck_assert(!adds_harm_to_routine(&fix));
+    fix.routines[_i].harms = LONG;
+    ck_assert(adds_harm_to_routine(&fix));
 }
 END_TEST
 

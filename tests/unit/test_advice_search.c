@@ -2,6 +2,9 @@
 #include "tests/unit/advised.h"
 #include "tests/unit/unit.h"
 
+/* A row leaves out the members that it does not need. */
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
+
 struct row {
     const char *claim, *scenario, *says;
 };
@@ -133,6 +136,103 @@ static const struct row searches[] = {
      "'do': 'crash', 'node': 'n1'} (now)"},
 };
 
+/* clang-format off */
+
+#define VOTERS(count, preset) "'cluster': {'nodes': " #count ", 'raft': {'preset': '" preset "'}}"
+#define WRITER(timeout) ", 'clients': [{'propose': {'every': '500ms'}, 'timeout': '" timeout "'}]"
+#define LOCAL_READS(count) \
+    "'cluster': {'nodes': " #count ", 'raft': {'preset': 'etcd-3.5', 'read': 'local'}}, " \
+    "'clients': [{'propose': {'every': '500ms'}}, {'read': {'every': '500ms', 'ask': 'any'}}]"
+#define CUT_FOLLOWER \
+    SECONDS(10) KAFKA(6, REPLICAS(3, 2)) PRODUCER("") \
+    TIMELINE(DO("4s", "cut", "'from': 'n1', 'to': 'n3', 'both': true"))
+/* The fault fires on the explained seed, but not on the next one. */
+#define ON_ONE_SEED(fault) \
+    SECONDS(10) VOTERS(3, "etcd-3.4") \
+    ", 'chaos': [{'every': {'uniform': ['1s', '12s']}, 'from': '3s', " fault "}]"
+#define INVENTED ", 'invented_delays': true"
+#define SHORTER "cluster.raft.election_ticks=5"
+#define NO_SHORTER "!" SHORTER "; ... !" SHORTER " "
+
+/* In each row, one rule alone rejects a fix. A fix that is absent was not even tried. */
+static const struct rejection {
+    struct row row;
+    uint32_t seeds; /* as for --runs; default: 3 */
+} rejections[] = {
+    {{"measured delays allow a shorter timeout", FAILOVER, "+" SHORTER ";"}},
+    {{"invented ones do not", FAILOVER INVENTED, "ordinary ... " NO_SHORTER}},
+    {{"measured delays allow a shorter replica lag", CUT_FOLLOWER, "elector.replica_lag=10s"}},
+    {{"invented ones do not", CUT_FOLLOWER INVENTED, "!elector.replica_lag=10s"}},
+    {{"the old timeout already deposed a leader", CHURN, NO_SHORTER}},
+    {{"an ordinary failover is no reason to give up a server",
+      SECONDS(10) ETCD THEN(AT("2s", "isolate", "n1")),
+      "ordinary ... !'do': 'crash'"}},
+    {{"the fix only changes a crash that held up a reassignment",
+      SECONDS(40) KAFKA(5, REPLICAS(1, 1)) PRODUCER("")
+      TIMELINE(FOR("2s", "crash", "n2", "35s")
+      AND DO("4s", "reassign", "'topic': 't', 'partition': 0, 'to': ['n2']")
+      AND FOR("10s", "crash", "n1", "20s")),
+      "cause: the crash of n1 ... !the crash of n2 ... !timeline[0].for"}},
+    {{"the fix leaves one voter",
+      SECONDS(10) VOTERS(2, "etcd-3.5") THEN(AT("5s", "stop", "n2")),
+      "+cluster.nodes=3 ... 'remove-node' ... (one voter) ... !+timeline"}},
+    {{"the fix makes a fault miss its target",
+      SECONDS(8) OPTIONS("'check_quorum': true") WRITER("5s")
+      TIMELINE(DO("2s", "cut", "'from': 'leader', 'for': '1s'") AND FOR("3s", "stop", "n2", "3s")),
+      "-cluster.raft.election_timeout=['2s', '4s'] (other faults)"}},
+    {{"the fix gives up a server, and the harm remains",
+      SECONDS(10) NODES(3) THEN(AT("2s", "isolate", "n2")),
+      "-timeline[2]={'at': '6s', 'do': 'crash', 'node': 'n2'}"},
+     10},
+    {{"the fix helps on other seeds, but makes the explained run worse",
+      SECONDS(10) VOTERS(4, "etcd-3.4") TIMELINE(DO("5s", "loss", "'probability': 0.5")),
+      "-cluster.raft.tick=50ms cluster.raft.election_ticks=20 (explained run is worse)"}},
+    {{"or gives it a more serious harm",
+      SECONDS(10) "'cluster': {'nodes': 4, 'raft': {'election_timeout': ['1s', '1100ms'], "
+      "'heartbeat': '100ms'}}" WRITER("1s")
+      THEN(DO("2s", "loss", "'probability': 0.7, 'for': '3s'")),
+      "-cluster.raft.heartbeat=50ms (explained run has a new harm)"}},
+    {{"too few runs break the rule to show that a fix prevents it",
+      SECONDS(8) LOCAL_READS(3) TIMELINE(FOR("4s", "crash", "leader", "8s")),
+      "shifts the faults ... -cluster.raft.read=index"}},
+    {{"the gain could be chance",
+      SECONDS(10) NODES(3) THEN(FOR("2s", "pause", "leader", "600ms")
+      AND DO("2s", "delay", "'from': 'n1', 'add': {'uniform': ['0s', '900ms']}")),
+      "-timeline[2].for=0s (chance)"},
+     10},
+    {{"a problem of one seed must end completely",
+      ON_ONE_SEED("'do': 'isolate', 'node': 'follower', 'for': '20s'"),
+      "+cluster.raft.pre_vote=true ... -chaos[0].for=0s;"},
+     1},
+    /* Invented delays save the costly check of shorter timeouts. */
+    {{"and not by a timer, which may be luck",
+      ON_ONE_SEED("'do': 'delay', 'add': '2s'") INVENTED,
+      "-cluster.raft.election_ticks=30;"},
+     1},
+    {{"the fix adds a harm",
+      SECONDS(8) VOTERS(2, "etcd-3.5")
+      THEN(FOR("4s", "apply-stall", "n1", "3s")
+      AND DO("6s", "disk-slow", "'node': 'n1', 'fsync': '2s'")),
+      "-timeline[3]={'at': '3s', 'do': 'transfer', 'to': ['n2']} (adds"}},
+    {{"the fix harms a rolling restart",
+      SECONDS(20) KAFKA(5, REPLICAS(2, 2)) PRODUCER(", 'acks': 1")
+      TIMELINE(FOR("5s", "isolate", "partition-leader:t/0", "12s")),
+      "-clients[0].produce.acks=all (harms a routine)"}},
+    {{"the fix is worse on ordinary seeds",
+      SECONDS(12) LOCAL_READS(2) THEN(DO("4s", "cut", "'from': 'n1', 'for': '1s'")
+      AND FOR("6s", "crash", "n2", "3s") AND FOR("9s", "crash", "leader", "3s")),
+      "-cluster.nodes=3 (worse)"}},
+    {{"a fix of the same kind is advised",
+      SECONDS(25) KAFKA(6, REPLICAS(1, 1)) PRODUCER("")
+      TIMELINE(FOR("3s", "stop", "partition-leader:t/0", "18s")),
+      "+topics[0].replication_factor=3; ... -topics[0].replication_factor=2;"}},
+    {{"another fix already lengthens the timeout",
+      SECONDS(10) PRESET("etcd-3.5", ", 'election_ticks': 5") ", 'disk': {'fsync': '1200ms'}",
+      "+cluster.raft.election_ticks= ... -cluster.raft.election_ticks=null"}},
+};
+
+/* clang-format on */
+
 #define QUORUM "HOW TO GET A QUORUM AGAIN"
 #define LEADERS "HOW TO GET LEADERS AGAIN"
 #define ON_N1_AND_N2 KAFKA(5, REPLICAS(2, 1)) PRODUCER("")
@@ -187,6 +287,22 @@ static const struct row recoveries[] = {
      ON_N1_AND_N2 TIMELINE(AT("5s", "crash", "partition-leader:t/0")), "![ ... !" LEADERS},
 };
 
+/* Says what the reruns hold against a fix, apart from the trade-offs that the fix stores. */
+static const char *flaws_of(const struct advice *advice, const struct fix *fix)
+{
+    const struct fix_result *result = &fix->judgement;
+    const struct score *before = advice->before.scores, *after = fix->variant.scores;
+    if (fix->helps || result->level == LEVEL_SAME)
+        return "";
+    return JOIN(" ", IF(result->single_voter, "(one voter)"),
+                IF(result->other_faults, "(other faults)"),
+                IF(result->added != HARM_COUNT, "(adds %s)", harm_at(result->added)->name),
+                IF(adds_harm_to_routine(fix), "(harms a routine)"),
+                IF(evidence_of(result) == EVIDENCE_CHANCE, "(chance)"),
+                IF(after->amount > before->amount, "(explained run is worse)"),
+                IF(after->harms & ~before->harms, "(explained run has a new harm)"));
+}
+
 static const char *outcome_of(const struct advice *advice)
 {
     struct strs parts = STRS(IF(advice->is_ordinary_failover, "ordinary"),
@@ -212,7 +328,7 @@ static const char *outcome_of(const struct advice *advice)
                       IF(fix->loss, "(worse)"), IF(fix->fatal_zone, "(fatal: %s)", fix->fatal_zone),
                       IF(fix->misses, "(misses %s)", fix->misses),
                       IF(fix->still_misses.count, "(still misses)"),
-                      IF(fix->breaks.count, "(breaks a check)")));
+                      IF(fix->breaks.count, "(breaks a check)"), flaws_of(advice, fix)));
         ck_assert_msg(fix->second != fix->kind || fix->second_undone != fix->undone,
                       "a fix is paired with itself: %s", advised_changes(fix));
         longer += fix->helps && fix->lengthens;
@@ -221,14 +337,28 @@ static const char *outcome_of(const struct advice *advice)
     return str("%s;", strs_join(parts, "; "));
 }
 
-TEST_EACH(the_search_names_the_necessary_faults_and_confirms_the_cure, 0, countof(searches))
+/* `seeds` is 0 for the default of advised_run. */
+static void check_search(const struct row *row, uint32_t seeds)
 {
-    struct advised *it = advised_run(searches[_i].scenario);
+    struct advised *it = advised_run(row->scenario);
     struct advice advice;
+    if (seeds)
+        it->options.seeds = seeds;
     advice_find(&it->explain, &advice);
-    assert_says(searches[_i].claim, outcome_of(&advice), searches[_i].says);
+    assert_says(row->claim, outcome_of(&advice), row->says);
     advice_close(&advice);
     advised_free(it);
+}
+
+TEST_EACH(the_search_names_the_necessary_faults_and_confirms_the_cure, 0, countof(searches))
+{
+    check_search(&searches[_i], 0);
+}
+END_TEST
+
+TEST_EACH(one_reason_is_enough_to_reject_a_fix, 0, countof(rejections))
+{
+    check_search(&rejections[_i].row, rejections[_i].seeds);
 }
 END_TEST
 
