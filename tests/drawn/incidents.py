@@ -161,7 +161,8 @@ def raft_incidents(chance: random.Random, scenario: Json) -> dict[str, list[Json
         "loss": {"do": "loss", **lossy, "probability": chance.choice([0.1, 0.25, 0.4])},
         "delay": {"do": "delay", "from": "zone:a", "both": True, "add": delay},
         "cut": {"do": "cut", **links},
-        "flap": {"do": "flap", "node": node, "down": ms(chance.choice([2000, 4000, 8000])), "up": ms(chance.choice([1000, 3000]))},
+        "flap": {"do": "flap", "node": node, "down": ms(chance.choice([2000, 4000, 8000])),
+                 "up": ms(chance.choice([1000, 3000]))},
         "rolling": {"do": chance.choice(["stop", "stop", "crash"]), "node": "each:node",
                     "every": ms(pace * chance.choice([6, 10, 15])), "for": ms(pace * chance.choice([2, 5, 8]))}}
     voters = node_names(scenario)[:scenario["cluster"].get("voters")]
@@ -169,7 +170,8 @@ def raft_incidents(chance: random.Random, scenario: Json) -> dict[str, list[Json
     add, remove = {"do": "add-node", "node": spare}, {"do": "remove-node", "node": old}
     first, second = chance.sample([add, remove], 2)
     return {kind: [length | fault] for kind, fault in faults.items()} | {
-        "replace-dead": [{"do": "crash", "node": old, "power": True}, first | {"at": ms(6 * pace)}, second | {"at": ms(12 * pace)}],
+        "replace-dead": [{"do": "crash", "node": old, "power": True},
+                         first | {"at": ms(6 * pace)}, second | {"at": ms(12 * pace)}],
         "resize": chance.choice([[add], [remove], [first, second | {"at": ms(5 * pace)}]])}
 
 

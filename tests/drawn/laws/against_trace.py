@@ -4,25 +4,33 @@ from collections.abc import Iterator
 
 from incidents import parse_ms, workload
 from laws.case import Case, require
-from laws.reading import ROUNDING_MS, figure, interval_ms, leader_outages, partition_outages
+from laws.reading import ORDINARY_REQUEST_MS, ROUNDING_MS, Outage, figure, leader_outages, partition_outages
 from laws.runner import law
-from laws.writes import leader_before, longest_gap_ms, success_times, writable_until_ms
+from laws.writes import actions_during, had_followers_in_sync, leader_before, longest_gap_ms, success_times, writable_until_ms
 
 STALL_MARGIN_MS = 1000  # By the manual, a leader that cannot commit for less than this need not count as stalled.
 
 
+def must_stop_writes(case: Case, outage: Outage) -> bool:
+    if not outage.name:
+        return not actions_during(case, outage, {"disk-slow", "disk-stall"})
+    return workload(case.incident)["acks"] == "all" and had_followers_in_sync(case, outage.name, outage.start_ms) and \
+        writable_until_ms(case, outage) == outage.start_ms
+
+
 @law()
 def outage_stops_writes(case: Case) -> Iterator[str]:
-    """No write that is made during an outage succeeds within it. For partitions, this needs acks=all, and does not hold
-    for a leader that has lost only the controllers. A Raft leader whose disk hangs may commit, but cannot reply."""
-    acks_all = case.has_topics and workload(case.incident)["acks"] == "all"
-    outages = [outage for outage in leader_outages(case.result()) if (acks_all if outage.name else outage.cause != "disk")]
+    """No write that is made during an outage succeeds within it. These leaders are exceptions:
+
+    - A Raft leader that waits for its disk may commit through its followers, although it cannot reply.
+    - A lost or deposed partition leader acknowledges by itself with acks=1, or if it is alone in its ISR.
+    - A partition's leader that is replaced although it works, as in `downtime_adds_up`, writes until it learns of that."""
+    outages = [outage for outage in leader_outages(case.result()) if must_stop_writes(case, outage)]
     require(outages)
     for outage in outages:
-        start = writable_until_ms(case, outage)
-        gap = longest_gap_ms(success_times(case, outage.name, start), start, outage.end_ms)
-        if outage.end_ms - start > gap + STALL_MARGIN_MS:
-            yield f"writes pause for at most {gap:.0f} ms in {outage}"
+        end = outage.end_ms - ORDINARY_REQUEST_MS  # The outage lasts until the leader has also stored and applied the write.
+        if early := [time for time in success_times(case, outage.name, outage.start_ms) if time < end]:
+            yield f"{len(early)} writes succeed from {early[0]:.0f} ms on, within {outage}"
 
 
 @law()
@@ -32,7 +40,8 @@ def commit_gap_is_failover(case: Case) -> Iterator[str]:
     commits = success_times(case, None)
     require(commits)
     gap, failover = longest_gap_ms(commits, commits[0], parse_ms(case.incident["duration"])), figure(case.result(), "failover_ms")
-    if gap > failover + interval_ms(case.incident) + STALL_MARGIN_MS:
+    interval = parse_ms(workload(case.incident)["every"])
+    if gap > failover + 2 * interval + STALL_MARGIN_MS:  # The client is idle on both sides.
         yield f"nothing is committed for {gap:.0f} ms, but failover_ms is {failover:.0f}"
 
 
@@ -102,8 +111,9 @@ def producer_wait_is_slowest_record(case: Case) -> Iterator[str]:
     produced = {record["produced"]: record["at_ms"] for record in case.records("produced")}
     latencies = [record["at_ms"] - produced[record["produced"]] for record in case.records("acked")]
     require(latencies and not figure(case.result(), "produce.unknown"))
-    if abs(max(latencies) - figure(case.result(), "client.wait_ms")) > ROUNDING_MS:
-        yield f"the slowest record took {max(latencies):.0f} ms, but client.wait_ms is {figure(case.result(), 'client.wait_ms'):.0f}"
+    wait = figure(case.result(), "client.wait_ms")
+    if abs(max(latencies) - wait) > ROUNDING_MS:
+        yield f"the slowest record took {max(latencies):.0f} ms, but client.wait_ms is {wait:.0f}"
 
 
 @law()

@@ -5,7 +5,7 @@ To save time, the sweeps stop after three seeds if those agree, which overlooks 
 from collections import Counter
 from collections.abc import Iterator
 
-from incidents import OFFSETS, Json, actions_of, is_rolling, ms, parse_ms, workload
+from incidents import OFFSETS, Json, actions_of, broker_names, controller_names, is_rolling, ms, parse_ms, workload
 from laws.case import Case, require
 from laws.reading import ELECTION_FIGURES, cell, figure, harms
 from laws.runner import law
@@ -60,6 +60,11 @@ def changes(case: Case, changed: Json, names: list[str]) -> Iterator[str]:
     return differences(case, {"incident": case.incident, "changed": changed}, names)
 
 
+def logs_decide_elections(case: Case) -> bool:
+    """Returns whether a candidate loses because its log is behind. With fewer writes, it might have won."""
+    return any(cell(row, "terms.failed.log") for row in case.sweep("incident", case.incident, range(1, 1 + FIRST_RUNS)))
+
+
 def with_workload(case: Case, **keys: str) -> Json:
     scenario = case.copy()
     workload(scenario).update(keys)
@@ -86,16 +91,17 @@ def repeated_fault_is_alike(case: Case) -> Iterator[str]:
     duration = parse_ms(case.incident["duration"])
     again = fault | {"id": "again", "at": ms(parse_ms(fault["at"]) + duration + 30000)}
     twice = case.incident | {"timeline": [fault, again], "duration": ms(2 * duration + 30000)}
-    outages = Counter((row["subject"], row["name"]) for row in case.result()["outages"] if row["start_ms"] >= parse_ms(fault["at"]))
+    outages = Counter((row["subject"], row["name"]) for row in case.result()["outages"]
+                      if row["start_ms"] >= parse_ms(fault["at"]))
     may_add_up = max([*outages.values(), figure(case.result(), "elections.unnecessary")]) >= 2
     yield from changes(case, twice, ["failover_ms", "client.wait_ms"] + [ANY_HARM] * (not may_add_up))
 
 
 @law()
 def slower_client_keeps_elections(case: Case) -> Iterator[str]:
-    """A client that sends only once per second sees the same elections. Slow disks are left out: their queues depend
-    on the load."""
-    require("disk-slow" not in actions_of(case.incident))
+    """A client that sends only once per second sees the same elections, unless a candidate's log decides them. Slow
+    disks are left out: their queues depend on the load."""
+    require("disk-slow" not in actions_of(case.incident) and not logs_decide_elections(case))
     yield from changes(case, with_workload(case, every="1000ms"), ELECTION_FIGURES)
 
 
@@ -121,8 +127,12 @@ def second_client_keeps_elections(case: Case) -> Iterator[str]:
 
 
 def may_lose_only_followers(scenario: Json) -> bool:
-    """Returns whether a fault can separate brokers from each other while they still reach the controllers."""
-    return any(fault["do"] == "cut" and isinstance(fault["to"], str) and fault["to"] != "others" for fault in scenario["timeline"])
+    """Returns whether a fault can separate a broker from its followers while it still reaches the controllers."""
+    controllers = set(controller_names(scenario))
+    quorum_zones = [f"zone:{name}" for name, nodes in scenario["cluster"]["zones"].items()
+                    if 2 * len(controllers.intersection(nodes)) > len(controllers)]
+    return any((fault["do"] == "cut" and fault["to"] in broker_names(scenario))
+               or (fault["do"] == "isolate" and fault["node"] in quorum_zones) for fault in scenario["timeline"])
 
 
 def figures_without_acks(scenario: Json) -> list[str]:
@@ -141,9 +151,12 @@ def acks_keep_elections(case: Case) -> Iterator[str]:
 
 @law()
 def no_client_keeps_elections(case: Case) -> Iterator[str]:
-    """Without clients, the elections are the same. Faults whose effect depends on the load are left out."""
+    """Without clients, the elections are the same, unless a candidate's log decides them. Faults whose effect depends
+    on the load are left out."""
     require(not actions_of(case.incident) & {"disk-stall", "disk-slow", "disk-full", "flap", "loss"})
-    names = figures_without_acks(case.incident) if case.has_topics else ELECTION_FIGURES
+    require(not logs_decide_elections(case))
+    # A topic without a producer is judged as if one used acks=all.
+    names = figures_without_acks(case.incident) if workload(case.incident).get("acks") == "1" else ELECTION_FIGURES
     yield from changes(case, case.incident | {"clients": []}, names)
 
 

@@ -63,7 +63,8 @@ def exceeded_percentile_removes_no_harm(case: Case) -> Iterator[str]:
     require(harms(before).intersection(HARMS) and measured)
     case.counts.update(harms(before).intersection(HARMS))
     metric = case.chance.choice(measured)
-    limit = {f"{metric}.p{case.chance.choice([50, 90, 99])}": f"<= {ms(before['metrics'][metric] * case.chance.uniform(0.1, 0.9))}"}
+    percentile, share = case.chance.choice([50, 90, 99]), case.chance.uniform(0.1, 0.9)
+    limit = {f"{metric}.p{percentile}": f"<= {ms(share * before['metrics'][metric])}"}
     if removed := harms(before).intersection(HARMS) - harms(case.run("percentile", scenario | {"objectives": limit})):
         yield f"{limit} removes {' and '.join(sorted(removed))}"
 

@@ -20,7 +20,8 @@ def text_shows_the_metrics(case: Case) -> Iterator[str]:
     text = case.command("run", case.save("incident", case.incident))
     for label, name in ("Failover", "failover_ms"), ("Convergence", "convergence_ms"):
         block = " ".join("".join(re.findall(rf"^{label} .*(?:\n +.*)*", text, re.MULTILINE)).split())
-        shown = [float(number) * {"ms": 1, "s": 1e3, "min": 6e4}[unit] for number, unit in re.findall(r"([\d.]+) (ms|s|min)\b", block)]
+        shown = [float(number) * {"ms": 1, "s": 1e3, "min": 6e4}[unit]
+                 for number, unit in re.findall(r"([\d.]+) (ms|s|min)\b", block)]
         value = case.result()["metrics"][name]
         if value and not any(abs(time - value) <= 0.005 * value for time in shown):
             yield f"{name} is {value:g}, but the text says: {block}"

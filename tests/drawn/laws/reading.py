@@ -7,9 +7,10 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from incidents import Json, has_topics, parse_ms, workload
+from incidents import Json, has_topics
 
 ROUNDING_MS = 0.001
+ORDINARY_REQUEST_MS = 100  # On an incident's hardware, a request that meets no fault takes less than this.
 ELECTION_FIGURES = ["failover_ms", "terms.begun", "leader_changes", "partition.leader_changes"]
 FIGURES = [*ELECTION_FIGURES, "convergence_ms", "client.wait_ms", "data.lost", "partition.longest_outage_ms",
            "elections.unnecessary", "partition.spurious", "leaders.disrupted"]
@@ -73,11 +74,6 @@ def harms(run: Json) -> set[str]:
     """Returns the harms of a run's JSON or CSV row. An added fault may have no effect, so `fault-not-fired` is omitted."""
     names = run["harms"].split() if isinstance(run["harms"], str) else [harm["name"] for harm in run["harms"]]
     return set(names) - {"fault-not-fired"}
-
-
-def interval_ms(scenario: Json) -> int:
-    """Returns the time between the first client's requests to one leader. A producer takes the partitions in turn."""
-    return parse_ms(workload(scenario)["every"]) * (scenario["topics"][0]["partitions"] if has_topics(scenario) else 1)
 
 
 def changed_figures(before: Json, after: Json, names: Iterable[str], slack_ms: float = ROUNDING_MS) -> Iterator[str]:

@@ -5,8 +5,8 @@ from incidents import (SPORADIC, Json, actions_of, cut_short, faults_of, last_ch
                        random_fault, with_loose_ends)
 from laws.case import FEATURES, Case, require
 from laws.outage_harms import HARMS, harmful_incident, removed_harms
-from laws.reading import (changed_figures, changed_results, harms, leader_outages, lists_all_outages, outage_metrics,
-                          row_end_ms, wait_metrics)
+from laws.reading import (ORDINARY_REQUEST_MS, changed_figures, changed_results, figure, harms, leader_outages,
+                          lists_all_outages, outage_metrics, row_end_ms, wait_metrics)
 from laws.runner import law
 
 
@@ -20,7 +20,12 @@ def with_tight_limits(case: Case, scenario: Json) -> Json:
     not be an outage."""
     metrics = case.run("unlimited", scenario)["metrics"]
     least_ms = dict.fromkeys(outage_metrics(scenario), 1) | dict.fromkeys(wait_metrics(scenario), 1000)
-    return scenario | {"objectives": {name: f"<= {max(least, int(0.95 * (metrics[name] or 0)))}ms" for name, least in least_ms.items()}}
+    limits = {name: f"<= {max(least, int(0.95 * (metrics[name] or 0)))}ms" for name, least in least_ms.items()}
+    return scenario | {"objectives": limits}
+
+
+def misses_limit(result: Json) -> bool:
+    return any(objective["answer"] == "missed" for objective in result["objectives"])
 
 
 def newly_met(before: Json, after: Json) -> Iterator[str]:
@@ -31,13 +36,17 @@ def newly_met(before: Json, after: Json) -> Iterator[str]:
 
 @law(*HARMS)
 def quiet_time_changes_nothing(case: Case) -> Iterator[str]:
-    """A quiet minute at the end changes no result and no harm. If a fault is never repaired, figures may grow in that
-    minute, but it still removes no harm of outages or churn, unless an outage got shorter."""
+    """A quiet minute at the end changes no result and no harm, except that the slowest of more ordinary requests may be
+    a little slower. If a fault is never repaired, figures may grow in that minute, but it still removes no harm of
+    outages or churn, unless an outage got shorter."""
     for name, scenario in ("incident", case.incident), ("harmful", harmful_incident(case)):
         before = case.run(name, scenario)
         after = case.run(f"{name}-longer", scenario | {"duration": ms(parse_ms(scenario["duration"]) + 60000)})
         case.counts.update(harms(before) & set(HARMS))
-        yield from changed_results(before, after) if name == "incident" or is_temporary(scenario) else removed_harms(before, after)
+        if max(figure(result, "client.wait_ms") for result in (before, after)) < ORDINARY_REQUEST_MS:
+            after["metrics"]["client.wait_ms"] = before["metrics"].get("client.wait_ms")
+        settles = name == "incident" or is_temporary(scenario)
+        yield from changed_results(before, after) if settles else removed_harms(before, after)
 
 
 @law("same failover", "missed limit", *FEATURES)
@@ -56,7 +65,7 @@ def early_end_hides_nothing(case: Case) -> Iterator[str]:
     scenario = with_tight_limits(case, with_loose_ends(case.incident))
     before = case.run("limited", scenario)
     settled = max(last_change_ms(scenario, fault) for fault in scenario["timeline"]) + ordinary_failover_ms(scenario)
-    if any(one["answer"] == "missed" for one in before["objectives"]) and all(row["start_ms"] < settled for row in before["outages"]):
+    if misses_limit(before) and all(row["start_ms"] < settled for row in before["outages"]):
         case.count("missed limit", scenario)
         yield from newly_met(before, case.run("limited-shorter", cut_short(case.chance, scenario)))
 
@@ -74,7 +83,7 @@ def later_fault_hides_nothing(case: Case) -> Iterator[str]:
     fault = random_fault(case.chance, scenario) | {"id": "later", "optional": True, "at": ms(start),
                                                    "for": case.chance.choice(["20ms", "3000ms"])}
     after = case.run("after", scenario | {"timeline": [*scenario["timeline"], fault]})
-    if any(one["answer"] == "missed" for one in before["objectives"]):
+    if misses_limit(before):
         case.count("missed limit", scenario)
     yield from newly_met(before, after)
     for outage in set(leader_outages(before)) ^ {outage for outage in leader_outages(after) if outage.end_ms < start}:

@@ -96,7 +96,8 @@ def harmless_fault_excuses_no_churn(case: Case) -> Iterator[str]:
     slowdown = random_slowdown(chance, preset)
     require(all(not elections for elections, _ in sweep(case, "fault", cluster | harmless, 1)))
     require(all(churns for _, churns in sweep(case, "slowdown", cluster | slowdown, 2)))
-    runs = [churns for elections, churns in sweep(case, "both", cluster | slowdown | harmless, RUNS) if elections >= ENOUGH_ELECTIONS]
+    runs = [churns for elections, churns in sweep(case, "both", cluster | slowdown | harmless, RUNS)
+            if elections >= ENOUGH_ELECTIONS]
     require(runs)
     case.counts["topics" if "topics" in cluster else "Raft"] += 1
     if 2 * sum(runs) < len(runs):

@@ -3,7 +3,7 @@ import math
 from collections.abc import Iterable
 from itertools import pairwise
 
-from incidents import broker_names
+from incidents import Json, broker_names
 from laws.case import Case
 from laws.reading import ROUNDING_MS, Outage
 
@@ -22,6 +22,12 @@ def leader_before(case: Case, name: str, time_ms: float) -> str | None:
     return leaders[-1] if leaders else None
 
 
+def had_followers_in_sync(case: Case, name: str, time_ms: float) -> bool:
+    changes = [record for record in case.records("partition_changed")
+               if record["partition"] == partition_number(name) and record["at_ms"] < time_ms]
+    return bool(changes) and len(changes[-1]["isr"]) > 1
+
+
 def success_times(case: Case, name: str | None, since_ms: float = 0) -> list[float]:
     """Returns when writes that were made after `since_ms` were acknowledged by a partition, or committed by Raft."""
     if name:
@@ -29,10 +35,11 @@ def success_times(case: Case, name: str | None, since_ms: float = 0) -> list[flo
                if record["partition"] == partition_number(name) and record["at_ms"] > since_ms}
         return [record["at_ms"] for record in case.records("acked") if record["produced"] in new]
     times, index = [], max((record["last"] for record in case.records("log") if record["at_ms"] <= since_ms), default=0)
+    empty = {record["index"] for record in case.records("became_leader")}  # A new leader's first entry is no write.
     for record in case.records("committed"):
         if record["index"] > index:
             index = record["index"]
-            times.append(record["at_ms"])
+            times += [record["at_ms"]] * (index not in empty)
     return times
 
 
@@ -40,13 +47,17 @@ def longest_gap_ms(times: Iterable[float], start_ms: float, end_ms: float) -> fl
     return max(b - a for a, b in pairwise([start_ms, *(time for time in times if start_ms < time < end_ms), end_ms]))
 
 
+def actions_during(case: Case, outage: Outage, names: set[str]) -> list[Json]:
+    return [action for action in case.result()["actions"] if action["do"] in names
+            and action["at_ms"] <= outage.end_ms and outage.start_ms <= (action["end_ms"] or math.inf)]
+
+
 def may_lose_only_controllers(case: Case, leader: str | None, outage: Outage) -> bool:
     """Returns whether a link fault during the outage can hide the leader from the controllers, but not from all brokers.
     The only replica of a partition has no followers to lose."""
     others = set(broker_names(case.incident)) - {leader}
     separated: set[str] = set()
-    active = [action for action in case.result()["actions"] if action["do"] in LINK_ACTIONS
-              and action["at_ms"] <= outage.end_ms and outage.start_ms <= (action["end_ms"] or math.inf)]
+    active = actions_during(case, outage, LINK_ACTIONS)
     for action in active:
         if action["at_ms"] <= outage.start_ms and action["do"] == "isolate" and leader in action["nodes"]:
             separated |= others - set(action["nodes"])
