@@ -20,7 +20,7 @@ endif
 .PHONY: $(shell sed -nE 's/^([a-z-]+):.*/\1/p' Makefile)
 
 setup: ## install what building, running and plotting need
-	@scripts/setup $(if $(filter-out $(plain),$(goals)),check) $(filter release portable outside-crate,$(goals))
+	@scripts/setup $(if $(filter-out $(plain),$(goals)),check) $(filter release portable outside-crate,$(goals)) $(if $(filter release-check,$(goals)),playground)
 	@$(if $(goals),$(MAKE) --no-print-directory $(goals))
 
 # With `make setup sim`, a second make does the other goals: it must see what setup has installed.
@@ -47,15 +47,18 @@ dynamic  := cli units golden transcripts conformance
 beyond   := asan-units docs gate units-long asan-commands cli-long
 # CI runs NAME-sample of these, and release-check all of them.
 sampled  := mutants same
-# These repeat what CI checks: under the sanitizers, or on many more seeds.
-repeats  := asan-cli regress
 stages   := $(static) $(dynamic) $(beyond) $(sampled) $(sampled:%=%-sample) test asan-cli
 programs  = $(addprefix $(BUILD)/,raftsim unit replay conformance)
 # PROGRAMS=build/quick makes a stage test the programs of that folder, as they are.
 tested    = $(or $(PROGRAMS),$(BUILD))/$(1)
 variants := build/same/gcc-O0 build/same/clang-O3
+# The builds and stages of release-check. A build runs beside the stages before it.
+cheapest_first = $(programs) transcripts conformance golden gate units units-long docs cli \
+            $(variants) same regress compatible pages build/asan asan-commands asan-units \
+            mutants wasm-test adapters cli-long build/asan/fast asan-cli
 # Tests of scripts and the Makefile, where the sanitizers have nothing to see.
-scripted := $(patsubst %,tests/cli/%.sh,build compare-builds install lint make plant-bugs servers tidy tiers)
+scripted := $(patsubst %,tests/cli/%.sh,build compare-builds install lint lint-changes make plant-bugs \
+                release-check adapters-stage servers tidy tiers)
 # tests/tiers.txt says which test files are in check. A build without libuv lacks some files of unit tests.
 tier      = $(shell scripts/checks/tiers.py $(1) tests/$(2))
 tests_about = $(or $(shell scripts/checks/tiers.py about $(TESTS)),$(error TESTS=$(TESTS) selects no test))
@@ -126,13 +129,12 @@ ci: ## check and ci-extra together, a line for each stage
 	@scripts/checks/check $(static) $(programs) build/same/clang-O3 build/asan $(beyond) $(sampled:%=%-sample) $(dynamic)
 ci-extra: ## the other test files, lint, docs, sanitizers, gate: [ALSO=pages]
 	@scripts/checks/check lint $(programs) $(ALSO) build/same/clang-O3 build/asan $(sampled:%=%-sample) $(beyond)
-release-check: ## every stage, with all scenarios that the laws draw
-	@THOROUGH=1 scripts/checks/check $(static) $(programs) $(variants) build/asan/fast \
-	    $(repeats) $(beyond) $(sampled) wasm-test pages compatible $(dynamic)
+release-check: ## every stage whole, the cheapest first; resumes if run again
+	@THOROUGH=1 scripts/checks/check --keep-going --resume $(static) $(cheapest_first)
 compatible: $(call tested,raftsim) $(OLD) ## statuses, JSON and CSV match the last release's: [OLD=PROGRAM]
 	@scripts/checks/compare-builds $(OLD) $< --intended tests/builds/intended.ini
 quick: build/quick ## units, tidy, goldens and transcripts: run it after each change
-	@PROGRAMS=$< scripts/checks/check test tidy golden transcripts
+	@PROGRAMS=$< scripts/checks/check units tidy golden transcripts
 tidy: ## layers, include cycles, banned words, tables and files
 	@scripts/checks/tidy.py
 lint: ## lint what differs from the last release, or all: [THOROUGH=1]
@@ -169,8 +171,10 @@ asan-units: build/asan ## units, transcripts and goldens under the sanitizers
 asan-commands: build/asan ## one use of each command under the sanitizers
 	@scripts/checks/cli $</raftsim tests/sanitized/commands.sh
 asan-cli: build/asan build/asan/fast ## the tests of the command line under the sanitizers
-	@SANITIZED=1 scripts/checks/cli $</raftsim $(filter-out $(scripted) $(repeated),$(wildcard tests/cli/*.sh))
-	@SANITIZED=1 scripts/checks/cli $</fast/raftsim $(repeated)
+	@SANITIZED=1 scripts/checks/cli $</raftsim $(filter-out $(scripted) $(repeated),$(wildcard tests/cli/*.sh)); \
+	    status=$$?; SANITIZED=1 scripts/checks/cli $</fast/raftsim $(repeated) && exit $$status
+adapters: $(call tested,raftsim) ## build and test each Go and Rust adapter; needs go and cargo
+	@scripts/checks/adapters $<
 same: $(BUILD)/raftsim $(variants) ## one trace hash from two compilers, -O0 and -O3
 	@$(MAKE) --no-print-directory CC=clang CFLAGS= .syntax
 	@scripts/checks/same $<

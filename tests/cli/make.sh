@@ -29,7 +29,7 @@ sets_up() # how setup is run, then words of make
 holds "setup alone installs what builds, runs and plots" sets_up "scripts/setup" setup
 holds "so does setup with sim" sets_up "scripts/setup" setup sim
 holds "setup with check adds what the tests need" sets_up "scripts/setup check" setup check
-stages_of() { make --no-print-directory --dry-run "$1" | tr -s ' ' '\n' | grep -E '^[a-z-]+$' | grep -vxE -e '--next' | sort; }
+stages_of() { make --no-print-directory --dry-run "$1" | tr -s ' ' '\n' | grep -E '^[a-z-]+$' | grep -v -e '^--' | sort; }
 stages_are() # target, stage ...
 {
     diff <(stages_of "$1") <(printf '%s\n' "${@:2}" | sort)
@@ -40,9 +40,15 @@ holds "check runs the core of the tests" stages_are check "${core[@]}"
 holds "ci-extra runs the stages that check lacks, and no other" stages_are ci-extra "${rest[@]}" {mutants,same}-sample
 holds "ci runs both" stages_are ci "${core[@]}" "${rest[@]}" {mutants,same}-sample
 holds "release-check runs every stage whole, the repeats, and compares with the last release" \
-    stages_are release-check "${core[@]}" "${rest[@]}" mutants same pages wasm-test asan-cli regress compatible
+    stages_are release-check "${core[@]}" "${rest[@]}" mutants same pages wasm-test asan-cli regress compatible adapters
+holds "  those of check before the longest" \
+    grep -qE -- '--keep-going --resume .* golden .* units .* cli .* cli-long .* asan-cli$' <(make --dry-run release-check)
 holds "  and only there do the laws draw all their scenarios" \
     test "$(make --no-print-directory --dry-run release-check ci | grep -c '^THOROUGH=1 ')" -eq 1
+holds "quick runs the unit tests of check, and no test of the command line" grep -qx \
+    'PROGRAMS=build/quick scripts/checks/check units tidy golden transcripts' <(make --dry-run --assume-old=build/quick quick)
+holds "CI lints what differs from the last release" grep -qE -- '--since [0-9a-f]{40} ' <(make --dry-run THOROUGH= lint)
+holds "  and release-check lints everything" grep -qE 'scripts/checks/lint +\\$' <(make --dry-run THOROUGH=1 lint)
 holds "the compilation database gives a source file its flags" jq -e \
     'any(.file == "raft/core.c" and .arguments == ["cc", "-DNAME=a b", "-c", .file])' \
     <(scripts/compile/database cc '-DNAME=a b')
