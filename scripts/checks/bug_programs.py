@@ -71,10 +71,10 @@ def compile_switch(compiler: list[str], work: pathlib.Path, last_bug: int) -> pa
     return work / "switch.o"
 
 
-def build(bugs: dict[int, Bug], work: pathlib.Path) -> None:
+def build(bugs: dict[int, Bug], work: pathlib.Path, jobs: int) -> None:
     """Links the programs into `work`, from changed copies of the bugs' files and the objects of build/quick."""
     compiler, unchanged, libraries = parts()
-    run("make", "-s", f"-j{os.cpu_count()}", "build/quick", *test_objects("conformance"))
+    run("make", "-s", f"-j{jobs}", "build/quick", *test_objects("conformance"))
 
     def compile_copy(path: str) -> str:
         copy = work / path
@@ -85,7 +85,7 @@ def build(bugs: dict[int, Bug], work: pathlib.Path) -> None:
 
     switch = compile_switch(compiler, work, max(bugs))
     changed = sorted({bug.path for bug in bugs.values()})
-    with multiprocessing.pool.ThreadPool() as pool:
+    with multiprocessing.pool.ThreadPool(jobs) as pool:
         objects = unchanged | dict(zip(changed, pool.map(compile_copy, changed)))
     library = [one for source, one in objects.items() if source != "sim/cli/main.c"]
     raft = [one for source, one in objects.items() if source.startswith("raft/")]

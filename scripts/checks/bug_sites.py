@@ -22,12 +22,15 @@ ENDS_COMPARISON = ENDS_AND | {"|", "^", "&", "==", "!=", *MOVED}
 CONTROLS = {"if", "for", "while", "switch"}
 # Assertions decide nothing, and the others need constants. Each word maps to the token that ends it.
 LEFT_ALONE = {"assert": ";", "static_assert": ";", "_Static_assert": ";", "static": ";", "enum": ";", "case": ":"}
+# Nearly any test that reaches the code notices the last two kinds, so they are scored apart.
+KINDS = DROPPED, BOUNDARY, LOOP_BOUND, NEGATED = "dropped condition", "moved boundary", "moved loop bound", "negated condition"
 
 
 @dataclasses.dataclass(frozen=True)
 class Bug:
     path: str
     line: int
+    kind: str  # One of KINDS.
     change: str
     start: int  # The expression is text[start:end].
     end: int
@@ -98,11 +101,17 @@ class Source:
             i = self.partner.get(i, i) + 1
         return i - 1
 
-    def bug(self, first: int, last: int, change: str, before: str, after: str) -> Bug:
+    def is_in_loop_head(self, i: int) -> bool:
+        """Returns true if the innermost bracket around token i is that of a for or while."""
+        while self.partner.get(i, i) <= i:
+            i = self.partner.get(i, i) - 1
+        return self.words[i - 1] in ("for", "while")
+
+    def bug(self, first: int, last: int, kind: str, change: str, around: tuple[str, str]) -> Bug:
         """Returns a bug in the tokens from first to last. In `change`, {} stands for their text."""
         start, end = self.tokens[first].start(), self.tokens[last].end()
         code = " ".join(self.text[start:end].split())
-        return Bug(self.path, self.text.count("\n", 0, start) + 1, change.format(code), start, end, before, after)
+        return Bug(self.path, self.text.count("\n", 0, start) + 1, kind, change.format(code), start, end, *around)
 
 
 def bugs_at(source: Source, i: int) -> Iterator[Bug]:
@@ -112,23 +121,35 @@ def bugs_at(source: Source, i: int) -> Iterator[Bug]:
         ends, after = (ENDS_AND, ") || @)") if word == "&&" else (ENDS_OR, ") && !@)")
         first = source.first_of_left(i, ends)
         if source.words[first - 1] != word:  # Otherwise it is the right operand of the previous operator.
-            yield source.bug(first, i - 1, f"drop `{{}} {word}`", "((", after)
-        yield source.bug(i + 1, source.last_of_right(i, ends), f"drop `{word} {{}}`", "((", after)
+            yield source.bug(first, i - 1, DROPPED, f"drop `{{}} {word}`", ("((", after))
+        yield source.bug(i + 1, source.last_of_right(i, ends), DROPPED, f"drop `{word} {{}}`", ("((", after))
     elif word in MOVED:
         # A moved boundary gives the opposite result exactly when both sides are equal.
         bug = source.bug(source.first_of_left(i, ENDS_COMPARISON), source.last_of_right(i, ENDS_COMPARISON),
-                         f"{MOVED[word]} for {word} in `{{}}`", "({ __auto_type left_ = 0 + (",
-                         f"); (left_ {word} right_) != (left_ == right_ && @); }})")
+                         LOOP_BOUND if source.is_in_loop_head(i) else BOUNDARY, f"{MOVED[word]} for {word} in `{{}}`",
+                         ("({ __auto_type left_ = 0 + (", f"); (left_ {word} right_) != (left_ == right_ && @); }})"))
         yield dataclasses.replace(bug, operator=source.tokens[i].span())
     elif word == "if":
-        yield source.bug(i + 2, source.partner[i + 1] - 1, "negate `{}`", "(!(", ") == @)")
+        yield source.bug(i + 2, source.partner[i + 1] - 1, NEGATED, "negate `{}`", ("(!(", ") == @)"))
     elif word == "?":
-        yield source.bug(source.first_of_left(i, ENDS_CONDITION), i - 1, "negate `{}`", "(!(", ") == @)")
+        yield source.bug(source.first_of_left(i, ENDS_CONDITION), i - 1, NEGATED, "negate `{}`", ("(!(", ") == @)"))
 
 
 def find_bugs(path: str) -> list[Bug]:
     source = Source(path)
     return [bug for i in source.executable() for bug in bugs_at(source, i)]
+
+
+def bugs_on_lines(path: str, lines: set[int]) -> list[Bug]:
+    """Returns the bugs whose expression touches one of the lines."""
+    text = pathlib.Path(path).read_text()
+    return [bug for bug in find_bugs(path)
+            if not lines.isdisjoint(range(bug.line, bug.line + text.count("\n", bug.start, bug.end) + 1))]
+
+
+def score_by_kind(caught: dict[Bug, bool]) -> list[str]:
+    results = {kind: [found for bug, found in caught.items() if bug.kind == kind] for kind in KINDS}
+    return [f"{kind}: {sum(found)} of {len(found)} caught" for kind, found in results.items() if found]
 
 
 def shuffled(bugs: list[Bug], seed: int) -> list[Bug]:

@@ -11,7 +11,7 @@ import sys
 
 # Go and Rust are linted per module, and a module may depend on any other of its language.
 MODULES = {"go.mod": re.compile(r"\.go(\.in)?$|(^|/)go\.(mod|sum)$|/overlay$"),
-           "Cargo.toml": re.compile(r"\.rs$|(^|/)Cargo\.(toml|lock)$|\.cargo/")}
+           "Cargo.toml": re.compile(r"\.rs$|(^|/)Cargo\.(toml|lock)$")}
 # Captures the name of a file that C includes, or of a module that Python imports.
 USES = re.compile(r'^[ \t]*(?:#include "(.+?)"|(?:from|import) (\w+))', re.M)
 
@@ -36,6 +36,17 @@ def changed_files(commit: str) -> set[str]:
 
 def diff(commit: str, path: str) -> str:
     return git("diff", "--unified=0", "--no-color", "--no-ext-diff", commit, "--", path)
+
+
+def changed_lines(commit: str, paths: set[str]) -> dict[str, set[int]]:
+    """Returns the numbers of the new or edited lines in each of the files that has changed."""
+    untracked, lines = untracked_files(), {}
+    for path in paths & changed_files(commit):
+        hunks = re.findall(r"^@@ \S+ \+(\d+)(?:,(\d+))? @@", diff(commit, path), re.M)
+        if path in untracked:
+            hunks = [(1, len(pathlib.Path(path).read_bytes().splitlines()))]
+        lines[path] = {int(first) + offset for first, count in hunks for offset in range(int(count or 1))}
+    return lines
 
 
 def users_of(files: set[str]) -> dict[str, set[str]]:

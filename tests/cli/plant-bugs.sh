@@ -11,6 +11,9 @@ holds "--only picks bugs by their numbers" cmp <(sed -n '3p;7p' "$folder/thirty"
 expect "another seed draws bugs too" 0 listed --seed 2
 holds "  but not the same ones" [ "$(cat "$folder/out")" != "$(cat "$folder/thirty")" ]
 expect "a folder without C files of raftsim is refused" 2 scripts/checks/plant-bugs --list docs
+expect "so is a call without a folder or a commit" 2 scripts/checks/plant-bugs --list
+expect "  or without a job" 2 listed --jobs 0
+expect "  or with a test that does not exist" 2 scripts/checks/plant-bugs --list raft --tests tests/cli/none.sh
 
 cat >"$folder/sample.c" <<'END'
 #include <assert.h>
