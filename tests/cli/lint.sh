@@ -58,6 +58,11 @@ rm "$tree/typed.py"
 run_lint
 holds "Python of a test needs none" last_line_is '2 passed, 0 failed'
 rm "$tree/tests/new.py"
+printf '#!/usr/bin/env python3\nimport neighbour\n' >"$tree/scripts/new"
+touch "$tree/scripts/neighbour.py"
+echo scripts/neighbour.py >>"$tree/scripts/lint-exempt.txt"
+holds "a script may import a file that is not linted with it" run_lint
+rm "$tree/scripts/new"
 
 git_in_tree add . && git_in_tree commit -qm moved
 git clone -q --depth 1 "file://$tree" "$folder/shallow"
