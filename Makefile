@@ -20,7 +20,7 @@ endif
 .PHONY: $(shell sed -nE 's/^([a-z-]+):.*/\1/p' Makefile)
 
 setup: ## install what building, running and plotting need
-	@scripts/setup $(if $(filter-out $(plain),$(goals)),check) $(filter release portable outside-crate,$(goals)) $(if $(filter release-check,$(goals)),playground)
+	@scripts/setup $(if $(filter-out $(plain),$(goals)),check) $(filter release release-check portable outside-crate,$(goals))
 	@$(if $(goals),$(MAKE) --no-print-directory $(goals))
 
 # With `make setup sim`, a second make does the other goals: it must see what setup has installed.
@@ -58,7 +58,7 @@ cheapest_first = $(programs) transcripts conformance golden gate units units-lon
             mutants wasm-test adapters cli-long build/asan/fast asan-cli
 # Tests of scripts and the Makefile, where the sanitizers have nothing to see.
 scripted := $(patsubst %,tests/cli/%.sh,build compare-builds install lint lint-changes make plant-bugs \
-                release-check adapters-stage servers tidy tiers)
+                plant-bugs-since release-check adapters-stage servers tidy tiers)
 # tests/tiers.txt says which test files are in check. A build without libuv lacks some files of unit tests.
 tier      = $(shell scripts/checks/tiers.py $(1) tests/$(2))
 tests_about = $(or $(shell scripts/checks/tiers.py about $(TESTS)),$(error TESTS=$(TESTS) selects no test))
@@ -162,10 +162,11 @@ golden: $(call tested,raftsim) ## every scenario gives the run that was accepted
 cli: $(call tested,raftsim) $(if $(PROGRAMS),,$(BUILD)/conformance) ## check's tests of the command line, or TESTS="explain run.sh"
 	@scripts/checks/cli $< $(if $(TESTS),$(tests_about),$(call tier,check,cli))
 cli-long: $(call tested,raftsim) $(if $(PROGRAMS),,$(BUILD)/conformance) ## the other tests of the command line; in CI, not in check
-	@scripts/checks/cli $< $(call tier,ci,cli)
+	@SAMPLE=$(if $(THOROUGH),,1) scripts/checks/cli $< $(call tier,ci,cli)
 asan: asan-units asan-commands asan-cli ## all of the next three
 asan-units: build/asan ## units, transcripts and goldens under the sanitizers
-	@CK_FORK=no $</unit $(if $(THOROUGH),,$(filter-out $(long_units),$(unit_files)))
+	@$(if $(THOROUGH),,echo 'sampled: only the cheap files of unit tests run; THOROUGH=1 runs all')
+	@CK_FORK=no $</unit $(if $(THOROUGH),,$(filter $(call tier,cheap,unit),$(unit_files)))
 	@$</replay tests/transcripts/*.txt
 	@scripts/checks/golden $</raftsim compare
 asan-commands: build/asan ## one use of each command under the sanitizers

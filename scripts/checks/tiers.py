@@ -2,6 +2,7 @@
 """Selects test files by tests/tiers.txt, and prints them with the most expensive first.
 
     tiers.py check|ci FOLDER    the files of a tier in tests/cli or tests/unit
+    tiers.py cheap FOLDER       those of check that cost at most a second
     tiers.py about NAME ...     the CLI tests about these commands, or with these names; NAME.sh is only that file
     tiers.py order FILE ...     these files
 """
@@ -19,6 +20,9 @@ ROW = re.compile(r"(check|ci) +(\d+\.\d) (\S+)((?: +[a-z]+)*)")
 # Four minutes on two cores are 480 CPU seconds. The builds and the other stages take 225, and the rest is left
 # for a slower machine.
 CHECK_BUDGET_S = 160
+# CI's 25 minutes on two cores are about 2,800 CPU seconds, because the cores are not always busy. make check, the other
+# builds and the other stages take about 1,400, and lint up to 250 more if a central header has changed.
+CI_BUDGET_S = 1100
 EXIT_STATUSES = (0, 1, 2, 3, 4, 5, 6, 70, 74, 130, 143)
 
 
@@ -77,6 +81,11 @@ def list_errors() -> list[str]:
     core = [test for test in all_tests() if test.tier == "check"]
     if (cost_s := sum(test.cost_s for test in core)) > CHECK_BUDGET_S:
         errors.append(f"{LIST}: make check's files cost {cost_s:.1f} CPU s, at most {CHECK_BUDGET_S}: move one to ci")
+    errors += [f"{LIST}: {test.path} has no recorded cost: run scripts/checks/measure-tests {test.path}"
+               for test in all_tests() if test.path not in seen]
+    if (cost_s := sum(test.cost_s for test in all_tests() if test.tier == "ci" and test.path in seen)) > CI_BUDGET_S:
+        errors.append(f"{LIST}: the files of the tier ci cost {cost_s:.1f} CPU s, at most {CI_BUDGET_S}: "
+                      "guard some costly claims with beyond_sample")
     errors += [f"{LIST}: make check has no file about the command {command}"
                for command in commands if not any(command in test.about for test in core)]
     claims = "".join(pathlib.Path(test.path).read_text() for test in core)
@@ -88,6 +97,9 @@ def main() -> None:
     match sys.argv[1:]:
         case ["check" | "ci" as tier, folder]:
             tests = [test for test in all_tests() if test.tier == tier and test.path.startswith(f"{folder}/")]
+        case ["cheap", folder]:
+            tests = [test for test in all_tests()
+                     if test.tier == "check" and test.cost_s <= 1 and test.path.startswith(f"{folder}/")]
         case ["about", *names]:
             tests = tests_of(test.path for name in names for test in cli_tests_about(name))
         case ["order", *paths]:

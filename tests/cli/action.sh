@@ -113,17 +113,19 @@ check_all_pipelines()
     expect "  the job for GitLab" "$2" run_gitlab_job
 }
 check_all_pipelines "an empty repository fails" 2
-expect "the guide's baseline example ends with a regression" 1 eval "$(sed -n '/^## Scenarios as/,/^### /s/^\$ //p' "$top/docs/ci.md")"
-check_all_pipelines "the files that it leaves pass" 0
-sed -i "s/1\.\.400/1..$(few_or_all 30 400)/" scenarios/mine.json && raftsim baseline save scenarios/mine.json >/dev/null
-sed -i 's/"preset": "etcd-3.6"/&, "election_ticks": 20/' scenarios/mine.json
-check_all_pipelines "a doubled timeout fails" 1
-holds "  as worse" says 'worse than the baseline'
-rm scenarios/mine.json
-check_all_pipelines "a deleted scenario fails" 2
-echo '{"cluster": {"nodes": 3}}' >scenarios/other.json
-check_all_pipelines "it also fails if another scenario remains" 2
-holds "  and the report names its baseline" grep -q 'scenarios/mine.baseline has no scenario' junit/raftsim.xml
+if beyond_sample; then
+    expect "the guide's baseline example ends with a regression" 1 eval "$(sed -n '/^## Scenarios as/,/^### /s/^\$ //p' "$top/docs/ci.md")"
+    check_all_pipelines "the files that it leaves pass" 0
+    sed -i "s/1\.\.400/1..$(few_or_all 30 400)/" scenarios/mine.json && raftsim baseline save scenarios/mine.json >/dev/null
+    sed -i 's/"preset": "etcd-3.6"/&, "election_ticks": 20/' scenarios/mine.json
+    check_all_pipelines "a doubled timeout fails" 1
+    holds "  as worse" says 'worse than the baseline'
+    rm scenarios/mine.json
+    check_all_pipelines "a deleted scenario fails" 2
+    echo '{"cluster": {"nodes": 3}}' >scenarios/other.json
+    check_all_pipelines "it also fails if another scenario remains" 2
+    holds "  and the report names its baseline" grep -q 'scenarios/mine.baseline has no scenario' junit/raftsim.xml
+fi
 
 # ---- only a preset and a settings file, in a shallow clone ----
 
@@ -169,6 +171,7 @@ holds "  and the summary says why" not_compared "cannot simulate the old setting
 
 # ---- the same flags with and without a base ----
 
+beyond_sample || exit 0
 git init -q ../moves && cd ../moves && ln -s ../action . && mkdir deploy || exit 1
 printf '%s\n' junit/ step.md outputs >.gitignore
 # Runs the CI script against the last commit, or against $BASE. Arguments: settings, flags.

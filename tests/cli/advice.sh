@@ -105,6 +105,7 @@ holds "heartbeats that wait behind data get more bandwidth" advised 1 "more band
 
 # ---- advice must consider every harm, and fit the cluster's state ----
 
+beyond_sample || exit 0
 spiky='disk.fsync={"histogram": {"4ms": 5000, "16ms": 9900, "256ms": 9990, "4s": 10000}}'
 explain_raft_scenario etcd-3.5 3 "${crash/20s/2s}" --set until=failover --set "$spiky" --set 'clients[0].propose.every=100ms' --seeds 10
 holds "a disk that costs leaders in a long run is the advice, although this failover was ordinary" advised Remove "dedicated, faster disk"

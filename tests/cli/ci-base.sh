@@ -58,7 +58,8 @@ check_merge()
     compares "$1 as a push of the merge" "$2" "$4" gitlab CI_COMMIT_BEFORE_SHA="$4"
 }
 check_merge "a tenfold timeout fails" 1 "$slow_merged" "$harmless"
-check_merge "a harmless change after it passes" 0 "$harmless_merged" "$slow"
+beyond_sample && check_merge "a harmless change after it passes" 0 "$harmless_merged" "$slow"
+check_out "$harmless_merged"
 compares "a job that passes the diff base is corrected" 0 "$slow" gitlab "$request" "$target=$slow" RAFTSIM_BASE="$start"
 compares "any other RAFTSIM_BASE wins" 1 "$harmless" gitlab "$request" "$target=$slow" RAFTSIM_BASE="$harmless"
 compares "the author's own merge hides nothing" 1 "$harmless" \
@@ -123,6 +124,7 @@ check_push()
     check_out "$4" && compares "$1 on GitHub" "$2" "$3" github_push "$5"
 }
 check_push "a new branch with a tenfold timeout fails" 1 "$start" "$slow" "$none"
+beyond_sample || exit 0
 check_push "so does the same push to an old branch" 1 "$start" "$slow" "$start"
 check_push "a later edit leaves the branch red" 1 "$start" "$edited" "$slow"
 

@@ -9,13 +9,15 @@ compare_with()
     chmod +x "$folder/changed"
     scripts/checks/compare-builds "$program" "$folder/changed" --cache "$folder/cache" "${@:2}"
 }
-expect "a key planted in all JSON is a difference" 1 \
-    compare_with "python3 '$PWD/tests/cli/lib/planted_output.py' '$program' \"\$@\"" --only '# sample' --lines 1000
-for format in $(grep -rhoE '"raftsim-[a-z-]+/[0-9]+"' sim | tr -d '"' | sort -u) \
-    trace perfetto scenario json-schema list chart baseline-file; do
-    { [ "$format" = raftsim-live/1 ] && grep '^skipped: ' "$folder/out"; } ||
-        holds "  in $format" said ": $format [^ ]*planted: inserted"
-done
+if beyond_sample; then
+    expect "a key planted in all JSON is a difference" 1 \
+        compare_with "python3 '$PWD/tests/cli/lib/planted_output.py' '$program' \"\$@\"" --only '# sample' --lines 1000
+    for format in $(grep -rhoE '"raftsim-[a-z-]+/[0-9]+"' sim | tr -d '"' | sort -u) \
+        trace perfetto scenario json-schema list chart baseline-file; do
+        { [ "$format" = raftsim-live/1 ] && grep '^skipped: ' "$folder/out"; } ||
+            holds "  in $format" said ": $format [^ ]*planted: inserted"
+    done
+fi
 
 printf 'raftsim sweep raft.json --runs 2 --format <<text|json|csv>>\n' >"$folder/commands"
 # Compares a sweep with one whose output is edited. Arguments: sed script, flags.

@@ -45,6 +45,7 @@ holds "but the gate compares only the writer" failures_are same
 holds "a new reader does not hide more failures of the writer" failures_are worse
 
 # ---- interrupts ----
+beyond_sample || exit 0
 for how in ctrl-c:130 timeout:143; do
     expect "a study of a million seeds ends after ${how%:*}" "${how#*:}" interrupted_by "${how%:*}" \
         "$program" compare "$lossy" --matrix elector.timeout=5s,9s --runs 1000000 --jobs 1

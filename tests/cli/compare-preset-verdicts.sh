@@ -24,11 +24,13 @@ write_kafka_settings clean-isr1 3 1 3
 expect "turning unclean elections off passes, even if data is still lost" 0 compare_kafka_settings unclean-isr1 clean-isr1 --runs 1 --only crash,second-failure
 expect "  but turning them on does not" 6 compare_kafka_settings clean-isr1 unclean-isr1 --runs 1 --only crash,second-failure
 for multiplier in 1 5; do echo "performance { raft_multiplier = $multiplier }" >"times-$multiplier.hcl"; done
-expect "without pre-vote, shorter timeouts pass although an isolated node begins more terms" 0 \
-    "$program" compare --preset consul-1.19 --nodes 3 --settings times-5.hcl --settings times-1.hcl --only crash,partition,hung-disk --format json
-holds "  and two outages until the repair are not compared" jq -e '.faults[] | select(.fault == "hung-disk").result == "weakness"' out
+if beyond_sample; then
+    expect "without pre-vote, shorter timeouts pass although an isolated node begins more terms" 0 \
+        "$program" compare --preset consul-1.19 --nodes 3 --settings times-5.hcl --settings times-1.hcl --only crash,partition,hung-disk --format json
+    holds "  and two outages until the repair are not compared" jq -e '.faults[] | select(.fault == "hung-disk").result == "weakness"' out
+fi
 
-at_full_speed || exit 0
+at_full_speed && beyond_sample || exit 0
 few_runs=(--runs 12)
 [ -z "${THOROUGH-}" ] || few_runs=()
 expect "five voters in place of three pass" 0 compare_etcd_settings three five "${few_runs[@]}"

@@ -188,6 +188,7 @@ expect "a shorter timeout on placeholder delays keeps its exit status" 0 "${shor
 holds "  but is not advised" judged UNDECIDED "may depose healthy leaders"
 tells "  and the headline says why" "B shortens a timeout" "The delays in this scenario are placeholders"
 shorter+=(--both network.loss=0)
+beyond_sample || exit 0
 expect "with delays of the user's own" 0 "${shorter[@]}" --runs 200 --format json --summary "$folder/far.md" --out "$folder/far"
 holds "  five round trips are too few, in amber" json \
     "page['light'] == 'amber' and 'at least 10 round trips' in page['vetoes'][0]['sentence'] and page['judgement']['word'] == 'UNDECIDED'"

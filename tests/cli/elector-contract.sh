@@ -7,6 +7,7 @@ example=examples/own-elector/elector.py
 # Arguments: bug name, rule, scenario name, text expected in the first 14 lines of the failure, flags.
 check_bug_breaks_rule()
 {
+    every_nth_row 5 || return 0
     expect "the mistake $1 is caught" 3 "$program" test "scenarios/elector/elector-$3.json" --runs "$(few_or_all 1 4)" \
         --elector "$(write_buggy_elector "$1")" "${@:5}"
     head -n 14 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
@@ -52,9 +53,11 @@ holds "  and there are some" test -s "$folder/rules"
 
 expect "explain" 0 "$program" explain scenarios/elector/elector-broker-stays-down.json --elector "$(write_buggy_elector no-epoch)"
 tells "  shows the call and the answer too" '{"call":"time"' '"do":"fence"' "Fix the elector first"
-expect "a rule can be accepted" 0 "$program" explain scenarios/elector/elector-broker-stays-down.json \
-    --elector "$(write_buggy_elector long-session)" --set accept=fence-on-time --runs 1
-holds "  and the explanation has the session's measured length" says_like 'session expired, 6(\.[0-9]+)? s after'
+if beyond_sample; then
+    expect "a rule can be accepted" 0 "$program" explain scenarios/elector/elector-broker-stays-down.json \
+        --elector "$(write_buggy_elector long-session)" --set accept=fence-on-time --runs 1
+    holds "  and the explanation has the session's measured length" says_like 'session expired, 6(\.[0-9]+)? s after'
+fi
 
 # ---- valid policies ----
 
@@ -91,7 +94,7 @@ expect "a reordered replication stream loses no records" 0 "$program" run scenar
 
 # ---- random schedules ----
 
-at_full_speed || exit 0
+at_full_speed && beyond_sample || exit 0
 for mode in stream produce; do
     expect "the $mode example passes random schedules" 0 "$program" test swarm --runs 8 --elector examples/own-elector/$mode.py
 done

@@ -32,7 +32,7 @@ crash=$folder/crash.json
 redrawn=("$program" compare "$crash" --strict --set 'timeline[0].id=redrawn')
 expect "--runs fixes the seeds, even if they cannot decide" 6 "${redrawn[@]}" --runs 40
 expect "otherwise an equivalent scenario passes" 0 "${redrawn[@]}" --format json --jobs 1
-holds "  on the same seeds with any number of workers" diff "$folder/out" <("${redrawn[@]}" --format json --jobs 3)
+beyond_sample && holds "  on the same seeds with any number of workers" diff "$folder/out" <("${redrawn[@]}" --format json --jobs 3)
 
 expect "a common cause needs evidence even if another is slower" 6 "${redrawn[@]}" --seeds 101..130 --both duration=200s \
     --both 'timeline=[{"at": {"uniform": ["4s", "6s"]}, "do": "pause", "node": "leader", "for": "8s"},

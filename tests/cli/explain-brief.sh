@@ -14,6 +14,7 @@ says_once() { [ "$(tr -s ' \n' ' ' <"$folder/out" | grep -oF -- "$1" | wc -l)" -
 
 for preset in etcd-3.6 kraft-4.3; do
     for fault in crash partition loss slow-disk zone rolling-restart; do
+        every_nth_row 3 || continue
         explain_generated_scenario $preset $fault
         holds "$preset, $fault: the page fits a screen" fits_screen_and_suggests_v
     done

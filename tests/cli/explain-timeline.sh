@@ -59,6 +59,7 @@ explain_kafka '"partitions": 1, "min_insync_replicas": 3' '{"at": "10s", "do": "
     --set 'chaos=[{"from": "13s", "until": "24s", "every": "2s", "do": "pause", "node": "b2", "for": "100ms"}]'
 tells "a repeated event is folded" "began (5 times up to 23.000 s)"
 
+beyond_sample || exit 0
 explain_kafka '"partitions": 1' '{"at": "10s", "do": "isolate", "node": "b1"}, {"at": "14s", "do": "crash", "node": "leader"},
     {"at": "15s", "do": "crash", "node": "b1"}'
 holds "a dead broker does not wait for the old controller" eval 'says "session expired" && lacks "still waiting"'

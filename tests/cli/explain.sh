@@ -211,6 +211,7 @@ tells "a server that panicked is told from one that crashed" \
 
 # ---- what took the leader away ----
 
+beyond_sample || exit 0
 cluster() # name, preset, nodes, timeline ...: clients write, disks take 1 to 4 ms, n1 leads at first
 {
     printf '{"duration": "60s", "network": {"rtt": "2ms"}, "disk": {"blocks": "node", "fsync": {"uniform": ["1ms", "4ms"]}},

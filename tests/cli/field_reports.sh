@@ -6,6 +6,7 @@
 # Arguments: description of the outage, scenario name, cause, phrases of the fix. # is any confirmed fix's number.
 check_cause_and_fix()
 {
+    every_nth_row 3 || return 0
     "$program" explain -v "scenarios/$2.json" --seeds "$(few_or_all 3 8)" 2>"$folder/err" | sed -E 's/^  [0-9]+  /  # /' >"$folder/out"
     holds "$1: the cause" says "$3"
     holds "$1: the cure" says "${@:4}"

@@ -124,6 +124,7 @@ for harm in $("$program" list harms | awk '/^  [a-z]/ { print $1 }'); do
         echo "not ok the harm $harm has a case in this file"
         continue
     fi
+    every_nth_row 4 || continue
     file=$folder/$harm.json status=1
     [ "$harm" != safety ] || status=3
     found="(first := %s['harms'][0])['name'] == '$harm' and first['verdict'] == 'worse'
@@ -232,6 +233,7 @@ for change in 'timeline=[]' 'clients=[]' duration=13s 'chaos=[{"every": "9s", "d
     refused "--set cannot change the ${change%%=*} of a baseline" "saved with a different \"${change%%=*}\"" \
         baseline check "$folder/broker.json" --set "$change"
 done
+[ -e "$folder/no-leader.baseline" ] || "$program" baseline save "$folder/no-leader.json" >"$folder/out"
 expect "runs that a limit cuts short do not pass a baseline" 6 "$program" baseline check "$folder/no-leader.json" --max-events 300
 "$program" baseline save "$folder/power.json" >"$folder/out"
 cp "$folder/power.baseline" "$folder/whole"
@@ -250,6 +252,7 @@ holds "  without advice to save that" eval 'says "Fix this first" && lacks "save
 
 # ---- tune ----
 
+beyond_sample || exit 0
 plan jam "{\"duration\": \"20s\", $etcd, \"timeline\": [{\"at\": \"5s\", \"do\": \"delay\", \"add\": \"300ms\", \"for\": \"15s\"},
     {\"at\": \"6s\", \"do\": \"crash\", \"node\": \"leader\"}]}"
 expect "tune takes a scenario in which short timeouts elect nobody" 0 "$program" tune "$folder/jam.json" \

@@ -14,12 +14,14 @@ for shard in 1 2; do
 done
 
 for command in $(raftsim --help | sed -nE 's/^  ([a-z]+)  .*/\1/p'); do
+    raftsim "$command" -h | sed -n '/^example: /,/^$/p' | cut -c 10- | grep . >examples
     # shellcheck disable=SC2162 # without -r, read joins continued lines
-    raftsim "$command" -h | sed -n '/^example: /,/^$/p' | cut -c 10- | grep . | while read example; do
+    while read example; do
+        every_nth_row 3 || continue
         if [ "$command" = live ]; then # it needs real servers and runs in real time
             expect "the flags are valid in: $example" 0 sh -c "$example --help" </dev/null
         else
             expect "this runs: $example" 0 sh -c "$example" </dev/null
         fi
-    done
+    done <examples
 done

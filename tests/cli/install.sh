@@ -91,6 +91,7 @@ rmdir "$folder/root/share/raftsim/scenarios" "$folder/root/share/raftsim"
 holds "and leaves all else as it was before the installation" diff "$folder/before" <(list_installed_files)
 expect "it does nothing a second time" 0 scripts/package/uninstall "$folder/root"
 
+beyond_sample || exit 0
 if busybox=$(command -v busybox); then
     mkdir "$folder/busybox"
     "$busybox" --install -s "$folder/busybox"

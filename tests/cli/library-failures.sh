@@ -55,6 +55,7 @@ expect "a crash of a node that is asked for a change before it is a member is fo
 
 # ---- similar failures are grouped ----
 
+beyond_sample || exit 0
 # Succeeds if `test` listed exactly N distinct failures of the library in its last output. Arguments: N.
 lists_n_library_failures() { test "$(grep -c '^    rule library-failed' "$folder/out")" = "$1"; }
 # Tests a library that calls fail() with a formatted message. Arguments: sprintf's format and arguments, as C code.

@@ -113,6 +113,7 @@ tells "  and blames the code" 'Fix the nondeterminism of your code first'
 
 # ---- tools for C ----
 
+beyond_sample || exit 0
 build_library tidies 's/^struct node \{/__attribute__((destructor)) static void tidy(void) { write(2, "tidied\\n", 7); }\n&/'
 holds "without coverage, a library's destructor runs only once" test "$(with tidies test "$calm" 2>&1 | grep -c tidied)" = 1
 

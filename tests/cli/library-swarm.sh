@@ -64,17 +64,20 @@ build_library deaf 's/return take_read\(/return node->state.term > 1 || take_rea
 expect "a library that drops reads after its first term is found" 1 test_random_scenarios deaf 30
 holds "  by the reads that follow a storm" said 'read.count@calm'
 
-for jobs in 1 3; do
-    "$program" test swarm --backend "$folder/libdeaf.so" --jobs $jobs >"$folder/by$jobs"
-done
-holds "a swarm that keeps failing ends early" grep -q '(100 of [0-9][0-9][0-9] seeds' "$folder/by1"
-holds "  at the same seed for any number of workers" diff <(stable_output "$folder/by1") <(stable_output "$folder/by3")
-holds "  and names three schedules of a failure" grep -qE '^    seeds  [0-9]+, [0-9]+, [0-9]+ and [0-9]+ more$' "$folder/by1"
+if beyond_sample; then
+    for jobs in 1 3; do
+        "$program" test swarm --backend "$folder/libdeaf.so" --jobs $jobs >"$folder/by$jobs"
+    done
+    holds "a swarm that keeps failing ends early" grep -q '(100 of [0-9][0-9][0-9] seeds' "$folder/by1"
+    holds "  at the same seed for any number of workers" diff <(stable_output "$folder/by1") <(stable_output "$folder/by3")
+    holds "  and names three schedules of a failure" grep -qE '^    seeds  [0-9]+, [0-9]+, [0-9]+ and [0-9]+ more$' "$folder/by1"
+fi
 
 build_library settled 's/if \(node->changed_at > node->state.commit \|\| node->members.joint/& || node->state.term > 1/'
 expect "so is one that takes no member any more" 1 test_random_scenarios settled 100
 holds "  by the node that should join" said 'members.changed@after'
 
+beyond_sample || exit 0
 build_library early '/^static int take_change/,/^}/s/at\(node, node->state.commit\)->term != node->state.term/0/'
 expect "so is a leader that changes the voters before it has committed in its term" 3 test_random_scenarios early 30
 holds "  as soon as it does" said 'changed the voters at index'

@@ -29,6 +29,7 @@ sets_up() # how setup is run, then words of make
 holds "setup alone installs what builds, runs and plots" sets_up "scripts/setup" setup
 holds "so does setup with sim" sets_up "scripts/setup" setup sim
 holds "setup with check adds what the tests need" sets_up "scripts/setup check" setup check
+holds "  and with release-check what it would otherwise skip" sets_up "scripts/setup check release-check" setup release-check
 stages_of() { make --no-print-directory --dry-run "$1" | tr -s ' ' '\n' | grep -E '^[a-z-]+$' | grep -v -e '^--' | sort; }
 stages_are() # target, stage ...
 {
@@ -54,6 +55,8 @@ holds "the compilation database gives a source file its flags" jq -e \
     <(scripts/compile/database cc '-DNAME=a b')
 holds "cli and cli-long together run each test of the command line once" diff <(printf '%s\n' tests/cli/*.sh | sort) \
     <(with_program --dry-run PROGRAMS="$build" TESTS= cli cli-long | grep -o 'tests/cli/[^ ]*' | sort)
+sample_in() { with_program --dry-run PROGRAMS="$build" "$@" | grep -o '^SAMPLE=[^ ]*'; }
+holds "only CI takes samples of costly files" test "$(sample_in THOROUGH= cli-long cli) $(sample_in THOROUGH=1 cli-long)" = "SAMPLE=1 SAMPLE="
 touch "$build/unit"
 holds "so do units and units-long for the unit tests" diff <(printf '%s\n' tests/unit/test_*.c | sort) \
     <(with_program --dry-run --assume-old="$build/unit" io=yes units units-long | grep -o 'tests/unit/[^ ]*' | sort)

@@ -50,7 +50,7 @@ holds "the rate is five times as high" estimate_satisfies "low < 1.3 < high"
 check_needless_estimate "at one write in 20 s" 0 --set "$(slow_syncs_setting 1000000)" --set 'clients=[{"propose": {"every": "20s"}}]'
 holds "short runs still see the writes" estimate_satisfies "low < 0.13 < high"
 
-if at_full_speed; then
+if at_full_speed && beyond_sample; then
     tail=(--set 'network.latency={"mixture": [[500, "2ms"], [1, {"uniform": ["500ms", "4s"]}]]}')
     check_needless_estimate "with pre-vote, where two links must stall at once" 1 "${tail[@]}"
     holds "the estimate agrees with plain runs" estimate_satisfies "low * 0.85 < $(leader_changes_per_month "${tail[@]}" --runs 16) < high * 1.15"

@@ -69,7 +69,7 @@ refused "an unknown fault" "did you mean \"partition\"" new --fault partiton
 
 # ---- a starter does what it says ----
 
-holds "in every starter, an added fault lasts as long as it says, and the run lasts its duration" \
+beyond_sample && holds "in every starter, an added fault lasts as long as it says, and the run lasts its duration" \
     python3 -B tests/drawn/starter_laws.py "$program" "$folder" 1
 generate_scenario --preset etcd-3.6 --nodes 3
 holds "a crash starter is short" test "$(wc -l <"$folder/new.json")" -le 17
@@ -111,7 +111,7 @@ expect "a starter with a usual round trip is written" 0 "$program" new --rtt 200
 holds "without that warning" test ! -s "$folder/err"
 
 "$program" new --nodes 3 --fault zone >"$folder/zone.json"
-expect "a starter has enough seeds to judge a p99" 0 "$program" sweep "$folder/zone.json" \
+beyond_sample && expect "a starter has enough seeds to judge a p99" 0 "$program" sweep "$folder/zone.json" \
     --objective 'failover_ms.p99<=6s'
 expect "three runs decide its own objectives" 0 "$program" sweep "$folder/zone.json" --runs 3
 holds "starters limit waits by an objective where the timeouts give one" jq -es 'all(.[];

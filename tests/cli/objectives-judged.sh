@@ -58,19 +58,21 @@ expect_with_json "a baseline is saved without objectives" 0 baseline save "$plai
 expect_with_json "an added objective gets the seeds that it needs" 0 baseline check "$plain" --objective 'client.wait_ms.p90<=9s'
 check_json "and the runs are still the saved ones" '.checks[0].same_runs'
 
-for row in "fast 1 red" "checked 0 amber"; do
-    read -r file wanted light <<<"$row"
-    expect_with_json "tune finds a conflict in $file.json" "$wanted" tune "$folder/$file.json" --stall 3500ms --budget 100ms --runs 20
-    check_json "it recommends nothing, and is $light" ".verdict == \"missed\" and .light == \"$light\""
-    check_json "it names both requirements of $file.json" '.conflict | test("conflict.*client.wait_ms.p50.*--stall")'
-done
-expect_with_json "tune fixes a missed objective" 0 tune "$slow" --budget 300ms --runs 20 --objective 'needless_per_month<=3'
-check_json "it takes its limit from the objective" '.allowed_a_day == 0.1 and all(.objectives[]; .answer == "met")'
-read -ra advice < <(jq -r .recommended.flags "$folder/out")
-expect_with_json "a sweep passes that advice" 0 sweep "$slow" "${advice[@]}"
-expect_with_json "tune does not pass an undecided objective" 6 tune "$fast" --budget 100ms --runs 20 --objective 'client.wait_ms.p99<=9s'
-expect_with_json "needless elections are undecided if recurring long cuts are left out" 6 baseline save "$fast" \
-    --objective 'needless_per_month<=1' --set 'chaos=[{"do": "isolate", "node": "random", "every": "10m", "for": "20s"}]'
+if beyond_sample; then
+    for row in "fast 1 red" "checked 0 amber"; do
+        read -r file wanted light <<<"$row"
+        expect_with_json "tune finds a conflict in $file.json" "$wanted" tune "$folder/$file.json" --stall 3500ms --budget 100ms --runs 20
+        check_json "it recommends nothing, and is $light" ".verdict == \"missed\" and .light == \"$light\""
+        check_json "it names both requirements of $file.json" '.conflict | test("conflict.*client.wait_ms.p50.*--stall")'
+    done
+    expect_with_json "tune fixes a missed objective" 0 tune "$slow" --budget 300ms --runs 20 --objective 'needless_per_month<=3'
+    check_json "it takes its limit from the objective" '.allowed_a_day == 0.1 and all(.objectives[]; .answer == "met")'
+    read -ra advice < <(jq -r .recommended.flags "$folder/out")
+    expect_with_json "a sweep passes that advice" 0 sweep "$slow" "${advice[@]}"
+    expect_with_json "tune does not pass an undecided objective" 6 tune "$fast" --budget 100ms --runs 20 --objective 'client.wait_ms.p99<=9s'
+    expect_with_json "needless elections are undecided if recurring long cuts are left out" 6 baseline save "$fast" \
+        --objective 'needless_per_month<=1' --set 'chaos=[{"do": "isolate", "node": "random", "every": "10m", "for": "20s"}]'
+fi
 
 expect_with_json "explain runs a scenario that misses an objective" 0 explain "$slow" --runs 4
 check_json "its failover is not ordinary, and a fix is advised" \

@@ -21,8 +21,8 @@ check_stays_leaderless()
     tells "  and the first lines point to it" "$4"
 }
 check_stays_leaderless empty-isr isr-as-requested last-replica-returns "the ISR was emptied"
-check_stays_leaderless no-return elect-on-time last-replica-returns "was not elected"
-check_stays_leaderless no-sessions fence-on-time controller-and-broker-down "the controller did not fence"
+beyond_sample && check_stays_leaderless no-return elect-on-time last-replica-returns "was not elected"
+beyond_sample && check_stays_leaderless no-sessions fence-on-time controller-and-broker-down "the controller did not fence"
 
 expect "a run is the same twice" 0 "$program" run -v $down --elector $example --verify
 tells "and names the elector" "elector example (build " "--elector $example"
@@ -71,6 +71,7 @@ check_elector_fails "a leader that is no replica is reported" \
 check_elector_fails "its own lines are shown" "echo '{\"log\": [\"first\", \"second\"], \"wake\": -1}'" "second"
 check_elector_fails "a timer that stops the clock is reported" "echo '{}'" 'use now + delay' '{"wake": 5}'
 for liveness in heartbeat stream produce; do
+    every_nth_row 3 || continue
     LIVENESS=$liveness "$program" sweep scenarios/elector/elector-broker-stops.json --runs "$(few_or_all 2 6)" \
         --elector tests/cli/lib/wild_elector.py --set elector.needs=nothing --set continue_after=until-loss >"$folder/out" 2>&1
     holds "nonsense with the liveness $liveness fails the run, not raftsim" grep -q '^[34]$' <<<$?

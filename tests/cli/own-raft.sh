@@ -22,7 +22,7 @@ refused "the built-in core shares no cluster with it" "messages are not compatib
     --backend "$mine" --set 'cluster.overrides={"n2": {"backend": "raft"}}'
 expect "a library is compared with the built-in core" 0 "$program" compare scenarios/leader-crash.json \
     --with-backend "$mine" --runs 100
-expect "a run is explained" 0 "$program" explain scenarios/leader-crash.json --backend "$mine"
+beyond_sample && expect "a run is explained" 0 "$program" explain scenarios/leader-crash.json --backend "$mine"
 expect "  also one whose only voter campaigns and wins in one call" 0 "$program" explain \
     scenarios/chronik-single-voter.json --backend "$mine"
 
@@ -47,10 +47,12 @@ sed_script_for_vote_request() { printf 's/^    uint64_t log_term = .*/&\\n    %s
 build_library endless "$(sed_script_for_vote_request 'for (volatile int i = 1; i;) { }')"
 # Turn off leak detection, because raftsim does not free a library that has failed.
 given_up=${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_leaks=0
-ASAN_OPTIONS=$given_up nice -n 19 "$program" run scenarios/leader-crash.json --backend "$folder/libendless.so" \
-    >"$folder/endless" 2>&1 &
-# That run spins until the 30 s limit for a call, at low priority. Its result is checked at the end of this file.
-endless=$!
+if beyond_sample; then
+    ASAN_OPTIONS=$given_up nice -n 19 "$program" run scenarios/leader-crash.json --backend "$folder/libendless.so" \
+        >"$folder/endless" 2>&1 &
+    # That run spins until the 30 s limit for a call, at low priority. Its result is checked at the end of this file.
+    endless=$!
+fi
 
 # ---- each planted bug must break the matching safety rule ----
 
@@ -65,9 +67,9 @@ check_bug_breaks_rule "a new leader cuts its own log" leader-append-only 's/appe
 check_bug_breaks_rule "an old leader is followed again" term-never-back 's/message->term < node->state.term/0/'
 check_bug_breaks_rule "the commit index goes back" commit-never-back 's/if \(index > node->state.commit\)/if (index)/'
 check_bug_breaks_rule "entries are applied before they are committed" applied-committed 's/^    \*state = .*/&\n    state->applied = ((const struct node *)self)->last;/'
-at_full_speed && check_bug_breaks_rule "votes of an earlier term are counted" elected-by-quorum \
+at_full_speed && beyond_sample && check_bug_breaks_rule "votes of an earlier term are counted" elected-by-quorum \
     's/ \|\| reply->term != node->state.term//'
-at_full_speed && check_bug_breaks_rule "a doubled message counts as two votes" election-safety \
+at_full_speed && beyond_sample && check_bug_breaks_rule "a doubled message counts as two votes" election-safety \
     's/granted\[reply->peer\] = 1/granted[node->granted[reply->peer] ? reply->peer % 5 + 1 : reply->peer] = 1/'
 check_bug_breaks_rule "an old term is committed by counting" own-term-commit \
     's/ && at\(node, index\)->term == node->state.term//; s/^    propose\(node, .*RAFTSIM_EMPTY.*//'
@@ -218,7 +220,7 @@ check_program_fails "votes for nobody it could know" 'saved a vote for node 77' 
 check_program_fails "says a thing twice" 'answered with "wake" twice' "print('{\"wake\": 5, \"wake\": 6}', flush=True)"
 check_program_fails "ends a string nowhere" 'its answer:1:12: not JSON' "print('{\"role\": \"x', flush=True)"
 
-expect "what fails over a program is shrunk" 0 "$program" shrink scenarios/leader-crash.json --budget 1s \
+beyond_sample && expect "what fails over a program is shrunk" 0 "$program" shrink scenarios/leader-crash.json --budget 1s \
     --backend $example/minimal.py --set 'expect={"leaders.count": ">= 9"}' --out "$folder/small.json"
 
 # With "one_node", each node gets its own process, so a node's memory is gone when it stops.
@@ -230,9 +232,11 @@ holds "  whose run is the same" test "$(last_trace_hash)" = "$("$program" run -v
     --backend $example/minimal.py | grep -o 'trace [0-9a-f]\+')"
 holds "  and whose nodes are alone" test ! -s "$folder/err"
 
-wait "$endless"
-holds "a library that never returns is a verdict" test "$?" -eq 3
-holds "  which says so" grep -q 'did not return within' "$folder/endless"
+if beyond_sample; then
+    wait "$endless"
+    holds "a library that never returns is a verdict" test "$?" -eq 3
+    holds "  which says so" grep -q 'did not return within' "$folder/endless"
+fi
 for one in late deaf; do
     wait "${waiting[$one]}"
     holds "a program that is $one is a verdict" test "$?" -eq 3

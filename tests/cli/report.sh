@@ -122,12 +122,14 @@ cat >"$folder/many.json" <<'PLAN'
 {"name": "many", "duration": "1200ms", "cluster": {"nodes": 3, "raft": {"preset": "paper"}},
  "timeline": [{"at": "600ms", "do": "crash", "node": "leader"}]}
 PLAN
-report "$folder/many.json" --runs 10000 --out "$folder/many"
-holds "the page of 10,000 seeds is below 3 MB" test "$(wc -c <"$folder/many/index.html")" -lt 3000000
-holds "with a dot for each" test "$(grep -c '^[0-9]' "$folder/many/runs.dat")" -gt 10000
-holds "and its policy allows no request" has many "content=\"default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-"
-undrawn "$folder/many.json" --runs 10001 --out "$folder/many"
-holds "a larger sweep leaves out the dots that others cover, and says so" grep -q "hidden behind other dots" "$folder/many/runs.gp"
+if beyond_sample; then
+    report "$folder/many.json" --runs 10000 --out "$folder/many"
+    holds "the page of 10,000 seeds is below 3 MB" test "$(wc -c <"$folder/many/index.html")" -lt 3000000
+    holds "with a dot for each" test "$(grep -c '^[0-9]' "$folder/many/runs.dat")" -gt 10000
+    holds "and its policy allows no request" has many "content=\"default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-"
+    undrawn "$folder/many.json" --runs 10001 --out "$folder/many"
+    holds "a larger sweep leaves out the dots that others cover, and says so" grep -q "hidden behind other dots" "$folder/many/runs.gp"
+fi
 
 cat >"$folder/odd.json" <<'PLAN'
 {"name": "</title><script>alert(1)</script> \"odd\" 'one' `x` @y &amp; {{verdict}}",
@@ -157,6 +159,7 @@ refused "so is a store that is not there" "cannot read $folder/none.db" \
 "$program" sweep scenarios/cold-start.json --seeds 1..20 --store "$folder/cold.db" >/dev/null
 refused "one without an outage to compare" "cold.db has no failover.total_ms" \
     report "$folder/plain.db" --with "$folder/cold.db" --out "$folder/none"
+beyond_sample || exit 0
 "$program" sweep scenarios/leader-isolated.json --seeds 1..20 --store "$folder/isolated.db" >/dev/null
 expect "outages of another cause" 1 "$program" report "$folder/plain.db" --with "$folder/isolated.db" --out "$folder/causes"
 holds "are compared with all of this one" has causes "Compared: all outages"

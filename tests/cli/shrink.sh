@@ -96,7 +96,7 @@ holds "nothing is written then" test ! -e "$folder/min.json"
 expect "a folder that is not there exits 74" 74 "$program" shrink "$folder/unsafe.json" --out /no/such/min.json
 "$program" shrink --help | sed -n '/^example: /,/[^\]$/p' |
     sed "s,^example: raftsim,\"$program\",; s,min.json,\"$folder/min.json\"," >"$folder/example"
-expect "the example of its help works" 0 sh "$folder/example"
+beyond_sample && expect "the example of its help works" 0 sh "$folder/example"
 expect "a full disk exits 74" 74 "$program" shrink "$folder/unsafe.json" --out /dev/full
 plan long '{"name": "long", "description": "Cannot become small: it is too many events that fail.", "duration": "8000s",
   "cluster": {"nodes": 5, "raft": {"preset": "raft-rs-0.7"}}, "network": {"latency": {"uniform": ["1ms", "5ms"]}},

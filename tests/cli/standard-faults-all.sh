@@ -20,12 +20,13 @@ rows_equal_sweeps()
     [ "$count" -gt 10 ]
 }
 holds "etcd's rows equal sweeps" rows_equal_sweeps --preset kubeadm --nodes 3 --zones 3
-holds "so do those of a cluster that fails" rows_equal_sweeps --preset consul --nodes 2 --raft-multiplier 1
+beyond_sample && holds "so do those of a cluster that fails" rows_equal_sweeps --preset consul --nodes 2 --raft-multiplier 1
 holds "and Kafka's" rows_equal_sweeps --preset kraft --brokers 4 --replicas 2
 
 at_full_speed || exit 0
-holds "the laws of the table hold for the presets" python3 -B "$OLDPWD/tests/drawn/table_laws.py" "$program" . 1 "$(few_or_all 13 1)"
+beyond_sample && holds "the laws of the table hold for the presets" python3 -B "$OLDPWD/tests/drawn/table_laws.py" "$program" . 1 "$(few_or_all 13 1)"
 expect "etcd passes strictly" 0 "$program" test --preset etcd --strict
 for preset in $("$program" list presets | awk '/^  [a-z]/ { print $1 }'); do
+    every_nth_row 6 || continue
     expect "a default cluster of $preset passes" 0 "$program" test --preset "$preset" --runs "$(few_or_all 1 5)"
 done

@@ -46,7 +46,7 @@ build_library hasty 's/^( *node->start.election_max_ns\));/\1 \/ (node->state.te
 expect "far more terms than the preset has are no weakness of the system" 1 test_library hasty --only rejoin
 expect "an unsafe version fails" 3 compare_libraries minimal half --runs 2
 for ms in 1000 3000; do echo "election-timeout: $ms" >"$folder/$ms.yaml"; done
-expect "two settings are compared on the library" 1 "$program" compare --preset etcd --nodes 3 --only crash \
+beyond_sample && expect "two settings are compared on the library" 1 "$program" compare --preset etcd --nodes 3 --only crash \
     --backend "$folder/libminimal.so" --settings "$folder/1000.yaml" --settings "$folder/3000.yaml"
 
 # ---- the library suite ----

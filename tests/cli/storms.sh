@@ -15,6 +15,7 @@ save_shrunk_command() { sed -n "/<<'EOF'\$/,/^EOF\$/p" "$folder/out" >"$folder/s
 replay_shrunk() { sed "s/libbug/lib$1/" "$folder/shrunk" | sh; }
 
 for change in cluster.backend=raft cluster.backend=kraft elector.rules=fixed elector.rules=kraft; do
+    every_nth_row 3 || continue
     expect "storms raise no alarm with $change" 0 test_random_scenarios 60 --strict --set $change
 done
 saved_schedule "a follower that is cut off for good is not behind" cut-off-follower \

@@ -33,14 +33,16 @@ for ending in svg png pdf; do
 done
 holds "  and the PDF is one" test "$(head -c 4 "$folder/timeout/crash.pdf")" = %PDF
 
-run_and_check_study nodes "$crash" 200 --matrix cluster.nodes=7,3,5
-tells "  values may come in any order" "Client wait falls with cluster size" "Best: 7 nodes. Worst: 3 nodes."
-run_and_check_study grid "$crash" 40 --matrix network.loss=1%,10% --matrix disk.fsync=1ms..100ms:x10
-holds "  a percentage can name a tick" grep -q ">10%<" "$folder/grid/crash-map.svg"
-run_and_check_study presets "$crash" 100 --matrix cluster.raft.preset=etcd-3.6,nomad,raft-rs-0.7
-tells "  names have no direction" "Client wait depends on preset" "Best: etcd-3.6."
-run_and_check_study kafka scenarios/kraft-broker-crash.json 12 --matrix broker.session.timeout.ms=9000,18000
-tells "  a row whose checks fail is not the best" "Best: 9000 ms." "1 of 2 rows fails" "the check partition"
+if beyond_sample; then
+    run_and_check_study nodes "$crash" 200 --matrix cluster.nodes=7,3,5
+    tells "  values may come in any order" "Client wait falls with cluster size" "Best: 7 nodes. Worst: 3 nodes."
+    run_and_check_study grid "$crash" 40 --matrix network.loss=1%,10% --matrix disk.fsync=1ms..100ms:x10
+    holds "  a percentage can name a tick" grep -q ">10%<" "$folder/grid/crash-map.svg"
+    run_and_check_study presets "$crash" 100 --matrix cluster.raft.preset=etcd-3.6,nomad,raft-rs-0.7
+    tells "  names have no direction" "Client wait depends on preset" "Best: etcd-3.6."
+    run_and_check_study kafka scenarios/kraft-broker-crash.json 12 --matrix broker.session.timeout.ms=9000,18000
+    tells "  a row whose checks fail is not the best" "Best: 9000 ms." "1 of 2 rows fails" "the check partition"
+fi
 
 # Runs `report` on the crash scenario, with stderr sent to stdout. Arguments: flags.
 run_report() { "$program" report "$crash" --out "$folder/any" "$@" 2>&1; }
@@ -126,6 +128,7 @@ assert [row['keys']['scenario'][-10:] for row in rows] == ['crash.json', '-vote.
 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --metric produce.lost >"$folder/out"
 tells "a metric without values does not hide a slower failover" "no value for --metric" "Client wait: p50 is between 1.24 s and 2.6 s"
 holds "  and does not clear the rows" judged UNDECIDED "2 of 2 rows are undecided"
+beyond_sample || exit 0
 "$program" new --zones 3 --fault zone |
     jq 'del(.objectives) | .clients = [{propose: {every: "100ms"}, timeout: "8s"}] | .expect["client.outage_ms"] = "<= 26s"' >"$folder/sizes.json"
 "$program" compare "$folder/sizes.json" --runs 20 --matrix cluster.nodes=3,4,5 >"$folder/out"

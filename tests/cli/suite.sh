@@ -251,6 +251,7 @@ expect "a full disk exits 74" 74 sh -c "'$program' test missed.json >/dev/full"
 expect "a closed pipe exits 74" 74 sh -c "
     { cat /dev/zero; '$program' test missed.json endless.json 2>err; echo \$? >status; } | head -n 0; exit \$(cat status)"
 
+beyond_sample || exit 0
 expect "Ctrl-C exits 130" 130 interrupted_by ctrl-c "$program" test held.json endless.json --quick --jobs 1 --junit early.xml
 holds "  and is undecided" judged UNDECIDED interrupted
 holds "what had ended is reported" sh -c '[ "$(tail -n 1 out)" = "1 passed, 0 failed" ]'

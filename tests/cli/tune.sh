@@ -23,7 +23,7 @@ holds "as flags" said "--set cluster.raft.tick=15ms --set cluster.raft.election_
 holds "as JSON" said '"tick": "15ms", "election_ticks": 10, "heartbeat_ticks": 1'
 holds "and as etcd has it" said "heartbeat-interval = 15, election-timeout = 150$"
 holds "the page fits 80 columns" fits
-if at_full_speed; then
+if at_full_speed && beyond_sample; then
     holds "other seeds agree: the command that it prints finds p99 better" sh -c "
         $(sed -n '/^check /,$p' "$folder/out" | sed 's/^check *//') | grep -q '^BETTER  failover p99 falls'"
 fi
@@ -68,6 +68,7 @@ tells "and the search ends at its least multiplier" "The search stopped at 1-2 s
 tune "a system whose timeouts are built in" 0 "$folder/consul.json" "${quick[@]}" --set cluster.raft.preset=nats
 holds "keeps them" says "keep election timeout 4-9 s"
 holds "and the page says why" said "Timeouts are not configurable in nats"
+beyond_sample || exit 0
 tune "over a wide area" 0 scenarios/wan-five-regions.json "${brief[@]}" --format json
 holds "etcd's timeout is at least ten of the slowest round trips, also if the current one is not" json "
     best['timeout_ms'] >= 2600 and now['flaw'] == 'floor' and 'between n3 and n5' in page['why_not_shorter']"

@@ -136,6 +136,17 @@ at_full_speed() { [ -z "${SANITIZED-}" ]; }
 # Prints how many scenarios or seeds a search takes: the first number, or the second in `make release-check`.
 few_or_all() { if [ -z "${THOROUGH-}" ]; then echo "$1"; else echo "$2"; fi; }
 
+# Guards costly claims, which CI leaves out: `make cli-long` sets SAMPLE. Every other way to run a file checks them.
+beyond_sample()
+{
+    [ -n "${SAMPLE-}" ] || return 0
+    : >"$folder.sampled" # scripts/checks/cli reports this.
+    return 1
+}
+# Guards a row of a long table of claims. The sample has the first row, and then every Nth. Arguments: N.
+rows_seen=0
+every_nth_row() { [ $((rows_seen++ % $1)) -eq 0 ] || beyond_sample; }
+
 plan() { printf '%s' "$2" >"$folder/$1.json"; } # name, JSON
 
 saved_schedule() # name, file in tests/cli/schedules, jq condition on its metrics, flags: it passes
