@@ -109,14 +109,18 @@ static bool matches_action_filters(const struct deed *fault, const struct fault_
            (!query->item || query->item == fault->item + 1) && (!query->lasting || action->ends_by);
 }
 
+static bool began_after(const struct deed *fault, const struct timespan *during)
+{
+    return during->bounded && fault->began_ns > during->to_ns;
+}
+
 /* Returns true if the fault passes all of the query's filters: its kind of action, the node or link
  * that it hit, and when it was active there. */
 bool fault_matches(const struct cluster_state *cluster, const struct deed *fault,
                    const struct fault_query *query)
 {
     const struct timespan *during = &query->during;
-    if (!matches_action_filters(fault, query) ||
-        (during->bounded && fault->began_ns > during->to_ns))
+    if (!matches_action_filters(fault, query) || began_after(fault, during))
         return false;
     if (!fault->running && (query->running || fault->ended_ns < during->from_ns))
         return false;
@@ -138,23 +142,76 @@ bool fault_may_affect_link(const struct cluster_state *cluster, const struct dee
            fault_matches(cluster, fault, &query);
 }
 
+static uint32_t group_mask(uint32_t level)
+{
+    return (1U << FAULT_GROUP_BITS * (level + 1)) - 1;
+}
+
+void fault_set_running(struct cluster_state *cluster, struct deed *fault, bool running)
+{
+    must(fault->running != running);
+    fault->running = running;
+    if (!running)
+        fault->ended_ns = cluster->now_ns;
+    for (uint32_t level = 0; level < FAULT_GROUP_LEVELS; level++) {
+        struct fault_group *group =
+            &cluster->deeds[fault->number & ~group_mask(level)].groups[level];
+        group->running = running ? group->running + 1 : group->running - 1;
+        group->ended_ns = max_u64(group->ended_ns, fault->ended_ns);
+    }
+}
+
+/* Returns the mask of the largest group around fault `number` that ended too early to match the
+ * query, or 0. */
+static uint32_t ended_group_mask(const struct cluster_state *cluster,
+                                 const struct fault_query *query, uint32_t number)
+{
+    uint32_t mask = 0;
+    for (uint32_t level = 0; level < FAULT_GROUP_LEVELS; level++) {
+        const struct fault_group *group =
+            &cluster->deeds[number & ~group_mask(level)].groups[level];
+        if (group->running || (!query->running && group->ended_ns >= query->during.from_ns))
+            break;
+        mask = group_mask(level);
+    }
+    return mask;
+}
+
 const struct deed *fault_next(const struct cluster_state *cluster, const struct fault_query *query,
                               const struct deed *after)
 {
-    for (uint32_t i = after ? after->number + 1 : 0; i < cluster->deed_count; i++)
+    for (uint32_t i = after ? after->number + 1 : 0;
+         i < cluster->deed_count && !began_after(&cluster->deeds[i], &query->during); i++) {
         if (fault_matches(cluster, &cluster->deeds[i], query))
             return &cluster->deeds[i];
+        i |= ended_group_mask(cluster, query, i);
+    }
     return NULL;
 }
 
-/* Returns the last matching fault that began before the fault `before`, or NULL. If `before` is
- * NULL, the search starts at the latest fault. */
+/* Returns how many of the first `count` faults had begun by the end of `during`. */
+static uint32_t count_begun(const struct cluster_state *cluster, const struct timespan *during,
+                            uint32_t count)
+{
+    for (uint32_t begun = 0; begun < count && began_after(&cluster->deeds[count - 1], during);) {
+        uint32_t middle = begun + (count - begun) / 2;
+        if (began_after(&cluster->deeds[middle], during))
+            count = middle;
+        else
+            begun = middle + 1;
+    }
+    return count;
+}
+
 const struct deed *fault_previous(const struct cluster_state *cluster,
                                   const struct fault_query *query, const struct deed *before)
 {
-    for (uint32_t i = before ? before->number : cluster->deed_count; i-- > 0;)
+    uint32_t count = before ? before->number : cluster->deed_count;
+    for (uint32_t i = count_begun(cluster, &query->during, count); i-- > 0;) {
         if (fault_matches(cluster, &cluster->deeds[i], query))
             return &cluster->deeds[i];
+        i &= ~ended_group_mask(cluster, query, i);
+    }
     return NULL;
 }
 

@@ -72,11 +72,14 @@ bool fault_may_affect_link(const struct cluster_state *cluster, const struct dee
 /* Returns the matching fault that began last, or NULL. */
 const struct deed *fault_find(const struct cluster_state *cluster, struct fault_query query);
 /* fault_next and fault_previous iterate over the matching faults by start time. Pass NULL to start;
- * they return NULL at the end. */
+ * they return NULL at the end. Both skip the faults that ended long before the query's time. */
 const struct deed *fault_next(const struct cluster_state *cluster, const struct fault_query *query,
                               const struct deed *after);
 const struct deed *fault_previous(const struct cluster_state *cluster,
                                   const struct fault_query *query, const struct deed *before);
+
+/* For the world: the fault begins or ends now. */
+void fault_set_running(struct cluster_state *cluster, struct deed *fault, bool running);
 
 /* Returns the time at which the fault ended. For an active fault, returns its planned end, or
  * NS_MAX if it has none. */

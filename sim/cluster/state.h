@@ -98,6 +98,13 @@ static inline bool syncs_may_be_slow(const struct scenario *scenario)
     return scenario->delays_writes || distribution_high(&scenario->fsync) > FAST_COMMIT_NS / 2;
 }
 
+/* Consecutive faults form groups of 16, 256 and 4096, which a query skips once they are over. */
+enum { FAULT_GROUP_BITS = 4, FAULT_GROUP_LEVELS = 3 };
+struct fault_group {
+    uint32_t running;  /* how many of its faults have not ended */
+    uint64_t ended_ns; /* when one of them last ended */
+};
+
 /* One fault or operator action from the scenario that has taken effect. */
 struct deed {
     uint32_t number; /* position in cluster_state.deeds */
@@ -129,6 +136,7 @@ struct deed {
     size_t partition_count, partition_room;
     uint64_t turns; /* how often the links were cut or restored; odd while they are cut */
     struct packet *held, **held_end; /* messages kept back by the `hold` action */
+    struct fault_group groups[FAULT_GROUP_LEVELS]; /* the groups that begin with this fault */
 };
 
 struct cluster_state {

@@ -251,7 +251,7 @@ bool deed_begin(struct world *world, struct deed *deed)
         deed->action->aim ? deed->action->aim(world, deed) : deed_aim_as_given(world, deed);
     if (!aimed || exceeds(world, deed))
         return false;
-    deed->running = true;
+    fault_set_running(&world->state, deed, true);
     deed->hit = deed->nodes;
     deed->leader = cluster_leader(&world->state);
     if (deed->action->ends_by)
@@ -273,9 +273,7 @@ void deed_end(struct world *world, uint32_t number)
 {
     must(number < world->state.deed_count);
     struct deed *deed = &world->state.deeds[number];
-    must(deed->running);
-    deed->running = false;
-    deed->ended_ns = world->state.now_ns;
+    fault_set_running(&world->state, deed, false);
     delist(world->active, &world->active_count, number);
     delist(world->state.senders, &world->state.sender_count, number);
     delist(world->state.writers, &world->state.writer_count, number);

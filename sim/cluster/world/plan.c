@@ -147,7 +147,8 @@ static void begin_item(struct world *world, uint32_t index)
     }
     must(deed->running);
     world->state.events++;
-    deed->running = item->action->ends_by != NULL;
+    if (!item->action->ends_by)
+        fault_set_running(&world->state, deed, false);
     if (item->for_given)
         queue_push(&world->queue, deed->planned_end_ns,
                    (struct event){.kind = EVENT_END, .number = deed->number});
