@@ -106,7 +106,8 @@ static bool matches_action_filters(const struct deed *fault, const struct fault_
     return (!query->effects || action_does(action, query->effects)) &&
            (!query->kinds || fault_hits_message_kinds(fault, query->kinds)) &&
            (!query->causes || query->causes >> action->cause & 1) &&
-           (!query->item || query->item == fault->item + 1) && (!query->lasting || action->ends_by);
+           (!query->item || query->item == fault->item + 1) &&
+           (!query->lasting || action->ends_by) && (!query->noticed || fault->noticed);
 }
 
 static bool began_after(const struct deed *fault, const struct timespan *during)
@@ -218,6 +219,15 @@ const struct deed *fault_previous(const struct cluster_state *cluster,
 const struct deed *fault_find(const struct cluster_state *cluster, struct fault_query query)
 {
     return fault_previous(cluster, &query, NULL);
+}
+
+const struct deed *fault_cutting_link(const struct cluster_state *cluster, uint32_t a, uint32_t b)
+{
+    const struct fault_query query = {.running = true, .from = a, .to = b, .both = true};
+    const struct deed *fault = NULL;
+    while ((fault = fault_next(cluster, &query, fault)) && !deed_is_cut(fault))
+        continue;
+    return fault;
 }
 
 uint64_t fault_end_ns(const struct deed *fault)

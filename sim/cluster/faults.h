@@ -49,6 +49,7 @@ struct fault_query {
     uint32_t causes;  /* it must have one of these causes; see CAUSE_BIT */
     uint32_t item;    /* 1 + the position of its timeline entry in the scenario */
     bool lasting;     /* it must be a kind of fault that has a duration */
+    bool noticed;     /* it must have been noticed; see struct deed */
 };
 
 /* Returns a mask of the message kinds that Raft nodes exchange, without broker or client
@@ -77,6 +78,9 @@ const struct deed *fault_next(const struct cluster_state *cluster, const struct 
                               const struct deed *after);
 const struct deed *fault_previous(const struct cluster_state *cluster,
                                   const struct fault_query *query, const struct deed *before);
+
+/* Returns the oldest fault that keeps the link down now, in either direction, or NULL. */
+const struct deed *fault_cutting_link(const struct cluster_state *cluster, uint32_t a, uint32_t b);
 
 /* For the world: the fault begins or ends now. */
 void fault_set_running(struct cluster_state *cluster, struct deed *fault, bool running);

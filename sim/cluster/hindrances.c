@@ -5,7 +5,8 @@
 
 #include "sim/base/map.h"
 
-enum { BLOCK = 64 };
+/* Old hindrances are not looked for until there are this many. */
+enum { FEW_HINDRANCES = 64 };
 
 struct noted {
     uint64_t from_ns, to_ns; /* to_ns is NS_MAX until hindrance_end */
@@ -20,8 +21,11 @@ struct noted {
 struct hindrances {
     struct noted *items;
     size_t count, room;
-    struct map latest;         /* 1 + the position of the latest item in each place */
-    size_t stopped_links;      /* items that still await a message; most messages need no look-up */
+    size_t crowded;    /* forget the old items when there are this many */
+    struct map latest; /* 1 + the position of the latest item in each place */
+    /* For each link, how many items await a message: on most links, a message needs no look-up. */
+    uint32_t *awaiting;
+    size_t awaiting_room;
     struct packet_load packet; /* valid while `in_packet` */
     bool in_packet;
     bool incomplete;
@@ -31,9 +35,14 @@ void hindrances_open(struct cluster_state *cluster)
 {
     if (!cluster->hindrances)
         cluster->hindrances = allocate(1, sizeof *cluster->hindrances);
-    cluster->hindrances->count = cluster->hindrances->stopped_links = 0;
-    cluster->hindrances->in_packet = cluster->hindrances->incomplete = false;
-    map_clear(&cluster->hindrances->latest);
+    struct hindrances *hindrances = cluster->hindrances;
+    hindrances->count = 0;
+    hindrances->crowded = FEW_HINDRANCES;
+    hindrances->in_packet = hindrances->incomplete = false;
+    hindrances->awaiting =
+        zeroed_room(hindrances->awaiting, &hindrances->awaiting_room,
+                    (size_t)cluster->stride * cluster->stride, sizeof *hindrances->awaiting);
+    map_clear(&hindrances->latest);
 }
 
 void hindrances_close(struct cluster_state *cluster)
@@ -41,18 +50,56 @@ void hindrances_close(struct cluster_state *cluster)
     if (!cluster->hindrances)
         return;
     free(cluster->hindrances->items);
+    free(cluster->hindrances->awaiting);
     map_close(&cluster->hindrances->latest);
     free(cluster->hindrances);
 }
 
 /* ---- noting ---- */
 
-static uint64_t noticeable_by_any_leader_ns(const struct cluster_state *cluster)
+/* Returns the shortest silence after which Raft or the elector may replace a leader. */
+static uint64_t shortest_silence_ns(const struct cluster_state *cluster)
 {
     const struct scenario *scenario = cluster->scenario;
-    return noticeable_hindrance_ns(
-        min_u64(cluster->shortest_timeout_ns,
-                scenario->elector ? scenario->elector_options.timeout_ns : NS_MAX));
+    return min_u64(cluster->shortest_timeout_ns,
+                   scenario->elector ? scenario->elector_options.timeout_ns : NS_MAX);
+}
+
+/* Returns the shortest hindrance that matters to any leader, or to a commit. */
+static uint64_t least_hindrance_ns(const struct cluster_state *cluster)
+{
+    return noticeable_hindrance_ns(min_u64(shortest_silence_ns(cluster), NOTICEABLE_STALL_NS));
+}
+
+/* Returns the earliest time that can explain a timeout which expires now. */
+static uint64_t remembered_since_ns(const struct cluster_state *cluster)
+{
+    const struct scenario *scenario = cluster->scenario;
+    uint64_t longest_ns = scenario->elector ? scenario->elector_options.timeout_ns +
+                                                  scenario->elector_options.check_ns
+                                            : 0;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct raft_options *options = &scenario->nodes[id].options;
+        longest_ns = max_u64(longest_ns, raft_longest_wait(options) * timer_unit_ns(options));
+    }
+    return cluster->now_ns - 2 * min_u64(cluster->now_ns / 2, longest_ns);
+}
+
+static uint64_t end_ns(const struct cluster_state *cluster, const struct noted *noted)
+{
+    return noted->to_ns == NS_MAX && noted->fault ? fault_end_ns(&cluster->deeds[noted->fault - 1])
+                                                  : noted->to_ns;
+}
+
+static uint32_t *awaiting_on(const struct cluster_state *cluster, uint32_t from, uint32_t to)
+{
+    return &cluster->hindrances->awaiting[(size_t)from * cluster->stride + to];
+}
+
+static void notice(struct cluster_state *cluster, const struct deed *fault, uint64_t length_ns)
+{
+    if (fault && length_ns >= least_hindrance_ns(cluster))
+        cluster->deeds[fault->number].noticed = true;
 }
 
 static uint32_t fault_key(struct hindrance_place place)
@@ -72,15 +119,38 @@ static struct noted *latest_in(const struct cluster_state *cluster, struct hindr
     return at ? &cluster->hindrances->items[*at - 1] : NULL;
 }
 
+__attribute__((noinline)) static void forget_old_hindrances(struct cluster_state *cluster)
+{
+    struct hindrances *hindrances = cluster->hindrances;
+    uint64_t since_ns = remembered_since_ns(cluster);
+    size_t kept = 0;
+    map_clear(&hindrances->latest);
+    for (size_t i = 0; i < hindrances->count; i++) {
+        const struct noted noted = hindrances->items[i];
+        if (end_ns(cluster, &noted) < since_ns) {
+            if (noted.awaits_message && noted.to_ns == NS_MAX)
+                --*awaiting_on(cluster, noted.node, noted.peer);
+            continue;
+        }
+        const struct hindrance_place place = {NULL, noted.kind, noted.node, noted.peer,
+                                              noted.heartbeats};
+        hindrances->items[kept++] = noted;
+        *map_put(&hindrances->latest, node_key(place), noted.fault, 0) = kept;
+    }
+    hindrances->count = kept;
+    hindrances->crowded = max_u64(2 * kept, FEW_HINDRANCES);
+}
+
 /* Replaces the latest hindrance of a single node or link if that was too brief to notice. */
 static struct noted *note(struct cluster_state *cluster, struct hindrance_place place,
                           uint64_t to_ns)
 {
     struct hindrances *hindrances = cluster->hindrances;
+    if (hindrances->count >= hindrances->crowded)
+        forget_old_hindrances(cluster);
     uint64_t *at = map_put(&hindrances->latest, node_key(place), fault_key(place), 0);
     const struct noted *latest = *at ? &hindrances->items[*at - 1] : NULL;
-    if (!latest || !place.node ||
-        latest->to_ns - latest->from_ns >= noticeable_by_any_leader_ns(cluster)) {
+    if (!latest || !place.node || latest->to_ns - latest->from_ns >= least_hindrance_ns(cluster)) {
         hindrances->items = make_room(hindrances->items, &hindrances->room, hindrances->count + 1,
                                       sizeof *hindrances->items);
         *at = ++hindrances->count;
@@ -105,6 +175,7 @@ static bool hindrance_lasts(const struct cluster_state *cluster, struct hindranc
 
 void hindrance_begin(struct cluster_state *cluster, struct hindrance_place place)
 {
+    notice(cluster, place.fault, NS_MAX);
     if (!hindrance_lasts(cluster, place))
         note(cluster, place, NS_MAX);
 }
@@ -117,8 +188,9 @@ void hindrance_end(struct cluster_state *cluster, struct hindrance_place place)
 
 void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place, uint64_t delay_ns)
 {
-    if (delay_ns < noticeable_by_any_leader_ns(cluster))
+    if (delay_ns < least_hindrance_ns(cluster))
         return;
+    notice(cluster, place.fault, delay_ns);
     const struct noted *latest = latest_in(cluster, place);
     /* A delay within an earlier one that is at least as long tells nothing new. */
     if (!latest || latest->to_ns <= cluster->now_ns || latest->to_ns - latest->from_ns < delay_ns)
@@ -142,9 +214,15 @@ static const uint64_t signs_of_leader = RAFT_MSGS_OF_LEADER,
 #define SIGNS_OF_RAFT (signs_of_leader | signs_of_follower)
 #define SIGNS_OF_BROKER (RAFT_MSGS_OF_SESSION | RAFT_MSGS_TO_SESSION)
 
+#define REPLICATION                                                                                \
+    (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(APPEND_REPLY) | RAFT_MSG_BIT(SNAPSHOT) |                  \
+     RAFT_MSG_BIT(SNAPSHOT_REPLY))
+
 static uint64_t signs_of_life(enum heartbeats heartbeats)
 {
-    return heartbeats == HEARTBEATS_OF_RAFT ? SIGNS_OF_RAFT : SIGNS_OF_BROKER;
+    return heartbeats == HEARTBEATS_OF_RAFT     ? SIGNS_OF_RAFT
+           : heartbeats == HEARTBEATS_OF_BROKER ? SIGNS_OF_BROKER
+                                                : REPLICATION;
 }
 
 void hindrance_packet_begins(struct cluster_state *cluster, struct packet_load load)
@@ -162,8 +240,9 @@ static struct packet_load load_of(const struct cluster_state *cluster,
                                   const struct raft_message *message)
 {
     uint64_t kind = UINT64_C(1) << message->kind;
-    return cluster->hindrances->in_packet ? cluster->hindrances->packet
-                                          : (struct packet_load){kind, kind};
+    return cluster->hindrances->in_packet
+               ? cluster->hindrances->packet
+               : (struct packet_load){.awaited_by = kind, .delivers = kind};
 }
 
 static bool is_between_nodes(const struct raft_message *message)
@@ -184,16 +263,21 @@ static bool share_a_connection(const struct connections *connections, uint64_t k
     return false;
 }
 
-/* Returns true if the message is a heartbeat, or if it `blocks` a connection that carries them. */
-static bool holds_up_heartbeats(const struct cluster_state *cluster, struct hindrance_place link,
-                                const struct raft_message *message, bool blocks)
+/* Returns true if the link's traffic waits for the message: it is part of that traffic, or it
+ * `blocks` a connection that carries some. */
+static bool holds_up(const struct cluster_state *cluster, struct hindrance_place link,
+                     const struct raft_message *message, bool blocks)
 {
     uint64_t kinds = load_of(cluster, message).awaited_by;
-    uint64_t heartbeats = link.heartbeats == HEARTBEATS_OF_RAFT
-                              ? raft_heartbeat_kinds(cluster->nodes[link.node])
-                              : signs_of_life(link.heartbeats);
-    return kinds & heartbeats ||
-           (blocks && share_a_connection(&cluster->scenario->connections, kinds, heartbeats));
+    uint64_t traffic = link.heartbeats == HEARTBEATS_OF_RAFT
+                           ? raft_heartbeat_kinds(cluster->nodes[link.node])
+                           : signs_of_life(link.heartbeats);
+    if (link.heartbeats == HEARTBEATS_OF_BROKER && !cluster->scenario->elector)
+        return false;
+    if (link.heartbeats == HEARTBEATS_SPARED) /* only an entry that is there can wait */
+        return kinds & traffic & ~raft_heartbeat_kinds(cluster->nodes[link.node]);
+    return kinds & traffic ||
+           (blocks && share_a_connection(&cluster->scenario->connections, kinds, traffic));
 }
 
 static struct hindrance_place link_of(const struct deed *fault, const struct raft_message *message)
@@ -202,16 +286,12 @@ static struct hindrance_place link_of(const struct deed *fault, const struct raf
                                     HEARTBEATS_OF_RAFT};
 }
 
-static enum heartbeats last_heartbeats(const struct cluster_state *cluster)
-{
-    return cluster->scenario->elector ? HEARTBEATS_OF_BROKER : HEARTBEATS_OF_RAFT;
-}
-
 __attribute__((noinline)) static void delay_link(struct cluster_state *cluster,
                                                  const struct deed *fault,
                                                  const struct raft_message *message,
                                                  uint64_t delay_ns)
 {
+    notice(cluster, fault, delay_ns);
     if (!is_between_nodes(message))
         return;
     const struct scenario *scenario = cluster->scenario;
@@ -221,16 +301,21 @@ __attribute__((noinline)) static void delay_link(struct cluster_state *cluster,
     bool holds_up_all = cluster->hindrances->in_packet
                             ? !cluster->hindrances->packet.awaited_by
                             : scenario->classes[scenario->link_classes[at]].fifo;
-    for (struct hindrance_place link = link_of(fault, message);
-         link.heartbeats <= last_heartbeats(cluster); link.heartbeats++)
-        if (holds_up_all || holds_up_heartbeats(cluster, link, message, cluster->tcp))
+    struct hindrance_place link = link_of(fault, message);
+    if (holds_up_all) {
+        link.heartbeats = HEARTBEATS_ALL;
+        hindrance_delay(cluster, link, delay_ns);
+        return;
+    }
+    for (; link.heartbeats <= HEARTBEATS_SPARED; link.heartbeats++)
+        if (holds_up(cluster, link, message, cluster->tcp))
             hindrance_delay(cluster, link, delay_ns);
 }
 
 void hindrance_message_delayed(struct cluster_state *cluster, const struct deed *fault,
                                const struct raft_message *message, uint64_t delay_ns)
 {
-    if (delay_ns >= noticeable_by_any_leader_ns(cluster))
+    if (delay_ns >= least_hindrance_ns(cluster))
         delay_link(cluster, fault, message, delay_ns);
 }
 
@@ -242,40 +327,56 @@ static bool is_behind_stopped_packet(const struct cluster_state *cluster, const 
            fault_hits_message_kinds(fault, load_of(cluster, message).awaited_by);
 }
 
-__attribute__((noinline)) static void stop_or_resume_link(struct cluster_state *cluster,
-                                                          const struct deed *fault,
-                                                          const struct raft_message *message,
-                                                          bool stopped)
+/* A lost acknowledgement holds up the opposite link. That is noted there only if the same fault, or
+ * the hardware, also sees the packets that resume it. */
+static struct hindrance_place link_stopped_by(const struct cluster_state *cluster,
+                                              const struct deed *fault,
+                                              const struct raft_message *message)
 {
-    struct hindrances *hindrances = cluster->hindrances;
+    const struct scenario *scenario = cluster->scenario;
+    const struct raft_message back = {.from = message->to, .to = message->from};
+    size_t at = (size_t)back.from * cluster->stride + back.to;
+    bool sees_both = fault ? deed_covers(fault, back.from, back.to)
+                           : scenario->classes[scenario->link_classes[at]].loss > 0;
+    return link_of(fault, load_of(cluster, message).is_ack && sees_both ? &back : message);
+}
+
+__attribute__((noinline)) static void stop_link(struct cluster_state *cluster,
+                                                const struct deed *fault,
+                                                const struct raft_message *message)
+{
+    notice(cluster, fault, NS_MAX);
     if (!is_between_nodes(message))
         return;
     bool blocks = cluster->tcp && !(fault && action_does(fault->action, EFFECT(DROPS_MESSAGES)));
-    for (struct hindrance_place link = link_of(fault, message);
-         link.heartbeats <= last_heartbeats(cluster); link.heartbeats++) {
-        if (stopped && holds_up_heartbeats(cluster, link, message, blocks) &&
-            !hindrance_lasts(cluster, link)) {
+    for (struct hindrance_place link = link_stopped_by(cluster, fault, message);
+         link.heartbeats <= HEARTBEATS_SPARED; link.heartbeats++)
+        if (holds_up(cluster, link, message, blocks) && !hindrance_lasts(cluster, link)) {
             note(cluster, link, NS_MAX)->awaits_message = true;
-            hindrances->stopped_links++;
-        } else if (!stopped &&
-                   load_of(cluster, message).delivers & signs_of_life(link.heartbeats) &&
-                   hindrance_lasts(cluster, link) &&
-                   !is_behind_stopped_packet(cluster, fault, message)) {
-            hindrance_end(cluster, link);
-            hindrances->stopped_links--;
+            ++*awaiting_on(cluster, link.node, link.peer);
         }
-    }
 }
 
-/* Most messages get through and end no silence, so that case is kept short. */
+__attribute__((noinline)) static void resume_link(struct cluster_state *cluster,
+                                                  const struct deed *fault,
+                                                  const struct raft_message *message)
+{
+    for (struct hindrance_place link = link_of(fault, message);
+         link.heartbeats <= HEARTBEATS_SPARED; link.heartbeats++)
+        if (load_of(cluster, message).delivers & signs_of_life(link.heartbeats) &&
+            hindrance_lasts(cluster, link) && !is_behind_stopped_packet(cluster, fault, message)) {
+            hindrance_end(cluster, link);
+            --*awaiting_on(cluster, link.node, link.peer);
+        }
+}
+
 void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
                                const struct raft_message *message, bool stopped)
 {
-    const struct hindrances *hindrances = cluster->hindrances;
-    const uint64_t signs = SIGNS_OF_RAFT | SIGNS_OF_BROKER;
-    if (stopped ||
-        (hindrances->stopped_links > 0 && (hindrances->in_packet || signs >> message->kind & 1)))
-        stop_or_resume_link(cluster, fault, message, stopped);
+    if (stopped)
+        stop_link(cluster, fault, message);
+    else if (*awaiting_on(cluster, message->from, message->to))
+        resume_link(cluster, fault, message);
 }
 
 /* ---- work, and what is known only by its size ---- */
@@ -286,12 +387,14 @@ void hindrance_work(struct cluster_state *cluster, struct hindrance_place place,
     if (latest && latest->to_ns > cluster->now_ns)
         latest->to_ns = min_u64(latest->to_ns + cost_ns, NS_MAX);
     else
-        note(cluster, place, min_u64(cluster->now_ns + cost_ns, NS_MAX));
+        latest = note(cluster, place, min_u64(cluster->now_ns + cost_ns, NS_MAX));
+    notice(cluster, place.fault, latest->to_ns - latest->from_ns);
 }
 
 void hindrance_throughout(struct cluster_state *cluster, struct hindrance_place place,
                           uint64_t length_ns)
 {
+    notice(cluster, place.fault, length_ns);
     note(cluster, place, NS_MAX)->fixed_ns = max_u64(length_ns, 1);
 }
 
@@ -302,9 +405,8 @@ static bool has_unseen_hardware(const struct cluster_state *cluster)
         for (uint32_t to = 1; to <= cluster->node_count; to++) {
             const struct link_class *class =
                 &scenario->classes[scenario->link_classes[(size_t)from * cluster->stride + to]];
-            if (from != to &&
-                (class->loss || bandwidth_is_limited(cluster, from, to) ||
-                 distribution_high(&class->latency) >= noticeable_by_any_leader_ns(cluster)))
+            if (from != to && (class->loss || bandwidth_is_limited(cluster, from, to) ||
+                               distribution_high(&class->latency) >= least_hindrance_ns(cluster)))
                 return true;
         }
     return false;
@@ -317,13 +419,15 @@ void hindrance_on_real_links(struct cluster_state *cluster, const struct deed *f
                                           : (struct link_effect){0};
     uint64_t least_ns = effect.delay ? distribution_min(effect.delay) : 0;
     uint64_t most_ns = effect.delay ? distribution_high(effect.delay) : 0;
+    notice(cluster, fault, effect.loss ? NS_MAX : most_ns);
     if (least_ns)
         hindrance_throughout(
             cluster, (struct hindrance_place){.fault = fault, .kind = HINDRANCE_LINK}, least_ns);
     /* A loss of all packets is a cut, which is noted like any other. */
     cluster->hindrances->incomplete |=
         (effect.loss && effect.loss != UINT64_MAX) || effect.blocks_dials ||
-        most_ns - least_ns >= noticeable_by_any_leader_ns(cluster) || has_unseen_hardware(cluster);
+        most_ns - least_ns >= noticeable_hindrance_ns(shortest_silence_ns(cluster)) ||
+        has_unseen_hardware(cluster);
 }
 
 bool hindrances_are_incomplete(const struct cluster_state *cluster)
@@ -333,124 +437,98 @@ bool hindrances_are_incomplete(const struct cluster_state *cluster)
 
 /* ---- finding ---- */
 
-static uint64_t end_ns(const struct cluster_state *cluster, const struct noted *noted)
+static bool holds_up_query(const struct noted *noted, const struct hindrance_query *query)
 {
-    return noted->to_ns == NS_MAX && noted->fault ? fault_end_ns(&cluster->deeds[noted->fault - 1])
-                                                  : noted->to_ns;
+    return noted->heartbeats == HEARTBEATS_ALL || noted->heartbeats == query->heartbeats ||
+           (noted->heartbeats == HEARTBEATS_SPARED && query->commits);
 }
 
-static void longest_hindrances_open(const struct cluster_state *cluster,
-                                    struct longest_hindrances *longest)
+static bool is_on(const struct cluster_state *cluster, const struct noted *noted,
+                  const struct hindrance_query *query, uint32_t node)
 {
-    const struct hindrances *hindrances = cluster->hindrances;
-    longest->of_node = allocate(cluster->node_count + 1U, sizeof *longest->of_node);
-    longest->of_disk = allocate(cluster->node_count + 1U, sizeof *longest->of_disk);
-    longest->of_wait = allocate(cluster->node_count + 1U, sizeof *longest->of_wait);
-    longest->of_link = allocate(cluster->node_count + 1U, sizeof *longest->of_link);
-    longest->flap_ns = allocate(cluster->scenario->item_count + 1U, sizeof *longest->flap_ns);
-    longest->spans = allocate(hindrances->count / BLOCK + 1, sizeof *longest->spans);
-    for (size_t i = 0; i < hindrances->count; i++) {
-        const struct noted *noted = &hindrances->items[i];
-        struct timespan *span = &longest->spans[i / BLOCK];
-        *span = timespan(min_u64(span->bounded ? span->from_ns : NS_MAX, noted->from_ns),
-                         max_u64(span->to_ns, end_ns(cluster, noted)));
-    }
+    bool of_link = noted->kind == HINDRANCE_LINK;
+    if (noted->node)
+        return of_link ? (noted->node == node && noted->peer == query->leader) ||
+                             (noted->node == query->leader && noted->peer == node)
+                       : noted->node == node;
+    const struct deed *fault = &cluster->deeds[noted->fault - 1];
+    /* A clock that was set back stands still after its fault has ended. */
+    const struct fault_query place = {
+        .during = timespan_since(noted->to_ns > fault_end_ns(fault) && noted->to_ns != NS_MAX
+                                     ? fault->began_ns
+                                     : query->from_ns),
+        .node = of_link ? 0 : node,
+        .from = of_link ? query->leader : 0,
+        .to = node,
+        .both = true};
+    return fault_matches(cluster, fault, &place);
 }
 
-void longest_hindrances_close(struct longest_hindrances *longest)
-{
-    free(longest->of_node);
-    free(longest->of_disk);
-    free(longest->of_wait);
-    free(longest->of_link);
-    free(longest->flap_ns);
-    free(longest->spans);
-}
-
-/* `id` is the node that was held up, or the far end of the leader's link. */
-static void keep_if_longest(struct longest_hindrances *longest, uint32_t id,
-                            const struct hindrance *hindrance)
-{
-    struct hindrance *const kept[] = {[HINDRANCE_NODE] = &longest->of_node[id],
-                                      [HINDRANCE_DISK] = &longest->of_disk[id],
-                                      [HINDRANCE_WAIT] = &longest->of_wait[id],
-                                      [HINDRANCE_LINK] = &longest->of_link[id],
-                                      [HINDRANCE_CLOCK] = &longest->of_clock};
-    if (hindrance_is_longer(hindrance, kept[hindrance->kind]))
-        *kept[hindrance->kind] = *hindrance;
-}
-
-/* Offers a hindrance to each node or link on which its fault was in effect `during`. */
-static void keep_where_fault_hit(const struct cluster_state *cluster, uint32_t leader,
-                                 struct timespan during, struct hindrance hindrance,
-                                 struct longest_hindrances *longest)
-{
-    for (uint32_t id = 1; id <= cluster->node_count; id++) {
-        const struct fault_query node = {.during = during, .node = id};
-        const struct fault_query link = {.during = during, .from = leader, .to = id, .both = true};
-        if (fault_matches(cluster, hindrance.fault,
-                          hindrance.kind == HINDRANCE_LINK ? &link : &node))
-            keep_if_longest(longest, id, &hindrance);
-    }
-}
-
-static void consider(const struct cluster_state *cluster, const struct noted *noted,
-                     uint32_t leader, struct timespan during, struct longest_hindrances *longest)
+static struct hindrance measure(const struct cluster_state *cluster, const struct noted *noted,
+                                const struct hindrance_query *query, uint32_t node)
 {
     const struct deed *fault = noted->fault ? &cluster->deeds[noted->fault - 1] : NULL;
-    uint64_t to_ns = end_ns(cluster, noted);
-    if (noted->from_ns > during.to_ns || to_ns < during.from_ns ||
-        (fault && action_changed(cluster, fault) == CHANGED_NOTHING))
-        return;
-    /* Otherwise a message that is lost just before a pause or a cut would outlast that fault. */
-    if (noted->awaits_message)
-        to_ns = min_u64(to_ns, during.to_ns);
-    struct hindrance hindrance = {
-        .fault = fault,
-        .kind = noted->kind,
-        .occurrence = noted->occurrence,
-        .from_ns = noted->from_ns,
-        .repaired_ns =
-            fault && fault_end_ns(fault) > fault->began_ns ? fault_end_ns(fault) : NS_MAX,
-        .length_ns =
-            noted->fixed_ns ? noted->fixed_ns : to_ns - max_u64(noted->from_ns, during.from_ns)};
-    if (fault && action_does(fault->action, EFFECT(FLAPS_LINKS))) {
-        hindrance.repaired_ns = to_ns;
-        hindrance.length_ns = longest->flap_ns[fault->item] += hindrance.length_ns;
-    }
+    bool has_end = fault && fault_end_ns(fault) > fault->began_ns;
+    bool flaps = fault && action_does(fault->action, EFFECT(FLAPS_LINKS));
+    uint64_t to_ns = end_ns(cluster, noted), repaired_ns = flaps     ? to_ns
+                                                           : has_end ? fault_end_ns(fault)
+                                                                     : NS_MAX;
     if (fault && !noted->node && action_does(fault->action, EFFECTS_ENDING_PROCESS))
-        hindrance.length_ns = NS_MAX;
-    if (fault && !noted->node && noted->kind != HINDRANCE_CLOCK)
-        keep_where_fault_hit(cluster, leader, during, hindrance, longest);
-    else if (noted->kind != HINDRANCE_LINK || noted->peer == leader)
-        keep_if_longest(longest, noted->node, &hindrance);
-    else if (noted->node == leader)
-        keep_if_longest(longest, noted->peer, &hindrance);
+        to_ns = NS_MAX;
+    /* Otherwise a message that is lost just before a pause or a cut would outlast that fault. */
+    if (query->until_now || noted->awaits_message)
+        to_ns = min_u64(to_ns, cluster->now_ns);
+    return (struct hindrance){.from_ns = noted->from_ns,
+                              .length_ns = noted->fixed_ns
+                                               ? noted->fixed_ns
+                                               : to_ns - max_u64(noted->from_ns, query->from_ns),
+                              .repaired_ns = repaired_ns,
+                              .fault = noted->fault,
+                              .occurrence = noted->occurrence,
+                              .node = (uint16_t)node,
+                              .kind = noted->kind};
 }
 
-void find_longest_hindrances(const struct cluster_state *cluster, uint32_t leader,
-                             enum heartbeats heartbeats, struct timespan during,
-                             struct longest_hindrances *longest)
+static struct hindrance longest_noted(const struct cluster_state *cluster,
+                                      const struct hindrance_query *query, enum hindrance_kind kind,
+                                      uint32_t node)
 {
     const struct hindrances *hindrances = cluster->hindrances;
-    if (!longest->spans)
-        longest_hindrances_open(cluster, longest);
-    memset(longest->of_node, 0, (cluster->node_count + 1U) * sizeof *longest->of_node);
-    memset(longest->of_disk, 0, (cluster->node_count + 1U) * sizeof *longest->of_disk);
-    memset(longest->of_wait, 0, (cluster->node_count + 1U) * sizeof *longest->of_wait);
-    memset(longest->of_link, 0, (cluster->node_count + 1U) * sizeof *longest->of_link);
-    memset(longest->flap_ns, 0, cluster->scenario->item_count * sizeof *longest->flap_ns);
-    longest->of_clock = (struct hindrance){0};
-    for (size_t first = 0; first < hindrances->count; first += BLOCK) {
-        const struct timespan *span = &longest->spans[first / BLOCK];
-        if (span->from_ns > during.to_ns || span->to_ns < during.from_ns)
+    struct hindrance longest = {0}, flap = {0};
+    uint64_t flaps_ns = 0;
+    for (size_t i = 0; i < hindrances->count; i++) {
+        const struct noted *noted = &hindrances->items[i];
+        const struct deed *fault = noted->fault ? &cluster->deeds[noted->fault - 1] : NULL;
+        if (noted->kind != kind || !holds_up_query(noted, query) ||
+            end_ns(cluster, noted) < query->from_ns || !is_on(cluster, noted, query, node) ||
+            (fault && action_changed(cluster, fault) == CHANGED_NOTHING))
             continue;
-        for (size_t i = first; i < min_u64(first + BLOCK, hindrances->count); i++)
-            if (hindrances->items[i].heartbeats == HEARTBEATS_ALL ||
-                hindrances->items[i].heartbeats == heartbeats)
-                consider(cluster, &hindrances->items[i], leader, during, longest);
+        const struct hindrance found = measure(cluster, noted, query, node);
+        if (!fault || !action_does(fault->action, EFFECT(FLAPS_LINKS))) {
+            longest = longer_hindrance(longest, found);
+            continue;
+        }
+        flaps_ns = min_u64(flaps_ns + found.length_ns, NS_MAX);
+        if (found.fault == flap.fault || found.length_ns >= flap.length_ns)
+            flap = found;
     }
-    for (uint32_t id = 1; id <= cluster->node_count; id++)
-        longest->of_disk[id].length_ns =
-            min_u64(longest->of_disk[id].length_ns, longest->of_wait[id].length_ns);
+    flap.length_ns = flaps_ns;
+    return longer_hindrance(longest, flap);
+}
+
+struct hindrance longest_hindrance(const struct cluster_state *cluster,
+                                   const struct hindrance_query *query, enum hindrance_kind kind,
+                                   uint32_t node)
+{
+    must(query->from_ns <= cluster->now_ns);
+    if (!cluster->hindrances || !cluster->hindrances->count)
+        return (struct hindrance){0};
+    /* The answer must not depend on when the old hindrances were last forgotten. */
+    struct hindrance_query recent = *query;
+    recent.from_ns = max_u64(query->from_ns, remembered_since_ns(cluster));
+    struct hindrance longest = longest_noted(cluster, &recent, kind, node);
+    if (kind == HINDRANCE_DISK && longest.length_ns && !query->commits)
+        longest.length_ns = min_u64(
+            longest.length_ns, longest_noted(cluster, &recent, HINDRANCE_WAIT, node).length_ns);
+    return longest.length_ns ? longest : (struct hindrance){0};
 }

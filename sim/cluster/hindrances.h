@@ -1,22 +1,31 @@
-/* For how long the faults and the hardware of a run have held up heartbeats. A leader is deposed by
- * silence, so a slow write or a lost message counts only if heartbeats wait for it. The world notes
- * each hindrance where it takes effect. Hindrances are not hashed, and nothing is noted before a
- * run's first fault. */
+/* For how long the faults and the hardware of a run have held up heartbeats and commits. A leader
+ * is deposed by silence, so a slow write or a lost message counts only if something waits for it.
+ * The world notes each hindrance where it takes effect. Hindrances are not hashed, nothing is noted
+ * before a run's first fault, and each is forgotten a few timeouts after its end. */
 #ifndef SIM_CLUSTER_HINDRANCES_H
 #define SIM_CLUSTER_HINDRANCES_H
 
 #include "sim/cluster/faults.h"
 
+/* Clients notice a second without a commit, however long the election timeout is. */
+#define NOTICEABLE_STALL_NS NS_PER_S
+
 enum hindrance_kind {
     HINDRANCE_NODE, /* the node was down, paused or silenced, or waited for a step */
     HINDRANCE_DISK, /* its writes were slow or hung */
-    HINDRANCE_WAIT, /* its heartbeats waited for a write; the disk counts for at most that long */
-    HINDRANCE_LINK, /* heartbeats or their replies were late or lost */
-    HINDRANCE_CLOCK /* the node's clock gained or lost time */
+    HINDRANCE_WAIT, /* its heartbeats waited for a write; for them, the disk counts that long */
+    HINDRANCE_LINK, /* messages were late or lost */
+    HINDRANCE_FAST_CLOCK, /* the node's clock gained time, so its timeouts came early */
+    HINDRANCE_SLOW_CLOCK  /* it lost time, so its heartbeats came late */
 };
 
 /* Raft's heartbeats keep its leader in office, and a broker's keep its partitions with it. */
-enum heartbeats { HEARTBEATS_ALL, HEARTBEATS_OF_RAFT, HEARTBEATS_OF_BROKER };
+enum heartbeats {
+    HEARTBEATS_ALL,
+    HEARTBEATS_OF_RAFT,
+    HEARTBEATS_OF_BROKER,
+    HEARTBEATS_SPARED /* only the replication of Raft's log was held up */
+};
 
 /* A fault of NULL is the scenario's own hardware. A node of 0 is all that the fault hit. */
 struct hindrance_place {
@@ -26,9 +35,10 @@ struct hindrance_place {
     enum heartbeats heartbeats;
 };
 
-/* What a TCP packet means to the messages of its connection. Both are sets of message kinds. */
+/* What a TCP packet means to the messages of its connection. The masks are message kinds. */
 struct packet_load {
     uint64_t awaited_by, delivers;
+    bool is_ack; /* it only acknowledges, so those messages travel the other way */
 };
 
 /* Returns the shortest hindrance that matters with this timeout: about one heartbeat interval. */
@@ -74,13 +84,14 @@ void hindrance_on_real_links(struct cluster_state *cluster, const struct deed *f
  */
 bool hindrances_are_incomplete(const struct cluster_state *cluster);
 
+/* {0} is no hindrance. */
 struct hindrance {
-    const struct deed *fault;
-    enum hindrance_kind kind;
-    uint64_t occurrence; /* the down phase of a flap; 0 for any other fault */
-    uint64_t from_ns;
-    uint64_t repaired_ns; /* when that occurrence ended; NS_MAX if it has no duration */
-    uint64_t length_ns;   /* 0 if there is no such hindrance */
+    uint64_t from_ns, length_ns;
+    uint64_t repaired_ns; /* when this occurrence of its fault ends; NS_MAX if that is unknown */
+    uint32_t fault;       /* 1 + its number, or 0 for the scenario's own hardware */
+    uint32_t occurrence;  /* the down phase of a flap; 0 for any other fault */
+    uint16_t node;        /* the node that was held up, or the query's end of the link */
+    uint8_t kind;         /* enum hindrance_kind */
 };
 
 /* Of two equally long hindrances, the earlier one counts as longer. */
@@ -90,23 +101,25 @@ static inline bool hindrance_is_longer(const struct hindrance *one, const struct
            (one->length_ns == other->length_ns && one->from_ns < other->from_ns);
 }
 
-/* The longest hindrances around one leader. A zeroed value is ready for use in one run. */
-struct longest_hindrances {
-    struct hindrance *of_node; /* for each node id: of that node itself */
-    struct hindrance *of_disk; /* for each node id: of its disk */
-    struct hindrance *of_wait; /* for each node id: the wait of its heartbeats for that disk */
-    struct hindrance *of_link; /* for each node id: between it and the leader, either way */
-    struct hindrance of_clock; /* of any node */
-    uint64_t *flap_ns;         /* for each timeline entry: the sum of its down phases */
-    struct timespan *spans;    /* what each block of the run's hindrances covers */
+static inline struct hindrance longer_hindrance(struct hindrance one, struct hindrance other)
+{
+    return hindrance_is_longer(&other, &one) ? other : one;
+}
+
+struct hindrance_query {
+    /* A hindrance counts only from this time on. Its remaining time counts too, as far as that is
+     * known, unless `until_now` is set. */
+    uint64_t from_ns;
+    bool until_now;
+    enum heartbeats heartbeats;
+    bool commits;    /* also what holds up only commits: every slow write, and replication */
+    uint32_t leader; /* the other end of a node's link */
 };
 
-/* Considers the hindrances that were under way at some time `during`, without their time before
- * that. Lost and held messages do not count after it either. The down phases of a flap add up. The
- * end of a process is longer than all else. */
-void find_longest_hindrances(const struct cluster_state *cluster, uint32_t leader,
-                             enum heartbeats heartbeats, struct timespan during,
-                             struct longest_hindrances *longest);
-void longest_hindrances_close(struct longest_hindrances *longest);
+/* Returns the longest hindrance of one kind on a node, or on its link to the leader in either
+ * direction. The down phases of flaps add up, and the end of a process outlasts all else. */
+struct hindrance longest_hindrance(const struct cluster_state *cluster,
+                                   const struct hindrance_query *query, enum hindrance_kind kind,
+                                   uint32_t node);
 
 #endif

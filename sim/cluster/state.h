@@ -113,10 +113,13 @@ struct deed {
     const void *params; /* the timeline entry's parameters */
     uint64_t key;       /* seed for this fault's random draws */
     uint64_t began_ns;
-    uint64_t planned_end_ns;  /* NS_MAX if none; see faults.h for the actual end */
-    uint64_t ended_ns;        /* valid once it has ended; began_ns if it has no duration */
-    bool running;             /* begun and not ended */
-    bool repaired;            /* it freed a node or link from another fault */
+    uint64_t planned_end_ns; /* NS_MAX if none; see faults.h for the actual end */
+    uint64_t ended_ns;       /* valid once it has ended; began_ns if it has no duration */
+    bool running;            /* begun and not ended */
+    bool repaired;           /* it freed a node or link from another fault */
+    /* False for a mere slowdown, such as a delay or a drift, until it holds something up
+     * noticeably (hindrances.h). Such a fault explains and excuses nothing. */
+    bool noticed;
     enum no_effect no_effect; /* why it has changed nothing so far; see action_changed */
     uint32_t leader;          /* the leader when it began, or 0 */
     struct raft_set hit;      /* the nodes affected at the start; never changes */
@@ -135,7 +138,7 @@ struct deed {
     uint32_t *partitions; /* the affected topic partitions; the memory is reused too */
     size_t partition_count, partition_room;
     uint64_t turns; /* how often the links were cut or restored; odd while they are cut */
-    struct packet *held, **held_end; /* messages kept back by the `hold` action */
+    struct packet *held, **held_end;               /* messages kept back by the `hold` action */
     struct fault_group groups[FAULT_GROUP_LEVELS]; /* the groups that begin with this fault */
 };
 

@@ -6,38 +6,9 @@
 #include "sim/explain/cause.h"
 #include "sim/show/ending.h"
 
-/* Returns the fault that delayed a disk write, or NULL. Searches at the time when the write began,
- * because the write may outlast the fault. */
-static const struct deed *fault_delaying_write(const struct explain *explain, uint32_t node,
-                                               uint64_t from_ns)
-{
-    const struct fault_query query = {
-        .during = timespan_at(from_ns), .node = node, .effects = EFFECTS_DELAYING_WRITES};
-    return from_ns == NONE_NS ? NULL : fault_find(explain->cluster, query);
-}
-
 const struct deed *fault_causing_outage(const struct explain *explain, const struct episode *outage)
 {
-    /* If the timeline entry fired several times, pick its last firing before the outage began. If
-     * that firing had already ended, prefer the next one: an outage can begin while the leader
-     * waits for replies or a commit, just before the fault makes that wait fail. */
-    const struct cluster_state *cluster = explain->cluster;
-    size_t outage_index = (size_t)(outage - explain->page.episodes);
-    const struct deed *found =
-        outage->cause == CAUSE_DISK
-            ? fault_delaying_write(explain, outage->lost,
-                                   explain->watch->lost_leaders[outage_index].write_from_ns)
-            : NULL;
-    if (found || !outage->item)
-        return found;
-    const struct fault_query query = {.during = timespan_until(outage->noticed_ns),
-                                      .item = outage->item};
-    for (const struct deed *fault = NULL; (fault = fault_previous(cluster, &query, fault));) {
-        if (fault->began_ns <= outage->begin_ns)
-            return !found || fault_end_ns(fault) > outage->begin_ns ? fault : found;
-        found = fault;
-    }
-    return found;
+    return outage->fault ? &explain->cluster->deeds[outage->fault - 1] : NULL;
 }
 
 bool is_fault_evident(const struct explain *explain, const struct episode *outage,
@@ -345,8 +316,7 @@ static const char *leader_failure_phrase(const struct episode *outage,
 
 const char *cause_text(const struct explain *explain, uint32_t outage_index)
 {
-    /* Use the leader's observed state, because outage->cause is only a guess at the responsible
-     * fault. */
+    /* The cause names a kind of fault. The leader's observed state tells what that fault did. */
     const struct episode *outage = &explain->page.episodes[outage_index];
     if (outage->cause == CAUSE_START)
         return cause_info(CAUSE_START)->clause;

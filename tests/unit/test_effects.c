@@ -209,7 +209,6 @@ TEST_EACH(on_real_links_only_a_certain_delay_counts_and_the_rest_is_reported_as_
           (int)countof(real_faults))
 {
     struct rig rig;
-    struct longest_hindrances longest = {0};
     rig_open(&rig, str("'duration': '1s', 'network': {%s}, 'timeline': [{'at': '1ms', 'do': %s}]",
                        real_faults[_i].network, real_faults[_i].fault));
     rig_begin(&rig, 1, RIG_DEEDS);
@@ -218,11 +217,11 @@ TEST_EACH(on_real_links_only_a_certain_delay_counts_and_the_rest_is_reported_as_
     ck_assert(!harms_have(harms_not_checked(cluster), HARM_term_churn));
     cluster->deeds[0].no_effect = 0; /* real links cannot tell that no message met the fault */
     hindrance_on_real_links(cluster, &cluster->deeds[0]);
-    find_longest_hindrances(cluster, 1, HEARTBEATS_OF_RAFT, timespan(0, NS_PER_S), &longest);
-    ck_assert_uint_eq(longest.of_link[2].length_ns, real_faults[_i].counts_ms * NS_PER_MS);
+    const struct hindrance_query query = {.heartbeats = HEARTBEATS_OF_RAFT, .leader = 1};
+    ck_assert_uint_eq(longest_hindrance(cluster, &query, HINDRANCE_LINK, 2).length_ns,
+                      real_faults[_i].counts_ms * NS_PER_MS);
     ck_assert(harms_have(harms_not_checked(cluster), HARM_term_churn) ==
               real_faults[_i].is_unchecked);
-    longest_hindrances_close(&longest);
     rig_close(&rig);
 }
 

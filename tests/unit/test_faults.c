@@ -114,3 +114,33 @@ TEST(a_heal_is_partial_only_if_it_ends_some_but_not_all_of_a_fault)
     ck_assert_uint_eq(fault_partly_healed_ns(cluster, pause), NS_MAX);
     rig_close(&rig);
 }
+
+/* Queries skip groups of ended faults. One fault here never ends, and the others overlap. */
+TEST(among_many_faults_a_query_finds_exactly_those_that_match)
+{
+    struct rig rig;
+    rig_open(&rig, "'duration': '60s', 'timeline': [{'at': '20s', 'do': 'pause', 'node': 'n3'}], "
+                   "'chaos': [{'every': '10ms', 'do': 'delay', 'add': '1us', "
+                   "'for': {'exponential': '30ms'}}]");
+    rig_run(&rig, 1, RIG_DEEDS);
+    const struct cluster_state *cluster = &rig.world->state;
+    ck_assert_uint_gt(cluster->deed_count, 4096);
+    for (uint64_t at_ms = 0; at_ms < 62000; at_ms += 795) {
+        const struct fault_query query = {.during = timespan(at_ms * MS, (at_ms + 25) * MS),
+                                          .running = at_ms > 60000};
+        const struct deed *next = NULL, *previous = NULL;
+        uint32_t wrong = 0;
+        for (uint32_t i = 0; i < cluster->deed_count; i++) {
+            const struct deed *early = &cluster->deeds[i];
+            const struct deed *late = &cluster->deeds[cluster->deed_count - 1 - i];
+            if (fault_matches(cluster, early, &query))
+                wrong += (next = fault_next(cluster, &query, next)) != early;
+            if (fault_matches(cluster, late, &query))
+                wrong += (previous = fault_previous(cluster, &query, previous)) != late;
+        }
+        ck_assert_uint_eq(wrong, 0);
+        ck_assert_ptr_null(fault_next(cluster, &query, next));
+        ck_assert_ptr_null(fault_previous(cluster, &query, previous));
+    }
+    rig_close(&rig);
+}

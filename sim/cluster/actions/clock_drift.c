@@ -37,8 +37,8 @@ static void begin(struct world *world, struct deed *deed)
 {
     const struct drift *drift = deed->params;
     uint64_t ppm = (uint64_t)(drift->ppm < 0 ? -drift->ppm : drift->ppm);
-    hindrance_throughout(&world->state,
-                         (struct hindrance_place){.fault = deed, .kind = HINDRANCE_CLOCK},
+    enum hindrance_kind kind = drift->ppm < 0 ? HINDRANCE_SLOW_CLOCK : HINDRANCE_FAST_CLOCK;
+    hindrance_throughout(&world->state, (struct hindrance_place){.fault = deed, .kind = kind},
                          world->state.shortest_timeout_ns / 1000000 * ppm);
     deed_each(world, deed, set_drift);
 }

@@ -20,8 +20,12 @@ static const struct field fields[] = {
 static void begin(struct world *world, struct deed *deed)
 {
     const struct clock_leap *leap = deed->params;
-    hindrance_delay(&world->state, (struct hindrance_place){.fault = deed, .kind = HINDRANCE_CLOCK},
-                    (uint64_t)(leap->by_ns < 0 ? -leap->by_ns : leap->by_ns));
+    const struct hindrance_place clock = {
+        .fault = deed, .kind = leap->by_ns < 0 ? HINDRANCE_SLOW_CLOCK : HINDRANCE_FAST_CLOCK};
+    if (leap->by_ns < 0)
+        hindrance_delay(&world->state, clock, (uint64_t)-leap->by_ns);
+    else
+        hindrance_throughout(&world->state, clock, (uint64_t)leap->by_ns);
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
         clock_jump(world, id, leap->by_ns);
 }

@@ -6,6 +6,11 @@
 #include "sim/cluster/world/effect.h"
 
 #define EFFECTS_STOPPING (EFFECTS_ENDING_PROCESS | EFFECT(PAUSES) | EFFECT(HANGS_WRITES))
+/* What these do depends on their size, and on what they meet. */
+#define EFFECTS_OF_DEGREE                                                                          \
+    (EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES) | \
+     EFFECT(DELAYS) | EFFECT(REORDERS) | EFFECT(HOLDS_MESSAGES) | EFFECT(DUPLICATES) |             \
+     EFFECT(CHANGES_CLOCK) | EFFECT(DAMAGES_PENDING) | EFFECT(FAKES_DURABILITY))
 
 uint64_t deed_draw(const struct deed *deed, uint64_t a, uint64_t b, uint64_t n)
 {
@@ -253,6 +258,7 @@ bool deed_begin(struct world *world, struct deed *deed)
         return false;
     fault_set_running(&world->state, deed, true);
     deed->hit = deed->nodes;
+    deed->noticed = !action_does(deed->action, EFFECTS_OF_DEGREE);
     deed->leader = cluster_leader(&world->state);
     if (deed->action->ends_by)
         enlist(world, deed);

@@ -1,4 +1,5 @@
 #include "sim/cluster/world/host.h"
+#include "sim/cluster/hindrances.h"
 
 #include "sim/cluster/world/autopilot.h"
 #include "sim/cluster/world/broker_hooks.h"
@@ -42,6 +43,20 @@ static bool is_reached(const struct world *world, const struct raft_message *mes
            link_up(&world->state, message->from, message->to);
 }
 
+/* The fault that makes a peer unreachable holds up all that waits behind a message to that peer. */
+static void note_blocked_sender(struct cluster_state *cluster, const struct raft_message *message)
+{
+    const struct fault_query ends = {.node = message->to, .effects = EFFECTS_ENDING_PROCESS};
+    const struct hindrance_place sender = {
+        .fault = cluster->nodes[message->to]->running
+                     ? fault_cutting_link(cluster, message->from, message->to)
+                     : fault_find(cluster, ends),
+        .kind = HINDRANCE_NODE,
+        .node = message->from,
+        .heartbeats = HEARTBEATS_OF_RAFT};
+    hindrance_delay(cluster, sender, TRIES_NS);
+}
+
 /* Its sender's first message is tried; it keeps the sender busy if its peer does not answer. */
 static void send_first(struct world *world, struct node *node)
 {
@@ -49,6 +64,7 @@ static void send_first(struct world *world, struct node *node)
     node->state.queued = packet->next;
     if (host_has(&node->state, HOST_SHARED_SEND_QUEUE) && !is_reached(world, &packet->label)) {
         node->sender_free_ns = world->state.now_ns + TRIES_NS;
+        note_blocked_sender(&world->state, &packet->label);
         net_never_sent(world, &packet->label,
                        world->nodes[packet->label.to].state.running ? LOSS_CUT : LOSS_DOWN);
     } else {

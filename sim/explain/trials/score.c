@@ -159,11 +159,8 @@ bool splits_network(const struct scenario *scenario, const struct deed *fault)
 /* Returns true if the outage was caused by a link fault that amounts to a network partition. */
 static bool began_with_network_split(const struct run *run, const struct episode *outage)
 {
-    if (outage->cause != CAUSE_LINK || !outage->item)
-        return false;
-    const struct deed *fault = fault_find(
-        run->cluster, (struct fault_query){timespan_until(outage->begin_ns), .item = outage->item});
-    return fault && splits_network(run->scenario, fault);
+    return outage->cause == CAUSE_LINK && outage->fault &&
+           splits_network(run->scenario, &run->cluster->deeds[outage->fault - 1]);
 }
 
 /* Adds the Raft leader losses, the leader changes and the leaderless time to the score. Sets

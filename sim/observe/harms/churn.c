@@ -2,9 +2,8 @@
 
 #include <stdlib.h>
 
-#include "sim/cluster/hindrances.h"
-#include "sim/cluster/sets.h"
 #include "sim/observe/harms/slowdown.h"
+#include "sim/observe/measure/held_up.h"
 
 #define UNPLANNED_WITHIN_NS (3600 * NS_PER_S)
 
@@ -40,7 +39,6 @@ struct excuses {
     uint64_t elected_ns;    /* when its latest election ended */
     struct fault_use *uses; /* for each fault */
     struct slowdowns slowdowns;
-    struct longest_hindrances longest;
 };
 
 static struct excuses excuses_open(const struct cluster_state *cluster, uint64_t timeout_ns)
@@ -62,21 +60,15 @@ static void excuses_close(struct excuses *excuses)
 {
     free(excuses->uses);
     slowdowns_close(&excuses->slowdowns);
-    longest_hindrances_close(&excuses->longest);
-}
-
-static bool is_noticeable(const struct excuses *excuses, const struct hindrance *hindrance)
-{
-    return hindrance->length_ns >= noticeable_hindrance_ns(excuses->timeout_ns);
 }
 
 /* Charges an election at `at_ns` to the start or the repair of the occurrence behind `cause`.
  * Returns false if there is no such fault, or if it has no excuse left. */
 static bool charge(struct excuses *excuses, const struct hindrance *cause, uint64_t at_ns)
 {
-    if (!cause->fault || !is_noticeable(excuses, cause))
+    if (!is_noticeable_fault(cause, excuses->timeout_ns))
         return false;
-    struct fault_use *use = &excuses->uses[cause->fault->number];
+    struct fault_use *use = &excuses->uses[cause->fault - 1];
     if (use->leader != excuses->leader || use->occurrence != cause->occurrence)
         *use = (struct fault_use){.leader = excuses->leader, .occurrence = cause->occurrence};
     if (use->elections >= 1U + (cause->repaired_ns <= at_ns))
@@ -86,52 +78,7 @@ static bool charge(struct excuses *excuses, const struct hindrance *cause, uint6
                                     excuses->elected_ns);
 }
 
-static const struct hindrance *longer(const struct hindrance *one, const struct hindrance *other)
-{
-    return hindrance_is_longer(other, one) ? other : one;
-}
-
-static const struct hindrance *hindrance_of_node_or_disk(const struct longest_hindrances *longest,
-                                                         uint32_t id)
-{
-    return longer(&longest->of_node[id], &longest->of_disk[id]);
-}
-
-static const struct hindrance *hindrance_of_peer(const struct longest_hindrances *longest,
-                                                 uint32_t id)
-{
-    return longer(hindrance_of_node_or_disk(longest, id), &longest->of_link[id]);
-}
-
 /* ---- Raft ---- */
-
-/* Returns the longest hindrance between the leader and the quorum that was held up least. So a
- * fault of a follower that the leader could do without is no cause. */
-static const struct hindrance *hindrance_of_quorum(const struct longest_hindrances *longest,
-                                                   const struct episode *election)
-{
-    const struct hindrance *cause = hindrance_of_node_or_disk(longest, election->lost);
-    struct raft_set left = election->followers;
-    for (uint32_t i = 0; i < election->followers_needed && !set_empty(&left); i++) {
-        uint32_t best = raft_set_next(&left, 0);
-        for (uint32_t id = best; (id = raft_set_next(&left, id));)
-            if (hindrance_is_longer(hindrance_of_peer(longest, best),
-                                    hindrance_of_peer(longest, id)))
-                best = id;
-        raft_set_remove(&left, best);
-        cause = longer(cause, hindrance_of_peer(longest, best));
-    }
-    return cause;
-}
-
-/* Returns true if the leader exited, or if an operator asked for another one. */
-static bool is_direct_loss(const struct cluster_state *cluster, const struct episode *election)
-{
-    const struct action *blamed = cluster->scenario->items[election->item - 1].action;
-    return (election->cause == CAUSE_CRASH && election->awaited == AWAITED_NOTHING) ||
-           election->cause == CAUSE_TRANSFER ||
-           action_does(blamed, EFFECTS_CHOOSING_LEADER | EFFECTS_ON_MEMBERS);
-}
 
 static bool is_unnecessary_raft_election(struct excuses *excuses, const struct episode *election)
 {
@@ -139,17 +86,8 @@ static bool is_unnecessary_raft_election(struct excuses *excuses, const struct e
         return is_unplanned_election(election);
     if (is_direct_loss(excuses->cluster, election))
         return false;
-    /* A follower's timeout may already have been running when the outage began. */
-    uint64_t from_ns = election->begin_ns - min_u64(election->begin_ns, excuses->timeout_ns);
-    uint64_t to_ns =
-        max_u64(election->noticed_ns, election->detect_ns == UINT64_MAX ? 0 : election->detect_ns);
-    find_longest_hindrances(excuses->cluster, election->lost, HEARTBEATS_OF_RAFT,
-                            timespan(from_ns, to_ns), &excuses->longest);
-    const struct hindrance *cause = hindrance_of_quorum(&excuses->longest, election);
-    /* One follower's clock can depose the leader, so clocks are not ranked with the quorum. */
-    if (election->cause == CAUSE_CLOCK || !is_noticeable(excuses, cause))
-        cause = longer(cause, &excuses->longest.of_clock);
-    return !charge(excuses, cause, to_ns);
+    uint64_t detect_ns = election->detect_ns == UINT64_MAX ? 0 : election->detect_ns;
+    return !charge(excuses, &election->silence, max_u64(election->noticed_ns, detect_ns));
 }
 
 bool *find_unnecessary_raft_elections(const struct cluster_state *cluster,
@@ -195,26 +133,11 @@ uint32_t raft_leader_churn(const struct harm_view *view)
 
 /* ---- partitions ---- */
 
-/* Returns the time in which a fault can have caused the election: its outage until the decision,
- * and the session timeout before that decision. */
-static struct timespan time_before_decision(const struct cluster_state *cluster,
-                                            const struct partition_episode *election)
-{
-    uint64_t to_ns = election->decided_ns == UINT64_MAX ? election->begin_ns : election->decided_ns;
-    uint64_t from_ns = to_ns - min_u64(to_ns, cluster->scenario->elector_options.timeout_ns);
-    return timespan(min_u64(from_ns, election->begin_ns), max_u64(to_ns, election->begin_ns));
-}
-
-/* Charges the election to what held up the broker, its link or the elector longest. */
+/* A leader that the elector has not given up yet needs no excuse. */
 static bool excuse_silent_broker(struct excuses *excuses, const struct partition_episode *election)
 {
-    const struct timespan during = time_before_decision(excuses->cluster, election);
-    const struct longest_hindrances *longest = &excuses->longest;
-    find_longest_hindrances(excuses->cluster, election->lost, HEARTBEATS_OF_BROKER, during,
-                            &excuses->longest);
-    const struct hindrance *cause = longer(hindrance_of_node_or_disk(longest, election->lost),
-                                           hindrance_of_peer(longest, election->elector));
-    return charge(excuses, cause, during.to_ns);
+    return election->decided_ns == UINT64_MAX ||
+           charge(excuses, &election->silence, election->decided_ns);
 }
 
 static bool is_unnecessary_partition_election(struct excuses *excuses,

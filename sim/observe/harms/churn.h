@@ -1,6 +1,6 @@
 /* Counts the unnecessary elections of each leader, whether of Raft or of a partition.
  *
- * An election is charged to whatever held up the lost leader longest just before (hindrances.h).
+ * An election is charged to whatever held up the lost leader longest just before (cause.h).
  * Each occurrence of a fault excuses one election of each leader, and so does its repair. So
  * repeated crashes are no churn, but a lasting slowdown can be, also if it comes in pieces
  * (slowdown.h). Handovers and requested elections never count. */

@@ -186,7 +186,8 @@ static bool had_node_failure_or_outage(const struct harm_view *view, struct outa
             (struct interval){max_u64(during.from_ns, started_ns), during.to_ns}))
         return true;
     const struct fault_query query = {.during = timespan(during.from_ns, during.to_ns),
-                                      .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
+                                      .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE),
+                                      .noticed = true};
     for (const struct deed *fault = NULL; (fault = fault_previous(view->cluster, &query, fault));)
         if (fault->began_ns >= during.from_ns)
             return true;
@@ -235,7 +236,8 @@ static bool did_requests_keep_failing(const struct harm_view *view, struct flow_
     uint64_t from_ns = client->flow.since_ns;
     for (uint32_t i = 0; i < cluster->deed_count; i++) {
         const struct deed *fault = &cluster->deeds[i];
-        from_ns = max_u64(from_ns, fault->running ? fault->began_ns : fault_end_ns(fault));
+        if (fault->noticed)
+            from_ns = max_u64(from_ns, fault->running ? fault->began_ns : fault_end_ns(fault));
     }
     return client->asked_ns > from_ns + cluster->scenario->connections.recovery_ns +
                                   ordinary_failover_max_ns(view, flow_topic(view, id));

@@ -20,7 +20,8 @@ static uint64_t count_rolling_stops(const struct cluster_state *cluster, struct 
     const struct fault_query query = {.during = during,
                                       .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE) |
                                                 CAUSE_BIT(DISK) | CAUSE_BIT(ISOLATE) |
-                                                CAUSE_BIT(PARTITION) | CAUSE_BIT(LINK)};
+                                                CAUSE_BIT(PARTITION) | CAUSE_BIT(LINK),
+                                      .noticed = true};
     struct raft_set stopped = {{0}};
     for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));) {
         bool is_stop = action_does(fault->action, EFFECT(SHUTS_DOWN));

@@ -85,10 +85,11 @@ static bool reaches_targets(const struct deed *piece, const struct deed *fault)
            (!fault->both || reaches_links(piece, fault->to, fault->from));
 }
 
-static bool is_piece_before(const struct slowdowns *slowdowns, const struct item *items,
+static bool is_piece_before(const struct slowdowns *slowdowns, const struct cluster_state *cluster,
                             const struct deed *piece, const struct hindrance *cause)
 {
-    const struct deed *fault = cause->fault;
+    const struct item *items = cluster->scenario->items;
+    const struct deed *fault = &cluster->deeds[cause->fault - 1];
     if (piece->action != fault->action || !slowdowns->is_harmful[piece->item] ||
         !reaches_targets(piece, fault))
         return false;
@@ -123,11 +124,10 @@ static bool was_mostly_slowed(const struct slowdowns *slowdowns,
                               const struct cluster_state *cluster, const struct hindrance *cause,
                               uint64_t since_ns)
 {
-    const struct deed *fault = cause->fault;
+    const struct deed *fault = &cluster->deeds[cause->fault - 1];
     uint64_t withstood_ns = cause->from_ns - fault->began_ns, breaks_ns = 0, until_ns = since_ns;
     for (const struct deed *piece = &cluster->deeds[slowdowns->oldest]; piece < fault; piece++) {
-        if (fault_end_ns(piece) <= until_ns ||
-            !is_piece_before(slowdowns, cluster->scenario->items, piece, cause))
+        if (fault_end_ns(piece) <= until_ns || !is_piece_before(slowdowns, cluster, piece, cause))
             continue;
         uint64_t from_ns = max_u64(piece->began_ns, until_ns),
                  to_ns = piece_end_ns(cluster, piece, fault);
@@ -149,7 +149,7 @@ void slowdowns_next_leader(struct slowdowns *slowdowns)
 bool slowdowns_note_election(struct slowdowns *slowdowns, const struct cluster_state *cluster,
                              const struct hindrance *cause, uint64_t elected_ns)
 {
-    const struct deed *fault = cause->fault;
+    const struct deed *fault = &cluster->deeds[cause->fault - 1];
     if (!action_does(fault->action, EFFECTS_SLOWING))
         return false;
     must(cause->from_ns >= fault->began_ns);

@@ -73,40 +73,6 @@ bool partition_can_fail_over(const struct partition_health *health,
     return false;
 }
 
-/* ---- why a broker's heartbeats stopped ---- */
-
-struct silence_cause broker_silence_cause(const struct partition_health *health,
-                                          const struct cluster_state *cluster, uint32_t broker,
-                                          uint32_t elector)
-{
-    const struct elector_options *options = &cluster->scenario->elector_options;
-    const struct separation *apart = &health->separations[broker];
-    uint64_t latest_ns = cluster->now_ns - min_u64(cluster->now_ns, options->timeout_ns);
-    uint64_t earliest_ns = latest_ns - min_u64(latest_ns, options->check_ns);
-    uint64_t fault_ns = NS_MAX;
-    bool cut = false;
-    const struct fault_query between = {.during = timespan_since(latest_ns),
-                                        .node = broker,
-                                        .from = broker,
-                                        .to = elector,
-                                        .both = true,
-                                        .lasting = true};
-    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &between, fault));) {
-        if (!fault_may_affect_link(cluster, fault, between))
-            continue;
-        fault_ns = min_u64(fault_ns, fault->began_ns);
-        cut |= fault->turns > 0;
-    }
-    if (fault_ns == NS_MAX)
-        return (struct silence_cause){.since_ns = cluster->now_ns};
-    /* If the links have been down since the first missed heartbeat, the silence began when they
-     * went down. That time is right even after a controller change, which restarts all sessions.
-     * Otherwise the silence began with the fault, but at most one session timeout plus one check
-     * interval ago. A fault such as packet loss may be much older than the silence. */
-    bool exact = apart->to_ns > latest_ns && apart->from_ns <= latest_ns + options->heartbeat_ns;
-    return (struct silence_cause){max_u64(fault_ns, exact ? apart->from_ns : earliest_ns), cut};
-}
-
 /* ---- trace events ---- */
 
 /* Notes for each node when it lost or regained its two-way link to the controller. */

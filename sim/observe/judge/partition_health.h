@@ -62,17 +62,4 @@ bool partition_can_fail_over(const struct partition_health *health,
                              const struct cluster_state *cluster,
                              const struct replica_group *group);
 
-/* The reason why an elector has not heard from a running broker. */
-struct silence_cause {
-    uint64_t since_ns; /* when a fault silenced the broker; the current time if none did */
-    bool cut;          /* a fault cut the links between them, at least temporarily */
-};
-
-/* Returns why the broker was silent: since when a fault has blocked its heartbeats to the
- * controller `elector`, and whether a fault cut the links between them. Call it when the elector
- * times the broker out. */
-struct silence_cause broker_silence_cause(const struct partition_health *health,
-                                          const struct cluster_state *cluster, uint32_t broker,
-                                          uint32_t elector);
-
 #endif

@@ -1,7 +1,7 @@
 #include "sim/observe/judge/stall.h"
 
-/* Clients notice a second without a commit, however long the election timeout is. */
-#define NOTICEABLE_STALL_NS NS_PER_S
+#include "sim/cluster/hindrances.h"
+
 /* Report a stall only after 3 unanswered heartbeats: one lost heartbeat does not mean that the
  * leader cannot commit. */
 enum { ROUNDS_UNANSWERED = 3 };

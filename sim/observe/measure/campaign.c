@@ -4,8 +4,8 @@
 
 #include "sim/backends/ability.h"
 #include "sim/backends/raftsim_node.h"
-#include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
+#include "sim/observe/measure/held_up.h"
 
 static uint64_t patience(const struct cluster_state *cluster)
 {
@@ -58,17 +58,6 @@ struct term_begun *campaigns_term(const struct campaigns *campaigns, uint64_t te
     return find_unpacked_term(campaigns, unpacked_term(campaigns->cluster, term));
 }
 
-bool campaigns_clock(const struct campaigns *campaigns, const struct cluster_state *cluster,
-                     uint32_t node)
-{
-    uint32_t deed = campaigns->callers[node].deed;
-    if (!deed)
-        return false;
-    const struct deed *clock = &cluster->deeds[deed - 1];
-    return clock->began_ns + campaigns->patience_ns >= cluster->now_ns ||
-           fault_matches(cluster, clock, &(struct fault_query){.running = true, .node = node});
-}
-
 /* ---- why it campaigns ---- */
 
 static bool rejoined_lately(const struct campaigns *campaigns, const struct cluster_state *cluster,
@@ -85,6 +74,19 @@ static bool earlier_failed(const struct campaigns *campaigns, const struct recor
     return before && !before->leader;
 }
 
+/* Returns why the node has stopped hearing from a leader that still works. */
+static struct hindrance silence_before_timeout(const struct cluster_state *cluster, uint32_t node)
+{
+    const struct health *health = health_of(cluster);
+    if (!health->effective || !cluster->deed_count)
+        return (struct hindrance){0};
+    const struct hindrance_query query = {
+        .from_ns = cluster->now_ns - min_u64(cluster->now_ns, health->stall.timeout_ns),
+        .heartbeats = HEARTBEATS_OF_RAFT,
+        .leader = health->effective};
+    return what_caused_timeout(cluster, &query, node);
+}
+
 static enum trigger after_timeout(const struct campaigns *campaigns,
                                   const struct cluster_state *cluster, const struct record *record)
 {
@@ -95,7 +97,8 @@ static enum trigger after_timeout(const struct campaigns *campaigns,
         return TRIGGER_FIRST;
     if (!health_of(cluster)->effective)
         return TRIGGER_LEADER_LOST;
-    if (campaigns_clock(campaigns, cluster, record->node))
+    if (caller->silence.kind == HINDRANCE_FAST_CLOCK &&
+        is_noticeable_fault(&caller->silence, cluster->shortest_timeout_ns))
         return TRIGGER_CLOCK;
     return rejoined_lately(campaigns, cluster, caller) ? TRIGGER_REJOINED : TRIGGER_HEARTBEATS_LATE;
 }
@@ -255,6 +258,8 @@ static void begin(struct campaigns *campaigns, const struct cluster_state *clust
 {
     struct caller *caller = &campaigns->callers[record->node];
     end(campaigns, cluster, record->node, record->detail == RAFT_NOTE_CAMPAIGN_PREVOTE_WON);
+    if (!caller->failed && record->detail != RAFT_NOTE_CAMPAIGN_PREVOTE_WON)
+        caller->silence = silence_before_timeout(cluster, record->node);
     caller->trigger = trigger_of(campaigns, cluster, record);
     if (!record->prevote)
         enter_term(campaigns, cluster, record->term);
@@ -386,20 +391,10 @@ static void review_links(struct campaigns *campaigns, const struct cluster_state
     }
 }
 
-static void note_deed(struct campaigns *campaigns, const struct cluster_state *cluster,
-                      const struct record *record)
-{
-    const struct deed *deed = &cluster->deeds[record->value];
-    if (deed->action->cause != CAUSE_CLOCK)
-        return;
-    for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
-        campaigns->callers[id].deed = deed->number + 1;
-}
-
 const uint8_t *const campaigns_kinds =
     KINDS(RECORD_CAMPAIGN, RECORD_REFUSED, RECORD_SENT, RECORD_DELIVERED, RECORD_LOST,
           RECORD_BECAME_LEADER, RECORD_BECAME_FOLLOWER, RECORD_FOLLOWS, RECORD_STARTED,
-          RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_BEGIN);
+          RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED, RECORD_LINKS);
 
 static void observe_change(struct campaigns *campaigns, const struct cluster_state *cluster,
                            const struct record *record)
@@ -422,8 +417,6 @@ static void observe_change(struct campaigns *campaigns, const struct cluster_sta
         rejoin(campaigns, cluster, record->node);
     else if (record->kind == RECORD_LINKS)
         review_links(campaigns, cluster);
-    else if (record->kind == RECORD_ACTION_BEGIN)
-        note_deed(campaigns, cluster, record);
 }
 
 void campaigns_observe(void *state, const struct cluster_state *cluster,

@@ -8,7 +8,6 @@
 /* What is known of a node that may campaign. */
 struct caller {
     uint32_t open;        /* 1 + position of its campaign under way; 0: none */
-    uint32_t deed;        /* 1 + number of the last clock deed on it; 0: none */
     uint64_t rejoined_ns; /* when it last started again, resumed, or could reach a quorum again */
     uint64_t elected_ns;  /* when it last became leader */
     enum trigger trigger; /* of its last campaign */
@@ -16,6 +15,7 @@ struct caller {
     bool rejoined, cut, paused; /* paused: while its campaign was under way */
     bool refused;               /* its campaign under way has an entry in `refusals` */
     uint64_t first_request;     /* message number of that campaign's first request, or UINT64_MAX */
+    struct hindrance silence;   /* why it first campaigned after it had last followed a leader */
 };
 
 /* The voters whose votes a campaign will not get, by reason. FAILURE_UNREACHABLE holds those whose
@@ -48,9 +48,6 @@ void campaigns_close(struct campaigns *campaigns);
 uint64_t unpacked_term(const struct cluster_state *cluster, uint64_t term);
 /* The term's entry, or NULL. */
 struct term_begun *campaigns_term(const struct campaigns *campaigns, uint64_t term);
-/* Is a clock of the plan at work on this node, or was it set lately? */
-bool campaigns_clock(const struct campaigns *campaigns, const struct cluster_state *cluster,
-                     uint32_t node);
 /* VOTED, where it is not seen whether a vote arrived: it counts when it is cast. */
 void campaigns_observe_voter(void *state, const struct cluster_state *cluster,
                              const struct record *record);

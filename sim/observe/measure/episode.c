@@ -139,19 +139,11 @@ static void reopen(struct episodes *episodes, const struct cluster_state *cluste
     struct episode *episode = last(episodes);
     *episode = episodes->resumed;
     episodes->open = true;
+    update_cause_of_election(cluster, episode);
     attach_begun(episodes, cluster);
     if (episodes->resumed.campaign_first < episode->campaign_first)
         episode->campaign_first = episodes->resumed.campaign_first;
     review_quorum(episodes, cluster);
-}
-
-static void note_followers(struct episode *episode, const struct cluster_state *cluster)
-{
-    const struct raft_set *voters = &health_members(cluster, episode->lost)->voters;
-    for (uint32_t id = 0; (id = raft_set_next(voters, id));)
-        if (id != episode->lost && cluster->nodes[id]->incarnation > 0)
-            raft_set_add(&episode->followers, id);
-    episode->followers_needed = raft_set_count(voters) / 2;
 }
 
 static void lose(struct episodes *episodes, const struct cluster_state *cluster, uint32_t leader,
@@ -166,13 +158,14 @@ static void lose(struct episodes *episodes, const struct cluster_state *cluster,
     struct loss loss =
         cause_find(cluster, episodes->campaigns, leader, episodes->served_term[leader], before);
     struct episode *episode = add(episodes, begin_ns, loss.cause);
-    episode->item = loss.item;
+    episode->fault = loss.fault ? loss.fault->number + 1 : 0;
+    episode->item = loss.fault ? loss.fault->item + 1 : 0;
     episode->lost = leader;
     episode->awaited = cause_awaited(cluster);
     episode->noticed_ns = cluster->now_ns;
     episode->by = loss.node;
-    if (cluster->nodes[leader]->running)
-        note_followers(episode, cluster);
+    episode->silence = loss.silence;
+    update_cause_of_election(cluster, episode);
     attach_begun(episodes, cluster);
     review_quorum(episodes, cluster);
 }
@@ -247,6 +240,15 @@ static void serve(struct episodes *episodes, const struct cluster_state *cluster
         episode->quorum_ns = episode->detect_ns = episode->prevote_ns = UINT64_MAX;
     else
         set_phases(episodes, cluster, episode);
+}
+
+static void observe_campaign(struct episodes *episodes, const struct cluster_state *cluster)
+{
+    struct episode *episode = last(episodes);
+    struct campaign *campaign = &episodes->campaigns->items[episodes->campaigns->count - 1];
+    if (campaign->reached && episode->detect_ns == UINT64_MAX)
+        update_cause_of_election(cluster, episode);
+    attach(episodes, campaign);
 }
 
 static void change_serving(struct episodes *episodes, const struct cluster_state *cluster,
@@ -327,7 +329,7 @@ void episodes_observe(void *state, const struct cluster_state *cluster, const st
     if (record->kind == RECORD_SERVING)
         change_serving(episodes, cluster, record);
     else if (record->kind == RECORD_CAMPAIGN && episodes->open)
-        attach(episodes, &episodes->campaigns->items[episodes->campaigns->count - 1]);
+        observe_campaign(episodes, cluster);
     else if (record->kind == RECORD_BECAME_LEADER)
         announce(episodes, record);
     else if (episodes->open && record->kind != RECORD_BECAME_FOLLOWER &&

@@ -4,7 +4,7 @@
 
 #include "sim/base/suggest.h"
 #include "sim/base/time_counts.h"
-#include "sim/cluster/faults.h"
+#include "sim/cluster/hindrances.h"
 #include "sim/cluster/stream.h"
 #include "sim/observe/judge/health.h"
 
@@ -110,8 +110,9 @@ struct episode {
     enum cause cause;
     enum outcome outcome;
     enum awaited awaited;
-    uint32_t item; /* 1 + the item of the plan that took the leader away; 0: none */
-    uint32_t lost; /* the leader that was lost; 0 at the start */
+    uint32_t fault; /* 1 + the number of the fault that took the leader away (cause.h); 0: none */
+    uint32_t item;  /* 1 + the position of that fault's entry in the scenario; 0: none */
+    uint32_t lost;  /* the leader that was lost; 0 at the start */
     uint64_t begin_ns, end_ns;
     uint64_t noticed_ns;        /* when it turned out to be an outage */
     uint64_t quorum_ns;         /* begin_ns + the time without a connected quorum of voters */
@@ -125,11 +126,9 @@ struct episode {
     uint32_t terms;     /* real terms begun in it */
     uint32_t split_votes;
     uint32_t by; /* another node that deposed the leader, or whose fault did; 0: none, or unknown */
-    /* Of a lost leader that still ran: its voters that had ever started, and how many it needed. */
-    struct raft_set followers;
-    uint32_t followers_needed;
-    bool followers_unseen; /* announced_ns cannot be observed, so convergence ends at end_ns */
-    bool until_repaired;   /* see repair.h; set when the run ends */
+    struct hindrance silence; /* what made its followers replace a leader that still ran */
+    bool followers_unseen;    /* announced_ns cannot be observed, so convergence ends at end_ns */
+    bool until_repaired;      /* see repair.h; set when the run ends */
 };
 
 /* Did no item of the scenario take the leader away? A slow write or step of the scenario's own

@@ -58,6 +58,7 @@ static void begin_decided(struct partition_episodes *episodes, uint32_t partitio
                                          : min_u64(fault_ns, state->decided_ns));
     last(episodes, partition)->decided_ns = state->decided_ns;
     last(episodes, partition)->elector = state->elector;
+    last(episodes, partition)->silence = state->silence;
     state->decided_ns = UINT64_MAX;
 }
 
@@ -249,6 +250,20 @@ static void count_spurious(struct partition_episodes *episodes, struct partition
     state->spurious_ns = now_ns;
 }
 
+/* An elector decides on all partitions of a broker at once, so they share one answer. */
+static const struct broker_silence *silence_of(struct partition_episodes *episodes,
+                                               const struct cluster_state *cluster, uint32_t broker,
+                                               uint32_t elector)
+{
+    struct last_timeout *timeout = &episodes->last_timeout;
+    if (timeout->at_ns != cluster->now_ns || timeout->broker != broker ||
+        timeout->elector != elector)
+        *timeout = (struct last_timeout){
+            cluster->now_ns, broker, elector,
+            cause_of_broker_silence(&episodes->health, cluster, broker, elector)};
+    return &timeout->silence;
+}
+
 static void decided(struct partition_episodes *episodes, const struct cluster_state *cluster,
                     const struct record *record)
 {
@@ -268,17 +283,19 @@ static void decided(struct partition_episodes *episodes, const struct cluster_st
         if (episode->decided_ns == UINT64_MAX) {
             episode->decided_ns = cluster->now_ns;
             episode->elector = (uint16_t)record->node;
+            if (episode->cause != PARTITION_LOST_CRASH && episode->lost)
+                episode->silence =
+                    silence_of(episodes, cluster, episode->lost, record->node)->longest;
         }
         return;
     }
     enum partition_cause cause = cause_of_decision(cluster, state->leader, record);
-    uint64_t fault_ns = cluster->now_ns;
-    if (partition_cause_is_fault(cause)) {
-        struct silence_cause silence =
-            broker_silence_cause(&episodes->health, cluster, state->leader, record->node);
-        fault_ns = silence.since_ns;
-        cause = silence.cut ? PARTITION_LOST_ISOLATE : cause;
-    }
+    struct broker_silence silence = {.since_ns = cluster->now_ns};
+    if (partition_cause_is_fault(cause) || cause == PARTITION_LOST_UNCLEAN)
+        silence = *silence_of(episodes, cluster, state->leader, record->node);
+    uint64_t fault_ns = partition_cause_is_fault(cause) ? silence.since_ns : cluster->now_ns;
+    if (partition_cause_is_fault(cause) && silence.cut)
+        cause = PARTITION_LOST_ISOLATE;
     if (is_spurious(cause))
         count_spurious(episodes, state, cluster->now_ns);
     if (state->stuck && partition_cause_is_fault(cause))
@@ -288,6 +305,7 @@ static void decided(struct partition_episodes *episodes, const struct cluster_st
     state->decided_ns = cluster->now_ns;
     state->elector = (uint16_t)record->node;
     state->fault_ns = fault_ns;
+    state->silence = silence.longest;
     state->decided_cause = (uint8_t)cause;
 }
 
@@ -351,6 +369,7 @@ static void changed(struct partition_episodes *episodes, const struct cluster_st
     if (episode->decided_ns == UINT64_MAX && state->decided_ns != UINT64_MAX) {
         episode->decided_ns = state->decided_ns;
         episode->elector = state->elector;
+        episode->silence = state->silence;
     }
     state->decided_ns = UINT64_MAX;
     if (!record->peer)
@@ -578,6 +597,7 @@ void partition_episodes_open(void *state, const struct cluster_state *cluster)
     episodes->witness = RAFT_NONE;
     episodes->spurious = (struct spurious){0};
     episodes->gap_count = 0;
+    episodes->last_timeout = (struct last_timeout){0};
     episodes->any_led = false;
     episodes->started_ns = 0;
     partition_health_open(&episodes->health, cluster);

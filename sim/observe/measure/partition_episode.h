@@ -9,6 +9,7 @@
 #define SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
 
 #include "sim/observe/judge/partition_health.h"
+#include "sim/observe/measure/cause.h"
 #include "sim/observe/measure/metric.h"
 
 /* X(id, name, words on the page, help) */
@@ -61,14 +62,15 @@ enum partition_outcome {
  * leadership, or with the decision to replace a healthy one. */
 struct partition_episode {
     uint64_t begin_ns;
-    uint64_t decided_ns;   /* the first decision after a loss, else the last before it */
-    uint64_t elected_ns;   /* its first change of the leader was applied somewhere */
-    uint64_t published_ns; /* every running broker has applied that */
-    uint64_t stopped_ns;   /* its leader stopped working: at begin_ns, or later */
-    uint64_t struck_ns;    /* a later fault hit its stuck leader, and started a failover */
-    uint64_t end_ns;       /* a broker leads */
-    uint64_t produced_ns;  /* that leader stored a client's record */
-    uint64_t acked_ns;     /* a client got the first acknowledgement after the end */
+    uint64_t decided_ns;      /* the first decision after a loss, else the last before it */
+    uint64_t elected_ns;      /* its first change of the leader was applied somewhere */
+    uint64_t published_ns;    /* every running broker has applied that */
+    uint64_t stopped_ns;      /* its leader stopped working: at begin_ns, or later */
+    uint64_t struck_ns;       /* a later fault hit its stuck leader, and started a failover */
+    uint64_t end_ns;          /* a broker leads */
+    uint64_t produced_ns;     /* that leader stored a client's record */
+    uint64_t acked_ns;        /* a client got the first acknowledgement after the end */
+    struct hindrance silence; /* why the elector gave up a leader that still ran (cause.h) */
     uint32_t partition;
     uint16_t lost, leader; /* brokers; 0: none */
     uint16_t elector;      /* the node that decided at decided_ns; 0: none */
@@ -120,10 +122,11 @@ struct partition_gap {
 
 /* One partition, as far as episodes need it. */
 struct partition_state {
-    uint64_t decided_ns;  /* the last decision while it served; UINT64_MAX: none is under way */
-    uint64_t fault_ns;    /* the fault that led to that decision; without one, the decision */
-    uint64_t spurious_ns; /* its healthy leader was last elected anew; UINT64_MAX: not yet */
-    uint64_t shrunk_ns;   /* when it last became under-replicated */
+    uint64_t decided_ns;      /* the last decision while it served; UINT64_MAX: none is under way */
+    uint64_t fault_ns;        /* the fault that led to that decision; without one, the decision */
+    uint64_t spurious_ns;     /* its healthy leader was last elected anew; UINT64_MAX: not yet */
+    uint64_t shrunk_ns;       /* when it last became under-replicated */
+    struct hindrance silence; /* what led to the decision at decided_ns */
     uint32_t epoch, agreed_epoch;
     uint32_t episode;                   /* position of its last one */
     uint32_t gap;                       /* 1 + position of the gap that lasts; 0: none */
@@ -164,6 +167,13 @@ struct unpublished {
     uint32_t episode;
 };
 
+/* The broker that an elector timed out last. */
+struct last_timeout {
+    uint64_t at_ns;
+    uint32_t broker, elector;
+    struct broker_silence silence;
+};
+
 /* {0} is empty. */
 struct partition_episodes {
     struct partition_state *states; /* [partition] */
@@ -178,6 +188,7 @@ struct partition_episodes {
     bool any_led;        /* some partition has had a leader */
     uint64_t started_ns; /* when the last first election of a partition ended, or 0 */
     struct partition_health health;
+    struct last_timeout last_timeout;
     uint64_t under_replicated, under_min_isr, offline; /* partitions that are so now */
     struct tally tally;
     struct spurious spurious;

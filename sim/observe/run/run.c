@@ -2,12 +2,18 @@
 
 #include "sim/base/stopwatch.h"
 #include "sim/base/str.h"
+#include "sim/observe/run/laws.h"
 #include "sim/observe/run/objective_samples.h"
 
 void run_judge(struct run *run)
 {
     struct str_scope scope = str_scope_begin();
     run_finish(run);
+#ifdef __SANITIZE_ADDRESS__
+    const char *law = find_broken_law(run->measures);
+    if (law)
+        must_failed(law, __FILE__, __LINE__);
+#endif
     run_check_linearizable(run);
     account_detect_harms(run);
     run->account.harms &= ~run->uncounted_harms;

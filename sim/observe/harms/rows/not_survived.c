@@ -33,8 +33,8 @@ static void keep_longest_over_limit(struct harm_sign *result, enum reason reason
 static uint64_t ended_fault_overlap_ns(const struct cluster_state *cluster, struct interval outage,
                                        uint32_t action_number)
 {
-    const struct fault_query query = {.during = timespan(outage.from_ns, outage.to_ns),
-                                      .item = action_number};
+    const struct fault_query query = {
+        .during = timespan(outage.from_ns, outage.to_ns), .item = action_number, .noticed = true};
     uint64_t longest_ns = 0;
     for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));)
         if (fault_end_ns(fault) <= outage.to_ns)
@@ -57,12 +57,14 @@ static bool loses_only_some_packets(const struct deed *fault)
 static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, uint32_t peer,
                              struct interval interval)
 {
-    const struct fault_query of_node = {.during = timespan_at(interval.from_ns), .node = peer};
+    const struct fault_query of_node = {
+        .during = timespan_at(interval.from_ns), .node = peer, .noticed = true};
     const struct fault_query of_link = {.during = of_node.during,
                                         .from = id,
                                         .to = peer,
                                         .both = true,
-                                        .kinds = raft_peer_message_mask()};
+                                        .kinds = raft_peer_message_mask(),
+                                        .noticed = true};
     for (const struct deed *fault = NULL; (fault = fault_next(cluster, &of_node, fault));)
         if (action_does(fault->action, EFFECT(KEEPS_DOWN)) ||
             (set_empty(&fault->from) && !action_does(fault->action, EFFECT(PARTITIONS)) &&
@@ -145,7 +147,8 @@ static void check_leader_outage(const struct harm_view *view, const struct outag
     const struct episode *election = outage->election;
     const struct interval time = {outage->from_ns, outage->to_ns};
     uint64_t without_ns = stopwatch_ns(&election->no_quorum, time.to_ns);
-    const struct fault_query so_far = {.during = timespan_until(time.to_ns), .lasting = true};
+    const struct fault_query so_far = {
+        .during = timespan_until(time.to_ns), .lasting = true, .noticed = true};
     bool has_fault = election->item || fault_find(cluster, so_far);
     /* No fault caused the wait until a quorum had started. */
     if (outage->cold_start)
@@ -178,7 +181,8 @@ static void check_partition_leader(const struct harm_view *view, const struct ou
 static bool awaits_first_start(const struct cluster_state *cluster, const struct outage *outage)
 {
     const struct scenario *scenario = cluster->scenario;
-    if (fault_find(cluster, (struct fault_query){.during = timespan_until(outage->to_ns)}))
+    if (fault_find(cluster,
+                   (struct fault_query){.during = timespan_until(outage->to_ns), .noticed = true}))
         return false;
     for (uint32_t i = 0; i < scenario->layout.stride; i++) {
         uint32_t id = metadata_replica(&scenario->layout, outage->who.number, i);

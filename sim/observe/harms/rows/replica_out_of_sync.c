@@ -14,7 +14,8 @@
 static uint64_t can_rejoin_since_ns(const struct cluster_state *cluster, uint32_t id,
                                     const struct partition_state *state)
 {
-    const struct fault_query query = {.node = id, .from = state->leader, .to = id, .both = true};
+    const struct fault_query query = {
+        .node = id, .from = state->leader, .to = id, .both = true, .noticed = true};
     uint32_t controller = health_of(cluster)->serving;
     uint64_t since_ns = max_u64(state->shrunk_ns, cluster->scenario->nodes[id].start_ns);
     uint64_t soon_ns = cluster->now_ns + REJOIN_MAX_NS;
