@@ -1,4 +1,5 @@
 /* Tests the search for causes and fixes, and the steps to recover, on small scenarios. */
+#include "sim/explain/advice/reject.h"
 #include "tests/unit/advised.h"
 #include "tests/unit/unit.h"
 
@@ -359,6 +360,137 @@ END_TEST
 TEST_EACH(one_reason_is_enough_to_reject_a_fix, 0, countof(rejections))
 {
     check_search(&rejections[_i].row, rejections[_i].seeds);
+}
+END_TEST
+
+/* ---- rules that small scenarios do not reach alone, tested on invented scores ---- */
+
+/* clang-format off */
+
+#define TIMEOUT(least, most) "cluster.raft.election_timeout=[\"" least "\", \"" most "\"]"
+
+static const struct {
+    const char *claim, *change;
+    uint32_t deposed[2][3]; /* the leaders deposed on each seed, without and with the fix */
+    bool rejected, is_unsafe;
+    const char *veto;
+} shorter_timeouts[] = {
+    {"as many leaders are deposed", TIMEOUT("900ms", "2s"), {{0, 1, 0}, {0, 1, 0}}, false},
+    {"more are on one seed, although fewer are in total",
+     TIMEOUT("900ms", "2s"), {{0, 2, 0}, {0, 0, 1}}, true},
+    {"that is accepted to prevent a safety violation",
+     TIMEOUT("900ms", "2s"), {{0, 2, 0}, {0, 0, 1}}, false, .is_unsafe = true},
+    {"only a long run shows that many votes are split",
+     TIMEOUT("900ms", "900500us"), {{0}}, true, .veto = "a crash-free run of ... a new harm"},
+};
+
+/* clang-format on */
+
+TEST_EACH(a_shorter_timeout_must_not_depose_more_leaders, 0, countof(shorter_timeouts))
+{
+    struct advised *it = advised_run(SECONDS(3) NODES(3));
+    struct score scores[2][3] = {0};
+    for (size_t side = 0; side < 2; side++)
+        for (size_t seed = 0; seed < 3; seed++)
+            scores[side][seed].deposed = shorter_timeouts[_i].deposed[side][seed];
+    struct advice advice = {.scenario = it->scenario,
+                            .trials.goal.harm =
+                                shorter_timeouts[_i].is_unsafe ? HARM_safety : HARM_COUNT,
+                            .before = {.scores = scores[0], .tried = 3}};
+    struct fix fix = {.shortens = true, .variant = {.scores = scores[1], .tried = 3}};
+    fix_set(&fix, "%s", shorter_timeouts[_i].change);
+    const char *claim = shorter_timeouts[_i].claim, *veto = shorter_timeouts[_i].veto;
+    ck_assert_msg(deposes_leaders(&advice, &fix) == shorter_timeouts[_i].rejected, "%s", claim);
+    assert_says(claim, advice.why_not_shorter ? advice.why_not_shorter : "no veto",
+                veto ? veto : "no veto");
+    advised_free(it);
+}
+END_TEST
+
+static const struct {
+    const char *claim;
+    struct fix_result judgement;
+    uint64_t unended_ns;
+    bool reduces;
+} reductions[] = {
+    {"a problem of one seed is gone", {LEVEL_GONE}, 0, true},
+    {"but a wait never ends", {LEVEL_GONE}, NS_PER_S, false},
+    {"other seeds make up for that", {LEVEL_GONE, .seeds = 1}, NS_PER_S, true},
+    {"an added seed leaves one voter", {LEVEL_GONE, .seeds = 1, .single_voter = true}, 0, false},
+};
+
+TEST_EACH(a_fix_must_restore_service_and_leave_several_voters, 0, countof(reductions))
+{
+    struct score before = {.amount = 100}, after = {.unended_ns = reductions[_i].unended_ns};
+    const struct advice advice = {.trials.goal.harm = HARM_data_lost, .before.scores = &before};
+    const struct fix fix = {.variant.scores = &after, .judgement = reductions[_i].judgement};
+    ck_assert_msg(reduces_harm(&advice, &fix) == reductions[_i].reduces, "%s",
+                  reductions[_i].claim);
+}
+END_TEST
+
+/* The pair lowers the harm, and leaves long-outage. The single fix is not confirmed. */
+static const struct {
+    const char *claim;
+    struct fix_result single;
+    bool redundant, is_unrelated;
+} pairs[] = {
+    {"one of its fixes does as much", {LEVEL_LOWER, HARM_long_outage, HARM_COUNT}, true},
+    {"or more", {LEVEL_GONE, HARM_COUNT, HARM_COUNT}, true},
+    {"it does nothing", {LEVEL_SAME, HARM_long_outage, HARM_COUNT}, false},
+    {"it leaves a more serious harm", {LEVEL_LOWER, HARM_data_lost, HARM_COUNT}, false},
+    {"it adds a harm", {LEVEL_LOWER, HARM_long_outage, HARM_term_churn}, false},
+    {"it is no part of the pair", {LEVEL_GONE, HARM_COUNT, HARM_COUNT}, .is_unrelated = true},
+};
+
+TEST_EACH(a_pair_must_do_better_than_each_of_its_fixes, 0, countof(pairs))
+{
+    static const struct fix_kind kinds[3];
+    struct fix both[] = {
+        {&kinds[pairs[_i].is_unrelated ? 2 : 1], .judgement = pairs[_i].single},
+        {&kinds[0], &kinds[1], .judgement = {LEVEL_LOWER, HARM_long_outage, HARM_COUNT}}};
+    const struct fixes fixes = {.items = both, .count = countof(both)};
+    ck_assert_msg(is_fix_redundant(&fixes, &both[1]) == pairs[_i].redundant, "%s", pairs[_i].claim);
+    both[1].judgement.level = LEVEL_GONE;
+    ck_assert(pairs[_i].single.level == LEVEL_GONE || !is_fix_redundant(&fixes, &both[1]));
+}
+END_TEST
+
+/* The verdict across seeds is not WORSE, although every run with the fix has the harm `added`. */
+static const struct {
+    const char *claim;
+    enum harm_id goal, left, added;
+    uint32_t had; /* the harms of every run without the fix */
+    bool rejected;
+} lesser_harms[] = {
+    {"the main harm remains", HARM_long_outage, HARM_long_outage, HARM_term_churn, 0, true},
+    {"the main harm is gone", HARM_long_outage, HARM_COUNT, HARM_term_churn, 0, false},
+    {"there was no main harm", HARM_COUNT, HARM_COUNT, HARM_term_churn, 0, false},
+    {"the harm is as frequent as before", HARM_long_outage, HARM_long_outage, HARM_term_churn,
+     HARM_BIT(term_churn), false},
+    {"it is a side effect of an earlier one", HARM_long_outage, HARM_long_outage, HARM_backlog,
+     HARM_BIT(long_outage), false},
+    {"a fault no longer fires", HARM_long_outage, HARM_long_outage, HARM_fault_not_fired, 0, false},
+};
+
+TEST_EACH(a_fix_that_leaves_the_main_harm_must_add_no_lesser_one, 0, countof(lesser_harms))
+{
+    enum { SEEDS = 4 };
+    struct run_facts facts[SEEDS] = {0};
+    for (size_t i = 0; i < SEEDS; i++)
+        facts[i].account.harms = lesser_harms[_i].had;
+    struct runs runs = {.first = 1, .last = SEEDS, .side_count = 1, .sides[0].facts = facts};
+    struct change_trial trial = {&runs, {RATING_MIXED, .harms = {&runs, .seeds = SEEDS}}};
+    trial.verdict.harms.rows[lesser_harms[_i].added] =
+        (struct harm_change){.runs[1] = SEEDS, .rating = RATING_SAME};
+    const struct goal goal = {lesser_harms[_i].goal};
+    const struct fix fix = {.judgement.left = lesser_harms[_i].left};
+    const struct str_scope scope = str_scope_begin();
+    const char *why = why_trial_rejects_fix(&trial, &goal, &fix);
+    assert_says(lesser_harms[_i].claim, why ? why : "accepted",
+                lesser_harms[_i].rejected ? harm_at(lesser_harms[_i].added)->predicate
+                                          : "accepted");
+    str_scope_end(scope);
 }
 END_TEST
 

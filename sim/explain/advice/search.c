@@ -7,14 +7,13 @@
 
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
+#include "sim/explain/advice/reject.h"
 #include "sim/explain/long_wait.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
 #include "sim/study/batch/batch.h"
 #include "sim/study/batch/checks.h"
 #include "sim/study/change/change.h"
-#include "sim/study/needless/shorter.h"
-#include "sim/study/sides/deposed.h"
 
 /* The search for fixes may simulate a limited number of events, which grows with --seeds. For a
  * long scenario, this budget is raised to allow at least RUNS_LEAST reruns. */
@@ -23,8 +22,6 @@ enum { EVENTS_PER_SEED = 400000, EVENTS_LEAST = 2000000, RUNS_LEAST = 12 };
  * necessary faults, trying single fixes, and trying pairs. */
 enum { NECESSARY_SHARE = 15, SINGLES_SHARE = 55, PAIRS_SHARE = 70 };
 enum { SCREENING_TRIALS = 4, FIRSTS_MAX = 4 };
-/* A fix must prevent a safety violation in at least this many runs, or its success may be luck. */
-enum { BROKEN_LEAST = 5 };
 
 struct search {
     const struct explain *explain;
@@ -234,25 +231,6 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
 
 /* ---- screening ---- */
 
-/* Returns true if the fix shortens a timeout so much that healthy leaders may be deposed. Reruns
- * cannot show this risk, because a scenario has far fewer faults than a real cluster. If `cheaply`
- * is set, skips the part of the check that needs a long simulation. Keeps the first reason for a
- * rejection in advice->why_not_shorter. */
-static bool shortens_timeout_too_much(struct advice *advice, const struct fix *fix, bool cheaply)
-{
-    struct scenario changed = {0};
-    const char *why = NULL;
-    if (fix->traits & NEEDS_DELAYS && delays_are_placeholders(&advice->scenario))
-        why = placeholders_text(&advice->scenario);
-    else if (fix->shortens && apply_variant(&fix->variant, &advice->scenario, &changed))
-        why = (cheaply ? why_shorter_is_ruled_out : why_shorter_is_vetoed)(&advice->scenario,
-                                                                           &changed);
-    if (!advice->why_not_shorter)
-        advice->why_not_shorter = why;
-    scenario_close(&changed);
-    return why != NULL;
-}
-
 /* Returns true if the fix only changes a fault that is no cause, but held up a helpful operation.
  * Such a fix helps only if that operation happens to be in progress next time too. */
 static bool changes_only_incidental_faults(const struct advice *advice, const struct fix *fix)
@@ -305,14 +283,6 @@ static void try_fixes_on_few_seeds(struct search *search, struct fixes *fixes, u
     free((void *)variants);
     stable_sort(advice->fixes.items, advice->fixes.count, sizeof(struct fix),
                 compare_fixes_by_rank);
-}
-
-/* Returns true if the fix reduces the problem in comparable runs, adds no harm, and does not shrink
- * the cluster to one voter. */
-static bool is_safe_improvement(const struct fix_result *judgement)
-{
-    return judgement->level != LEVEL_SAME && judgement->added == HARM_COUNT &&
-           !judgement->single_voter && !judgement->other_faults;
 }
 
 /* Returns true if the fix ends every harm and is easy enough for an operator to apply. */
@@ -386,66 +356,6 @@ static void try_fix_combinations(struct search *search)
 
 /* ---- confirming ---- */
 
-/* Returns true if the fix is not worth advising beside the others, for one of these reasons:
- * - a fix of the same kind is already advised;
- * - the fix combines two fixes, and does no better than one of them alone;
- * - the fix lengthens the election timeout, and so does a fix that is already advised. */
-static bool is_fix_redundant(const struct fixes *fixes, const struct fix *fix)
-{
-    for (size_t i = 0; i < fixes->count; i++) {
-        const struct fix *other = &fixes->items[i];
-        bool shares = fixes_share_a_kind(fix, other);
-        bool does_as_much = !other->second && is_safe_improvement(&other->judgement) &&
-                            other->judgement.level <= fix->judgement.level &&
-                            other->judgement.left >= fix->judgement.left;
-        if (other != fix && (fix->second || !other->second) &&
-            ((shares && (other->helps || (fix->second && does_as_much))) ||
-             (other->helps && other->lengthens && fix->lengthens)))
-            return true;
-    }
-    return false;
-}
-
-/* Returns true if the fix adds a harm that is more serious than every harm of the run without the
- * fix. The rank of the long-outage harm varies from run to run. So use the ranking of `before` for
- * both runs, or a mere change of rank would look like a new harm. */
-static bool adds_more_serious_harm(const struct score *after, const struct score *before)
-{
-    return harms_most_serious(before->harms | after->harms, before->outweighed) !=
-           harms_most_serious(before->harms, before->outweighed);
-}
-
-/* Returns true if the reruns show that the fix reduces the harm, even if it adds a lesser one. If
- * the run's problem occurs only on the original seed, the fix must end that problem completely and
- * restore service. The fix must then also not be a timer change, which could succeed by luck. */
-static bool reduces_harm(const struct advice *advice, const struct fix *fix)
-{
-    const struct fix_result *judgement = &fix->judgement;
-    const struct score *after = fix->variant.scores, *before = advice->before.scores;
-    bool gone = judgement->level == LEVEL_GONE;
-    if (judgement->level == LEVEL_SAME || judgement->single_voter || judgement->other_faults ||
-        adds_more_serious_harm(after, before) ||
-        after->amount > comparable_baseline(&advice->trials.goal, before, after).amount)
-        return false;
-    if (advice->trials.goal.harm == HARM_safety)
-        return judgement->better >= min_u64(BROKEN_LEAST, advice->trials.count / 2);
-    if (fix->traits & LOSES_SERVER && !gone && judgement->left == advice->trials.goal.harm)
-        return false;
-    return judgement->seeds || (gone && !after->unended_ns && !(fix->traits & TIMERS));
-}
-
-/* Returns true if the fix shortens a timeout so that more running leaders are, or may be,
- * deposed. */
-static bool deposes_leaders(struct advice *advice, const struct fix *fix)
-{
-    struct deposals deposals = {0};
-    if (advice->trials.goal.harm == HARM_safety)
-        return false;
-    for (uint32_t i = 0; fix->shortens && i < fix->variant.tried; i++)
-        deposals_add(&deposals, advice->before.scores[i].deposed, fix->variant.scores[i].deposed);
-    return deposals.more > 0 || shortens_timeout_too_much(advice, fix, false);
-}
-
 static void rerun_and_judge(struct advice *advice, struct fix *fix, uint32_t count)
 {
     trials_run(&advice->trials, &advice->before, count);
@@ -479,23 +389,6 @@ static bool test_whether_fix_works(struct search *search, struct fix *fix)
     return reduces_harm(advice, fix) && evidence_of(judgement) != EVIDENCE_CHANCE;
 }
 
-/* Returns a harm that clearly more runs have after the change, or HARM_COUNT. As in judge_fix, the
- * side effects of an earlier harm are not new. */
-static enum harm_id find_more_frequent_harm(const struct change_trial *trial)
-{
-    const struct harm_comparison *harms = &trial->verdict.harms;
-    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        uint64_t without = 0, with = harms->rows[id].runs[1];
-        for (uint64_t job = 0; job < harms->seeds; job++) {
-            uint32_t had = trial->runs->sides[0].facts[job].account.harms;
-            without += harms_have(harms_not_new_after(had), id);
-        }
-        if (!harms_have(HARMS_OF_SCENARIO, id) && is_more_frequent(id, without, with, harms->seeds))
-            return id;
-    }
-    return HARM_COUNT;
-}
-
 /* Returns true if the fix makes the scenario worse across ordinary seeds, and stores the reason in
  * fix->loss. The earlier reruns can miss this, because they force the first leader and add a
  * client. */
@@ -509,14 +402,7 @@ static bool is_worse_across_seeds(struct advice *advice, struct fix *fix)
     struct change_trial *trial =
         run_change_trial(plans, trials->seed, trials->count, trials->jobs, 0);
     trials->spent += trials->count * (advice->before.scores->events + fix->variant.scores->events);
-    /* The verdict may excuse a lesser harm, but a fix that leaves the main harm has no excuse. */
-    enum harm_id added = trials->goal.harm != HARM_COUNT && fix->judgement.left == trials->goal.harm
-                             ? find_more_frequent_harm(trial)
-                             : HARM_COUNT;
-    if (trial->verdict.rating == RATING_WORSE)
-        fix->loss = change_loss_text(&trial->verdict, "without it");
-    else if (added != HARM_COUNT)
-        fix->loss = harm_change_text(&trial->verdict.harms, added, "without it");
+    fix->loss = why_trial_rejects_fix(trial, &trials->goal, fix);
     change_trial_free(trial);
     scenario_close(&changed);
     return fix->loss;
