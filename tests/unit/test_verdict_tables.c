@@ -20,6 +20,12 @@
 #define LOSSY(at, length) THEN(at, "loss", "'from': 'n3', 'probability': 0.3" FOR(length))
 #define READER CLIENTS(BESIDE("n3", "read", ""))
 #define CHURNS CLUSTER("30s", 3, TIMEOUTS) LED(THEN("5s", "isolate", ON("n3")))
+#define WINDOW(from, to) ", 'windows': {'w': ['" from "', '" to "']}"
+/* The client sends no commands before 4 s or after 20 s. */
+#define NO_COMMANDS_IN(from, to) \
+    CLIENTS(BESIDE("n3", "propose", ", 'from': '4s', 'until': '20s'")) STRICT WINDOW(from, to) \
+    EXPECT("'command.acked@w': '== 0'")
+#define UNAVAILABLE_IN(from, to) STRICT WINDOW(from, to) EXPECT("'availability@w': '< 1'")
 #define ALL_OF_IT "status: 0 | expected: long-outage not-survived"
 #define NONE_OF_IT "status: 1 | expected: none"
 
@@ -120,6 +126,24 @@ static const struct decision allowed[] = {
      DOWN_FOR_EVER STRICT ", 'windows': {'late': ['10s', '20s']}"
      EXPECT("'availability@late': '< 0.5'"),
      "status: 0 | expected: no-leader*"},
+    {"not one that ends as the harm begins",
+     DOWN_FOR_EVER STRICT WINDOW("2s", "5s") EXPECT("'entries.committed@w': '== 0'"),
+     NONE_OF_IT},
+    {"a window before an outage allows none of it",
+     DOWN_10S NO_COMMANDS_IN("2s", "3s"), NONE_OF_IT},
+    {"nor does one after it", DOWN_10S NO_COMMANDS_IN("25s", "30s"), NONE_OF_IT},
+    {"one within it does",
+     DOWN_10S NO_COMMANDS_IN("6s", "14s"),
+     "failure: long-outage | expected: not-survived"},
+    {"a window on an ordinary failover allows no later outage",
+     RAFT("30s") LED(OUTAGE("5s", "6s") OUTAGE("10s", "20s")) UNAVAILABLE_IN("4s", "10s"),
+     NONE_OF_IT},
+    {"one on the shorter of two long outages allows both",
+     RAFT("30s") LED(OUTAGE("2s", "9s") OUTAGE("10s", "20s")) UNAVAILABLE_IN("4s", "9s"),
+     ALL_OF_IT},
+    {"so does one on frequent outages", DOWN_OFTEN UNAVAILABLE_IN("6s", "8s"), ALL_OF_IT},
+    {"but not one on the cold start before them",
+     DOWN_OFTEN UNAVAILABLE_IN("0s", "4s"), NONE_OF_IT},
     {"a check on a harm's own metric requires it",
      WAITS_FOR_EVER STRICT EXPECT("'clients.unserved': '== 1'"),
      "status: 0 | expected: clients-unserved"},
@@ -137,6 +161,10 @@ DECISIONS(a_scenario_allows_the_harms_that_it_names_requires_or_limits, allowed)
 /* t/0 keeps its leader, but has too few replicas to accept writes. */
 #define T0_BLOCKED(more) KAFKA("40s") TIMELINE(AT("10s", "crash", "'node': ['n2', 'n3']" more))
 #define PRODUCES CLIENTS(PRODUCER(""))
+/* The producer sends no records before 5 s or after 30 s. */
+#define NO_RECORDS_IN(from, to) \
+    CLIENTS(PRODUCER(", 'until': '30s'")) STRICT WINDOW(from, to) \
+    EXPECT("'produce.acked@w': '== 0'")
 /* The producer writes to t, which n1 flushes. Topic u is only on n2. */
 #define TWO_TOPICS(duration) \
     KAFKA_WITH(duration, "'partitions': 1, 'replication_factor': 1, 'flush_each_record': true}, " \
@@ -242,11 +270,20 @@ static const struct decision allowed_of_partitions[] = {
     {"nor does a window before the harm",
      T1_DOWN_FOR_EVER STRICT ", 'windows': {'early': ['2s', '4s']}"
      EXPECT("'produce.acked@early': '== 0'"),
-     "status: 1 | failure: partitions-down"},
+     NONE_OF_IT " | failure: partitions-down"},
     {"a window within it does",
      T1_DOWN_FOR_EVER STRICT ", 'windows': {'late': ['20s', '40s']}"
      EXPECT("'produce.acked@late': '== 0'"),
      "status: 0 | expected: partitions-down*"},
+    {"a window before an outage allows none of it",
+     T0_BLOCKED(FOR("10s")) NO_RECORDS_IN("2s", "4s"),
+     NONE_OF_IT " | failure: not-survived"},
+    {"nor does one after it",
+     T0_BLOCKED(FOR("10s")) NO_RECORDS_IN("35s", "40s"),
+     NONE_OF_IT " | failure: not-survived"},
+    {"one within it does",
+     T0_BLOCKED(FOR("10s")) NO_RECORDS_IN("12s", "18s"),
+     "status: 0 | expected: not-survived"},
     {"a check on a harm's own metric requires it",
      T1_DOWN_FOR_EVER STRICT EXPECT("'partition.leaderless': '== 1'"),
      "status: 0 | expected: partitions-down*"},

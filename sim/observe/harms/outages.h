@@ -67,6 +67,9 @@ uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id);
  * stores that number as its `subject`, to say who was affected. */
 uint32_t encode_client_or_partition(struct flow_id id);
 struct flow_id decode_client_or_partition(uint32_t encoded);
+/* Returns true if this outage alone amounts to the harm not-survived. */
+bool is_outage_not_survived(const struct harm_view *view, struct outage_index *outages,
+                            const struct outage *outage);
 /* Returns false unless the harm not-survived is about a client or partition, and else stores it. */
 bool find_flow_not_survived(const struct harm_sign *sign, struct flow_id *who);
 /* Returns the consumer that `id` refers to, or NULL if it refers to a partition or another kind of

@@ -70,6 +70,37 @@ static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *result
            (finding->bound->time ? value_ms(result->limit_ns).number : (double)result->limit_count);
 }
 
+/* Returns true if an outage that is long-outage or not-survived overlaps the window. */
+static bool has_harmful_outage_in_window(const struct run *run, enum harm_id id,
+                                         const struct window *window)
+{
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    struct outage_index outages = {.measures = run->measures};
+    uint32_t subjects = id == HARM_long_outage ? OUTAGES_OF_LEADERS : OUTAGES_OF_ALL;
+    bool found = false;
+    for (struct outage one = {0}; !found && outage_next(run->measures, subjects, &one);) {
+        if (one.from_ns >= window->to_ns || one.to_ns <= window->from_ns)
+            continue;
+        bool in_series = run->account.signs[id].repeated && !one.cold_start;
+        found = id == HARM_long_outage ? in_series || long_downtime_ns(&view, &one)
+                                       : is_outage_not_survived(&view, &outages, &one);
+    }
+    outage_index_close(&outages);
+    return found;
+}
+
+/* Returns false if the run's harm lies outside the window. A check on that window is then met for
+ * another reason, such as a producer that has not started. The remaining harms are required only by
+ * a value that is too high without them, so they need no such test. */
+static bool may_have_harm_in_window(const struct run *run, enum harm_id id,
+                                    const struct window *window)
+{
+    if (harm_at(id)->kind == HARM_STATE)
+        return window->to_ns > run->simulated_ns - run->account.signs[id].length_ns;
+    return (id != HARM_long_outage && id != HARM_not_survived) ||
+           has_harmful_outage_in_window(run, id, window);
+}
+
 /* Returns true if the expectation asks for harm `id`, because only a run with that harm could meet
  * it. For example, "leaders.count": "== 0" asks for no-leader. The run must have met the
  * expectation. */
@@ -81,10 +112,8 @@ static bool expectation_requires_harm(const struct run *run, enum harm_id id,
     const struct bound *bound = finding->bound;
     if (!bound)
         return matches_key_and_value_prefix(by->word, expectation);
-    bool ends_earlier =
-        expectation->window > 0 && run->scenario->windows[expectation->window - 1].to_ns <
-                                       run->simulated_ns - run->account.signs[id].length_ns;
-    if (harm_at(id)->kind == HARM_STATE && ends_earlier)
+    if (expectation->window &&
+        !may_have_harm_in_window(run, id, &run->scenario->windows[expectation->window - 1]))
         return false;
     if (bound->op == BOUND_NULL)
         return is_expectation_metric_in(by->null, expectation) && finding->unended;

@@ -229,6 +229,31 @@ static void check_until_repaired(const struct harm_view *view, const struct outa
                                 NO_FAILOVER_MAX_NS);
 }
 
+/* Stores the outage in `result` if it was not survived, and is the longest such outage so far. */
+static void check_outage(const struct harm_view *view, struct outage_index *outages,
+                         const struct outage *outage, struct harm_sign *result)
+{
+    if (outage->subject == OUTAGE_OF_LEADER)
+        check_leader_outage(view, outage, result);
+    else if (outage->subject == OUTAGE_OF_CLIENT)
+        check_client_stall(view, outages, outage, result);
+    else if (outage->subject == OUTAGE_OF_PARTITION)
+        check_partition_leader(view, outage, result);
+    else if (!awaits_first_start(view->cluster, outage))
+        check_partition_outage(view, outage, result);
+    if (!result->count)
+        check_until_repaired(view, outage, result);
+}
+
+bool is_outage_not_survived(const struct harm_view *view, struct outage_index *outages,
+                            const struct outage *outage)
+{
+    struct harm_sign result = {0};
+    if (outage_length_ns(outage) > NO_FAILOVER_MAX_NS)
+        check_outage(view, outages, outage, &result);
+    return result.count > 0;
+}
+
 /* Returns the longest outage in which the cluster, a partition or a client waited too long for a
  * fault to end instead of failing over. */
 static struct harm_sign detect_outage_without_failover(const struct harm_view *view)
@@ -241,16 +266,7 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
         if (outage_length_ns(&one) <= NO_FAILOVER_MAX_NS)
             continue;
         result.size_ns = 0;
-        if (one.subject == OUTAGE_OF_LEADER)
-            check_leader_outage(view, &one, &result);
-        else if (one.subject == OUTAGE_OF_CLIENT)
-            check_client_stall(view, &outages, &one, &result);
-        else if (one.subject == OUTAGE_OF_PARTITION)
-            check_partition_leader(view, &one, &result);
-        else if (!awaits_first_start(view->cluster, &one))
-            check_partition_outage(view, &one, &result);
-        if (!result.count)
-            check_until_repaired(view, &one, &result);
+        check_outage(view, &outages, &one, &result);
         if (result.count && !result.ended_ns) { /* this outage is the longest so far */
             result.began_ns = one.from_ns;
             result.ended_ns = one.to_ns;
