@@ -172,6 +172,14 @@ DECISIONS(a_scenario_allows_the_harms_that_it_names_requires_or_limits, allowed)
 #define SLOW_FLUSHES(at) AT(at, "disk-slow", ON("n1") ", 'fsync': '900ms'" FOR("25s"))
 #define LEADER_DOWN(topic, at, length) \
     THEN(at, "crash", ON("partition-leader:" topic "/0") FOR(length))
+/* The producer gives up on each record that meets a slow flush. */
+#define IMPATIENT(duration) \
+    KAFKA_WITH(duration, "'partitions': 1, 'replication_factor': 1, 'flush_each_record': true", \
+    SESSIONS) CLIENTS("{'produce': {'topic': 't', 'every': '200ms', 'from': '5s', " \
+    "'give_up': '100ms'}}")
+#define SOME_SLOW_FLUSHES(at, length, slow, fast) \
+    AT(at, "disk-slow", ON("n1") FOR(length) \
+    ", 'fsync': {'mixture': [[" #slow ", '150ms'], [" #fast ", '1ms']]}")
 #define BACKLOG_AND(slow, down) \
     TWO_TOPICS("130s") STRICT EXPECTING("long-outage") TIMELINE(SLOW_FLUSHES(slow) down)
 
@@ -226,6 +234,25 @@ static const struct decision allowed_of_partitions[] = {
     {"nor one after an ordinary failover",
      BACKLOG_AND("100s", LEADER_DOWN("t", "10s", "20s") LEADER_DOWN("t", "85s", "10s")),
      "status: 1 | failure: backlog"},
+    {"slow flushes fail many records",
+     IMPATIENT("50s") STRICT TIMELINE(SOME_SLOW_FLUSHES("10s", "30s", 0.3, 0.7)),
+     "failure: requests-failed | requests-failed: * of * records from the client failed | "
+     "requests-failed/count: 30..60 | requests-failed/began: 10..12 | "
+     "requests-failed/ended: 35..40"},
+    {"but not for longer than a wait's limit",
+     IMPATIENT("50s") TIMELINE(SOME_SLOW_FLUSHES("10s", "14s", 0.5, 0.5)),
+     "harms: records-dropped"},
+    {"or under 5 % of them",
+     IMPATIENT("220s") TIMELINE(SOME_SLOW_FLUSHES("10s", "200s", 0.02, 0.98)),
+     "harms: records-dropped | records-dropped/count: 15..35"},
+    {"an outage allows failed records around it",
+     IMPATIENT("70s") STRICT EXPECTING("long-outage")
+     TIMELINE(SOME_SLOW_FLUSHES("10s", "40s", 0.5, 0.5) LEADER_DOWN("t", "20s", "20s")),
+     "status: 0 | expected: *requests-failed*"},
+    {"but they must also end with it",
+     IMPATIENT("110s") STRICT EXPECTING("long-outage")
+     TIMELINE(SOME_SLOW_FLUSHES("10s", "90s", 0.5, 0.5) LEADER_DOWN("t", "20s", "20s")),
+     "status: 1 | failure: requests-failed"},
     {"a limit allows the outage that it measured",
      T1_DOWN_20S STRICT EXPECT("'partition.unavailable_ms': '<= 25s'"),
      ALL_OF_IT},
@@ -338,7 +365,10 @@ static const struct decision objectives[] = {
     {"such a failover misses any limit",
      DOWN_FOR_EVER OBJECTIVES("'failover_ms': '<= 30s'"),
      "status: 1 | objectives: missed never ended"},
-    {"so does a first leader that never comes",
+    {"a limit on another cause warns, as if that cause did not occur",
+     DOWN_FOR_EVER OBJECTIVES("'failover[pause].total_ms': '<= 30s'"),
+     "verdict: WARN | harms: no-leader* | objectives: met no failover, but see failover_ms"},
+    {"a first leader that never comes misses it",
      RAFT("20s") TIMELINE(AT("0s", "crash", ON_TWO)) OBJECTIVES("'failover.total_ms': '<= 30s'"),
      "objectives: missed never ended"},
     {"and an outage until a repair",
@@ -486,6 +516,9 @@ static const struct decision objectives_of_partitions[] = {
     {"also one on convergence",
      T1_DOWN_FOR_EVER OBJECTIVES("'convergence_ms': '<= 60s'"),
      "objectives: missed never ended"},
+    {"or on another cause",
+     T1_DOWN_FOR_EVER OBJECTIVES("'partition[pause].total_ms': '<= 60s'"),
+     "status: 1 | objectives: missed never ended"},
     {"but none on the controller's",
      T1_DOWN_FOR_EVER OBJECTIVES("'failover.total_ms': '<= 60s'"),
      "verdict: WARN | objectives: met no controller failover, but see failover_ms"},
