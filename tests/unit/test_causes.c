@@ -87,7 +87,8 @@ TEST_EACH(a_harmless_fault_takes_no_blame, 0, countof(incidents) * countof(harml
 static const struct decision two_faults[] = {
     {"a slow sync beside much later heartbeats",
      PRESET("etcd-3.6", "") NETWORK("")
-     LED(STRIKES("delay", FROM_N1 ", 'add': '3s'") STRIKES("disk-slow", ON("all") ", 'fsync': '150ms'")),
+     LED(STRIKES("delay", FROM_N1 ", 'add': '3s'")
+     STRIKES("disk-slow", ON("all") ", 'fsync': '150ms'")),
      BLAMES("link")},
     {"a follower that the leader could do without",
      PRESET("etcd-3.6", "") NETWORK("")
@@ -106,17 +107,20 @@ static const struct decision two_faults[] = {
      "failover[clock].total_ms: 0..100 | elections.unnecessary: 0"},
     {"a clock that jumped long ago",
      CLUSTER("60s", 3, TIMEOUTS ", 'pre_vote': false")
-     LED(THEN("5s", "clock-jump", ON("n1") ", 'by': '1h'") THEN("20s", "isolate", ON("n2") FOR("5s"))),
+     LED(THEN("5s", "clock-jump", ON("n1") ", 'by': '1h'")
+     THEN("20s", "isolate", ON("n2") FOR("5s"))),
      "failover[unplanned].total_ms: 0..3000"},
     {"a slow sync as a node rejoins",
      CLUSTER("30s", 3, TIMEOUTS) CLIENTS(WRITER)
-     LED(THEN("2s", "disk-slow", ON("n1") ", 'fsync': '150ms'") THEN("5s", "isolate", ON("n2") FOR("9s"))),
+     LED(THEN("2s", "disk-slow", ON("n1") ", 'fsync': '150ms'")
+     THEN("5s", "isolate", ON("n2") FOR("9s"))),
      "failover[unplanned].total_ms: 0..3000"},
     {"a dead peer that blocks a shared send queue",
      PRESET("etcd-3.5", ", 'shared_send_queue': true") LED(THEN("5s", "crash", ON("n3"))),
-     "elections.unplanned: 0 | outage.open_ms: 14000..15000"},
+     "elections.unplanned: 0 | no-leader/began: 5..5.3"},
     {"a cut that only prolongs a broker's silence",
-     KAFKA("40s") TIMELINE(AT("15s", "heartbeat-stop", ON("n1") FOR("10s")) THEN("21s", "cut", TO_CONTROLLER)),
+     KAFKA("40s")
+     TIMELINE(AT("15s", "heartbeat-stop", ON("n1") FOR("10s")) THEN("21s", "cut", TO_CONTROLLER)),
      "partition[isolate].total_ms: 7000..9100"},
 };
 

@@ -203,7 +203,8 @@ static struct packet_load load_of(const struct connection *connection, const str
     if (wire->tcp.kind == TCP_SYN || wire->tcp.kind == TCP_SYN_ACK)
         return (struct packet_load){.awaited_by = UINT64_MAX >> (64 - RAFT_MSG_KINDS)};
     if (data.to == 0)
-        return (struct packet_load){.awaited_by = undelivered_kinds(to, UINT64_MAX), .is_ack = true};
+        return (struct packet_load){.awaited_by = undelivered_kinds(to, UINT64_MAX),
+                                    .is_ack = true};
     if (data.to <= to->tcp.received)
         return (struct packet_load){.awaited_by = undelivered_kinds(from, UINT64_MAX)};
     uint64_t kinds = undelivered_kinds(from, data.to);
