@@ -66,3 +66,24 @@ refused "a comparison in such a metric" "do not measure availability" \
 refused "or with whole runs" "only one side" compare "$folder/new.json" --set until=failover
 refused "partitions outlast the failover of the controller" "with topics" \
     sweep scenarios/kraft-broker-crash.json --until-failover
+
+# ---- a result that can still change is not final ----
+
+resumes=tests/cli/schedules/leader-resumes-and-is-deposed.json
+# Succeeds if 20 seeds have the same results with and without `until`, and a query on the runs with `until` is true.
+# Arguments: the value of `until`, an SQL condition, flags.
+agrees_with_whole_runs()
+{
+    local results="SELECT seed, failover_ms, convergence_ms FROM run"
+    rm -f "$folder/whole.db" "$folder/cut.db"
+    "$program" sweep $resumes --runs 20 --jobs 1 --store "$folder/whole.db" "${@:3}" >"$folder/out"
+    "$program" sweep $resumes --runs 20 --jobs 1 --store "$folder/cut.db" --set "until=$1" "${@:3}" >"$folder/out"
+    diff <(query_store whole "$results") <(query_store cut "$results") && [ "$(query_store cut "SELECT $2 FROM run")" = 1 ]
+}
+holds "a paused leader that resumes and is deposed has one long outage" agrees_with_whole_runs failover 'max(failover_ms) > 8000'
+holds '  also with "until": "recovered"' agrees_with_whole_runs '{"recovered": "1ms"}' 'max(failover_ms) > 8000'
+holds "a flap is followed to its end" agrees_with_whole_runs failover 'max("outage.count") > 1' \
+    --set 'timeline[0]={"at": "25s", "do": "flap", "node": "leader", "down": "2s", "up": "1s", "for": "15s"}'
+holds "so is a fault that begins during the failover" agrees_with_whole_runs failover 'max("outage.count") > 1' \
+    --set duration=90s --set 'timeline=[{"at": "25s", "do": "crash", "node": "leader"},
+                     {"at": "26s", "do": "loss", "from": "all", "probability": 0.5, "for": "20s"}]'

@@ -1,4 +1,5 @@
 #include "sim/cluster/actions/fields.h"
+#include "sim/cluster/brokers/state.h"
 
 struct disk_stall {
     struct targets node;
@@ -31,6 +32,20 @@ static void end(struct world *world, struct deed *deed)
     }
 }
 
+/* A stall that outlasts an earlier one takes over the writes that were already hanging. */
+static bool holds_up_write(const struct world *world, const struct deed *fault)
+{
+    const struct brokers *brokers = brokers_of(&world->state);
+    for (uint32_t id = 0; (id = raft_set_next(&fault->nodes, id));) {
+        const struct node *node = &world->nodes[id];
+        bool overdue = node->state.disk.overdue || node->database.overdue ||
+                       (brokers && brokers->items[id].disk.overdue);
+        if (overdue && is_first_on_running_node(world, fault, id))
+            return true;
+    }
+    return false;
+}
+
 const struct action action_disk_stall = {
     .name = "disk-stall",
     .help = "the node's disk writes hang",
@@ -42,6 +57,7 @@ const struct action action_disk_stall = {
     .no_effect = NO_EFFECT_NO_WRITE,
     .fields = fields,
     .params_size = sizeof(struct disk_stall),
+    .acts = holds_up_write,
     .begin = begin,
     .end = end,
 };

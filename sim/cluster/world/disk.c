@@ -513,6 +513,7 @@ void disk_changed(struct world *world, uint32_t id)
         return;
     if (disk->stalls == 0)
         end_waits(world, node);
+    uint64_t durable_before = disk->durable.ticket;
     if (disk->lies > 0 && disk->count > 0) {
         lie_of_pending(world, node);
     } else if (disk->overdue && disk->stalls == 0) {
@@ -522,7 +523,7 @@ void disk_changed(struct world *world, uint32_t id)
         say_hung(world, node, false);
     hold_node(world, node);
     watch_sync(world, node);
-    node_persisted(world, node);
+    (disk->durable.ticket == durable_before ? node_continue : node_persisted)(world, node);
     database_resume_after_stall(world, node);
     if (world->state.brokers)
         world->broker_hooks->disk_changed(world, node);

@@ -430,13 +430,13 @@ static void apply(struct world *world, struct node *node, const struct follow *f
 /* What is committed while the state machine stalls or restores a snapshot is applied afterwards. */
 static void await_machine(struct world *world, struct node *node, struct follow *follow)
 {
-    node->apply_later =
-        max_u64(node->apply_later, max_u64(follow->apply_to, node->snapshots.index));
-    if (node->state.apply_stalls > 0 && node->apply_later > node->state.applied)
+    node->machine_due =
+        max_u64(node->machine_due, max_u64(follow->apply_to, node->snapshots.index));
+    if (node->state.apply_stalls > 0 && node->machine_due > node->state.applied)
         effect_on_node(world, node->state.id, EFFECT(STALLS_APPLY));
     node->apply_waits = node->state.apply_stalls > 0 || database_is_committing(node) ||
                         (node->snapshots.restoring && !snapshots_try_finish_restore(world, node));
-    follow->apply_to = node->apply_waits ? 0 : node->apply_later;
+    follow->apply_to = node->apply_waits ? 0 : node->machine_due;
     follow->discards = false;
 }
 
@@ -451,7 +451,7 @@ void node_resume_apply(struct world *world, uint32_t id)
     struct node *node = &world->nodes[id];
     must(node->state.apply_stalls > 0);
     if (--node->state.apply_stalls == 0 && node->state.running)
-        node_continue_apply(world, node, node->apply_later);
+        node_continue_apply(world, node, node->machine_due);
 }
 
 static void send_waiting(struct world *world, struct node *node, struct pending *pending)
@@ -534,6 +534,12 @@ static inline void continue_steps(struct world *world, struct node *node, uint64
 void node_persisted(struct world *world, struct node *node)
 {
     continue_steps(world, node, node->apply_later);
+}
+
+void node_continue(struct world *world, struct node *node)
+{
+    bool same_sync = node->state.blocked && !disk_untold(&node->state.disk);
+    continue_steps(world, node, same_sync ? 0 : node->apply_later);
 }
 
 void node_continue_apply(struct world *world, struct node *node, uint64_t index)

@@ -37,6 +37,9 @@ void node_continue_apply(struct world *world, struct node *node, uint64_t index)
 
 /* Writes have become durable, or a snapshot ready: the node, unless it is held, goes on. */
 void node_persisted(struct world *world, struct node *node);
+/* Like node_persisted, but for when a fault begins or ends. That does not complete a sync, so a
+ * loop that still waits for one applies nothing. */
+void node_continue(struct world *world, struct node *node);
 
 /* ---- sim/cluster/world/process.c ---- */
 

@@ -125,7 +125,7 @@ static void start(struct world *world, struct node *node)
     node->started_ns = world->state.now_ns;
     node->timed = false;
     node->state.disk.durable_ticket = 0;
-    node->raft_ahead_ns = node->apply_later = 0;
+    node->raft_ahead_ns = node->apply_later = node->machine_due = 0;
     if (world->route_count > 0)
         transport_start(world, node->state.id);
     else if (node->state.host.retry_max_ns)
@@ -491,7 +491,7 @@ void node_release(struct world *world, uint32_t id)
     node->awaits_start = false;
     host_go_on(world, node);
     node_rearm(world, id);
-    node_persisted(world, node);
+    node_continue(world, node);
     if (world->state.brokers)
         world->broker_hooks->resume(world, node);
     open_inbox(world, node);

@@ -23,7 +23,8 @@ static bool has_whole_timeline_begun(const struct world *world, uint64_t except)
 }
 
 /* Ends the run when the cluster regains a working leader, but only once the timeline's last fault
- * has begun. An earlier outage is not the failover that the scenario is about. */
+ * has begun. An earlier outage is not the failover that the scenario is about. If that result is
+ * not final, observe/run/settle.c gives the run extra time. */
 static void end_run_after_failover(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {

@@ -135,6 +135,7 @@ struct node {
                                 missed; modulo 2^64 */
     uint64_t blocked_own_ns; /* its own clock when its host's loop began to wait for the disk */
     uint64_t apply_later;    /* it applies up to here when its loop goes on */
+    uint64_t machine_due;    /* its loop has handed entries up to here to a waiting state machine */
     bool apply_waits;        /* for a restore, or for the end of a stall */
     bool burst;
     struct packet **queued_end; /* of state.queued */

@@ -41,7 +41,7 @@ static bool is_as_strong_in(const struct field *field, const struct item *one,
     return true;
 }
 
-static bool is_as_strong(const struct item *one, const struct item *other)
+bool is_as_strong(const struct item *one, const struct item *other)
 {
     if (one == other || one->action != other->action)
         return one == other;

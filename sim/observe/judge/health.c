@@ -280,6 +280,14 @@ static uint64_t hindered_ns(const struct cluster_state *cluster, const struct he
     return min_u64(since_ns, quorum_lost_ns(cluster, health));
 }
 
+/* Returns true if the leader has resumed with a wait that was unusually long before its outage. A
+ * short fault then only interrupted a stall, which must not start anew. */
+static bool predates_outage(const struct health *health, uint64_t wait_ns)
+{
+    return health->proved_ns < health->serving_since_ns && wait_ns > health->worked_since_ns &&
+           wait_ns < health->stopped_ns && health->stopped_ns - wait_ns > health->stall.usual_ns;
+}
+
 /* Dates the outage of the leader that worked until now. A higher term that deposed it within a
  * heartbeat counts from its beginning, and so does a wait that was already unusually long. */
 static uint64_t date_outage(const struct cluster_state *cluster, struct health *health)
@@ -292,7 +300,12 @@ static uint64_t date_outage(const struct cluster_state *cluster, struct health *
     if (unharmed && health->rival &&
         since_ns - health->rival_since_ns <= healthy_reply_wait_ns(stall, 1))
         since_ns = health->rival_since_ns;
-    uint64_t waits_ns = waits_since_ns(cluster, stall);
+    const struct stall_wait wait = stall_wait(stall, cluster, health_members(cluster, leader));
+    uint64_t waits_ns = wait.since_ns;
+    if (cluster->now_ns > wait.limit_ns && predates_outage(health, waits_ns)) {
+        health->stalled = true;
+        return waits_ns;
+    }
     uint64_t normal_ns = healthy_reply_wait_ns(stall, unharmed ? 0 : ROUNDS_BEFORE_FAULT);
     health->stalled = waits_ns < since_ns && (health->stuck || since_ns - waits_ns > normal_ns);
     if (health->stalled)
@@ -331,13 +344,26 @@ static bool continues_outage(const struct health *health, uint64_t since_ns)
     return since_ns <= health->serving_since_ns && health->proved_ns < health->serving_since_ns;
 }
 
+bool health_outage_may_continue(const struct cluster_state *cluster)
+{
+    const struct health *health = health_of(cluster);
+    uint64_t earliest_ns =
+        cluster->now_ns - min_u64(cluster->now_ns, health->stall.tolerated_pause_ns);
+    return health->serving && continues_outage(health, earliest_ns);
+}
+
 static void stop_serving(const struct cluster_state *cluster, struct health *health)
 {
     const struct raft_view *view = cluster->nodes[health->serving]->view;
     uint64_t since_ns = date_outage(cluster, health);
-    if (!continues_outage(health, since_ns))
+    if (continues_outage(health, since_ns)) {
+        health->stopped_ns = min_u64(health->stopped_ns, since_ns);
+    } else {
         health->old_index =
             health->stall.appended_ns <= since_ns ? view->last : health->stall.commit;
+        health->worked_since_ns = health->serving_since_ns;
+        health->stopped_ns = since_ns;
+    }
     health->serving = 0;
     health->serving_term = 0;
     health->serving_since_ns = since_ns;
@@ -464,13 +490,18 @@ void health_stuck(const struct cluster_state *cluster)
     struct stall_wait wait = stall_wait(stall, cluster, health_members(cluster, stall->leader));
     bool was_withheld = health->withheld;
     health->withheld = cluster->sender_count > 0 && is_withheld(cluster, health);
-    if (continues_outage(health, wait.since_ns))
+    if (continues_outage(health, wait.since_ns)) {
         health->stuck_ns =
             health->serving_since_ns + healthy_reply_wait_ns(stall, ROUNDS_TO_RESUME);
-    else if (was_withheld || health->withheld)
+        if (predates_outage(health, wait.since_ns))
+            health->stuck_ns =
+                min_u64(health->stuck_ns,
+                        max_u64(wait.limit_ns, health->serving_since_ns + stall->usual_ns));
+    } else if (was_withheld || health->withheld) {
         health->stuck_ns = min_u64(wait.since_ns, cluster->now_ns) + stall->usual_ns;
-    else
+    } else {
         health->stuck_ns = wait.limit_ns;
+    }
     health->stuck = cluster->now_ns > health->stuck_ns;
     if (health->stuck)
         review(cluster);

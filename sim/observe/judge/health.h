@@ -26,9 +26,10 @@ struct health {
     bool withheld; /* at the last look, faults kept its appends from a quorum, or their answers */
     bool sees_applies; /* clients wait for replies, and a slow disk may delay those */
     /* The last outage: */
-    bool stalled;       /* it began with a wait of the leader */
-    uint64_t old_index; /* the leader's entries up to here are older than it */
-    uint64_t proved_ns; /* when a later entry was last committed */
+    bool stalled;                         /* it began with a wait of the leader */
+    uint64_t worked_since_ns, stopped_ns; /* when the leader's time before it began, and ended */
+    uint64_t old_index;                   /* the leader's entries up to here are older than it */
+    uint64_t proved_ns;                   /* when a later entry was last committed */
 };
 
 /* Subscribes after all other observers: the records `effective` and `serving` that it emits then
@@ -44,6 +45,9 @@ static inline const struct health *health_of(const struct cluster_state *cluster
 void health_stuck(const struct cluster_state *cluster);
 /* Has this leader waited too long for a commit, or for answers? */
 bool health_is_stuck(const struct cluster_state *cluster, uint32_t leader);
+/* Returns true if the working leader has resumed, but its outage may yet turn out to have gone on:
+ * it has committed nothing new, and a stall since then would not have been noticed so far. */
+bool health_outage_may_continue(const struct cluster_state *cluster);
 
 /* The members as node `id` knows them; those last agreed on if it is down. */
 const struct raft_members *health_members(const struct cluster_state *cluster, uint32_t id);

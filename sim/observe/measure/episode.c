@@ -256,10 +256,16 @@ static void change_serving(struct episodes *episodes, const struct cluster_state
 {
     uint32_t before = episodes->serving;
     episodes->serving = record->node;
-    if (record->node)
+    if (record->node) {
         serve(episodes, cluster, record);
-    else
-        lose(episodes, cluster, before, record->at_ns - record->value);
+        return;
+    }
+    uint64_t begin_ns = record->at_ns - record->value;
+    if (begin_ns < last(episodes)->begin_ns) { /* the last outage was part of a longer stall */
+        must(last(episodes)->outcome == OUTCOME_RESUMED);
+        remove_last(episodes);
+    }
+    lose(episodes, cluster, before, begin_ns);
 }
 
 /* ---- announcement: every running voter that the leader can reach follows it ---- */

@@ -187,16 +187,47 @@ static enum waiting waiting_for_end_of_harm(const struct run *run, const struct 
     return waiting;
 }
 
-/* A fault such as a hung disk shows only when a timeout expires, and so may a repair. A scenario
- * with `until` says itself how much of its faults it wants to see. */
+/* A fault such as a hung disk shows only when a timeout expires, and so may a repair. */
 static bool awaits_effect_of_fault(const struct run *run, const struct harm_view *view)
 {
-    if (run->planned_end != RUN_DURATION)
-        return false;
     const struct horizon horizon = horizon_of(run);
     return horizon.any &&
            run->cluster->now_ns <
                horizon.changed_ns + ordinary_failover_max_ns(view, view->cluster->brokers);
+}
+
+/* Returns true if "until": "failover" has seen the failover that the timeline causes. It has not if
+ * the old leader merely resumed, if a fault began after the leader was lost, or if a flap will cut
+ * its links again. */
+static bool has_seen_last_failover(const struct run *run, const struct episode *last)
+{
+    const struct cluster_state *cluster = run->cluster;
+    const struct fault_query faults = {.during = timespan_since(last->begin_ns)};
+    if (last->outcome == OUTCOME_RESUMED)
+        return false;
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &faults, fault));) {
+        if (run->scenario->items[fault->item].chaos || action_does(fault->action, EFFECT(HEALS)))
+            continue;
+        if (fault->began_ns > last->begin_ns ||
+            (fault->running && action_does(fault->action, EFFECT(FLAPS_LINKS))))
+            return false;
+    }
+    return true;
+}
+
+/* A scenario with `until` says itself how much of its faults it wants to see. Returns true if what
+ * it has seen is not final yet. The run then goes on, but no longer than it would without `until`.
+ */
+static bool awaits_final_result(const struct run *run, const struct harm_view *view)
+{
+    const struct episode *all;
+    uint32_t count = measures_episodes(run->measures, &all);
+    bool is_final = !health_outage_may_continue(run->cluster) &&
+                    (!run_stops_at_failover(run) || has_seen_last_failover(run, &all[count - 1]));
+    if (is_final)
+        return false;
+    return (run->scenario->duration_given && run->cluster->now_ns < run->scenario->duration_ns) ||
+           awaits_effect_of_fault(run, view);
 }
 
 static enum waiting why_waiting(const struct run *run, const struct harm_view *view)
@@ -204,7 +235,8 @@ static enum waiting why_waiting(const struct run *run, const struct harm_view *v
     if (run->cluster->now_ns - run->duration_ns >= EXTRA_TIME_MAX_NS ||
         run->cluster->events - run->events >= EXTRA_EVENTS_MAX)
         return WAITING_GIVEN_UP;
-    if (awaits_effect_of_fault(run, view))
+    if (run->planned_end == RUN_DURATION ? awaits_effect_of_fault(run, view)
+                                         : awaits_final_result(run, view))
         return WAITING_TO_SETTLE;
     enum waiting waiting = waiting_for_raft_leader(run, view);
     if (waiting != WAITING_TO_SETTLE && run->cluster->brokers)

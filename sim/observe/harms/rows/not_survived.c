@@ -1,7 +1,10 @@
 /* Detects outages in which the cluster waited for a fault to end instead of failing over. The
  * limits for a lost quorum and too few replicas are fixed, so longer timeouts cannot hide them. */
+#include <string.h>
+
 #include "sim/cluster/sets.h"
 #include "sim/observe/harms/outages.h"
+#include "sim/observe/harms/slowdown.h"
 
 /* A cluster may lack a quorum, or a partition enough replicas, for this long without a harm. */
 #define NO_FAILOVER_MAX_NS (2 * NS_PER_S)
@@ -27,6 +30,39 @@ static void keep_longest_over_limit(struct harm_sign *result, enum reason reason
                                      .limit_ns = limit_ns};
 }
 
+static bool is_same_set(const struct raft_set *one, const struct raft_set *other)
+{
+    return memcmp(one, other, sizeof *one) == 0;
+}
+
+/* Returns true if `other` does at least what `fault` does, to the same nodes and links. */
+static bool repeats_fault(const struct cluster_state *cluster, const struct deed *other,
+                          const struct deed *fault)
+{
+    const struct item *items = cluster->scenario->items;
+    return is_as_strong(&items[other->item], &items[fault->item]) &&
+           is_same_set(&other->hit, &fault->hit) && is_same_set(&other->from, &fault->from) &&
+           is_same_set(&other->to, &fault->to) && other->both == fault->both &&
+           other->side_count == fault->side_count &&
+           (!fault->side_count ||
+            memcmp(other->sides, fault->sides, fault->side_count * sizeof *fault->sides) == 0);
+}
+
+/* Returns when the nodes and links were free of the fault and of the repetitions that overlap it.
+ * If that is after `limit_ns`, returns some time after `limit_ns`. */
+static uint64_t relieved_ns(const struct cluster_state *cluster, const struct deed *fault,
+                            uint64_t limit_ns)
+{
+    uint64_t end_ns = fault_end_ns(fault);
+    const struct fault_query later = {.during = timespan(min_u64(end_ns, limit_ns), limit_ns)};
+    for (const struct deed *other = NULL; end_ns <= limit_ns &&
+                                          (other = fault_next(cluster, &later, other)) &&
+                                          other->began_ns <= end_ns;)
+        if (repeats_fault(cluster, other, fault))
+            end_ns = max_u64(end_ns, fault_end_ns(other));
+    return end_ns;
+}
+
 /* Returns the longest overlap of the outage with a fault that ended before the outage did.
  * `action_number` selects the faults of one scenario action, counted from 1. If it is 0, all faults
  * count. */
@@ -36,10 +72,11 @@ static uint64_t ended_fault_overlap_ns(const struct cluster_state *cluster, stru
     const struct fault_query query = {
         .during = timespan(outage.from_ns, outage.to_ns), .item = action_number, .noticed = true};
     uint64_t longest_ns = 0;
-    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));)
-        if (fault_end_ns(fault) <= outage.to_ns)
-            longest_ns =
-                max_u64(longest_ns, fault_end_ns(fault) - max_u64(fault->began_ns, outage.from_ns));
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));) {
+        uint64_t end_ns = relieved_ns(cluster, fault, outage.to_ns);
+        if (end_ns <= outage.to_ns)
+            longest_ns = max_u64(longest_ns, end_ns - max_u64(fault->began_ns, outage.from_ns));
+    }
     return longest_ns;
 }
 
@@ -68,11 +105,12 @@ static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, u
     for (const struct deed *fault = NULL; (fault = fault_next(cluster, &of_node, fault));)
         if (action_does(fault->action, EFFECT(KEEPS_DOWN)) ||
             (set_empty(&fault->from) && !action_does(fault->action, EFFECT(PARTITIONS)) &&
-             fault_end_ns(fault) <= interval.to_ns))
+             relieved_ns(cluster, fault, interval.to_ns) <= interval.to_ns))
             return true;
     for (const struct deed *fault = NULL;
          id != peer && (fault = fault_next(cluster, &of_link, fault));)
-        if (fault_end_ns(fault) <= interval.to_ns && !loses_only_some_packets(fault))
+        if (relieved_ns(cluster, fault, interval.to_ns) <= interval.to_ns &&
+            !loses_only_some_packets(fault))
             return true;
     return false;
 }
