@@ -83,5 +83,6 @@ const char *consumers_summary(const struct explain *explain, bool has_timeline)
     const struct service_wait *wait =
         longest_consumer_wait(measures_service(explain->run->measures));
     return SENTENCES(wait && !has_timeline ? group_wait_text(explain, wait) : "",
-                     explain->page.scenario->offsets ? coordinator_unreachable_text(explain) : "");
+                     explain->page.scenario->consumer_count ? coordinator_unreachable_text(explain)
+                                                            : "");
 }

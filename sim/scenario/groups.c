@@ -116,13 +116,9 @@ bool consumer_groups_set_up(const struct reader *reader, const cJSON *clients)
 {
     struct scenario *scenario = reader->scenario;
     struct client_plan *plan = scenario->clients;
-    if (!scenario->consumer_count)
-        return true;
-    uint32_t topic = scenario_topic(scenario, OFFSETS_TOPIC);
-    if (topic == scenario->layout.topic_count) /* The topic was refused or misspelt. */
-        return false;
-    const struct metadata_topic *offsets = &scenario->topics[topic];
-    scenario->offsets = offsets;
+    const struct metadata_topic *offsets = scenario->offsets;
+    if (!offsets) /* With a consumer, the topic was refused or misspelt. */
+        return !scenario->consumer_count;
     for (const cJSON *client = clients->child; client; client = client->next, plan++) {
         const cJSON *value = json_member(client, plan->group ? "consume" : "produce");
         if (value && &scenario->topics[plan->topic] == offsets)

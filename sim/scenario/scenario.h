@@ -277,7 +277,7 @@ struct scenario {
     bool has_election_step, startup_of_preset;
     const struct preset_alias *preset_alias; /* by which the preset was named, or NULL */
     bool warm_start;                         /* nodes that start at 0 need no `startup` */
-    const struct metadata_topic *offsets;    /* one of `topics`; NULL: there is no consumer */
+    const struct metadata_topic *offsets;    /* one of `topics`; NULL if not listed or needed */
     uint32_t client_count, consumer_count;
     struct client_plan *clients;
     bool any_reads;      /* some client reads: the answers of clients are judged */

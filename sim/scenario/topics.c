@@ -168,6 +168,9 @@ bool read_topics(struct reader *reader, const cJSON *value, void *member)
     for (const cJSON *topic = value->child; topic && should_continue(reader, ok);
          topic = topic->next)
         ok &= read_topic(reader, topic);
+    uint32_t offsets = scenario_topic(scenario, OFFSETS_TOPIC);
+    if (offsets < scenario->layout.topic_count)
+        scenario->offsets = &scenario->topics[offsets];
     return ok;
 }
 

@@ -13,9 +13,8 @@ from pathlib import Path
 from typing import Any
 
 RECORD = re.compile(r'\{"at_ns":\d+,"record":"(?:started|crashed|paused|resumed|action_begin|action_end|term|'
-                    r'became_\w+|committed|partition_led|partition_left|partition_changed)".*')
+                    r'became_\w+|committed|partition_led|partition_left)".*')
 BROKERS = 3  # Replicas are assigned to b1, b2 and b3 in turn.
-ISR_CHANGE = {"isr expands": 1, "broker back": 1, "isr shrinks": -1, "session lost": -1}
 
 
 @dataclass
@@ -38,9 +37,6 @@ class Cluster:
         self.partitions = list(self.topics)
         self.replicas = {name: {f"b{(first + i) % BROKERS + 1}" for i in range(topic["replication_factor"])}
                          for first, (name, topic) in enumerate(self.topics.items())}
-        self.in_sync = {name: len(nodes) for name, nodes in self.replicas.items()}  # The trace omits the ISR's members.
-        self.acks_all = any(client.get("produce", {}).get("acks") == "all" for client in scenario["clients"])
-        self.needs_followers: dict[str, bool] = {}  # Without followers in its ISR, a leader may work while isolated.
         self.running: set[str] = set()
         self.isolated: dict[int, str] = {}  # This maps each active isolation to its node.
         self.terms: dict[str, int] = defaultdict(int)
@@ -67,24 +63,13 @@ class Cluster:
                 del self.first_index[node]
         elif kind == "partition_led":
             self.leaders[self.partitions[record["partition"]]] = node, term
-            self.learn_isr(self.partitions[record["partition"]])
         elif kind == "partition_left":
             self.resign(self.partitions[record["partition"]], node)
-        elif kind == "partition_changed":
-            name = self.partitions[record["partition"]]
-            in_sync = self.in_sync[name] + ISR_CHANGE.get(record["why"], 0)
-            self.in_sync[name] = max(1, in_sync) if record["leader"] else 0
-            if (self.leaders.get(name) or [None])[0] == record["leader"]:  # A deposed leader keeps its old ISR.
-                self.learn_isr(name)
         if kind in ("started", "term"):
             self.terms[node] = term
         if kind == "crashed" or record.get("was") == "leader":
             self.first_index.pop(node, None)
             self.resign(None, node)
-
-    def learn_isr(self, name: str) -> None:
-        needed = max(self.in_sync[name], self.topics[name].get("min_insync_replicas", 1))
-        self.needs_followers[name] = self.acks_all and needed > 1
 
     def resign(self, name: str | None, node: str) -> None:
         if (leader := self.leaders.get(name)) and leader[0] == node:
@@ -96,10 +81,11 @@ class Cluster:
     def is_working(self, name: str | None, node: str, term: int) -> bool:
         reachable = self.reachable()
         peers = reachable if node in reachable else self.running & {node}
-        if name:  # A successor that is cut off from its followers cannot acknowledge either, so the outage continues.
-            replicas = self.replicas[name]
-            cut_off = replicas & peers == {node} and not replicas.isdisjoint(self.isolated.values())
-            return node in self.running and not (cut_off and self.needs_followers[name])
+        if name:  # A leader is lost if it reaches no follower, and an isolation keeps it from the controllers' quorum.
+            replicas, voters = self.replicas[name], set(self.voters)
+            alone = len(replicas) > 1 and replicas & peers == {node}
+            cut_off = voters & self.running - peers and 2 * len(voters & peers) <= len(voters)
+            return node in self.running and not (alone and cut_off)
         return 2 * sum(voter in peers and self.terms[voter] <= term for voter in self.voters) > len(self.voters)
 
 

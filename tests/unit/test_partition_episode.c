@@ -70,9 +70,12 @@ static const struct figure {
      "partition.unavailable_ms", 1000},
     {"pause", "kraft", "", "", "{'at': '20s', 'do': 'pause', 'node': 'n2', 'for': '1s'}",
      "partition.longest_outage_ms", 1000},
-    /* With acks=1 a leader needs no follower. */
+    /* With acks=1 a leader needs no follower, but it is lost if the controller is gone too. */
+    {"acks 1", "kraft", "'replication_factor': 2", CLIENT("1"),
+     "{'at': '20s', 'do': 'cut', 'from': 'n2', 'to': 'n3', 'both': true, 'for': '1s'}",
+     "partition.longest_outage_ms", 0},
     {"acks 1", "kraft", "", CLIENT("1"),
-     "{'at': '20s', 'do': 'isolate', 'node': 'n2', 'for': '1s'}", "partition.longest_outage_ms", 0},
+     "{'at': '20s', 'do': 'isolate', 'node': 'n2', 'for': '1s'}", "partition.unavailable_ms", 1000},
     /* At 21 s the broker stores the records that waited; then as for the hung disk below. */
     {"pause", "kraft", "", CLIENT("'all'"),
      "{'at': '20s', 'do': 'pause', 'node': 'n2', 'for': '1s'}", "partition[pause].acked_ms", 1003},

@@ -81,16 +81,18 @@ static uint8_t late_acks(const struct measures *measures, uint32_t partition,
 const char *deposed_leader_clause(const struct measures *measures, uint32_t partition,
                                   struct interval period)
 {
-    return late_acks(measures, partition, period) & LATE_ACK_DEPOSED ? ", apart from a deposed one"
-                                                                     : "";
+    uint8_t bits = late_acks(measures, partition, period);
+    if (bits & LATE_ACK_DEPOSED)
+        return ", apart from a deposed one";
+    return IF(bits & LATE_ACK_CUT_OFF, ", apart from one that was cut off");
 }
 
 const char *late_writes_clause(const struct measures *measures, uint32_t partition,
                                struct interval period)
 {
-    return late_acks(measures, partition, period)
-               ? ", apart from some that a leader with stale metadata acknowledged"
-               : "";
+    uint8_t bits = late_acks(measures, partition, period);
+    return IF(bits, ", apart from some that a leader %s acknowledged",
+              bits == LATE_ACK_CUT_OFF ? "that was cut off" : "with stale metadata");
 }
 
 uint64_t outage_unexcused_ns(const struct harm_view *view, const struct outage *outage)

@@ -5,6 +5,7 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
+#include "sim/observe/judge/health.h"
 
 /* ---- acknowledgements ---- */
 
@@ -24,6 +25,43 @@ static bool has_enough_replicas(const struct cluster_state *cluster,
     return !(group->replicas & ~present) || metadata_count(present) > CHRONIK_QUORUM;
 }
 
+/* Returns true if cut links separate the broker from the active controller or, while there is none,
+ * from a quorum of controllers. Links to controllers that do not run make no difference. */
+static bool is_cut_from_controllers(const struct cluster_state *cluster, uint32_t broker)
+{
+    /* `effective` learns of a fault only after the partitions do. */
+    uint32_t active = health_of(cluster)->effective;
+    if (active && node_runs(cluster, active) && health_has_quorum(cluster, active))
+        return !linked_both_ways(cluster, broker, active);
+    struct raft_set reached = {{0}};
+    bool cut = false;
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        if (!is_voter(cluster, id) || !node_runs(cluster, id))
+            continue;
+        if (linked_both_ways(cluster, broker, id))
+            raft_set_add(&reached, id);
+        else
+            cut = true;
+    }
+    return cut && !members_quorum(&cluster->members, &reached);
+}
+
+/* Returns true if a leader that reaches none of its followers is lost; see leader_state. */
+static bool is_lone_leader_lost(const struct cluster_state *cluster,
+                                const struct replica_group *group, uint16_t followers,
+                                bool can_acknowledge)
+{
+    if (is_cut_from_controllers(cluster, group->leader))
+        return true;
+    for (uint32_t set = followers; set && !can_acknowledge; set &= set - 1) {
+        uint32_t id = metadata_replica(&cluster->scenario->layout, group->partition,
+                                       (uint32_t)__builtin_ctz(set));
+        if (broker_runs(cluster, id) && !is_cut_from_controllers(cluster, id))
+            return true;
+    }
+    return false;
+}
+
 enum leader_state leader_state(const struct partition_health *health,
                                const struct cluster_state *cluster,
                                const struct replica_group *group)
@@ -31,24 +69,26 @@ enum leader_state leader_state(const struct partition_health *health,
     const struct metadata_layout *layout = &cluster->scenario->layout;
     if (raft_set_has(&health->hung, group->leader))
         return LEADER_FAILED;
-    if (!health->acks_all[layout->topic_of[group->partition]])
+    bool acks_all = health->acks_all[layout->topic_of[group->partition]];
+    if (!acks_all && !health->any_cut)
         return LEADER_WORKS;
     uint16_t own = metadata_bit(layout, group->partition, group->leader);
-    uint16_t reached = own, present = own;
-    bool cut = false; /* also from a stopped follower, or stopping it would end the outage */
-    for (uint16_t set = group->replicas & (uint16_t)~own; set; set &= (uint16_t)(set - 1)) {
+    uint16_t followers = group->replicas & (uint16_t)~own, reached = 0, present = own;
+    for (uint32_t set = followers; set; set &= set - 1) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         uint32_t id = metadata_replica(layout, group->partition, position);
-        if (!linked_both_ways(cluster, id, group->leader))
-            cut = true;
-        else if (broker_runs(cluster, id))
-            reached |= metadata_at(position);
+        if (!broker_runs(cluster, id) ||
+            (health->any_cut && !linked_both_ways(cluster, id, group->leader)))
+            continue;
+        reached |= metadata_at(position);
         if (!raft_set_has(&health->hung, id))
-            present |= reached & metadata_at(position);
+            present |= metadata_at(position);
     }
-    if (has_enough_replicas(cluster, group, present))
-        return LEADER_WORKS;
-    return reached == own && cut ? LEADER_FAILED : LEADER_WAITS;
+    bool can_acknowledge = !acks_all || has_enough_replicas(cluster, group, present);
+    if (health->any_cut && followers && !reached &&
+        is_lone_leader_lost(cluster, group, followers, can_acknowledge))
+        return LEADER_FAILED;
+    return can_acknowledge ? LEADER_WORKS : LEADER_WAITS;
 }
 
 bool partition_can_fail_over(const struct partition_health *health,
@@ -111,6 +151,15 @@ static bool update_hung_disks(struct partition_health *health, const struct clus
     return true;
 }
 
+static bool is_any_link_cut(const struct cluster_state *cluster)
+{
+    for (uint32_t from = 1; from <= cluster->node_count; from++)
+        for (uint32_t to = 1; to < from; to++)
+            if (!linked_both_ways(cluster, from, to))
+                return true;
+    return false;
+}
+
 bool partition_health_observe(struct partition_health *health, const struct cluster_state *cluster,
                               const struct record *record)
 {
@@ -120,10 +169,12 @@ bool partition_health_observe(struct partition_health *health, const struct clus
     if (record->kind == RECORD_EFFECTIVE) {
         health->controller = record->node;
         update_controller_reachability(health, cluster);
-        return false;
+        return health->any_cut;
     }
-    if (record->kind == RECORD_LINKS)
+    if (record->kind == RECORD_LINKS) {
+        health->any_cut = is_any_link_cut(cluster);
         update_controller_reachability(health, cluster);
+    }
     return true;
 }
 
@@ -157,6 +208,7 @@ void partition_health_open(struct partition_health *health, const struct cluster
         health->acks_all[topic] = is_topic_judged_as_acks_all(cluster->scenario, topic);
     health->controller = RAFT_NONE;
     health->hung = (struct raft_set){{0}};
+    health->any_cut = false;
 }
 
 void partition_health_close(struct partition_health *health)

@@ -19,6 +19,7 @@ struct partition_health {
     size_t separation_room, topic_room;
     uint32_t controller;  /* the acting Raft leader, or 0 */
     struct raft_set hung; /* brokers whose data disk hangs */
+    bool any_cut; /* some link is down; only then does a leader's state depend on the controllers */
 };
 
 /* A partition's leader, and the replicas that it depends on. */
@@ -48,10 +49,14 @@ bool broker_runs(const struct cluster_state *cluster, uint32_t id);
 enum leader_state {
     LEADER_WORKS,
     LEADER_WAITS, /* it waits for a follower, or too few replicas are in sync */
-    LEADER_FAILED /* its own disk hangs, or it is cut off from its followers */
+    LEADER_FAILED /* it is lost, although it runs */
 };
 
-/* Returns the state of the group's leader, which must be running. */
+/* Returns the state of the group's leader, which must be running. Such a leader is lost if its disk
+ * hangs, or if it has followers, reaches none of them, and either
+ * - is cut off from the controllers too, whatever the producers' `acks`; or
+ * - cannot acknowledge without them, and one of them runs and is not cut off from the controllers.
+ * So a follower that is itself cut off counts like one that is down. */
 enum leader_state leader_state(const struct partition_health *health,
                                const struct cluster_state *cluster,
                                const struct replica_group *group);

@@ -68,7 +68,7 @@ bool measures_of_topics(const struct measures *measures)
 bool family_takes_part(const struct family *family, const struct measures *measures)
 {
     return (!family->of_topics || measures_of_topics(measures)) &&
-           (!family->of_consumers || measures->cluster->scenario->consumer_count) &&
+           (!family->of_consumers || measures->cluster->scenario->offsets) &&
            (!family->of_calls || measures->cluster->calls);
 }
 

@@ -19,7 +19,7 @@ struct family {
     uint32_t count;
     bool of_topics;    /* a plan without topics has none of its metrics, and pays nothing for it */
     bool of_calls;     /* the same of a plan in which no client waits for answers */
-    bool of_consumers; /* the same for a scenario without consumers */
+    bool of_consumers; /* the same for a scenario without the offsets topic */
     uint32_t needs;    /* enum knowledge: without it, all its metrics are null */
     const uint32_t *row_needs; /* [count]: what single metrics need besides; or NULL */
     const uint8_t *kinds;      /* records that it wants to see */

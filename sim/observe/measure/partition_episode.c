@@ -85,6 +85,7 @@ static void end(struct partition_episodes *episodes, uint32_t partition, uint64_
     struct partition_episode *episode = last(episodes, partition);
     go_on(episodes, partition);
     state->open = state->stuck = false;
+    state->awaits_record = state->awaits_ack = true;
     episode->end_ns = now_ns;
     episode->leader = state->leader;
     episode->outcome = (uint8_t)outcome;
@@ -184,8 +185,12 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
                       !partition_can_fail_over(&episodes->health, cluster, &group),
                   cluster->now_ns);
     struct partition_episode *episode = last(episodes, partition);
-    if (state->open && leader == LEADER_FAILED && episode->stopped_ns == UINT64_MAX)
-        episode->stopped_ns = max_u64(episode->begin_ns, episodes->gaps[state->gap - 1].since_ns);
+    if (!state->open || leader != LEADER_FAILED || episode->stopped_ns != UINT64_MAX)
+        return;
+    episode->stopped_ns = max_u64(episode->begin_ns, episodes->gaps[state->gap - 1].since_ns);
+    bool acks_all = episodes->health.acks_all[cluster->scenario->layout.topic_of[partition]];
+    episode->written_ns =
+        min_u64(max_u64(state->acked_ns, acks_all ? 0 : state->stored_ns), episode->stopped_ns);
 }
 
 /* ---- what happens ---- */
@@ -460,35 +465,44 @@ static void appended(struct partition_episodes *episodes, const struct cluster_s
                      const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
-    const struct partition_state *state = &episodes->states[partition];
+    struct partition_state *state = &episodes->states[partition];
+    state->stored_ns = cluster->now_ns;
+    if (!state->awaits_record || state->open || state->leader != record->node)
+        return;
+    state->awaits_record = false;
     struct partition_episode *episode = last(episodes, partition);
-    if (!state->open && state->leader == record->node && episode->produced_ns == UINT64_MAX)
-        episode->produced_ns = cluster->now_ns;
+    episode->produced_ns = min_u64(episode->produced_ns, cluster->now_ns);
 }
 
 /* Returns the LATE_ACK_* bit of an acknowledgement that arrives during a gap. Returns 0 for a reply
  * that was only still in flight when the gap began. */
-static uint8_t late_ack_bit(const struct partition_state *state,
+static uint8_t late_ack_bit(const struct partition_state *state, const struct partition_gap *gap,
                             const struct cluster_state *cluster, const struct record *ack)
 {
     if (!ack->node || (ack->node == state->leader && !state->led))
         return 0;
     if (ack->node != state->leader || state->deposed)
         return LATE_ACK_DEPOSED;
-    return state->under_min_isr && produced_at(cluster->brokers, ack->value)->acks != ACKS_LEADER
-               ? LATE_ACK_SMALL_ISR
-               : 0;
+    const struct produced *produced = produced_at(cluster->brokers, ack->value);
+    if (state->under_min_isr && produced->acks != ACKS_LEADER)
+        return LATE_ACK_SMALL_ISR;
+    return !gap->waits && produced->first_ns > gap->from_ns ? LATE_ACK_CUT_OFF : 0;
 }
 
 static void acked(struct partition_episodes *episodes, const struct cluster_state *cluster,
                   const struct record *record)
 {
-    const struct partition_state *state = &episodes->states[record->index];
+    struct partition_state *state = &episodes->states[record->index];
+    state->acked_ns = record->at_ns;
+    if (state->gap) {
+        struct partition_gap *gap = &episodes->gaps[state->gap - 1];
+        gap->late_acks |= late_ack_bit(state, gap, cluster, record);
+    }
+    if (!state->awaits_ack || state->open)
+        return;
+    state->awaits_ack = false;
     struct partition_episode *episode = last(episodes, (uint32_t)record->index);
-    if (state->gap)
-        episodes->gaps[state->gap - 1].late_acks |= late_ack_bit(state, cluster, record);
-    if (episode->acked_ns == UINT64_MAX && episode->outcome != PARTITION_OPEN)
-        episode->acked_ns = record->at_ns;
+    episode->acked_ns = min_u64(episode->acked_ns, record->at_ns);
 }
 
 /* Something happened to nodes, links or disks. */
@@ -501,15 +515,16 @@ static void cluster_changed(struct partition_episodes *episodes,
         resumed(episodes, cluster, record->node);
     if (!partition_health_observe(&episodes->health, cluster, record) || !episodes->any_led)
         return;
+    bool by_fault = record->kind != RECORD_STARTED && record->kind != RECORD_EFFECTIVE;
     if (record->kind == RECORD_LINKS || record->kind == RECORD_ACTION_BEGIN ||
-        record->kind == RECORD_ACTION_END) {
+        record->kind == RECORD_ACTION_END || episodes->health.any_cut) {
         for (uint32_t partition = 0; partition < episodes->partition_count; partition++)
-            review(episodes, cluster, partition, true);
+            review(episodes, cluster, partition, by_fault);
         return;
     }
     const struct replica_list *held = &brokers_of(cluster)->items[record->node].held;
     for (size_t i = 0; i < held->count; i++)
-        review(episodes, cluster, held->items[i]->partition, record->kind != RECORD_STARTED);
+        review(episodes, cluster, held->items[i]->partition, by_fault);
 }
 
 static void leader_changed(struct partition_episodes *episodes, const struct cluster_state *cluster,

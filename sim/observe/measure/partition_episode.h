@@ -2,8 +2,8 @@
  * leader away, who decided, and how long each part took.
  *
  * A partition is led while the broker that took it over last runs and believes that it leads. That
- * leader works while it can also acknowledge. An episode is a time in which a leader is lost, stuck
- * or replaced. A gap is any time without acknowledgements, also while the leader waits for
+ * leader works unless leader_state finds it lost. An episode is a time in which a leader is lost,
+ * stuck or replaced. A gap is any time without a working leader, or in which the leader waits for
  * followers. */
 #ifndef SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
 #define SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
@@ -30,7 +30,8 @@
       "its leader stepped down without a decision by the elector")                                 \
     X(STOP, "stop", "stop", "its leader received SIGTERM")                                         \
     X(STUCK, "stuck", "stuck",                                                                     \
-      "its leader could not acknowledge writes, which by itself started no election")
+      "its leader was cut off or could not acknowledge writes, which by itself started no "        \
+      "election")
 
 enum partition_cause {
 #define X(id, name, words, help) PARTITION_LOST_##id,
@@ -66,6 +67,7 @@ struct partition_episode {
     uint64_t elected_ns;      /* its first change of the leader was applied somewhere */
     uint64_t published_ns;    /* every running broker has applied that */
     uint64_t stopped_ns;      /* its leader stopped working: at begin_ns, or later */
+    uint64_t written_ns;      /* the last write that succeeded by stopped_ns, or 0 */
     uint64_t struck_ns;       /* a later fault hit its stuck leader, and started a failover */
     uint64_t end_ns;          /* a broker leads */
     uint64_t produced_ns;     /* that leader stored a client's record */
@@ -104,8 +106,9 @@ static inline bool partition_is_unconverged(const struct partition_episode *epis
             partition_converged_ns(episode) == UINT64_MAX);
 }
 
-/* Why a leader still acknowledged writes during a gap: it had not learned of a metadata change. */
-enum { LATE_ACK_DEPOSED = 1, LATE_ACK_SMALL_ISR = 2 };
+/* Why a leader still acknowledged writes during a gap: it had not learned of a metadata change, or
+ * it was cut off and needed no follower. */
+enum { LATE_ACK_DEPOSED = 1, LATE_ACK_SMALL_ISR = 2, LATE_ACK_CUT_OFF = 4 };
 
 /* A time without a working leader, after the partition's first, and for one reason. */
 struct partition_gap {
@@ -126,6 +129,8 @@ struct partition_state {
     uint64_t fault_ns;        /* the fault that led to that decision; without one, the decision */
     uint64_t spurious_ns;     /* its healthy leader was last elected anew; UINT64_MAX: not yet */
     uint64_t shrunk_ns;       /* when it last became under-replicated */
+    uint64_t stored_ns;       /* when a leader last stored a record */
+    uint64_t acked_ns;        /* when a producer last got an acknowledgement */
     struct hindrance silence; /* what led to the decision at decided_ns */
     uint32_t epoch, agreed_epoch;
     uint32_t episode;                   /* position of its last one */
@@ -139,6 +144,7 @@ struct partition_state {
     bool deposed;                       /* the metadata has since named another leader, or none */
     bool open, stopped;                 /* in an episode; it is not led */
     bool stuck;                         /* the episode ends as soon as the present leader works */
+    bool awaits_record, awaits_ack;     /* there has been none since its last episode ended */
     bool under_replicated, under_min_isr, offline;
     bool ignored; /* see of_offsets; such a partition has no leader, episode or gap here */
 };

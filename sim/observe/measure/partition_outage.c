@@ -44,6 +44,19 @@ bool partition_failover_exceeds_outage(const struct partition_outage *outage)
            outage->length_ns < outage->to_ns - outage->from_ns;
 }
 
+uint64_t partition_writes_went_on_ns(const struct measures *measures,
+                                     const struct partition_episode *failover)
+{
+    if (!partition_cause_is_fault(failover->cause) || failover->written_ns <= failover->begin_ns)
+        return 0;
+    const struct interval led = {failover->begin_ns, failover->stopped_ns};
+    for (struct outage wait = {0}; outage_next(measures, OUTAGES_OF(CLIENT), &wait);)
+        if (wait.who.kind == FLOW_PARTITION && wait.who.number == failover->partition &&
+            interval_overlap_ns(led, wait.from_ns, wait.to_ns) >= LONG_WAIT_NS)
+            return 0;
+    return failover->written_ns - failover->begin_ns;
+}
+
 /* Returns true if `a` and `b` are the same outage, seen on two partitions. Waits for
  * acknowledgements count as the same if they mostly overlap, because each partition's wait begins
  * only when a record is sent to it. */

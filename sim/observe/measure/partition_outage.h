@@ -31,6 +31,11 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
  * (from_ns to to_ns) then took longer than the time without a working leader (length_ns). */
 bool partition_failover_exceeds_outage(const struct partition_outage *outage);
 
+/* Returns for how long after the fault the old leader kept accepting writes. Returns 0 if it
+ * accepted none, or if the partition's producers had a long wait before that leader was deposed. */
+uint64_t partition_writes_went_on_ns(const struct measures *measures,
+                                     const struct partition_episode *failover);
+
 /* Returns true if a stuck leader kept its leadership while a producer waited. The list then has the
  * producer's wait instead of this episode, because the wait also shows where records were held. */
 bool partition_episode_is_write_stall(const struct measures *measures,

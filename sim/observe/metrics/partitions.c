@@ -100,8 +100,8 @@ static const struct metric metrics[] = {
                  "time with no leader in the metadata, summed over partitions", UNIT_MS, METRIC_RUN,
                  WORSE_HIGHER},
     [LONGEST_STUCK] = {"partition.longest_stuck_ms",
-                       "longest time that a partition's leader could not acknowledge writes and "
-                       "was not being replaced",
+                       "longest time that a partition's leader was cut off or could not "
+                       "acknowledge writes, and was not being replaced",
                        UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 

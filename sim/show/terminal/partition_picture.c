@@ -12,6 +12,7 @@ enum { DRAWN_MAX = 3, BRIEF_DRAWN_MAX = 2 };
 #define REPLICA_LOOKS(X)                                                                           \
     X(LEADS, 'L', LOOK_LEADER, "leader")                                                           \
     X(STUCK, '!', LOOK_CUT_LEADER, "leader that cannot acknowledge")                               \
+    X(CUT_OFF, 'c', LOOK_CUT_LEADER, "leader that is cut off, but acknowledges")                   \
     X(DEPOSED, 'l', LOOK_CUT_LEADER, "leader of an older epoch")                                   \
     X(IN_SYNC, '.', LOOK_FOLLOWER, "in the ISR")                                                   \
     X(OUT, 'o', LOOK_CANDIDATE, "not in the ISR")                                                  \
@@ -47,14 +48,14 @@ static bool is_disk_hung(const struct page *page, uint32_t node, uint64_t at_ns)
                                            .effects = EFFECT(HANGS_WRITES)});
 }
 
-static bool is_partition_unavailable(const struct page *page, uint32_t partition, uint64_t at_ns)
+static enum replica_look leader_look_at(const struct page *page, uint32_t partition, uint64_t at_ns)
 {
     const struct partition_gap *gaps;
     size_t count = measures_partition_gaps(page->report->run->measures, &gaps);
     for (size_t i = 0; i < count && gaps[i].from_ns <= at_ns; i++)
         if (gaps[i].partition == partition && gaps[i].to_ns > at_ns)
-            return true;
-    return false;
+            return gaps[i].late_acks & LATE_ACK_CUT_OFF ? REPLICA_CUT_OFF : REPLICA_STUCK;
+    return REPLICA_LEADS;
 }
 
 /* Returns the state in which to draw the partition's replica at index `position`. A broker that
@@ -73,7 +74,7 @@ static enum replica_look replica_look_at(const struct page *page, uint32_t parti
     if (is_node_in_state(page, broker, at_ns, LOOK_HELD))
         return REPLICA_HELD;
     if (is && is->leader == broker)
-        return is_partition_unavailable(page, partition, at_ns) ? REPLICA_STUCK : REPLICA_LEADS;
+        return leader_look_at(page, partition, at_ns);
     if (is && (is->leading & metadata_at(position)))
         return REPLICA_DEPOSED;
     return is && (is->isr & metadata_at(position)) ? REPLICA_IN_SYNC : REPLICA_OUT;

@@ -1,7 +1,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/outage.h"
+#include "sim/observe/measure/partition_outage.h"
 #include "sim/show/action_notes.h"
 #include "sim/show/default_limit.h"
 #include "sim/show/notes.h"
@@ -84,6 +86,28 @@ void print_results_briefly(struct results results, bool has_harm, struct doc *do
     print_results(&results, doc);
 }
 
+/* A partition's failover counts from the fault, even if its leader kept working until it was
+ * replaced. Says so for the longest such failover. */
+static void print_writes_during_failover(const struct page *page)
+{
+    const struct measures *measures = page->report->run->measures;
+    const struct partition_episode *all, *longest = NULL;
+    for (uint32_t i = 0, count = measures_partitions(measures, &all); i < count; i++)
+        if (all[i].outcome == PARTITION_ELECTED &&
+            (!longest || all[i].end_ns - all[i].begin_ns > longest->end_ns - longest->begin_ns) &&
+            partition_writes_went_on_ns(measures, &all[i]))
+            longest = &all[i];
+    if (longest)
+        DOC_SAY(page->doc,
+                str("Writes to %s went on for %s of its %s failover, because the old leader %s "
+                    "still accepted them.",
+                    partition_name(page->scenario, longest->partition),
+                    str_span(partition_writes_went_on_ns(measures, longest)),
+                    str_span(longest->end_ns - longest->begin_ns),
+                    page_node(page, longest->lost).text),
+                .gap = true);
+}
+
 void page_verdict(const struct page *page)
 {
     const struct run *run = page->report->run;
@@ -106,6 +130,7 @@ void page_verdict(const struct page *page)
         print_results_briefly(results, run->account.harms, page->doc);
     else
         print_results(&results, page->doc);
+    print_writes_during_failover(page);
     bool outlasted = false;
     for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF_ALL, &one);)
         outlasted |= one.to_ns > run->duration_ns;

@@ -47,13 +47,10 @@ static void track_waiting_partitions(const struct harm_view *view, struct search
         }
 }
 
-/* Updates `search` with each consumer that is still waiting for records or for its coordinator.
- * Each partition of the offsets topic that is down counts too, even if no group in the scenario
- * uses it: a real cluster has other groups. */
+/* Updates `search` with each consumer that is still waiting for records or for its coordinator. */
 static void track_waiting_consumers(const struct harm_view *view, struct search *search)
 {
     const struct service *service = measures_service(view->measures);
-    const struct metadata_topic *offsets = view->cluster->scenario->offsets;
     for (struct flow_id id = {0, FLOW_CONSUMER}; id.number < service->consumer_flows; id.number++) {
         uint64_t since_ns = consumer_wait_start_ns(service, id.number);
         if (since_ns == NS_MAX)
@@ -69,6 +66,13 @@ static void track_waiting_consumers(const struct harm_view *view, struct search 
             track_longest_wait_and_deadline(search, id, since_ns, failover_wait_limit_ns(view, id));
     }
     search->result.count += stopped_groups(service).count;
+}
+
+/* Updates `search` with each partition of the offsets topic that is down, even if no group in the
+ * scenario uses it: a real cluster has other groups. */
+static void track_offsets_partitions(const struct harm_view *view, struct search *search)
+{
+    const struct metadata_topic *offsets = view->cluster->scenario->offsets;
     for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++) {
         uint64_t since_ns = coordinator_down_since_ns(view->measures, i);
         if (since_ns != NS_MAX)
@@ -106,6 +110,8 @@ static struct harm_sign detect_unserved_clients(const struct harm_view *view)
     track_waiting_partitions(view, &search);
     if (cluster->scenario->consumer_count)
         track_waiting_consumers(view, &search);
+    if (cluster->scenario->offsets)
+        track_offsets_partitions(view, &search);
     if (!search.result.subject)
         return search.result;
     search.result.count = max_u64(search.result.count, 1);
