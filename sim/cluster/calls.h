@@ -5,18 +5,39 @@
 #ifndef SIM_CLUSTER_CALLS_H
 #define SIM_CLUSTER_CALLS_H
 
+#include "sim/cluster/fault_clock.h"
 #include "sim/cluster/prefix.h"
 #include "sim/cluster/state.h"
 
 /* Why an open call is at its client, and not on its way or at a node. */
 enum call_delay { CALL_NOT_DELAYED, CALL_AWAITS_RETRY, CALL_AWAITS_CONNECTION };
 
+/* What an open call waits for, as far as that decides whether faults are to blame for the wait. */
+enum call_awaits {
+    AWAITS_NODE,    /* its node, so the node's fault_clock counts */
+    AWAITS_FAULT,   /* the end of a fault, or of the recovery from it; all of this time counts */
+    AWAITS_ARRIVAL, /* it is on its way to its node */
+    AWAITS_CLUSTER, /* the leader's commit, or the scenario's own network */
+    AWAITS_NOTHING  /* it has ended, or is lost but not through a fault */
+};
+
+/* What faults have done to a call (world/call_faults.h). A fault is 1 + its number, or 0. */
+struct call_faults {
+    uint64_t delay_ns;   /* the delay that they caused before the present wait */
+    uint64_t reading_ns; /* of the node's clock, or of the time, when the present wait began */
+    uint32_t fault;      /* the fault that lost it, or else caused most of `delay_ns` */
+    uint32_t holding;    /* the fault of AWAITS_FAULT */
+    uint16_t node;       /* the node that the call had been sent to when `fault` hit it */
+    uint8_t awaits;      /* enum call_awaits */
+    bool lost;           /* a fault lost its latest attempt, or made the node refuse it */
+};
+
 struct call {
+    struct call_faults faults;
     uint64_t index;      /* for a read, the index that the node must apply before it answers */
     uint64_t expires_ns; /* the outcome becomes unknown if no answer has come by then */
     uint64_t delayed_ns; /* from the start of the call until its latest attempt was sent */
     uint32_t retries;
-    uint32_t first_to;          /* the node of its first attempt */
     uint32_t client;            /* client number, or 0 for the scenario's `propose` action */
     uint32_t to;                /* the node that the call was sent to */
     uint32_t sequence;          /* position among the client's calls of this kind, from 0 */
@@ -50,6 +71,8 @@ struct machine {
     uint64_t *waiting, *leaderless;
     size_t count, room;
     size_t leaderless_count, leaderless_room;
+    struct fault_clock clock;
+    uint32_t forward_lost_by; /* the fault that lost the last call that it forwarded, or 0 */
 };
 
 struct calls {
@@ -63,6 +86,7 @@ struct calls {
     struct client_calls *callers; /* indexed by client */
     struct machine *machines;     /* indexed by node */
     uint32_t caller_room, machine_room;
+    struct faults_on_calls *faults; /* private to world/call_faults.c */
 };
 
 extern const struct row_type call_type;
@@ -78,6 +102,19 @@ static inline struct call *call_at(const struct cluster_state *cluster, uint64_t
 static inline uint64_t call_sent_ns(const struct cluster_state *cluster, const struct call *call)
 {
     return call->expires_ns - cluster->scenario->clients[call->client - 1].timeout_ns;
+}
+
+/* Adds a delay that this fault caused while the call was sent to this node. */
+void call_faults_add(struct call_faults *faults, uint32_t fault, uint32_t node, uint64_t delay_ns);
+/* Returns call->faults, including the call's present wait up to now. */
+struct call_faults call_faults_so_far(const struct cluster_state *cluster, const struct call *call);
+
+/* Returns the fault that now keeps the node from serving any call, directly or because the node has
+ * not recovered from it. Returns 0 if there is none. */
+static inline uint32_t fault_that_stops(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct node_wait *wait = &cluster->calls->machines[id].clock.wait;
+    return wait->until_ns == NS_MAX ? wait->fault : 0;
 }
 
 /* Returns the value that the call's key had when the call was answered. A key's value is the id of

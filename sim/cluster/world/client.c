@@ -3,6 +3,7 @@
 #include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/call.h"
+#include "sim/cluster/world/call_faults.h"
 #include "sim/cluster/world/endpoints.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
@@ -161,6 +162,8 @@ static void arrive(struct world *world, struct event *event)
     if (!node_runs(&world->state, event->node) && number && !world->state.calls)
         world_emit(world,
                    (struct record){.kind = RECORD_NOT_RECEIVED, .index = number, .value = command});
+    if (measures_call_faults(world))
+        call_faults_on_arrival(world, command);
     if (node->starting) {
         node_keep(node, event);
         return;
@@ -193,7 +196,7 @@ void client_propose(struct world *world, struct node *node, uint32_t number, uin
         call_reach(world, node, command);
     node_step(world, node, &(struct raft_input){.kind = RAFT_PROPOSE, .value = command});
     if (world->state.calls)
-        call_reached(world);
+        call_reached(world, node);
     learn(world, number, node->state.role == RAFT_LEADER ? node->state.id : node->lead);
 }
 

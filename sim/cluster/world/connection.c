@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/cluster/hindrances.h"
+#include "sim/cluster/world/call_faults.h"
 #include "sim/cluster/world/net.h"
 
 /* ---- messages ---- */
@@ -54,6 +55,8 @@ void message_lose(struct world *world, struct packet *message, enum loss_reason 
 {
     const struct raft_message *label = &message->label;
     struct client_message client;
+    if (measures_call_faults(world))
+        call_faults_on_loss(world, message);
     if (read_client_message(message, &client)) {
         net_lose_client(world, &client, reason);
         if (label->to)
@@ -75,6 +78,8 @@ void message_lose(struct world *world, struct packet *message, enum loss_reason 
 static void deliver_message(struct world *world, struct packet *message)
 {
     struct client_message client;
+    if (message->call | message->stalled_by)
+        call_faults_on_delivery(world, message);
     if (read_client_message(message, &client)) {
         queue_push(&world->queue, world->state.now_ns, client.arrives);
         packet_free(world, message);
@@ -132,21 +137,61 @@ static void stall_messages_from_lost_packet(struct connection_end *end, struct t
             message->stall = (struct holdup){.reason = STALL_PACKET, .losses = 1};
 }
 
-/* Records a lost packet as the cause of delay on the messages that it holds up. */
-static void record_packet_loss(struct connection *connection, const struct wire *wire)
+/* Notes that `cause` holds up the end's messages after the byte `from`, and those written next. */
+static void blame_stall(struct world *world, struct connection_end *end, uint64_t from,
+                        uint32_t cause)
+{
+    if (!measures_call_faults(world))
+        return;
+    end->stalled_by = cause ? cause : CAUSE_IS_HARDWARE;
+    for (struct packet *message = end->messages.first; message; message = message->next)
+        if (message->stream_end > from)
+            call_faults_on_stall(world, message, end->stalled_by);
+}
+
+/* Records a lost packet as the cause of delay on the messages that it holds up. `fault` is as in
+ * struct fate. */
+static void record_packet_loss(struct world *world, struct connection *connection,
+                               const struct wire *wire, uint32_t fault)
 {
     struct connection_end *from = &connection->ends[!wire->to], *to = &connection->ends[wire->to];
     struct tcp_range data = wire->tcp.data;
-    if (wire->tcp.kind == TCP_SYN || wire->tcp.kind == TCP_SYN_ACK)
+    if (wire->tcp.kind == TCP_SYN || wire->tcp.kind == TCP_SYN_ACK) {
         mark_messages_stalled(&connection->ends[SENDER], STALL_DIAL);
-    else if (data.to > 0 && data.from <= to->tcp.received)
+        blame_stall(world, &connection->ends[SENDER], 0, fault);
+    } else if (data.to > 0 && data.from <= to->tcp.received) {
         mark_messages_stalled(from, data.to <= to->tcp.received || from->stall.reason == STALL_ACK
                                         ? STALL_ACK
                                         : STALL_PACKET);
-    else if (data.to > 0 && from->stall.reason == STALL_NONE)
+        blame_stall(world, from, 0, fault);
+    } else if (data.to > 0 && from->stall.reason == STALL_NONE) {
         stall_messages_from_lost_packet(from, data);
-    if (wire->tcp.kind == TCP_DATA && awaits_only_ack(to, from))
+        blame_stall(world, from, data.from, fault);
+    }
+    if (wire->tcp.kind == TCP_DATA && awaits_only_ack(to, from)) {
         mark_messages_stalled(to, STALL_ACK);
+        blame_stall(world, to, 0, fault);
+    }
+}
+
+/* Notes a packet that a fault delays or holds. */
+static void record_late_packet(struct world *world, struct connection *connection,
+                               const struct wire *wire, const struct fate *fate)
+{
+    struct connection_end *from = &connection->ends[!wire->to];
+    const struct raft_message ends = {.from = from->node, .to = connection->ends[wire->to].node};
+    const struct tcp_range data = wire->tcp.data;
+    if (fate->held) {
+        blame_stall(world, from, data.from, fate->fault);
+        return;
+    }
+    call_faults_on_late_packet(world, &ends, fate, 0);
+    if (!connection->near || data.to <= from->delayed_to)
+        return;
+    from->delayed_to = data.to;
+    for (const struct packet *message = from->messages.first; message; message = message->next)
+        if (message->stream_end > data.from && message->stream_end <= data.to)
+            call_faults_on_late_packet(world, &ends, fate, message->call);
 }
 
 /* Returns the kind of the first message in this byte range, or RAFT_MSG_KINDS if there is none. A
@@ -227,14 +272,17 @@ static void transmit_packet(struct world *world, struct connection *connection,
         hindrance_packet_begins(&world->state, load_of(connection, wire));
     if (from->loses_next) {
         from->loses_next = false;
-        record_packet_loss(connection, wire);
+        record_packet_loss(world, connection, wire, 0);
     } else if (net_packet(world, build_packet(world, connection, wire, &fate), connection->near,
                           &fate, &from->arrives_ns)) {
         if (fate.queued_ns > NS_PER_MS && wire->tcp.data.to > 0 && !from->stall.reason)
             mark_messages_stalled(from, STALL_BANDWIDTH);
+        if (fate.fault && measures_call_faults(world))
+            record_late_packet(world, connection, wire, &fate);
     } else if (fate.refusal == DISCONNECT_NONE) {
-        record_packet_loss(connection, wire);
+        record_packet_loss(world, connection, wire, fate.fault);
     } else if (wire->tcp.kind != TCP_RESET) {
+        blame_stall(world, from, 0, fate.fault);
         struct wire reset = {.to = !wire->to, .failure = fate.refusal, .tcp.kind = TCP_RESET};
         uint64_t rtt_ns =
             round_trip_ns(world->state.scenario, from->node, connection->ends[wire->to].node);
@@ -297,7 +345,9 @@ void connection_receive(struct world *world, struct connection *connection, cons
     struct connection_end *end = &connection->ends[wire->to], *peer = &connection->ends[!wire->to];
     uint64_t received = end->tcp.received, acked = end->tcp.acked;
     if (is_unreachable(world, end)) {
-        record_packet_loss(connection, wire);
+        record_packet_loss(world, connection, wire,
+                           measures_call_faults(world) ? call_faults_down_cause(world, end->node)
+                                                       : 0);
         return;
     }
     if (wire->tcp.kind == TCP_RESET) {
@@ -308,11 +358,14 @@ void connection_receive(struct world *world, struct connection *connection, cons
         return;
     }
     tcp_receive(&end->tcp, world->state.now_ns, &wire->tcp);
-    if (end->tcp.acked > acked && end->stall.reason == STALL_ACK)
+    if (end->tcp.acked > acked && end->stall.reason == STALL_ACK) {
         end->stall = (struct holdup){0};
+        end->stalled_by = 0;
+    }
     if (end->tcp.received == received)
         return;
     end->read_ns = world->state.now_ns;
+    peer->stalled_by = 0;
     while (peer->messages.first && peer->messages.first->stream_end <= end->tcp.received)
         deliver_message(world, messages_pop(&peer->messages));
     if (peer->stall.reason != STALL_BANDWIDTH || !peer->messages.first)

@@ -8,23 +8,58 @@
 /* The longest time between two retransmissions on a connection that a client keeps open. */
 #define KEPT_CONNECTION_NS (120 * NS_PER_S)
 
-/* Returns the latest fault, from position `first` on, that hit the node or its link to the leader.
- * Returns NULL if there is none. */
-static const struct deed *find_fault(const struct cluster_state *cluster, uint32_t id,
-                                     struct timespan during, uint32_t first)
+/* Returns true if the fault hit the node or its link to the leader. */
+static bool hits_node(const struct cluster_state *cluster, const struct deed *fault, uint32_t id,
+                      struct timespan during)
 {
     uint32_t leader = health_of(cluster)->serving;
-    const struct fault_query of_node = {.during = during, .node = id, .lasting = true};
-    const struct fault_query of_link = {
-        .during = during, .from = id, .to = leader, .both = true, .lasting = true};
-    for (uint32_t i = cluster->deed_count; i-- > first;) {
-        const struct deed *fault = &cluster->deeds[i];
-        bool on_links = !set_empty(&fault->from) || action_does(fault->action, EFFECT(PARTITIONS));
-        if (!(on_links && id == leader) &&
-            fault_matches(cluster, fault, on_links ? &of_link : &of_node))
-            return fault;
+    if (set_empty(&fault->from) && !action_does(fault->action, EFFECT(PARTITIONS)))
+        return fault_matches(cluster, fault, &(struct fault_query){.during = during, .node = id});
+    const struct fault_query link = {.during = during, .from = id, .to = leader, .both = true};
+    return id != leader && fault_matches(cluster, fault, &link);
+}
+
+/* With real processes, blames the latest fault that may still hold up the call's node. */
+static const struct deed *guess_fault(const struct cluster_state *cluster, const struct call *call)
+{
+    const struct client_plan *plan = &cluster->scenario->clients[call->client - 1];
+    uint64_t recovery_ns =
+        cluster->scenario->connections.recovery_ns + healthy_request_limit_ns(cluster);
+    if (plan->reconnect_ns && !call->node) /* the call has not reached the node */
+        recovery_ns += KEPT_CONNECTION_NS;
+    uint64_t sent_ns = call_sent_ns(cluster, call);
+    const struct fault_query query = {.during =
+                                          timespan_since(sent_ns - min_u64(sent_ns, recovery_ns)),
+                                      .effects = ~EFFECT(CHANGES_CLOCK),
+                                      .lasting = true};
+    const struct deed *fault = NULL;
+    do
+        fault = fault_previous(cluster, &query, fault);
+    while (fault && !hits_node(cluster, fault, call->to, query.during));
+    /* A failover during the call explains more than a fault that had ended before it. */
+    bool failed_over = health_of(cluster)->serving_since_ns > sent_ns && !call->delay;
+    return fault && failed_over && fault_end_ns(fault) <= sent_ns ? NULL : fault;
+}
+
+struct blame {
+    const struct deed *fault; /* NULL if no fault is to blame */
+    uint32_t node;            /* the node that the call had been sent to */
+};
+
+static struct blame measure_blame(const struct cluster_state *cluster, const struct call *call)
+{
+    const struct call_faults faults = call_faults_so_far(cluster, call);
+    uint64_t took_ns = min_u64(cluster->now_ns, call->expires_ns) - call_sent_ns(cluster, call);
+    if ((faults.lost && call->outcome != CALL_OK) || faults.delay_ns > took_ns / 2) {
+        must(faults.fault > 0 && faults.fault <= cluster->deed_count);
+        return (struct blame){&cluster->deeds[faults.fault - 1], faults.node};
     }
-    return NULL;
+    return (struct blame){NULL, call->to};
+}
+
+const struct deed *fault_that_held_up(const struct cluster_state *cluster, const struct call *call)
+{
+    return measure_blame(cluster, call).fault;
 }
 
 /* A client that follows the leader, or stays with a node that replies, leaves a faulty node by
@@ -35,40 +70,51 @@ static bool keeps_asking(const struct client_plan *plan, const struct call *call
            (plan->endpoints_given && raft_set_count(&plan->endpoints) == 1);
 }
 
-bool call_went_to_faulty_node(const struct cluster_state *cluster, const struct call *call,
-                              uint32_t *old_faults)
+/* Returns the nodes that the fault spared. Faults of the same action that lost other requests since
+ * `sent_ns` count as a part of it. */
+static struct raft_set spared_nodes(const struct cluster_state *cluster, const struct deed *fault,
+                                    struct timespan during, uint64_t sent_ns)
+{
+    struct raft_set spared = {{0}};
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (!hits_node(cluster, fault, id, during))
+            raft_set_add(&spared, id);
+    const struct fault_query query = {.during = timespan_since(sent_ns),
+                                      .effects = fault->action->effects};
+    for (const struct deed *other = NULL; (other = fault_next(cluster, &query, other));) {
+        if (other == fault || other->action != fault->action || other->lost_call_ns < sent_ns)
+            continue;
+        for (uint32_t id = 1; id <= cluster->node_count; id++)
+            if (hits_node(cluster, other, id, query.during))
+                raft_set_remove(&spared, id);
+    }
+    return spared;
+}
+
+bool call_went_to_faulty_node(const struct cluster_state *cluster, const struct call *call)
 {
     const struct client_plan *plan = &cluster->scenario->clients[call->client - 1];
-    uint32_t id = call->first_to, leader = health_of(cluster)->serving;
+    uint32_t leader = health_of(cluster)->serving;
+    if (!leader || !keeps_asking(plan, call))
+        return false;
+    const struct blame blame = cluster_knows(cluster, KNOWS_EVENTS)
+                                   ? measure_blame(cluster, call)
+                                   : (struct blame){guess_fault(cluster, call), call->to};
     /* A client that is placed beside the node shares its faults, and may have no other choice. */
-    if (!leader || !keeps_asking(plan, call) || (plan->placed && raft_set_has(&plan->near, id)))
+    if (plan->placed && raft_set_has(&plan->near, blame.node))
         return false;
-    if (!members_have(&cluster->members, id))
+    if (!members_have(&cluster->members, blame.node))
         return true;
-    /* A repaired node still has to reconnect and catch up. */
-    uint64_t recovery_ns =
-        cluster->scenario->connections.recovery_ns + healthy_request_limit_ns(cluster);
-    if (plan->reconnect_ns && !call->node) /* the call has not reached the node */
-        recovery_ns += KEPT_CONNECTION_NS;
-    uint64_t sent_ns = call_sent_ns(cluster, call),
-             from_ns = sent_ns - min_u64(sent_ns, recovery_ns);
-    while (*old_faults < cluster->deed_count && !cluster->deeds[*old_faults].running &&
-           fault_end_ns(&cluster->deeds[*old_faults]) + plan->timeout_ns + KEPT_CONNECTION_NS <
-               from_ns)
-        ++*old_faults;
-    const struct deed *fault =
-        find_fault(cluster, id, timespan(from_ns, cluster->now_ns), *old_faults);
-    if (call->delay == CALL_AWAITS_CONNECTION) /* the node may even lead again by now */
-        return fault != NULL;
-    /* A failover during the call explains more than a fault that had ended before it. */
-    if (!fault ||
-        (fault_end_ns(fault) <= sent_ns && health_of(cluster)->serving_since_ns > sent_ns))
+    if (!blame.fault)
         return false;
-    /* Without a healthy leader and quorum, the fault is the leader's or the whole cluster's. */
-    uint64_t at_ns = max_u64(fault->began_ns, min_u64(sent_ns, fault_end_ns(fault) - 1));
-    struct raft_set healthy = {{0}};
-    for (uint32_t other = 1; other <= cluster->node_count; other++)
-        if (other != id && !find_fault(cluster, other, timespan_at(at_ns), *old_faults))
-            raft_set_add(&healthy, other);
-    return raft_set_has(&healthy, leader) && members_quorum(&cluster->members, &healthy);
+    /* The fault may be the client's, the leader's or the whole cluster's. But a node that the
+     * client has yet to redial may lead again by now. */
+    uint64_t sent_ns = call_sent_ns(cluster, call), end_ns = fault_end_ns(blame.fault);
+    const struct timespan during =
+        timespan_at(max_u64(blame.fault->began_ns, min_u64(sent_ns, max_u64(end_ns, 1) - 1)));
+    if (!hits_node(cluster, blame.fault, blame.node, during))
+        return false;
+    const struct raft_set spared = spared_nodes(cluster, blame.fault, during, sent_ns);
+    return (raft_set_has(&spared, leader) || call->delay == CALL_AWAITS_CONNECTION) &&
+           members_quorum(&cluster->members, &spared);
 }

@@ -289,7 +289,7 @@ static void record_client_latency(struct service *service, struct flow_id id, ui
         update_backlog(service, &service->backlog_of_all, &client->all_slow, id, took_ns);
     /* The faults are searched only for a request that is slow enough to change a result. */
     if (call && took_ns > min_u64(service->slowest_wait_ns, LONG_WAIT_NS) &&
-        call_went_to_faulty_node(service->cluster, call, &client->old_faults))
+        call_went_to_faulty_node(service->cluster, call))
         return;
     keep_slowest_request(service, counted_ns);
     update_backlog(service, &service->backlog, &client->flow.slow, id, took_ns);
@@ -648,9 +648,11 @@ static void update_excused_time(const struct cluster_state *cluster, struct clie
     client->judged_ns = cluster->now_ns;
     if (client->flow.since_ns == NS_MAX || time.from_ns >= time.to_ns)
         return;
-    client->latest.delay = call_at(cluster, client->latest_id)->delay;
-    client->latest.node = call_at(cluster, client->latest_id)->node;
-    if (call_went_to_faulty_node(cluster, &client->latest, &client->old_faults))
+    const struct call *latest = client->latest_id ? call_at(cluster, client->latest_id) : NULL;
+    /* A request that is still on its way shows nothing about its node yet. */
+    if (!latest || (latest->faults.awaits == AWAITS_ARRIVAL && !latest->faults.delay_ns))
+        latest = client->failed_ns >= client->flow.since_ns ? &client->last_failed : NULL;
+    if (latest && latest->client && call_went_to_faulty_node(cluster, latest))
         client->excused_ns += time.to_ns - time.from_ns;
 }
 
@@ -663,7 +665,6 @@ static void on_called(struct service *service, struct flow_id id, uint64_t call_
     }
     update_excused_time(service->cluster, client);
     client->latest_id = call_id;
-    client->latest = *call_at(service->cluster, call_id);
     on_client_request(service, id);
 }
 
@@ -678,7 +679,8 @@ static void track_failed_call(struct failure_bursts *bursts, const struct call *
         track_failure_bursts(bursts, sent_ns, same_burst);
 }
 
-static void on_call_answered(struct service *service, const struct call *call, bool ok)
+static void on_call_answered(struct service *service, uint64_t call_id, const struct call *call,
+                             bool ok)
 {
     const struct cluster_state *cluster = service->cluster;
     struct flow_id id = {call->client, call->kind};
@@ -692,7 +694,11 @@ static void on_call_answered(struct service *service, const struct call *call, b
         return;
     }
     on_client_failure(service, id, sent_ns);
-    bool excused = call_went_to_faulty_node(cluster, call, &client->old_faults);
+    if (client->latest_id == call_id)
+        client->latest_id = 0;
+    if (call->sequence >= client->last_failed.sequence)
+        client->last_failed = *call;
+    bool excused = call_went_to_faulty_node(cluster, call);
     if (sent_ns >= client->cold_until_ns) {
         track_failed_call(&client->all_bursts, call, sent_ns, true);
         track_failed_call(&client->bursts, call, sent_ns, !excused);
@@ -771,7 +777,8 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
                       record->value);
     } else if (record->kind == RECORD_ANSWERED) {
         if (witness_call(cluster, record)->client)
-            on_call_answered(service, witness_call(cluster, record), record->detail == CALL_OK);
+            on_call_answered(service, record->value, witness_call(cluster, record),
+                             record->detail == CALL_OK);
     } else if (record->kind == RECORD_PRODUCED) {
         on_produced(service, produced_at(cluster->brokers, record->value));
     } else {

@@ -147,8 +147,9 @@ struct client_flow {
     uint64_t timed_command, timed_ns;
 
     /* The rest is only for clients of Raft. */
-    uint64_t latest_id; /* the latest request */
-    struct call latest; /* a copy of it, because an old call loses its fields */
+    uint64_t latest_id;      /* the latest request, or 0 if it has failed */
+    struct call last_failed; /* the latest request that failed; a copy, because an old call loses
+                                its fields */
     /* The latest time within the current wait in which the client had nothing to send, and the
      * cluster had a working leader. It is cut out of the wait unless the next request fails too. */
     struct interval idle;
@@ -156,7 +157,6 @@ struct client_flow {
     uint64_t excused_ns, judged_ns, excused_before_idle_ns;
     struct failure_bursts all_bursts; /* like `bursts`, but with requests to a faulty node */
     struct slow_stretch all_slow;     /* the same for flow.slow */
-    uint32_t old_faults;              /* for call_went_to_faulty_node */
 };
 
 /* The longest period in which most successful requests of any client or partition were slow. */
