@@ -72,7 +72,6 @@ struct machine {
     size_t count, room;
     size_t leaderless_count, leaderless_room;
     struct fault_clock clock;
-    uint32_t forward_lost_by; /* the fault that lost the last call that it forwarded, or 0 */
 };
 
 struct calls {
@@ -104,18 +103,19 @@ static inline uint64_t call_sent_ns(const struct cluster_state *cluster, const s
     return call->expires_ns - cluster->scenario->clients[call->client - 1].timeout_ns;
 }
 
+/* Without "endpoints", a placed client that asks any node uses only the nodes beside it. */
+static inline bool client_may_ask(const struct client_plan *plan, enum call_kind kind, uint32_t id)
+{
+    if (plan->endpoints_given)
+        return raft_set_has(&plan->endpoints, id);
+    return (kind == CALL_READ ? plan->read.ask : plan->ask) != ASK_ANY || !plan->placed ||
+           raft_set_has(&plan->near, id);
+}
+
 /* Adds a delay that this fault caused while the call was sent to this node. */
 void call_faults_add(struct call_faults *faults, uint32_t fault, uint32_t node, uint64_t delay_ns);
 /* Returns call->faults, including the call's present wait up to now. */
 struct call_faults call_faults_so_far(const struct cluster_state *cluster, const struct call *call);
-
-/* Returns the fault that now keeps the node from serving any call, directly or because the node has
- * not recovered from it. Returns 0 if there is none. */
-static inline uint32_t fault_that_stops(const struct cluster_state *cluster, uint32_t id)
-{
-    const struct node_wait *wait = &cluster->calls->machines[id].clock.wait;
-    return wait->until_ns == NS_MAX ? wait->fault : 0;
-}
 
 /* Returns the value that the call's key had when the call was answered. A key's value is the id of
  * the last command applied to that key, or 0 if there was none. */

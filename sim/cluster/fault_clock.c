@@ -16,7 +16,7 @@ uint64_t fault_clock_read_ns(const struct fault_clock *clock, uint64_t now_ns)
 {
     enum { PARTS = 1024 }; /* the product of two times would overflow */
     const struct node_wait *wait = &clock->wait;
-    if (!wait->fault || wait->until_ns <= clock->since_ns)
+    if (!wait->fault)
         return clock->total_ns;
     uint64_t passed_ns = min_u64(now_ns, wait->until_ns) - clock->since_ns;
     if (wait->until_ns == NS_MAX)
@@ -36,6 +36,8 @@ static struct past_wait wait_so_far(const struct fault_clock *clock, uint64_t no
 
 void fault_clock_set(struct fault_clock *clock, uint64_t now_ns, struct node_wait wait)
 {
+    if (wait.until_ns <= now_ns)
+        wait = (struct node_wait){0};
     if (wait.fault == clock->wait.fault && wait.until_ns == clock->wait.until_ns)
         return;
     if (clock->wait.fault) {

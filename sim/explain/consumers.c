@@ -67,7 +67,8 @@ static const char *coordinator_unreachable_text(const struct explain *explain)
         end_coordinator_wait(&wait, explain->cluster->now_ns);
         uint64_t length_ns = wait.longest.to_ns - wait.longest.from_ns;
         if (!plan->group ||
-            length_ns <= failover_wait_limit_ns(&view, (struct flow_id){i + 1, FLOW_COMMANDS}) ||
+            length_ns <=
+                failover_wait_limit_ns(view.measures, (struct flow_id){i + 1, FLOW_COMMANDS}) ||
             coordinator_down_since_ns(explain->run->measures, plan->coordinator_partition) !=
                 NS_MAX)
             continue;

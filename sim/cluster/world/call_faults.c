@@ -84,6 +84,13 @@ static void update_clock(struct world *world, uint32_t id)
                     present_wait(world, id));
 }
 
+/* Returns the fault for which the node's clock now runs at full speed, or 0. */
+static uint32_t fault_that_stops(const struct world *world, uint32_t id)
+{
+    const struct node_wait *wait = &world->state.calls->machines[id].clock.wait;
+    return wait->until_ns == NS_MAX ? wait->fault : 0;
+}
+
 static uint64_t lag_of(const struct world *world, uint32_t id)
 {
     uint64_t committed = world->state.calls->applied.count;
@@ -297,7 +304,7 @@ void call_faults_on_answer(struct world *world, struct call *call)
         return;
     call->faults.lost = false;
     if (call->answer == CALL_REFUSED && !follows_leader(world, call->to))
-        lose_call(world, call, fault_that_stops(&world->state, call->to));
+        lose_call(world, call, fault_that_stops(world, call->to));
     else
         await(world, call, AWAITS_CLUSTER);
 }
@@ -368,8 +375,6 @@ static void lose_message(struct world *world, const struct raft_message *label, 
     else if (call && !call->faults.lost)
         await(world, call, AWAITS_NOTHING);
     uint32_t follower = follower_of(world, label);
-    if (follower && is_forward(label))
-        world->state.calls->machines[follower].forward_lost_by = is_fault(cause) ? cause : 0;
     if (!follower || !cause || is_forward(label) || label->kind == RAFT_MSG_READ_INDEX_REPLY)
         return;
     struct node_faults *node = faults_of(world, follower);
@@ -410,8 +415,6 @@ void call_faults_on_message(struct world *world, const struct raft_message *labe
         return;
     }
     delay_follower(world, label, fate);
-    if (is_forward(label))
-        world->state.calls->machines[label->from].forward_lost_by = 0;
     struct call *call = open_call(world, id);
     if (call && label->kind == RAFT_MSG_PROPOSE)
         await(world, call, AWAITS_CLUSTER);
@@ -472,8 +475,6 @@ void call_faults_on_delivery(struct world *world, struct packet *message)
 {
     const struct raft_message *label = &message->label;
     call_faults_on_stall(world, message, 0);
-    if (is_forward(label))
-        world->state.calls->machines[label->from].forward_lost_by = 0;
     struct call *call = label->kind == RAFT_MSG_PROPOSE ? open_call(world, message->call) : NULL;
     if (call && !call->faults.lost)
         await(world, call, AWAITS_CLUSTER);
@@ -485,8 +486,8 @@ static uint32_t cause_of_disconnection(const struct world *world, const struct r
     if (is_of_client(label))
         return faults_of(world, label->from | label->to)->down_by;
     uint32_t follower = follower_of(world, label);
-    if (!follower || fault_that_stops(&world->state, follower))
-        return follower ? fault_that_stops(&world->state, follower) : 0;
+    if (!follower || fault_that_stops(world, follower))
+        return follower ? fault_that_stops(world, follower) : 0;
     const struct fault_query query = {.during = timespan_since(world->state.now_ns),
                                       .from = label->from,
                                       .to = label->to,
@@ -576,10 +577,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 void call_faults_begin(struct world *world)
 {
     struct calls *calls = world->state.calls;
-    for (uint32_t id = 0; id < calls->machine_room; id++) {
+    for (uint32_t id = 0; id < calls->machine_room; id++)
         fault_clock_reset(&calls->machines[id].clock);
-        calls->machines[id].forward_lost_by = 0;
-    }
     if (world->processes || !world->state.scenario->item_count)
         return;
     if (!calls->faults)

@@ -147,16 +147,6 @@ uint32_t harms_parse_below_long_outage(const char *names)
     return outage ? harms_between_id_and_long_outage(harms_first_in_table(harms_read(outage))) : 0;
 }
 
-/* Returns how long an ordinary failover may take: a few election timeouts of `timeout_ns`, plus,
- * for a partition, the time that the controller needs to expire a broker's session. */
-static uint64_t failover_allowance_ns(const struct scenario *scenario, uint64_t timeout_ns,
-                                      bool of_partition)
-{
-    const struct elector_options *elector = &scenario->elector_options;
-    return ORDINARY_FAILOVER_TIMEOUTS * timeout_ns +
-           (of_partition ? elector->timeout_ns + elector->check_ns : 0);
-}
-
 uint64_t time_to_replace_ns(const struct harm_view *view, bool of_partition)
 {
     return failover_allowance_ns(view->cluster->scenario, view->timeout_ns, of_partition);

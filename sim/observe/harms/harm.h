@@ -5,6 +5,7 @@
 #define SIM_OBSERVE_HARMS_HARM_H
 
 #include "sim/base/str.h"
+#include "sim/observe/measure/failover_limit.h"
 #include "sim/observe/measure/measure.h"
 
 /* A harm's id is its position in the table. A set of harms is a bit mask with one bit per id. */
@@ -178,11 +179,6 @@ uint32_t harms_parse_below_long_outage(const char *names);
 /* Side effects of an outage. A scenario that lists an outage harm as expected also allows these
  * two, even in a run that does not have that outage harm. */
 #define OUTAGE_DETAILS (HARM_BIT(not_survived) | HARM_BIT(records_dropped))
-
-/* An ordinary failover, with a split vote or two, takes at most this many election timeouts. */
-enum { ORDINARY_FAILOVER_TIMEOUTS = 3 };
-/* No limit that is derived from timeouts exceeds this, so huge timeouts excuse no huge outage. */
-#define DERIVED_LIMIT_MAX_NS (60 * NS_PER_S)
 
 /* Returns the time that the timeouts allow for noticing and replacing a failed leader. For a
  * partition, this includes the time that the controller needs to expire a broker's session. */

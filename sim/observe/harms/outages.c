@@ -3,11 +3,6 @@
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/promise.h"
 
-/* A client's request timeout is added to the time that the client may wait. The added timeout is
- * capped at these values, which are the defaults of real clients. */
-#define CLIENT_TIMEOUT_MAX_NS (10 * NS_PER_S)
-#define PRODUCER_TIMEOUT_MAX_NS (30 * NS_PER_S)
-
 /* Returns when the scenario launches the last process that a quorum needs. */
 static uint64_t quorum_launch_ns(const struct scenario *scenario)
 {
@@ -102,17 +97,6 @@ uint64_t outage_unexcused_ns(const struct harm_view *view, const struct outage *
     return !view->as_client && excused_ns > length_ns / 2 ? length_ns - excused_ns : length_ns;
 }
 
-const struct metadata_topic *flow_topic(const struct harm_view *view, struct flow_id id)
-{
-    const struct scenario *scenario = view->cluster->scenario;
-    if (!is_client_commands_or_reads(id)) {
-        uint32_t partition = flow_partition(measures_service(view->measures), id);
-        return &scenario->topics[scenario->layout.topic_of[partition]];
-    }
-    const struct client_plan *plan = &scenario->clients[id.number - 1];
-    return client_uses_topic(plan) ? &scenario->topics[plan->topic] : NULL;
-}
-
 bool outage_affects_topic(const struct outage *outage, const struct metadata_topic *topic)
 {
     return outage->subject == OUTAGE_OF_LEADER ||
@@ -120,92 +104,10 @@ bool outage_affects_topic(const struct outage *outage, const struct metadata_top
             outage->who.number < topic->first + topic->count);
 }
 
-const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id)
-{
-    if (id.kind == FLOW_PARTITION)
-        return NULL;
-    if (is_client_commands_or_reads(id))
-        return scenario->clients[id.number - 1].group ? &scenario->clients[id.number - 1] : NULL;
-    for (const struct client_plan *plan = scenario->clients;; plan++) {
-        uint32_t partitions =
-            plan->kind == CLIENT_CONSUMES ? scenario->topics[plan->topic].count : 0;
-        if (id.number < partitions)
-            return plan;
-        id.number -= partitions;
-    }
-}
-
-/* Returns the request timeout of the client that `id` refers to. If `id` refers to a partition,
- * returns the longest timeout among its producers. Clients that do not wait for replies are
- * ignored. */
-static uint64_t longest_request_timeout_ns(const struct scenario *scenario, struct flow_id id)
-{
-    if (find_consumer_plan(scenario, id))
-        return find_consumer_plan(scenario, id)->timeout_ns;
-    uint64_t longest_ns = 0;
-    for (uint32_t number = 1; number <= scenario->client_count; number++) {
-        const struct client_plan *plan = &scenario->clients[number - 1];
-        bool produces = plan->kind == CLIENT_PRODUCES;
-        if (id.kind == FLOW_PARTITION
-                ? produces && plan->topic == scenario->layout.topic_of[id.number]
-                : number == id.number && (produces || plan->listens))
-            longest_ns =
-                max_u64(longest_ns, min_u64(plan->timeout_ns, produces ? PRODUCER_TIMEOUT_MAX_NS
-                                                                       : CLIENT_TIMEOUT_MAX_NS));
-    }
-    return longest_ns;
-}
-
-/* Returns how long a client or partition may wait, not counting the client's request timeout. That
- * is the time allowed for an ordinary failover, but at least LONG_WAIT_NS. For a
- * client, the interval between its requests is added. */
-static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, struct flow_id id)
-{
-    const struct scenario *scenario = view->cluster->scenario;
-    uint64_t failover_ns = ordinary_failover_max_ns(view, flow_topic(view, id));
-    return max_u64(failover_ns, LONG_WAIT_NS) +
-           (!is_client_commands_or_reads(id)
-                ? 0
-                : longest_request_interval_ns(&scenario->clients[id.number - 1], id.kind));
-}
-
-uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
-{
-    uint64_t left_ns = DERIVED_LIMIT_MAX_NS - ordinary_failover_max_ns(view, flow_topic(view, id));
-    return wait_limit_without_timeout_ns(view, id) +
-           min_u64(longest_request_timeout_ns(view->cluster->scenario, id), left_ns);
-}
-
-/* Returns true if a node crashed or paused, or there was an outage, during the interval. */
-static bool had_node_failure_or_outage(const struct harm_view *view, struct outage_index *outages,
-                                       const struct service_wait *wait, struct interval during)
-{
-    /* The first election explains only the wait for a first success. */
-    uint64_t started_ns =
-        wait->first ? 0 : min_u64(cold_start_end_ns(view->measures), wait->from_ns);
-    if (topic_outage_overlap_ns(
-            outages, flow_topic(view, wait->flow),
-            (struct interval){max_u64(during.from_ns, started_ns), during.to_ns}))
-        return true;
-    const struct fault_query query = {.during = timespan(during.from_ns, during.to_ns),
-                                      .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE),
-                                      .noticed = true};
-    for (const struct deed *fault = NULL; (fault = fault_previous(view->cluster, &query, fault));)
-        if (fault->began_ns >= during.from_ns)
-            return true;
-    return false;
-}
-
 uint64_t wait_limit_ns(const struct harm_view *view, struct outage_index *outages,
                        const struct service_wait *wait)
 {
-    /* A client that sent a request to an unresponsive node retries only after its request timeout.
-     * So add that timeout if there was a node failure or an outage during the wait or shortly
-     * before it. */
-    uint64_t limit_ns = wait_limit_without_timeout_ns(view, wait->flow);
-    struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
-    if (wait_length_ns(wait) > limit_ns && had_node_failure_or_outage(view, outages, wait, during))
-        limit_ns = failover_wait_limit_ns(view, wait->flow);
+    uint64_t limit_ns = limit_of_wait_ns(outages, wait);
     /* Of a wait that belongs to the cold start, only the time until the first election counts. */
     if (wait->first && !wait->open &&
         belongs_to_cold_start(view->measures, wait->flow,
@@ -224,7 +126,7 @@ uint64_t wait_explained_ns(const struct harm_view *view, struct outage_index *ou
     uint64_t overlap_ns =
         wait->flow.kind == FLOW_CONSUMER
             ? partition_outage_overlap_ns(outages, flow_partition(service, wait->flow), during)
-            : topic_outage_overlap_ns(outages, flow_topic(view, wait->flow), during);
+            : topic_outage_overlap_ns(outages, flow_topic(view->measures, wait->flow), during);
     return overlap_ns + wait->excused_ns +
            longest_request_timeout_ns(view->cluster->scenario, wait->flow);
 }
@@ -242,7 +144,7 @@ static bool did_requests_keep_failing(const struct harm_view *view, struct flow_
             from_ns = max_u64(from_ns, fault->running ? fault->began_ns : fault_end_ns(fault));
     }
     return client->asked_ns > from_ns + cluster->scenario->connections.recovery_ns +
-                                  ordinary_failover_max_ns(view, flow_topic(view, id));
+                                  ordinary_failover_max_ns(view, flow_topic(view->measures, id));
 }
 
 uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id)
@@ -286,7 +188,8 @@ bool is_long_trouble(const struct harm_view *view, struct troubled_period period
         return false;
     uint64_t limit_ns =
         period.failing
-            ? failover_wait_limit_ns(view, period.flow)
-            : max_u64(ordinary_failover_max_ns(view, flow_topic(view, period.flow)), LONG_WAIT_NS);
+            ? failover_wait_limit_ns(view->measures, period.flow)
+            : max_u64(ordinary_failover_max_ns(view, flow_topic(view->measures, period.flow)),
+                      LONG_WAIT_NS);
     return period.stretch.to_ns - period.stretch.from_ns > limit_ns;
 }

@@ -6,9 +6,9 @@
 
 #include "sim/base/str.h"
 #include "sim/observe/harms/harm.h"
-#include "sim/observe/harms/overlap.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/service.h"
+#include "sim/observe/measure/wait_limit.h"
 
 /* The metrics that grow while a client or partition waits. */
 #define CLIENT_WAITS                                                                               \
@@ -40,16 +40,9 @@ const char *deposed_leader_clause(const struct measures *measures, uint32_t part
 const char *late_writes_clause(const struct measures *measures, uint32_t partition,
                                struct interval period);
 
-/* Returns the topic that the client or partition depends on, or NULL for a client of Raft. */
-const struct metadata_topic *flow_topic(const struct harm_view *view, struct flow_id id);
 /* Returns true for an outage of the Raft leader or of a partition of `topic`, which may be NULL. */
 bool outage_affects_topic(const struct outage *outage, const struct metadata_topic *topic);
-/* Returns how long an ordinary failover may keep this client or partition waiting, including the
- * client's request timeout. */
-uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id);
-/* Returns how long a client or partition may wait for a successful request before the wait counts
- * as an outage. The client's request timeout is included only if a node failure, or an outage of
- * the Raft leader or of a partition, explains the wait. */
+/* Returns limit_of_wait_ns, plus the time of a first wait that the cold start explains. */
 uint64_t wait_limit_ns(const struct harm_view *view, struct outage_index *outages,
                        const struct service_wait *wait);
 /* Returns true if failed or slow requests went on for long enough to be a harm. */
@@ -72,9 +65,6 @@ bool is_outage_not_survived(const struct harm_view *view, struct outage_index *o
                             const struct outage *outage);
 /* Returns false unless the harm not-survived is about a client or partition, and else stores it. */
 bool find_flow_not_survived(const struct harm_sign *sign, struct flow_id *who);
-/* Returns the consumer that `id` refers to, or NULL if it refers to a partition or another kind of
- * client. For a consumer, FLOW_COMMANDS means its requests to the group coordinator. */
-const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id);
 /* Returns a name for `id`: "the client", "client 2", "group billing" or the partition's name. */
 const char *client_or_partition_text(const struct scenario *scenario, struct flow_id id);
 

@@ -33,8 +33,8 @@ static uint64_t count_rolling_stops(const struct cluster_state *cluster, struct 
     return raft_set_count(&stopped);
 }
 
-bool outage_series_add(struct outage_series *series, const struct harm_view *view,
-                       struct interval outage)
+static bool add_downtime(struct outage_series *series, const struct harm_view *view,
+                         struct interval outage, bool continues)
 {
     /* Like every share of time, this one leaves out the extra time. */
     if (outage.to_ns - outage.from_ns < HANDOVER_NS ||
@@ -43,13 +43,30 @@ bool outage_series_add(struct outage_series *series, const struct harm_view *vie
     if (series->total_ns <= (outage.from_ns - series->from_ns) / BUDGET_ONE_IN)
         *series = (struct outage_series){.from_ns = outage.from_ns};
     series->total_ns += outage.to_ns - outage.from_ns;
-    series->count++;
+    series->count += !continues || series->count == 0;
     uint64_t budget_ns = (outage.to_ns - series->from_ns) / BUDGET_ONE_IN +
                          min_u64(ALLOWANCE_TIMEOUTS * view->timeout_ns, ALLOWANCE_MAX_NS);
     return series->count >= OUTAGES_MIN && series->total_ns > budget_ns &&
            (series->count > view->cluster->node_count ||
             series->count >
                 count_rolling_stops(view->cluster, timespan(series->from_ns, outage.to_ns)));
+}
+
+bool outage_series_add(struct outage_series *series, const struct harm_view *view,
+                       struct interval outage)
+{
+    return add_downtime(series, view, outage, false);
+}
+
+bool outage_series_add_wait(struct outage_series *series, const struct harm_view *view,
+                            const struct outage *wait)
+{
+    must(wait->wait->idle_ns <= outage_length_ns(wait));
+    uint64_t length_ns =
+        min_u64(outage_unexcused_ns(view, wait), outage_length_ns(wait) - wait->wait->idle_ns);
+    return length_ns >= LONG_WAIT_NS &&
+           add_downtime(series, view, (struct interval){wait->from_ns, wait->from_ns + length_ns},
+                        wait->wait->continues);
 }
 
 uint64_t worst_series_ns(const struct harm_view *view, uint32_t subjects)
@@ -61,10 +78,9 @@ uint64_t worst_series_ns(const struct harm_view *view, uint32_t subjects)
         if (one.cold_start)
             continue;
         struct outage_series *series = &all[one.who.number][one.subject][one.who.kind];
-        struct interval time = outage_downtime(view, &one);
-        if (one.subject == OUTAGE_OF_CLIENT)
-            time.to_ns = time.from_ns + outage_unexcused_ns(view, &one);
-        if (outage_series_add(series, view, time))
+        if (one.subject == OUTAGE_OF_CLIENT
+                ? outage_series_add_wait(series, view, &one)
+                : outage_series_add(series, view, outage_downtime(view, &one)))
             worst_ns = max_u64(worst_ns, series->total_ns);
     }
     free(all);

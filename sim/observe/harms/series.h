@@ -4,6 +4,7 @@
 
 #include "sim/base/interval.h"
 #include "sim/observe/harms/harm.h"
+#include "sim/observe/measure/outage.h"
 
 /* Consecutive outages that together take more than a tenth of the time since the first began. */
 struct outage_series {
@@ -15,6 +16,10 @@ struct outage_series {
  * a harm. The rule is the same for leaders, partitions and clients. */
 bool outage_series_add(struct outage_series *series, const struct harm_view *view,
                        struct interval outage);
+/* The same for a client's wait, of which only the time counts that is neither idle nor excused. A
+ * wait that continues the previous one is not another outage. */
+bool outage_series_add_wait(struct outage_series *series, const struct harm_view *view,
+                            const struct outage *wait);
 /* Returns the downtime of the worst series that is a harm, counting long outages too, or 0.
  * `subjects` is as for outage_next. */
 uint64_t worst_series_ns(const struct harm_view *view, uint32_t subjects);

@@ -30,6 +30,8 @@ static void track_coordinator_wait(void *state, const struct cluster_state *clus
     if (record->kind == RECORD_COORDINATOR) {
         if (record->detail == COORDINATOR_FOUND || record->detail == COORDINATOR_LOST)
             wait->found = record->detail == COORDINATOR_FOUND;
+        if (record->detail == COORDINATOR_BLOCKS || record->detail == COORDINATOR_UNBLOCKS)
+            wait->blocks = record->detail == COORDINATOR_BLOCKS;
     } else if (record->message == RAFT_MSG_GROUP) {
         wait->since_ns = min_u64(wait->since_ns, cluster->now_ns);
     } else if (record->kind == RECORD_DELIVERED && wait->found && !record->reject) {

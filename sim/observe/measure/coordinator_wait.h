@@ -13,6 +13,7 @@ struct coordinator_wait {
     /* The consumer knows its coordinator. Until then, a reply only answers the search for the
      * coordinator, and does not end the wait. */
     bool found;
+    bool blocks; /* the consumer cannot read until its coordinator answers */
 };
 
 /* Returns an array with one entry per client, which is updated as the run proceeds. The caller

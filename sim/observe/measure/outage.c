@@ -1,6 +1,7 @@
 #include "sim/observe/measure/outage.h"
 
 #include "sim/observe/measure/repair.h"
+#include "sim/observe/measure/wait_repair.h"
 
 static void set_times(const struct measures *measures, struct outage *outage, struct interval time,
                       bool resumed)
@@ -102,7 +103,7 @@ uint64_t outage_repaired_ns(const struct measures *measures, const struct outage
     if (outage->ending == ENDED_NEVER)
         return 0;
     return outage->subject == OUTAGE_OF_CLIENT
-               ? repair_during_wait_ns(measures_cluster(measures), time)
+               ? repair_of_wait_ns(measures_service(measures), outage->wait)
                : repair_during_ns(measures_cluster(measures), time);
 }
 

@@ -12,7 +12,7 @@ enum outage_subject {
     OUTAGE_OF_PARTITION,   /* a partition's leader was lost, stuck or being replaced */
     OUTAGE_OF_WRITES,      /* a partition lacked the leader or the followers to acknowledge */
     OUTAGE_OF_COORDINATOR, /* the same for a partition of the offsets topic */
-    OUTAGE_OF_CLIENT,      /* a wait of LONG_WAIT_NS or more; listed when it or the run ends */
+    OUTAGE_OF_CLIENT,      /* one of service->waits; listed when it or the run ends */
     OUTAGE_SUBJECTS
 };
 
@@ -44,7 +44,7 @@ struct outage {
 /* Advances `outage` to the next row of one of these subjects, or returns false. Start with {0}.
  * Rows come subject by subject, and in the order of time for each leader, partition or client. */
 bool outage_next(const struct measures *measures, uint32_t subjects, struct outage *outage);
-/* Returns the time of the repair that the outage lasted until (repair.h), or 0. */
+/* Returns the time of the repair that the outage lasted until (repair.h, wait_repair.h), or 0. */
 uint64_t outage_repaired_ns(const struct measures *measures, const struct outage *outage);
 /* Like outage_next, but skips the outages that did not last until a repair. */
 bool outage_next_until_repaired(const struct measures *measures, uint32_t subjects,

@@ -4,6 +4,7 @@
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/witness.h"
+#include "sim/observe/measure/wait_repair.h"
 
 bool any_client_gets_replies(const struct scenario *scenario)
 {
@@ -64,9 +65,8 @@ static inline void add_request(struct requests *requests, struct flow_id id, uin
 static void add_outcome(struct requests *requests, struct flow_id id, uint64_t sent_ns,
                         bool succeeded, const struct partition_flow *partition)
 {
-    const struct cluster_state *cluster = requests->service->cluster;
-    bool failed = !succeeded || request_needed_repair(cluster, sent_ns);
-    add_request(requests, id, sent_ns, failed ? NS_MAX : cluster->now_ns - sent_ns, partition);
+    uint64_t took_ns = succeeded ? requests->service->cluster->now_ns - sent_ns : NS_MAX;
+    add_request(requests, id, sent_ns, took_ns, partition);
 }
 
 static void observe_outcome(void *state, const struct cluster_state *cluster,
@@ -77,14 +77,16 @@ static void observe_outcome(void *state, const struct cluster_state *cluster,
         const struct produced *one = produced_at(cluster->brokers, record->value);
         if (one->acks != ACKS_NONE)
             add_outcome(requests, (struct flow_id){one->client, FLOW_COMMANDS}, one->first_ns,
-                        record->kind == RECORD_ACKED,
+                        record->kind == RECORD_ACKED &&
+                            !record_needed_repair(requests->service, one),
                         &requests->service->partitions[one->partition]);
         return;
     }
     const struct call *call = witness_call(cluster, record);
     if (call->client)
-        add_outcome(requests, (struct flow_id){call->client, call->kind},
-                    call_sent_ns(cluster, call), record->detail == CALL_OK, NULL);
+        add_outcome(
+            requests, (struct flow_id){call->client, call->kind}, call_sent_ns(cluster, call),
+            record->detail == CALL_OK && !call_needed_repair(requests->service, call), NULL);
 }
 
 void requests_open(struct requests *requests, const struct measures *measures)

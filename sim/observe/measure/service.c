@@ -8,7 +8,7 @@
 #include "sim/observe/measure/faulty_node.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/partition_episode.h"
-#include "sim/observe/measure/repair.h"
+#include "sim/observe/measure/wait_repair.h"
 
 /* A period of failures lasts while more than 1 in this many requests fails. */
 enum { FAILING_ONE_IN = 20 };
@@ -35,17 +35,6 @@ static void observe_record_stored(void *state, const struct cluster_state *clust
                                   const struct record *record);
 static void start_tracking_consumers(struct service *service);
 static void free_consumer_statistics(struct service *service);
-
-uint64_t repair_during_wait_ns(const struct cluster_state *cluster, struct interval wait)
-{
-    wait.from_ns += LONG_WAIT_NS;
-    return wait.from_ns < wait.to_ns ? repair_during_ns(cluster, wait) : 0;
-}
-
-bool request_needed_repair(const struct cluster_state *cluster, uint64_t sent_ns)
-{
-    return repair_during_wait_ns(cluster, (struct interval){sent_ns, cluster->now_ns}) > 0;
-}
 
 bool sends_without_acks(const struct client_plan *plan)
 {
@@ -87,6 +76,8 @@ void service_reset_statistics(void *state, const struct cluster_state *cluster)
     service->slowest_wait_ns = service->trouble_count = 0;
     service->backlog = service->backlog_of_all = service->consumer_backlog = (struct backlog){0};
     packed_clear(&service->owners);
+    service_forget_repairs(service);
+    service_watch_repairs(service);
     free_consumer_statistics(service);
     if (scenario->consumer_count)
         start_tracking_consumers(service);
@@ -100,6 +91,8 @@ void service_close(void *state)
 {
     struct service *service = state;
     free_consumer_statistics(service);
+    service_forget_repairs(service);
+    free(service->repairs);
     free(service->clients);
     free(service->partitions);
     free(service->waits);
@@ -132,7 +125,7 @@ static void update_longest_waits(struct service *service, enum flow_kind kind, s
 }
 
 /* Updates service->later and service->calm_ns, the longest waits after a first success. Also adds
- * the wait to service->waits if it lasted at least LONG_WAIT_NS. */
+ * the wait to service->waits if it lasted at least LONG_WAIT_NS, or needed a repair. */
 static void add_wait_to_statistics(struct service *service, struct service_wait wait)
 {
     struct interval *later = &service->later[wait.flow.kind];
@@ -141,7 +134,8 @@ static void add_wait_to_statistics(struct service *service, struct service_wait 
         if (service->cluster->deed_count == 0)
             service->calm_ns[wait.flow.kind] = wait_length_ns(&wait);
     }
-    if (wait_length_ns(&wait) < LONG_WAIT_NS)
+    if (wait_length_ns(&wait) < LONG_WAIT_NS &&
+        (wait.from_ns >= service->last_repair_ns || !repair_of_wait_ns(service, &wait)))
         return;
     service->waits = make_room(service->waits, &service->wait_room, service->wait_count + 1,
                                sizeof *service->waits);
@@ -219,16 +213,27 @@ static bool is_counted(const struct service *service, uint64_t sent_ns)
     return sent_ns <= scenario->duration_ns || !scenario->duration_given;
 }
 
+/* A request that has succeeded. */
+struct success {
+    uint64_t sent_ns;
+    bool needed_repair;
+    /* The time before it was sent in which the client had yet to try its node or partition. */
+    struct interval untried;
+};
+
 static void add_client_wait(struct service *service, struct flow_id id, struct interval wait,
-                            uint64_t excused_ns)
+                            uint64_t excused_ns, struct interval untried)
 {
     struct client_flow *client = mutable_client_flow(service, id);
     bool first = !client->flow.served || (client->awaits_new_partition &&
                                           belongs_to_cold_start(service->measures, id, wait));
+    uint64_t idle_to_ns = min_u64(wait.to_ns, untried.to_ns);
     update_longest_waits(service, id.kind, wait);
-    add_wait_to_statistics(service,
-                           (struct service_wait){wait.from_ns, wait.to_ns, id, .first = first,
-                                                 .excused_ns = excused_ns});
+    add_wait_to_statistics(
+        service,
+        (struct service_wait){
+            wait.from_ns, wait.to_ns, id, .first = first, .excused_ns = excused_ns,
+            .idle_ns = idle_to_ns - min_u64(idle_to_ns, max_u64(wait.from_ns, untried.from_ns))});
     if (client->flow.served)
         return;
     client->flow.served = true;
@@ -241,27 +246,28 @@ static void add_client_wait(struct service *service, struct flow_id id, struct i
 }
 
 /* Counts a successful request. Ends the client's current wait, and adds it to the statistics. */
-static void on_client_success(struct service *service, struct flow_id id, uint64_t sent_ns)
+static void on_client_success(struct service *service, struct flow_id id,
+                              const struct success *success)
 {
     struct client_flow *client = mutable_client_flow(service, id);
     struct interval wait = {client->flow.since_ns, service->cluster->now_ns}, idle = client->idle;
     if (idle.from_ns < idle.to_ns) {
         add_client_wait(service, id, (struct interval){wait.from_ns, idle.from_ns},
-                        client->excused_before_idle_ns);
+                        client->excused_before_idle_ns, success->untried);
         client->excused_ns -=
             min_u64(client->excused_ns, client->excused_before_idle_ns + idle.to_ns - idle.from_ns);
         wait.from_ns = idle.to_ns;
     }
     if (wait.from_ns != NS_MAX)
-        add_client_wait(service, id, wait, client->excused_ns);
+        add_client_wait(service, id, wait, client->excused_ns, success->untried);
     client->flow.since_ns = NS_MAX;
     client->idle = (struct interval){0};
     client->excused_ns = 0;
     client->flow.pending--;
-    if (request_needed_repair(service->cluster, sent_ns))
-        client->failed += is_counted(service, sent_ns);
+    if (success->needed_repair)
+        client->failed += is_counted(service, success->sent_ns);
     else
-        client->succeeded += is_counted(service, sent_ns);
+        client->succeeded += is_counted(service, success->sent_ns);
     client->bursts.credit -= client->bursts.credit > 0;
     client->all_bursts.credit -= client->all_bursts.credit > 0;
 }
@@ -277,13 +283,14 @@ static void keep_slowest_request(struct service *service, uint64_t took_ns)
 /* Adds a successful request's latency to the tracking of periods of slow requests. Also updates the
  * run's highest latency, unless the request was sent before the client's first success. `call` is
  * NULL for a request that is no call. */
-static void record_client_latency(struct service *service, struct flow_id id, uint64_t sent_ns,
-                                  const struct call *call)
+static void record_client_latency(struct service *service, struct flow_id id,
+                                  const struct success *success, const struct call *call)
 {
+    uint64_t sent_ns = success->sent_ns;
     struct client_flow *client = mutable_client_flow(service, id);
     uint64_t took_ns = service->cluster->now_ns - sent_ns;
     uint64_t counted_ns = sent_ns >= client->first.to_ns ? took_ns : 0;
-    if (!request_needed_repair(service->cluster, sent_ns))
+    if (!success->needed_repair)
         service->slowest_ns = max_u64(service->slowest_ns, counted_ns);
     if (call)
         update_backlog(service, &service->backlog_of_all, &client->all_slow, id, took_ns);
@@ -297,13 +304,13 @@ static void record_client_latency(struct service *service, struct flow_id id, ui
 
 /* Counts a successful reply, and notes whether it skipped a sequence number. */
 static void on_client_reply(struct service *service, struct flow_id id, uint32_t sequence,
-                            uint64_t sent_ns)
+                            const struct success *success)
 {
     struct client_flow *client = mutable_client_flow(service, id);
     if (sequence > client->next_sequence)
         client->bursts.skipped = client->all_bursts.skipped = true;
     client->next_sequence = (uint32_t)max_u64(client->next_sequence, sequence + 1u);
-    on_client_success(service, id, sent_ns);
+    on_client_success(service, id, success);
 }
 
 static void on_client_failure(struct service *service, struct flow_id id, uint64_t sent_ns)
@@ -356,9 +363,9 @@ static void store_final_client_wait(struct service *service, struct flow_id id)
      * or failure. */
     if (client_has_stopped_sending(service->cluster, id))
         to_ns = max_u64(client->asked_ns, client->failed_ns);
-    add_wait_to_statistics(service,
-                           (struct service_wait){from_ns, to_ns, id, true, !client->flow.served,
-                                                 min_u64(client->excused_ns, to_ns - from_ns)});
+    add_wait_to_statistics(
+        service, (struct service_wait){from_ns, to_ns, id, true, !client->flow.served,
+                                       .excused_ns = min_u64(client->excused_ns, to_ns - from_ns)});
     if (!client->flow.served)
         client->first = (struct interval){from_ns, to_ns};
 }
@@ -378,7 +385,9 @@ static void end_partition_wait(struct service *service, uint32_t partition_id, b
                                                           wait.to_ns,
                                                           {partition_id, FLOW_PARTITION},
                                                           .open = !acked && partition->flow.pending,
-                                                          .first = first});
+                                                          .first = first,
+                                                          .continues = partition->gave_up});
+    partition->gave_up = !acked;
     if (first && belongs_to_cold_start(service->measures,
                                        (struct flow_id){partition_id, FLOW_PARTITION}, wait))
         partition->cold_until_ns = wait.to_ns;
@@ -433,6 +442,33 @@ static void on_produced(struct service *service, const struct produced *produced
         raise_ack_risk(service, produced, ACK_NEVER);
 }
 
+/* Returns when the producer first tried the record's partition in its current wait. */
+static uint64_t first_try_ns(const struct service *service, struct produced record,
+                             uint64_t from_ns)
+{
+    const struct brokers *brokers = service->cluster->brokers;
+    for (uint64_t number = brokers->records.count; number > 0; number--) {
+        const struct produced *other = produced_at(brokers, number);
+        if (other->first_ns < from_ns)
+            break;
+        if (other->client == record.client && other->partition == record.partition)
+            record.first_ns = min_u64(record.first_ns, other->first_ns);
+    }
+    return record.first_ns;
+}
+
+/* Describes a record that succeeds now. This may invalidate the pointer, as it reads older ones. */
+static struct success success_of_record(const struct service *service,
+                                        const struct produced *record)
+{
+    struct success success = {.sent_ns = record->first_ns,
+                              .needed_repair = record_needed_repair(service, record)};
+    uint64_t since_ns = service->clients[record->client - 1][FLOW_COMMANDS].flow.since_ns;
+    if (since_ns < record->first_ns && since_ns + LONG_WAIT_NS <= service->cluster->now_ns)
+        success.untried = (struct interval){since_ns, first_try_ns(service, *record, since_ns)};
+    return success;
+}
+
 /* Counts a record with acks=0 as a success when a leader stores it, because its producer gets no
  * reply. */
 static void observe_record_stored(void *state, const struct cluster_state *cluster,
@@ -441,9 +477,11 @@ static void observe_record_stored(void *state, const struct cluster_state *clust
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
     const struct produced *produced =
         produced_at(cluster->brokers, replica_record_at(replica, record->value)->record);
-    if (produced->acks == ACKS_NONE)
-        on_client_success(state, (struct flow_id){produced->client, FLOW_COMMANDS},
-                          produced->first_ns);
+    if (produced->acks != ACKS_NONE)
+        return;
+    const struct flow_id client = {produced->client, FLOW_COMMANDS};
+    const struct success success = success_of_record(state, produced);
+    on_client_success(state, client, &success);
 }
 
 /* Updates the waits, failures and latencies of a record's partition and producer, when the record
@@ -468,13 +506,14 @@ static void on_produce_outcome(struct service *service, const struct produced *p
         return;
     }
     requests->served = true;
-    on_client_reply(service, client, produced->sequence, produced->first_ns);
-    if (produced->first_ns < service->partitions[produced->partition].cold_until_ns)
+    uint32_t partition = produced->partition, sequence = produced->sequence;
+    const struct success success = success_of_record(service, produced);
+    on_client_reply(service, client, sequence, &success);
+    if (success.sent_ns < service->partitions[partition].cold_until_ns)
         return;
     update_backlog(service, &service->backlog, &requests->slow,
-                   (struct flow_id){produced->partition, FLOW_PARTITION},
-                   now_ns - produced->first_ns);
-    record_client_latency(service, client, produced->first_ns, NULL);
+                   (struct flow_id){partition, FLOW_PARTITION}, now_ns - success.sent_ns);
+    record_client_latency(service, client, &success, NULL);
 }
 
 /* ---- a consumer: it waits for each partition that has a record which it has not received ---- */
@@ -656,7 +695,24 @@ static void update_excused_time(const struct cluster_state *cluster, struct clie
         client->excused_ns += time.to_ns - time.from_ns;
 }
 
-static void on_called(struct service *service, struct flow_id id, uint64_t call_id)
+/* A client that rotates without waiting for replies is idle until it tries a node that works. Any
+ * other client stays with its node, and waits. */
+static void note_asked_node(struct service *service, struct flow_id id, const struct record *called)
+{
+    const struct client_plan *plan = &service->cluster->scenario->clients[id.number - 1];
+    struct client_flow *client = mutable_client_flow(service, id);
+    if (client->flow.since_ns == NS_MAX) {
+        client->asked = (struct raft_set){{0}};
+    } else if (!raft_set_has(&client->asked, called->peer) &&
+               (id.kind == FLOW_READS ? plan->read.ask == ASK_ANY
+                                      : plan->ask == ASK_ANY && !plan->one_at_a_time)) {
+        client->untried_id = called->value;
+        client->untried_from_ns = served_since(service->cluster, 0).from_ns;
+    }
+    raft_set_add(&client->asked, called->peer);
+}
+
+static void on_called(struct service *service, struct flow_id id, const struct record *called)
 {
     struct client_flow *client = mutable_client_flow(service, id);
     if (client->flow.since_ns != NS_MAX && !client->flow.pending) {
@@ -664,7 +720,8 @@ static void on_called(struct service *service, struct flow_id id, uint64_t call_
         client->excused_before_idle_ns = client->excused_ns;
     }
     update_excused_time(service->cluster, client);
-    client->latest_id = call_id;
+    note_asked_node(service, id, called);
+    client->latest_id = called->value;
     on_client_request(service, id);
 }
 
@@ -689,8 +746,12 @@ static void on_call_answered(struct service *service, uint64_t call_id, const st
     if (!ok || client->flow.since_ns + LONG_WAIT_NS <= cluster->now_ns) /* else no harm reads it */
         update_excused_time(cluster, client);
     if (ok) {
-        on_client_reply(service, id, call->sequence, sent_ns);
-        record_client_latency(service, id, sent_ns, call);
+        struct success success = {.sent_ns = sent_ns,
+                                  .needed_repair = call_needed_repair(service, call)};
+        if (call_id == client->untried_id)
+            success.untried = (struct interval){client->untried_from_ns, sent_ns};
+        on_client_reply(service, id, call->sequence, &success);
+        record_client_latency(service, id, &success, call);
         return;
     }
     on_client_failure(service, id, sent_ns);
@@ -729,6 +790,17 @@ static void on_proposed(struct service *service, uint32_t client_id, uint64_t co
     }
 }
 
+static void record_timed_command(struct service *service, struct flow_id id)
+{
+    const struct service_wait wait = {.from_ns = mutable_client_flow(service, id)->timed_ns,
+                                      .to_ns = service->cluster->now_ns,
+                                      .flow = id};
+    const struct success success = {.sent_ns = wait.from_ns,
+                                    .needed_repair = wait.from_ns < service->last_repair_ns &&
+                                                     repair_of_wait_ns(service, &wait)};
+    record_client_latency(service, id, &success, NULL);
+}
+
 /* Counts each newly committed command as a success of the client that proposed it. Also records the
  * latency of the command that is being timed. */
 static void on_committed(struct service *service, const struct record *record)
@@ -747,9 +819,9 @@ static void on_committed(struct service *service, const struct record *record)
         struct client_flow *client = mutable_client_flow(service, id);
         if (command != client->latest_id) /* it was under way, so the client was not idle */
             client->idle = (struct interval){0};
-        on_client_success(service, id, record->at_ns);
+        on_client_success(service, id, &(struct success){.sent_ns = record->at_ns});
         if (command == client->timed_command)
-            record_client_latency(service, id, client->timed_ns, NULL);
+            record_timed_command(service, id);
         /* Stop timing the sampled command once it is committed. Also stop if a later command is
          * committed first, because the sampled one was then lost. */
         if (command >= client->timed_command)
@@ -773,8 +845,7 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
             on_client_request(service, (struct flow_id){(uint32_t)record->index, FLOW_COMMANDS});
     } else if (record->kind == RECORD_CALLED) {
         if (record->index) /* client 0 is a command from the timeline */
-            on_called(service, (struct flow_id){(uint32_t)record->index, record->detail},
-                      record->value);
+            on_called(service, (struct flow_id){(uint32_t)record->index, record->detail}, record);
     } else if (record->kind == RECORD_ANSWERED) {
         if (witness_call(cluster, record)->client)
             on_call_answered(service, record->value, witness_call(cluster, record),
@@ -783,11 +854,11 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
         on_produced(service, produced_at(cluster->brokers, record->value));
     } else {
         const struct produced *produced = produced_at(cluster->brokers, record->value);
-        on_produce_outcome(service, produced, record->kind == RECORD_ACKED);
         /* With real servers (`raftsim live`), record->node is 0 because the acknowledging broker is
          * unknown. The number of copies of the record is then not judged. */
         if (record->kind == RECORD_ACKED && record->node)
             track_single_copy_acks(service, produced, record->node);
+        on_produce_outcome(service, produced, record->kind == RECORD_ACKED);
     }
 }
 

@@ -50,6 +50,10 @@ struct service_wait {
     bool first; /* this was the wait for the very first success */
     /* The part in which the cluster worked, but the client asked a faulty node. */
     uint64_t excused_ns;
+    /* The part in which the client had yet to try the node or partition that then served it. */
+    uint64_t idle_ns;
+    /* The partition's previous wait ended only because its records were given up. */
+    bool continues;
 };
 
 /* A period with `count` failures or slow requests. */
@@ -86,6 +90,7 @@ struct partition_flow {
     struct interval longest; /* the longest wait, excluding the one for the first acknowledgement */
     /* When its first acknowledgement came, if that wait belongs to the cold start. Otherwise 0. */
     uint64_t cold_until_ns;
+    bool gave_up;       /* its last wait ended without an acknowledgement */
     uint32_t consumers; /* its first entry in service->consumers: 1 + an index, or 0 */
 };
 
@@ -153,6 +158,10 @@ struct client_flow {
     /* The latest time within the current wait in which the client had nothing to send, and the
      * cluster had a working leader. It is cut out of the wait unless the next request fails too. */
     struct interval idle;
+    struct raft_set asked; /* the nodes that the client has asked in the current wait */
+    /* The latest request to a node that it had not asked, and since when a leader had then worked.
+     */
+    uint64_t untried_id, untried_from_ns;
     /* service_wait.excused_ns of the current wait: up to `judged_ns`, and up to `idle`. */
     uint64_t excused_ns, judged_ns, excused_before_idle_ns;
     struct failure_bursts all_bursts; /* like `bursts`, but with requests to a faulty node */
@@ -177,7 +186,11 @@ struct service {
     uint32_t consumer_flows;
     struct coordinator_wait *coordinators; /* indexed by client - 1; NULL without consumers */
     uint32_t coordinator_count;
-    struct service_wait *waits; /* all waits of LONG_WAIT_NS or more, sorted by end time */
+    /* All waits that took LONG_WAIT_NS or more, or needed a repair, sorted by end time. */
+    struct service_wait *waits;
+    struct before_repair *repairs; /* private to wait_repair.c */
+    size_t repair_count, repair_room;
+    uint64_t last_repair_ns; /* when a fault with "until_repaired" last ended, or 0 */
     /* The longest waits: [0] in the whole run, [1 + i] in the scenario's time window i. */
     uint64_t (*longest_ns)[FLOW_KINDS];
     size_t wait_count, wait_room, client_room, partition_room, window_room;
@@ -212,13 +225,6 @@ void service_observe(void *service, const struct cluster_state *cluster,
  * partitions stay marked as waiting. */
 void service_finish(void *service, const struct cluster_state *cluster);
 void service_close(void *service);
-
-/* Like repair_during_ns, for a wait that was already long at the repair. A request that was merely
- * in flight then did not wait for it. */
-uint64_t repair_during_wait_ns(const struct cluster_state *cluster, struct interval wait);
-/* Returns true if a request that succeeds now had to wait for a repair. It counts as failed,
- * because its success depends on the fault's arbitrary length. */
-bool request_needed_repair(const struct cluster_state *cluster, uint64_t sent_ns);
 
 bool sends_without_acks(const struct client_plan *plan);
 bool any_sends_without_acks(const struct scenario *scenario);

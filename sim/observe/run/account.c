@@ -191,7 +191,7 @@ static uint32_t harms_expected_by_name(const struct scenario *scenario)
 static bool is_harmful_to(const struct run *run, const struct harm_view *view,
                           const struct outage *outage, struct flow_id who)
 {
-    const struct metadata_topic *topic = flow_topic(view, who);
+    const struct metadata_topic *topic = flow_topic(view->measures, who);
     bool of_partition =
         outage->subject == OUTAGE_OF_PARTITION || outage->subject == OUTAGE_OF_WRITES;
     /* A consumer also depends on the offsets topic. */
@@ -210,7 +210,7 @@ static bool is_near_outage(const struct run *run, uint32_t subjects, struct flow
                            uint64_t at_ns)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
-    uint64_t near_ns = failover_wait_limit_ns(&view, who);
+    uint64_t near_ns = failover_wait_limit_ns(view.measures, who);
     for (struct outage one = {0}; outage_next(run->measures, subjects, &one);)
         if (one.from_ns <= at_ns + near_ns && at_ns <= one.to_ns + near_ns &&
             is_harmful_to(run, &view, &one, who))

@@ -57,12 +57,14 @@ static void keep_longest_outage(struct search *search, struct harm_sign outage)
  * far. Time that is already reported as a long leader outage is not held against the limit. A
  * shorter wait can instead be too long together with the earlier waits in `series`. The caller sets
  * two fields of `outage`: `subject` says who waited, and `limit_ns` how long one wait may last.
- * Waits must be passed in time order. `series` is NULL for a wait that belongs to none. */
+ * Waits must be passed in time order. `series` is NULL for a wait that belongs to none. `of_client`
+ * is its row if that is an OUTAGE_OF_CLIENT, and otherwise NULL. */
 static void record_wait_if_too_long(struct search *search, struct outage_series *series,
-                                    struct interval wait, struct harm_sign outage)
+                                    struct interval wait, struct harm_sign outage,
+                                    const struct outage *of_client)
 {
     const struct metadata_topic *topic =
-        flow_topic(search->view, decode_client_or_partition(outage.subject));
+        flow_topic(search->view->measures, decode_client_or_partition(outage.subject));
     ptrdiff_t slot = topic ? 1 + (topic - search->view->cluster->scenario->topics) : 0;
     uint64_t reported_ns = intervals_sum(&search->leaderless[slot], wait.from_ns, wait.to_ns);
     outage.count = 1;
@@ -73,7 +75,9 @@ static void record_wait_if_too_long(struct search *search, struct outage_series 
         keep_longest_outage(search, outage);
         return;
     }
-    if (reported_ns || !series || !outage_series_add(series, search->view, wait))
+    if (reported_ns || !series ||
+        !(of_client ? outage_series_add_wait(series, search->view, of_client)
+                    : outage_series_add(series, search->view, wait)))
         return;
     outage.repeated = true;
     outage.began_ns = series->from_ns;
@@ -111,7 +115,7 @@ static void check_outage(struct search *search, const struct outage *outage)
         search, outage->cold_start ? NULL : &search->series[outage->who.number][kind],
         (struct interval){outage->from_ns,
                           outage->from_ns + outage_unexcused_ns(search->view, outage)},
-        sign);
+        sign, outage->subject == OUTAGE_OF_CLIENT ? outage : NULL);
 }
 
 /* Checks whether each consumer group's waits for its coordinator are too long or too frequent, and
@@ -124,12 +128,12 @@ static void check_coordinator_waits(struct search *search, const struct service 
             continue;
         const struct coordinator_wait *wait = &service->coordinators[id.number - 1];
         struct harm_sign outage = {.subject = encode_client_or_partition(id),
-                                   .limit_ns = failover_wait_limit_ns(search->view, id)};
+                                   .limit_ns = failover_wait_limit_ns(search->view->measures, id)};
         struct outage_series repeated = {0};
         search->longest_ns = max_u64(search->longest_ns, interval_length_ns(wait->longest));
-        record_wait_if_too_long(search, NULL, wait->longest, outage);
+        record_wait_if_too_long(search, NULL, wait->longest, outage, NULL);
         for (size_t i = 0; i < wait->answered.count; i++)
-            record_wait_if_too_long(search, &repeated, wait->answered.items[i], outage);
+            record_wait_if_too_long(search, &repeated, wait->answered.items[i], outage, NULL);
     }
 }
 

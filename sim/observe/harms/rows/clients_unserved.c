@@ -36,7 +36,7 @@ static void track_waiting_partitions(const struct harm_view *view, struct search
         if (service->partitions[id.number].flow.pending)
             track_longest_wait_and_deadline(search, id,
                                             service->partitions[id.number].flow.since_ns,
-                                            failover_wait_limit_ns(view, id));
+                                            failover_wait_limit_ns(view->measures, id));
     for (size_t i = 0, count = measures_partition_gaps(view->measures, &gaps); i < count; i++)
         if (gaps[i].waits && gaps[i].to_ns == NS_MAX) {
             /* The leader is blocked, so do not dismiss even a short wait as a request in flight. */
@@ -55,7 +55,8 @@ static void track_waiting_consumers(const struct harm_view *view, struct search 
         uint64_t since_ns = consumer_wait_start_ns(service, id.number);
         if (since_ns == NS_MAX)
             continue;
-        track_longest_wait_and_deadline(search, id, since_ns, failover_wait_limit_ns(view, id));
+        track_longest_wait_and_deadline(search, id, since_ns,
+                                        failover_wait_limit_ns(view->measures, id));
         if (!client_was_served(service, service->consumers[id.number].client))
             search->result.ordinary_ns = 0;
     }
@@ -63,7 +64,8 @@ static void track_waiting_consumers(const struct harm_view *view, struct search 
          id.number++) {
         uint64_t since_ns = service->coordinators[id.number - 1].since_ns;
         if (since_ns != NS_MAX && !client_has_stopped_sending(view->cluster, id))
-            track_longest_wait_and_deadline(search, id, since_ns, failover_wait_limit_ns(view, id));
+            track_longest_wait_and_deadline(search, id, since_ns,
+                                            failover_wait_limit_ns(view->measures, id));
     }
     search->result.count += stopped_groups(service).count;
 }
@@ -99,7 +101,7 @@ static struct harm_sign detect_unserved_clients(const struct harm_view *view)
             if (since_ns == NS_MAX)
                 continue;
             track_longest_wait_and_deadline(&search, id, since_ns,
-                                            failover_wait_limit_ns(view, id));
+                                            failover_wait_limit_ns(view->measures, id));
             waits_long |= cluster->now_ns - since_ns >= in_flight_ns;
             /* If the client was never served, even a short wait is suspicious. */
             if (!client_was_served(measures_service(view->measures), number))

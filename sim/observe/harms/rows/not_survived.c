@@ -250,7 +250,7 @@ static void check_client_stall(const struct harm_view *view, struct outage_index
                                const struct outage *outage, struct harm_sign *result)
 {
     const struct interval time = {outage->from_ns, outage->to_ns};
-    uint64_t limit_ns = time_to_notice_ns(view, flow_topic(view, outage->who));
+    uint64_t limit_ns = time_to_notice_ns(view, flow_topic(view->measures, outage->who));
     uint64_t faulty_ns = ended_fault_overlap_ns(view->cluster, time, 0);
     if (faulty_ns > limit_ns &&
         faulty_ns > limit_ns + wait_explained_ns(view, outages, outage->wait))

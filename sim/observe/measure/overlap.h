@@ -1,6 +1,6 @@
 /* Tells how much of a wait was covered by outages, without scanning all outages for each wait. */
-#ifndef SIM_OBSERVE_HARMS_OVERLAP_H
-#define SIM_OBSERVE_HARMS_OVERLAP_H
+#ifndef SIM_OBSERVE_MEASURE_OVERLAP_H
+#define SIM_OBSERVE_MEASURE_OVERLAP_H
 
 #include "sim/observe/measure/outage.h"
 

@@ -1,4 +1,4 @@
-#include "sim/observe/harms/overlap.h"
+#include "sim/observe/measure/overlap.h"
 
 #include <stdlib.h>
 

@@ -1,0 +1,124 @@
+# Tests that only what happened to a request excuses it, that a client's idle time is no outage, and which waits needed a repair.
+. tests/cli/lib/libraries.sh
+
+lossy=tests/cli/schedules/lossy-follower.json rare=tests/cli/schedules/rare-records.json
+plan healthy "$(jq 'del(.network.links)' $lossy)"
+healthy=$folder/healthy.json
+
+# Prints what a run shows of its clients. Arguments: scenario, timeline entries, flags.
+summary()
+{
+    "$program" run "$1" --set "timeline=[$2]" --format json "${@:3}" | jq -c '{harms: ([.harms[].name] - ["fault-not-fired"]),
+        repaired: [.outages[] | select(.until_repaired) | .subject], waits: ([.outages[] | select(.subject == "client")] | length)} +
+        (.metrics | {wait: .["client.wait_ms"], failed: .["client.failed_share"], slowest: .["client.slowest_ms"], failover: .failover_ms})'
+}
+# Checks a jq condition on that summary. Arguments: test name, condition, scenario, timeline entries, flags.
+check()
+{
+    summary "${@:3}" >"$folder/out"
+    holds "$1" jq -en "input | ., ($2)" "$folder/out"
+}
+# Prints a timeline entry. Arguments: start, action, other keys.
+at() { echo '{"at": "'"$1"'", "do": "'"$2"'", '"$3"'}'; }
+# Prints faults that hold nothing up, one per line. Argument: the node.
+harmless_faults()
+{
+    at 4s clock-drift '"node": "'"$1"'", "ppm": 1'
+    at 4s delay '"from": "'"$1"'", "both": true, "add": "1ms"'
+    at 4s slow '"node": "'"$1"'", "add": "10us"'
+    at 4s disk-slow '"node": "'"$1"'", "fsync": "2ms"'
+    at 4s loss '"from": "'"$1"'", "both": true, "probability": 0.00001'
+}
+action_of() { jq -r .do <<<"$1"; }
+counts_all='.wait >= .slowest'
+# With seed 1, n3 leads.
+paused=$(at 10s pause '"node": "n1", "for": "25s"')
+excused='.failed > 0.1 and .slowest > 4000 and .wait < 1000 and .harms == []'
+
+# ---- a fault that held nothing up excuses nothing ----
+messages=(--set network.transport=messages --set duration=90s --set 'clients[0].timeout=1s')
+far=(--set 'network.links=[{"from": "n1", "both": true, "latency": "400ms"}]' --set 'clients[0].propose.every=10ms' --set duration=12s)
+while read -r fault; do
+    name=$(action_of "$fault")
+    check "a harmless $name excuses no slow request on a lossy link" "$counts_all and .slowest > 2000" $lossy "$fault"
+    check "  nor a lost one, without TCP" '.harms == ["requests-failed"]' $lossy "$fault" "${messages[@]}"
+    check "  nor one to a distant node" "$counts_all and .slowest > 790" $lossy "$fault" "${far[@]}"
+done < <(harmless_faults n1)
+check "a short pause excuses no later request" "$counts_all and .slowest > 2000" $lossy "" \
+    --set 'chaos=[{"every": "1s", "do": "pause", "node": "n1", "for": "1ms"}]'
+check "nor does a delay excuse requests that the network lost" '.harms == ["requests-failed"]' $lossy \
+    "$(at 4s delay '"from": "n1", "both": true, "add": "150ms"')" "${messages[@]}"
+check "  or reads" '.harms == ["requests-failed"]' $lossy "$(at 4s delay '"from": "n1", "both": true, "add": "150ms"')" \
+    "${messages[@]}" --set 'clients[0].read={"every": "200ms", "from": "5s", "ask": "any"}' --set 'clients[0].propose=null'
+check "  or that waited for slow disks" "$counts_all and .slowest > 1200" "$healthy" "$(at 4s delay '"from": "n1", "both": true, "add": "60ms"')" \
+    --set disk.fsync=700ms --set 'clients[0].endpoints=n1'
+
+# ---- nor does it take an excuse away ----
+while read -r fault; do
+    check "a paused node keeps its excuse despite a harmless $(action_of "$fault") everywhere" "$excused" "$healthy" "$fault, $paused"
+done < <(harmless_faults all)
+check "  also in a cluster with topics" "$excused" "$healthy" "$(at 4s clock-drift '"node": "all", "ppm": 1'), $paused" \
+    --set 'topics=[{"name": "t", "partitions": 1}]' --set elector.rules=kraft
+
+# ---- what a fault did is excused ----
+for transport in tcp messages; do
+    over=(--set network.transport=$transport)
+    check "$transport: the same loss is excused if a fault causes it" '(.failed > 0.05 or .slowest > 2000) and .wait < 1000 and .harms == []' \
+        "$healthy" "$(at 4s loss '"from": "n1", "both": true, "probability": 0.25')" "${over[@]}"
+    check "  so is a long delay" '.slowest > 2900 and .wait < 1000 and .harms == []' \
+        "$healthy" "$(at 4s delay '"from": "n1", "to": "others", "add": "3s"')" "${over[@]}"
+    check "  and a slow disk" '.slowest > 2000 and .wait < 1000 and .harms == []' \
+        "$healthy" "$(at 4s disk-slow '"node": "n1", "fsync": "1500ms"')" "${over[@]}"
+    check "  and dropped commands" '.failed > 0.2 and .harms == []' \
+        "$healthy" "$(at 4s drop '"from": "n1", "kinds": ["propose"]')" "${over[@]}"
+    check "  but not if two faults drop those of both followers" '.harms == ["requests-failed"]' "$healthy" \
+        "$(at 4s drop '"from": "n1", "kinds": ["propose"]'), $(at 4s drop '"from": "n2", "kinds": ["propose"]')" "${over[@]}"
+done
+check "TCP's backoff after a power loss is excused" '.failed > 0.2 and .wait < 1000 and .harms == []' "$healthy" \
+    "$(at 6s crash '"node": "n1", "power": true, "for": "15s"')" --set 'clients[0].reconnect=1s'
+
+build_library plain ''
+own=(--backend "$folder/libplain.so" --set 'cluster.raft={}')
+check "with a user's library, a drift excuses no slow request" "$counts_all and .slowest > 400" $lossy \
+    "$(at 4s clock-drift '"node": "all", "ppm": 1')" "${own[@]}"
+check "  and a paused follower is excused" '.wait > 20000 and .harms == []' "$healthy" \
+    "$(at 4s clock-drift '"node": "all", "ppm": 1'), $paused" "${own[@]}" --set 'clients[0].endpoints=n1'
+
+# ---- idle time ----
+power=$(jq -c '.timeline[0]' $rare)
+check "a slow producer's waits for one partition are one outage" '.waits > 5 and .harms == []' $rare "$power"
+check "  also with acks=0" '.failover > 5000 and .harms == []' $rare "$power" --set 'clients[0].produce.acks=0'
+check "  and beside a consumer" '.failover > 5000 and (.harms | index("client-outage") | not)' $rare "$power" \
+    --set 'clients[1]={"consume": {"topic": "t", "group": "g"}}'
+for every in 200ms 1s; do
+    check "a partition that stalls again and again is a harm, with a record every $every" '.harms | index("client-outage")' $rare "" \
+        --set "clients[0].produce.every=$every" --set duration=120s \
+        --set 'chaos=[{"every": "9s", "from": "10s", "do": "pause", "node": "partition-leader:t/0", "for": "5s"}]'
+done
+check "so is a producer that is cut off again and again" '.failover == null and (.harms | index("client-outage"))' $rare "" \
+    --set 'clients[0].produce.every=100ms' --set 'topics[0].partitions=60' --set 'clients[0].at=n1' \
+    --set 'chaos=[{"every": "8s", "from": "10s", "do": "hold", "kinds": ["produce"], "for": "5s"}]'
+check "a slow rotating client is idle until it tries a node that works" '.waits > 8 and .harms == []' "$healthy" \
+    "$(at 10s drop '"kinds": ["propose"], "for": "30s"')" --set 'clients[0].propose.every=1s'
+
+# ---- waits that needed a repair ----
+repaired() { at "$1" "$2" "$3"', "for": "'"$4"'", "until_repaired": true'; }
+slow=(--set 'clients[0].propose.every=2s')
+check "a wait that merely spans the repair did not need it" '.wait > 1900 and .repaired == [] and .harms == []' "$healthy" \
+    "$(repaired 6s crash '"node": "n1", "power": true' 8500ms)" "${slow[@]}"
+check "a lost quorum needs the repair" '(.repaired | index("client")) and (.harms | index("not-survived"))' "$healthy" \
+    "$(repaired 10s crash '"node": ["n1", "n2"]' 4s)"
+expect "  and misses a longer limit" 1 "$program" run "$healthy" --objective 'client.wait_ms<=15s' \
+    --set "timeline=[$(repaired 10s crash '"node": ["n1", "n2"]' 4s)]"
+for length in 4s 700ms; do
+    check "so does a client's only node, if it pauses for $length" '.repaired == ["client"]' "$healthy" \
+        "$(repaired 10s pause '"node": "n1"' $length)" --set 'clients[0].endpoints=n1'
+done
+check "  or is cut off until a heal" '.repaired == ["client"]' "$healthy" \
+    "$(repaired 10s isolate '"node": "n1"' 20s), {\"at\": \"13s\", \"do\": \"heal\"}" --set 'clients[0].endpoints=n1'
+check "a wait beyond its limit needed the repair" '.repaired == ["client"]' "$healthy" \
+    "$(repaired 10s pause '"node": "leader"' 25s)" --set 'clients[0].propose.ask=leader' --set 'clients[0].timeout=60s'
+check "a producer that would have found the new leader did not" '.wait > 10000 and .repaired == []' $rare \
+    "$(repaired 15s pause '"node": "partition-leader:t/0"' 20s)"
+check "one whose partition had no leader did" '.repaired | index("client")' $rare \
+    "$(repaired 15s pause '"node": "partition-leader:t/0"' 4s)"
