@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/faults.h"
+#include "sim/cluster/world/net.h"
 
 /* Calls whose next message a node or its leader has yet to send, oldest first. */
 struct call_queue {
@@ -24,6 +25,7 @@ struct node_faults {
     bool awaits_resend;    /* the network itself has lost entries for it */
     struct node_wait work; /* the message, write or step under way that ends last */
     struct call_queue unforwarded, reads;
+    uint32_t forwarded; /* how many commands it had forwarded before its latest call */
 };
 
 /* The undelivered messages that wait for a lost packet, between two nodes in either direction. */
@@ -265,26 +267,31 @@ static void enqueue_call(const struct world *world, struct call_queue *queue, ui
     queue->ids[queue->count++] = id;
 }
 
-static bool may_have_unsent_messages(const struct node *node)
+static uint32_t count_forwarded_commands(const struct world *world, const struct node *node)
 {
-    return node->state.queued || node->state.disk.count > 0;
+    size_t link = (size_t)node->state.id * world->state.stride + leader_of(world);
+    return world->link_sent[RAFT_MSG_PROPOSE * world->link_room + link];
 }
 
 void call_faults_before_step(struct world *world, const struct node *node, uint64_t id)
 {
-    struct call_queue *queue = &faults_of(world, node->state.id)->unforwarded;
-    if (!may_have_unsent_messages(node)) /* the earlier calls have left, or never will */
-        queue->first = queue->count = 0;
-    enqueue_call(world, queue, id);
+    struct node_faults *faults = faults_of(world, node->state.id);
+    /* Unless messages wait for the host or its disk, the earlier calls have left or never will. */
+    if (!node->state.queued && node->state.disk.count == 0)
+        faults->unforwarded.first = faults->unforwarded.count = 0;
+    enqueue_call(world, &faults->unforwarded, id);
+    faults->forwarded = count_forwarded_commands(world, node);
 }
 
-/* A command that is no longer in the queue has met a fault or a stalled connection. */
+/* Handles a command that was forwarded on an undisturbed link, which calls no other hook. */
 void call_faults_after_proposal(struct world *world, const struct node *node, uint64_t id)
 {
-    const struct call_queue *queue = &faults_of(world, node->state.id)->unforwarded;
-    if (queue->first == queue->count || may_have_unsent_messages(node) ||
-        node->lead == node->state.id || !follows_leader(world, node->state.id))
+    struct node_faults *faults = faults_of(world, node->state.id);
+    if (faults->unforwarded.first == faults->unforwarded.count ||
+        faults->forwarded == count_forwarded_commands(world, node) ||
+        !net_is_undisturbed(world, node->state.id, leader_of(world)))
         return;
+    faults->unforwarded.first = faults->unforwarded.count = 0;
     struct call *call = open_call(world, id);
     if (call && call->answer == CALL_OPEN)
         await(world, call, AWAITS_CLUSTER);
