@@ -568,6 +568,24 @@ def had_only_deposed_leader(ctx, name, wait):
     return has_leaderless_period(ctx, name, wait, is_in_latest_epoch) and has_late_ack(ctx, name)
 
 
+def leader_at(ctx, name, at_ns):
+    return ctx.trace.find("partition_led", 0, at_ns, partition=ctx.trace.number(name))[-1]["node"]
+
+
+@checks("<p> had no working leader for (?:the last )?<d>, apart from one that was cut off")
+def had_only_cut_off_leader(ctx, name, wait):
+    """Only a broker that the outage had taken the partition from may have served it."""
+    lost = {leader_at(ctx, name, since) for _, since, _ in ctx.trace.outages("partition", name)}
+    return has_leaderless_period(ctx, name, wait, lambda append: append["node"] not in lost) and has_late_ack(ctx, name)
+
+
+@checks("<p> (?:was unavailable for|could not acknowledge) writes for (?:the last )?<d>, "
+        "apart from some that a leader that was cut off acknowledged")
+def was_unavailable_but_for_cut_off_leader(ctx, name, wait):
+    ctx.told = name
+    return has_period(ctx, ctx.trace.outages("writes", name), wait) and has_late_ack(ctx, name)
+
+
 def has_late_ack(ctx, name):
     return any(ctx.trace.find("acked", since, until, partition=ctx.trace.number(name))
                for _, since, until in ctx.trace.outages("writes", name))

@@ -77,9 +77,9 @@ const char *deposed_leader_clause(const struct measures *measures, uint32_t part
                                   struct interval period)
 {
     uint8_t bits = late_acks(measures, partition, period);
-    if (bits & LATE_ACK_DEPOSED)
-        return ", apart from a deposed one";
-    return IF(bits & LATE_ACK_CUT_OFF, ", apart from one that was cut off");
+    if (bits & LATE_ACK_CUT_OFF)
+        return ", apart from one that was cut off";
+    return IF(bits & LATE_ACK_DEPOSED, ", apart from a deposed one");
 }
 
 const char *late_writes_clause(const struct measures *measures, uint32_t partition,
@@ -87,7 +87,7 @@ const char *late_writes_clause(const struct measures *measures, uint32_t partiti
 {
     uint8_t bits = late_acks(measures, partition, period);
     return IF(bits, ", apart from some that a leader %s acknowledged",
-              bits == LATE_ACK_CUT_OFF ? "that was cut off" : "with stale metadata");
+              bits & LATE_ACK_CUT_OFF ? "that was cut off" : "with stale metadata");
 }
 
 uint64_t outage_unexcused_ns(const struct harm_view *view, const struct outage *outage)

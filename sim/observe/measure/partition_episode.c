@@ -170,24 +170,27 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
         next.since_ns = gap->since_ns;
         next.too_few = gap->too_few;
         state->gap = 0;
+        gap = NULL;
     }
     if (leader == LEADER_WORKS)
         return;
-    if (!state->gap) {
+    if (!gap) {
         episodes->gaps = make_room(episodes->gaps, &episodes->gap_room, episodes->gap_count + 1,
                                    sizeof *episodes->gaps);
-        episodes->gaps[episodes->gap_count++] = next;
+        gap = &episodes->gaps[episodes->gap_count++];
+        *gap = next;
         state->gap = (uint32_t)episodes->gap_count;
     }
     const struct replica_group group = group_of(episodes, partition);
-    stopwatch_set(&episodes->gaps[state->gap - 1].too_few,
+    stopwatch_set(&gap->too_few,
                   (state->offline && state->stopped) ||
                       !partition_can_fail_over(&episodes->health, cluster, &group),
                   cluster->now_ns);
     struct partition_episode *episode = last(episodes, partition);
     if (!state->open || leader != LEADER_FAILED || episode->stopped_ns != UINT64_MAX)
         return;
-    episode->stopped_ns = max_u64(episode->begin_ns, episodes->gaps[state->gap - 1].since_ns);
+    episode->stopped_ns = max_u64(episode->begin_ns, gap->since_ns);
+    must(episode->stopped_ns <= cluster->now_ns);
     bool acks_all = episodes->health.acks_all[cluster->scenario->layout.topic_of[partition]];
     episode->written_ns =
         min_u64(max_u64(state->acked_ns, acks_all ? 0 : state->stored_ns), episode->stopped_ns);

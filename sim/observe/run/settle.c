@@ -199,8 +199,11 @@ static bool awaits_effect_of_fault(const struct run *run, const struct harm_view
 /* Returns true if "until": "failover" has seen the failover that the timeline causes. It has not if
  * the old leader merely resumed, if a fault began after the leader was lost, or if a flap will cut
  * its links again. */
-static bool has_seen_last_failover(const struct run *run, const struct episode *last)
+static bool has_seen_last_failover(const struct run *run)
 {
+    const struct episode *all;
+    uint32_t count = measures_episodes(run->measures, &all);
+    const struct episode *last = &all[count - 1];
     const struct cluster_state *cluster = run->cluster;
     const struct fault_query faults = {.during = timespan_since(last->begin_ns)};
     if (last->outcome == OUTCOME_RESUMED)
@@ -220,11 +223,8 @@ static bool has_seen_last_failover(const struct run *run, const struct episode *
  */
 static bool awaits_final_result(const struct run *run, const struct harm_view *view)
 {
-    const struct episode *all;
-    uint32_t count = measures_episodes(run->measures, &all);
-    bool is_final = !health_outage_may_continue(run->cluster) &&
-                    (!run_stops_at_failover(run) || has_seen_last_failover(run, &all[count - 1]));
-    if (is_final)
+    if (!health_outage_may_continue(run->cluster) &&
+        (!run_stops_at_failover(run) || has_seen_last_failover(run)))
         return false;
     return (run->scenario->duration_given && run->cluster->now_ns < run->scenario->duration_ns) ||
            awaits_effect_of_fault(run, view);
