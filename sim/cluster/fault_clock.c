@@ -12,12 +12,10 @@ void fault_clock_close(struct fault_clock *clock)
     free(clock->longest);
 }
 
-uint64_t fault_clock_read_ns(const struct fault_clock *clock, uint64_t now_ns)
+uint64_t running_fault_clock_ns(const struct fault_clock *clock, uint64_t now_ns)
 {
     enum { PARTS = 1024 }; /* the product of two times would overflow */
     const struct node_wait *wait = &clock->wait;
-    if (!wait->fault)
-        return clock->total_ns;
     uint64_t passed_ns = min_u64(now_ns, wait->until_ns) - clock->since_ns;
     if (wait->until_ns == NS_MAX)
         return clock->total_ns + passed_ns;

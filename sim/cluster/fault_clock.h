@@ -30,8 +30,15 @@ void fault_clock_reset(struct fault_clock *clock);
 void fault_clock_close(struct fault_clock *clock);
 /* Replaces the node's present wait. */
 void fault_clock_set(struct fault_clock *clock, uint64_t now_ns, struct node_wait wait);
-uint64_t fault_clock_read_ns(const struct fault_clock *clock, uint64_t now_ns);
 /* Returns the fault that added most to one wait since `from_ns`, as in node_wait. */
 uint32_t fault_clock_main_fault(const struct fault_clock *clock, uint64_t from_ns, uint64_t now_ns);
+
+/* Slow path of fault_clock_read_ns. */
+uint64_t running_fault_clock_ns(const struct fault_clock *clock, uint64_t now_ns);
+
+static inline uint64_t fault_clock_read_ns(const struct fault_clock *clock, uint64_t now_ns)
+{
+    return clock->wait.fault ? running_fault_clock_ns(clock, now_ns) : clock->total_ns;
+}
 
 #endif

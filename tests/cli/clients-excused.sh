@@ -98,6 +98,14 @@ done
 check "so is a producer that is cut off again and again" '.failover == null and (.harms | index("client-outage"))' $rare "" \
     --set 'clients[0].produce.every=100ms' --set 'topics[0].partitions=60' --set 'clients[0].at=n1' \
     --set 'chaos=[{"every": "8s", "from": "10s", "do": "hold", "kinds": ["produce"], "for": "5s"}]'
+check "a partition is idle between a slow producer's records, while those of another producer hang" '.waits > 8 and .harms == []' \
+    $rare "$(at 15s hold '"from": "n2", "kinds": ["produce"], "for": "14s"')" --set 'topics[0].partitions=1' \
+    --set 'clients[1]={"produce": {"topic": "t", "every": "1s"}, "at": "n2"}' --set 'clients[0].produce.every=1200ms'
+check "a slow producer's idle time between two outages is no backlog" '.waits > 1 and .slowest > 6000 and (.harms | index("backlog") | not)' \
+    $rare "$(at 15s pause '"node": "partition-leader:t/0", "for": "8s"'), $(at 25500ms pause '"node": "partition-leader:t/0", "for": "8s"'),
+    $(at 36s pause '"node": "partition-leader:t/0", "for": "8s"')" --set 'topics[0].partitions=1'
+check "but slow replies to a slow client are one" '.harms | index("backlog")' "$healthy" "" --set 'clients[0].propose.every=2s' \
+    --set 'network.links=[{"from": "n1", "both": true, "latency": "600ms"}]' --set 'clients[0].endpoints=n1'
 check "a slow rotating client is idle until it tries a node that works" '.waits > 8 and .harms == []' "$healthy" \
     "$(at 10s drop '"kinds": ["propose"], "for": "30s"')" --set 'clients[0].propose.every=1s'
 

@@ -195,15 +195,16 @@ static struct call *open_call(const struct world *world, uint64_t id)
     return call && call->client && call->outcome == CALL_OPEN ? call : NULL;
 }
 
-static void await(struct world *world, struct call *call, enum call_awaits what)
+static inline void await(struct world *world, struct call *call, enum call_awaits what)
 {
     struct call_faults *faults = &call->faults;
-    *faults = call_faults_so_far(&world->state, call);
+    const struct fault_clock *clock = &world->state.calls->machines[call->to].clock;
+    uint64_t reading_ns = fault_clock_read_ns(clock, world->state.now_ns);
+    if (faults->awaits == AWAITS_FAULT ||
+        (faults->awaits == AWAITS_NODE && faults->reading_ns != reading_ns))
+        *faults = call_faults_so_far(&world->state, call);
     faults->awaits = (uint8_t)what;
-    faults->reading_ns = what == AWAITS_NODE
-                             ? fault_clock_read_ns(&world->state.calls->machines[call->to].clock,
-                                                   world->state.now_ns)
-                             : 0;
+    faults->reading_ns = reading_ns;
 }
 
 /* From now on, the call waits for this cause. */
@@ -558,7 +559,7 @@ static void start_measuring(struct world *world)
     world->state.measures_calls = true;
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void observe_change(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct world *world = state;
     if (record->kind == RECORD_BECAME_LEADER)
@@ -594,7 +595,7 @@ void call_faults_begin(struct world *world)
     cluster_subscribe(&world->state,
                       KINDS(RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_CRASHED, RECORD_STARTED,
                             RECORD_RESUMED, RECORD_BECAME_LEADER),
-                      (struct subscription){.observe = observe, .state = world});
+                      (struct subscription){.observe = observe_change, .state = world});
 }
 
 void call_faults_free(struct calls *calls)

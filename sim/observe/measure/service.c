@@ -19,8 +19,12 @@ enum {
     /* The counter's maximum. So this many fast successes in a row always end the period, even if a
      * failover caused many slow successes before. */
     SLOW_CREDIT_MAX = 4,
+    /* Replies that follow each other this many times faster than their requests did are one burst,
+     * as at the end of an outage. A burst adds only 1. Otherwise a client that sends rarely would
+     * join two outages, and its idle time between them, into one period. */
+    BURST_SPEEDUP = 100,
     /* A period shows that requests are queueing up (a backlog) only if it has at least this many
-     * slow successes; fewer may be chance. */
+     * bursts of slow successes; fewer may be chance. */
     BACKLOG_LEAST = 3
 };
 
@@ -67,7 +71,7 @@ void service_reset_statistics(void *state, const struct cluster_state *cluster)
         service->clients[i][FLOW_COMMANDS] = service->clients[i][FLOW_READS] =
             (struct client_flow){.flow = idle};
     for (uint32_t i = 0; i < partitions; i++)
-        service->partitions[i] = (struct partition_flow){.flow = idle};
+        service->partitions[i] = (struct partition_flow){.flow = idle, .tried_ns = NS_MAX};
     memset(service->longest_ns, 0, periods * sizeof *service->longest_ns);
     memset(service->later, 0, sizeof service->later);
     memset(service->calm_ns, 0, sizeof service->calm_ns);
@@ -155,11 +159,11 @@ static bool is_longer_period(const struct stretch *a, const struct stretch *b)
     return a->to_ns - a->from_ns > b->to_ns - b->from_ns;
 }
 
-/* Adds the period to service->troubles once it has enough requests, or updates it there. */
+/* Adds the period to service->troubles, or updates it there. Failures need enough bursts. */
 static void list_trouble(struct service *service, struct stretch *stretch, struct flow_id id,
                          bool failing)
 {
-    if (stretch->count < (failing ? FAILURE_BURSTS_MIN : BACKLOG_LEAST))
+    if (failing && stretch->count < FAILURE_BURSTS_MIN)
         return;
     if (!stretch->listed)
         stretch->listed = (uint32_t)++service->trouble_count;
@@ -182,12 +186,19 @@ static void update_backlog(struct service *service, struct backlog *backlog,
         return;
     }
     if (!slow->credit)
-        slow->stretch = (struct stretch){0};
-    slow->credit += slow->credit < SLOW_CREDIT_MAX;
-    extend_period_to(&slow->stretch, service->cluster->now_ns);
+        *slow = (struct slow_stretch){0};
+    uint64_t now_ns = service->cluster->now_ns, sent_ns = now_ns - took_ns;
+    uint64_t apart_ns = max_u64(sent_ns, slow->sent_ns) - min_u64(sent_ns, slow->sent_ns);
+    bool is_burst = slow->credit && now_ns - slow->stretch.to_ns < apart_ns / BURST_SPEEDUP;
+    slow->credit += !is_burst && slow->credit < SLOW_CREDIT_MAX;
+    slow->bursts += !is_burst;
+    slow->sent_ns = sent_ns;
+    extend_period_to(&slow->stretch, now_ns);
+    if (slow->bursts < BACKLOG_LEAST)
+        return;
     if (backlog != &service->backlog_of_all)
         list_trouble(service, &slow->stretch, id, false);
-    if (slow->stretch.count >= BACKLOG_LEAST && is_longer_period(&slow->stretch, &backlog->stretch))
+    if (is_longer_period(&slow->stretch, &backlog->stretch))
         *backlog = (struct backlog){slow->stretch, id, max_u64(backlog->slowest_ns, took_ns)};
 }
 
@@ -375,18 +386,24 @@ static void store_final_client_wait(struct service *service, struct flow_id id)
 
 /* Ends the partition's wait for an acknowledgement. The wait for its very first acknowledgement may
  * be added to service->waits. But that wait does not count toward the longest wait, because it only
- * measures the election of the first leader. */
-static void end_partition_wait(struct service *service, uint32_t partition_id, bool acked)
+ * measures the election of the first leader. `acked` is NULL unless an acknowledgement ends it. */
+static void end_partition_wait(struct service *service, uint32_t partition_id,
+                               const struct produced *acked)
 {
     struct partition_flow *partition = &service->partitions[partition_id];
     struct interval wait = {partition->flow.since_ns, service->cluster->now_ns};
     bool first = acked && !partition->flow.served;
-    add_wait_to_statistics(service, (struct service_wait){wait.from_ns,
-                                                          wait.to_ns,
-                                                          {partition_id, FLOW_PARTITION},
-                                                          .open = !acked && partition->flow.pending,
-                                                          .first = first,
-                                                          .continues = partition->gave_up});
+    add_wait_to_statistics(
+        service, (struct service_wait){wait.from_ns,
+                                       wait.to_ns,
+                                       {partition_id, FLOW_PARTITION},
+                                       .open = !acked && partition->flow.pending,
+                                       .first = first,
+                                       .idle_ns = acked && acked->first_ns >= partition->tried_ns
+                                                      ? partition->tried_ns - wait.from_ns
+                                                      : 0,
+                                       .continues = partition->gave_up});
+    partition->tried_ns = NS_MAX;
     partition->gave_up = !acked;
     if (first && belongs_to_cold_start(service->measures,
                                        (struct flow_id){partition_id, FLOW_PARTITION}, wait))
@@ -435,11 +452,13 @@ static void on_produced(struct service *service, const struct produced *produced
             produced->acks != ACKS_NONE && !service->partitions[produced->partition].flow.served;
     if (produced->acks != ACKS_NONE || cluster_knows(service->cluster, KNOWS_REPLICAS))
         on_client_request(service, (struct flow_id){produced->client, FLOW_COMMANDS});
-    if (produced->acks != ACKS_NONE)
-        begin_request(service, &service->partitions[produced->partition].flow, FLOW_PARTITION,
-                      produced->first_ns);
-    else
+    if (produced->acks == ACKS_NONE) {
         raise_ack_risk(service, produced, ACK_NEVER);
+        return;
+    }
+    struct partition_flow *partition = &service->partitions[produced->partition];
+    begin_request(service, &partition->flow, FLOW_PARTITION, produced->first_ns);
+    partition->tried_ns = min_u64(partition->tried_ns, produced->first_ns);
 }
 
 /* Returns when the producer first tried the record's partition in its current wait. */
@@ -494,7 +513,7 @@ static void on_produce_outcome(struct service *service, const struct produced *p
     if (produced->acks == ACKS_NONE)
         return;
     if (--requests->pending == 0 || acked) {
-        end_partition_wait(service, produced->partition, acked);
+        end_partition_wait(service, produced->partition, acked ? produced : NULL);
         requests->since_ns = requests->pending ? now_ns : NS_MAX;
     }
     if (!acked) {
@@ -895,7 +914,7 @@ void service_finish(void *state, const struct cluster_state *cluster)
     for (uint32_t number = 0; number < cluster->scenario->layout.partition_count; number++) {
         pending += service->partitions[number].flow.pending;
         if (service->partitions[number].flow.pending)
-            end_partition_wait(service, number, false);
+            end_partition_wait(service, number, NULL);
     }
     for (uint32_t number = 0; number < service->consumer_flows; number++)
         store_final_consumer_wait(service, number);

@@ -50,7 +50,8 @@ struct service_wait {
     bool first; /* this was the wait for the very first success */
     /* The part in which the cluster worked, but the client asked a faulty node. */
     uint64_t excused_ns;
-    /* The part in which the client had yet to try the node or partition that then served it. */
+    /* The part in which the client had yet to try the node or partition that then served it. For a
+     * partition, the part in which only older records waited, if a newer one ended the wait. */
     uint64_t idle_ns;
     /* The partition's previous wait ended only because its records were given up. */
     bool continues;
@@ -73,7 +74,9 @@ struct troubled_period {
 /* The latest period in which most successful requests of a client or partition were slow. */
 struct slow_stretch {
     struct stretch stretch;
-    uint32_t credit; /* the number of fast successes that would end the period */
+    uint32_t credit;  /* the number of fast successes that would end the period */
+    uint32_t bursts;  /* its slow successes, counting those that arrived together once */
+    uint64_t sent_ns; /* when its latest slow request was sent */
 };
 
 /* The current wait of one client's commands or reads, or of one partition's records. */
@@ -90,6 +93,7 @@ struct partition_flow {
     struct interval longest; /* the longest wait, excluding the one for the first acknowledgement */
     /* When its first acknowledgement came, if that wait belongs to the cold start. Otherwise 0. */
     uint64_t cold_until_ns;
+    uint64_t tried_ns;  /* when the first record of the current wait was sent; NS_MAX if none was */
     bool gave_up;       /* its last wait ended without an acknowledgement */
     uint32_t consumers; /* its first entry in service->consumers: 1 + an index, or 0 */
 };
