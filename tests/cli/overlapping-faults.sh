@@ -22,6 +22,11 @@ disk-slow "fsync": "4ms"
 pause
 apply-stall
 FAULTS
+slow=$(fault 15150 3000 disk-slow leader '"fsync": "1500ms"')
+run --set "timeline=[$slow]"
+slow_ms=$(jq .metrics.failover_ms "$folder/out")
+run --set "timeline=[$slow, $(fault 17300 1 pause leader)]"
+holds "nor does a pause shorten the second of two slow writes" json_has ".metrics.failover_ms == $slow_ms and .metrics.failover_ms > 1500"
 run --set "timeline=[$(fault 15000 2000 disk-full n1), $(fault 16000 3000 disk-full n1)]"
 holds "a second full disk that keeps its node down has an effect" json_has "$all_fired"
 

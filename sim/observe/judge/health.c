@@ -284,7 +284,7 @@ static uint64_t hindered_ns(const struct cluster_state *cluster, const struct he
  * short fault then only interrupted a stall, which must not start anew. */
 static bool predates_outage(const struct health *health, uint64_t wait_ns)
 {
-    return health->proved_ns < health->serving_since_ns && wait_ns > health->worked_since_ns &&
+    return health->proved_ns < health->serving_since_ns && wait_ns >= health->worked_since_ns &&
            wait_ns < health->stopped_ns && health->stopped_ns - wait_ns > health->stall.usual_ns;
 }
 

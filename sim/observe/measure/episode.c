@@ -264,8 +264,12 @@ static void change_serving(struct episodes *episodes, const struct cluster_state
     if (begin_ns < last(episodes)->begin_ns) { /* the last outage was part of a longer stall */
         must(last(episodes)->outcome == OUTCOME_RESUMED);
         remove_last(episodes);
+        episodes->resumed = episodes->resumed_before;
     }
+    uint32_t count = episodes->count;
     lose(episodes, cluster, before, begin_ns);
+    if (episodes->count > count && episodes->items[count - 1].outcome == OUTCOME_RESUMED)
+        episodes->resumed_before = episodes->resumed;
 }
 
 /* ---- announcement: every running voter that the leader can reach follows it ---- */

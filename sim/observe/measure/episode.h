@@ -13,7 +13,8 @@ struct episodes {
     size_t room;
     bool open;              /* the last one has not ended */
     struct episode resumed; /* the last one that a leader ended by resuming, as it was before */
-    struct episode elected; /* the open one when a leader was last elected in it */
+    struct episode resumed_before; /* `resumed` as it was when the last one began */
+    struct episode elected;        /* the open one when a leader was last elected in it */
     /* How long the open one had a quorum before it last lost it: in all, from a first campaign on,
      * and from a first candidacy on. */
     uint64_t connected_ns, campaigned_ns, voted_ns;
