@@ -59,6 +59,9 @@ run all 3 "$(cut_from "$controllers" 20s)"', {"at": "16s", "do": "delay", "from"
 holds "  or if the writes stalled" json_has "$episode | .total_ms > 5000 and .writes_went_on_ms == null"
 run all 3 "$(cut_from "$controllers" 3s)"
 holds "it is not lost if it is not replaced" partition_stays_led
+run all 1 "$(isolate b1 16s)" --set 'topics[0].min_insync_replicas=1'
+holds "if it is elected again, its failover and its downtime end together" \
+    json_has '[.outages[] | select(.subject == "partition" or .subject == "writes") | .end_ms] | length == 2 and min == max'
 
 # ---- the offsets topic, which b2 leads ----
 

@@ -102,13 +102,16 @@ static struct replica_group group_of(const struct partition_episodes *episodes, 
                                   state->min_insync};
 }
 
-/* A leader that was given up may not know it, but its followers turn to the next one. */
+/* A leader that was given up may not know it, but its followers turn to the next one. If it is
+ * elected again, it works once it takes over in the new epoch. */
 static enum leader_state state_of_leader(struct partition_episodes *episodes,
                                          const struct cluster_state *cluster, uint32_t partition)
 {
     const struct partition_state *state = &episodes->states[partition];
-    bool given_up = state->open && state->agreed != state->leader &&
-                    partition_cause_is_fault(last(episodes, partition)->cause);
+    bool deposed =
+        state->agreed != state->leader || (state->deposed && cluster->scenario->elector->epochs);
+    bool given_up =
+        state->open && deposed && partition_cause_is_fault(last(episodes, partition)->cause);
     struct replica_group group = group_of(episodes, partition);
     return state->stopped || given_up ? LEADER_FAILED
                                       : leader_state(&episodes->health, cluster, &group);
