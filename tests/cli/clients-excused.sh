@@ -67,6 +67,9 @@ for transport in tcp messages; do
         "$healthy" "$(at 4s loss '"from": "n1", "both": true, "probability": 0.25')" "${over[@]}"
     check "  so is a long delay" '.slowest > 2900 and .wait < 1000 and .harms == []' \
         "$healthy" "$(at 4s delay '"from": "n1", "to": "others", "add": "3s"')" "${over[@]}"
+    check "  also for requests that queue behind it after its end" '.slowest > 2000 and .wait < 1000' \
+        "$healthy" "$(at 10s delay '"from": "n1", "add": "3s", "for": "10s"')" "${over[@]}" --set network.order=fifo --set 'clients[0].at=n3' \
+        --set 'clients[0].endpoints=["n1", "n2"]'
     check "  and a slow disk" '.slowest > 2000 and .wait < 1000 and .harms == []' \
         "$healthy" "$(at 4s disk-slow '"node": "n1", "fsync": "1500ms"')" "${over[@]}"
     check "  and dropped commands" '.failed > 0.2 and .harms == []' \

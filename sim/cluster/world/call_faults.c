@@ -268,10 +268,14 @@ static void enqueue_call(const struct world *world, struct call_queue *queue, ui
     queue->ids[queue->count++] = id;
 }
 
+static size_t link_to_leader(const struct world *world, const struct node *node)
+{
+    return (size_t)node->state.id * world->state.stride + leader_of(world);
+}
+
 static uint32_t count_forwarded_commands(const struct world *world, const struct node *node)
 {
-    size_t link = (size_t)node->state.id * world->state.stride + leader_of(world);
-    return world->link_sent[RAFT_MSG_PROPOSE * world->link_room + link];
+    return world->link_sent[RAFT_MSG_PROPOSE * world->link_room + link_to_leader(world, node)];
 }
 
 void call_faults_before_step(struct world *world, const struct node *node, uint64_t id)
@@ -294,8 +298,20 @@ void call_faults_after_proposal(struct world *world, const struct node *node, ui
         return;
     faults->unforwarded.first = faults->unforwarded.count = 0;
     struct call *call = open_call(world, id);
-    if (call && call->answer == CALL_OPEN)
-        await(world, call, AWAITS_CLUSTER);
+    if (!call || call->answer != CALL_OPEN)
+        return;
+    await(world, call, AWAITS_CLUSTER);
+    /* On an ordered link, it cannot overtake a message that a fault has delayed. */
+    const struct net_link *link = &world->links[link_to_leader(world, node)];
+    uint64_t until_ns = min_u64(link->last_ns, faults->work.until_ns);
+    if (faults->work.fault && link->class->fifo && until_ns > world->state.now_ns) {
+        uint64_t late_ns = until_ns - world->state.now_ns;
+        uint64_t usual_ns =
+            round_trip_ns(world->state.scenario, node->state.id, leader_of(world)) / 2;
+        delay_call_by(world, call,
+                      &(struct fate){.fault = faults->work.fault,
+                                     .delay_ns = late_ns - min_u64(late_ns, usual_ns)});
+    }
 }
 
 void call_faults_on_commit(struct world *world, uint64_t id)
@@ -559,7 +575,8 @@ static void start_measuring(struct world *world)
     world->state.measures_calls = true;
 }
 
-static void observe_change(void *state, const struct cluster_state *cluster, const struct record *record)
+static void observe_change(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     struct world *world = state;
     if (record->kind == RECORD_BECAME_LEADER)

@@ -174,9 +174,9 @@ static void record_packet_loss(struct world *world, struct connection *connectio
     }
 }
 
-/* Notes a packet that a fault delays or holds. */
+/* Notes a packet that a fault delays or holds, or that cannot overtake a delayed one. */
 static void record_late_packet(struct world *world, struct connection *connection,
-                               const struct wire *wire, const struct fate *fate)
+                               const struct wire *wire, struct fate *fate)
 {
     struct connection_end *from = &connection->ends[!wire->to];
     const struct raft_message ends = {.from = from->node, .to = connection->ends[wire->to].node};
@@ -184,6 +184,14 @@ static void record_late_packet(struct world *world, struct connection *connectio
     if (fate->held) {
         blame_stall(world, from, data.from, fate->fault);
         return;
+    }
+    uint64_t now_ns = world->state.now_ns;
+    if (add_ns(now_ns, fate->delay_ns) >= from->late_until_ns) {
+        from->late_by = fate->fault;
+        from->late_until_ns = add_ns(now_ns, fate->delay_ns);
+    } else if (from->arrives_ns >= from->late_until_ns) {
+        fate->fault = from->late_by;
+        fate->delay_ns = from->late_until_ns - now_ns;
     }
     call_faults_on_late_packet(world, &ends, fate, 0);
     if (!connection->near || data.to <= from->delayed_to)
@@ -277,7 +285,8 @@ static void transmit_packet(struct world *world, struct connection *connection,
                           &fate, &from->arrives_ns)) {
         if (fate.queued_ns > NS_PER_MS && wire->tcp.data.to > 0 && !from->stall.reason)
             mark_messages_stalled(from, STALL_BANDWIDTH);
-        if (fate.fault && measures_call_faults(world))
+        if (measures_call_faults(world) &&
+            (fate.fault || from->late_until_ns > world->state.now_ns))
             record_late_packet(world, connection, wire, &fate);
     } else if (fate.refusal == DISCONNECT_NONE) {
         record_packet_loss(world, connection, wire, fate.fault);

@@ -20,8 +20,8 @@ enum {
      * failover caused many slow successes before. */
     SLOW_CREDIT_MAX = 4,
     /* Replies that follow each other this many times faster than their requests did are one burst,
-     * as at the end of an outage. A burst adds only 1. Otherwise a client that sends rarely would
-     * join two outages, and its idle time between them, into one period. */
+     * as at the end of an outage. A burst adds at most 1. Otherwise a client that sends rarely
+     * would join two outages, and its idle time between them, into one period. */
     BURST_SPEEDUP = 100,
     /* A period shows that requests are queueing up (a backlog) only if it has at least this many
      * bursts of slow successes; fewer may be chance. */
@@ -172,6 +172,22 @@ static void list_trouble(struct service *service, struct stretch *stretch, struc
     service->troubles[stretch->listed - 1] = (struct troubled_period){*stretch, id, failing};
 }
 
+static void update_slow_credit(struct slow_stretch *slow, uint64_t now_ns, uint64_t took_ns,
+                               bool is_slow)
+{
+    uint64_t sent_ns = now_ns - took_ns;
+    uint64_t apart_ns = max_u64(sent_ns, slow->sent_ns) - min_u64(sent_ns, slow->sent_ns);
+    if (!slow->credit || now_ns - slow->replied_ns >= apart_ns / BURST_SPEEDUP) {
+        slow->balance = slow->credit;
+        slow->most = slow->credit + (slow->credit < SLOW_CREDIT_MAX);
+        slow->bursts += is_slow;
+    }
+    slow->balance = is_slow ? slow->balance + 1 : slow->balance - 1;
+    slow->credit = (uint32_t)min_u64(slow->balance, slow->most);
+    slow->sent_ns = sent_ns;
+    slow->replied_ns = now_ns;
+}
+
 /* Updates the current period of slow requests with one success, which took `took_ns`. The run's
  * longest such period is saved as its backlog: the time in which requests were queueing up. A
  * period is measured by the arrival times of the replies. So a failover, whose slow replies arrive
@@ -181,19 +197,15 @@ static void update_backlog(struct service *service, struct backlog *backlog,
 {
     /* A consumed record needs both a write and a fetch, so it may take twice as long. */
     bool consumes = id.kind == FLOW_CONSUMER;
-    if (took_ns <= (consumes ? 2 : 1) * LONG_WAIT_NS) {
-        slow->credit -= slow->credit > 0;
+    bool is_slow = took_ns > (consumes ? 2 : 1) * LONG_WAIT_NS;
+    if (!is_slow && !slow->credit)
         return;
-    }
     if (!slow->credit)
         *slow = (struct slow_stretch){0};
-    uint64_t now_ns = service->cluster->now_ns, sent_ns = now_ns - took_ns;
-    uint64_t apart_ns = max_u64(sent_ns, slow->sent_ns) - min_u64(sent_ns, slow->sent_ns);
-    bool is_burst = slow->credit && now_ns - slow->stretch.to_ns < apart_ns / BURST_SPEEDUP;
-    slow->credit += !is_burst && slow->credit < SLOW_CREDIT_MAX;
-    slow->bursts += !is_burst;
-    slow->sent_ns = sent_ns;
-    extend_period_to(&slow->stretch, now_ns);
+    update_slow_credit(slow, service->cluster->now_ns, took_ns, is_slow);
+    if (!is_slow)
+        return;
+    extend_period_to(&slow->stretch, service->cluster->now_ns);
     if (slow->bursts < BACKLOG_LEAST)
         return;
     if (backlog != &service->backlog_of_all)

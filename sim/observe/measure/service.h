@@ -74,9 +74,11 @@ struct troubled_period {
 /* The latest period in which most successful requests of a client or partition were slow. */
 struct slow_stretch {
     struct stretch stretch;
-    uint32_t credit;  /* the number of fast successes that would end the period */
-    uint32_t bursts;  /* its slow successes, counting those that arrived together once */
-    uint64_t sent_ns; /* when its latest slow request was sent */
+    uint32_t credit; /* the number of fast successes that would end the period */
+    uint32_t bursts; /* its slow successes, counting those that arrived together once */
+    /* For the latest burst: the credit if it had no upper limit, and that limit. */
+    uint32_t balance, most;
+    uint64_t sent_ns, replied_ns; /* of the latest success */
 };
 
 /* The current wait of one client's commands or reads, or of one partition's records. */
