@@ -121,7 +121,11 @@ bool consumer_groups_set_up(const struct reader *reader, const cJSON *clients)
         return !scenario->consumer_count;
     for (const cJSON *client = clients->child; client; client = client->next, plan++) {
         const cJSON *value = json_member(client, plan->group ? "consume" : "produce");
-        if (value && &scenario->topics[plan->topic] == offsets)
+        bool uses_offsets = value && &scenario->topics[plan->topic] == offsets;
+        /* Without consumers, a topic that a client writes is an ordinary one, whatever its name. */
+        if (uses_offsets && !scenario->consumer_count)
+            scenario->offsets = NULL;
+        else if (uses_offsets)
             return refuse_value(reader, json_member(value, "topic"),
                                 "clients cannot use the internal topic " OFFSETS_TOPIC);
         if (!plan->group)

@@ -20,6 +20,8 @@ for acks in all 1 0; do
     run $acks 3 "$(isolate b1 5s)"
     holds "an isolated leader is lost with acks=$acks" failover_is 5000
 done
+run 1 3 "$(isolate b1 5s)"', {"at": "16s", "do": "crash", "node": '"$controllers"', "for": "9s"}'
+holds "  and stays lost if all controllers crash" failover_is 5000
 run all 3 "$(cut_from "$followers" 5s)"
 holds "a leader that loses only its followers is lost with acks=all" failover_is 5000
 for acks in 1 0; do
@@ -71,3 +73,6 @@ holds "without a consumer, the offsets topic has no failover" \
     json_has '.metrics.failover_ms == null and any(.outages[]; .subject == "coordinator" and .cause == "leader")'
 run all 3 '{"at": "15s", "do": "crash", "node": "b2"}' --set "$(offsets 1)"
 holds "  but its loss is still a harm" json_has 'any(.harms[]; .name == "clients-unserved")'
+run all 3 '{"at": "15s", "do": "crash", "node": "b2", "for": "15s"}' --set "$(offsets 3)" \
+    --set 'clients[0].produce.topic="__consumer_offsets"'
+holds "if a client produces to it, it is an ordinary topic" json_has '.metrics.failover_ms > 5000'

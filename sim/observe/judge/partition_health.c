@@ -26,7 +26,7 @@ static bool has_enough_replicas(const struct cluster_state *cluster,
 }
 
 /* Returns true if cut links separate the broker from the active controller or, while there is none,
- * from a quorum of controllers. Links to controllers that do not run make no difference. */
+ * from a quorum of controllers. Links to controllers that do not run count only if none runs. */
 static bool is_cut_from_controllers(const struct cluster_state *cluster, uint32_t broker)
 {
     /* `effective` learns of a fault only after the partitions do. */
@@ -34,9 +34,11 @@ static bool is_cut_from_controllers(const struct cluster_state *cluster, uint32_
     if (active && node_runs(cluster, active) && health_has_quorum(cluster, active))
         return !linked_both_ways(cluster, broker, active);
     struct raft_set reached = {{0}};
-    bool cut = false;
+    bool cut = false, any_runs = false;
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        any_runs |= is_voter(cluster, id) && node_runs(cluster, id);
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
-        if (!is_voter(cluster, id) || !node_runs(cluster, id))
+        if (!is_voter(cluster, id) || (any_runs && !node_runs(cluster, id)))
             continue;
         if (linked_both_ways(cluster, broker, id))
             raft_set_add(&reached, id);
