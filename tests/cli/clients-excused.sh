@@ -62,7 +62,7 @@ check "  also in a cluster with topics" "$excused" "$healthy" "$(at 4s clock-dri
 
 # ---- what a fault did is excused ----
 for transport in tcp messages; do
-    over=(--set network.transport=$transport)
+    over=(--set "network.transport=$transport")
     check "$transport: the same loss is excused if a fault causes it" '(.failed > 0.05 or .slowest > 2000) and .wait < 1000 and .harms == []' \
         "$healthy" "$(at 4s loss '"from": "n1", "both": true, "probability": 0.25')" "${over[@]}"
     check "  so is a long delay" '.slowest > 2900 and .wait < 1000 and .harms == []' \
