@@ -21,7 +21,7 @@ for acks in all 1 0; do
     holds "an isolated leader is lost with acks=$acks" failover_is 5000
 done
 run 1 3 "$(isolate b1 5s)"', {"at": "16s", "do": "crash", "node": '"$controllers"', "for": "9s"}'
-holds "  and stays lost if all controllers crash" failover_is 5000
+holds "  and stays lost if all controllers crash" json_has '.metrics."partition.unavailable_ms" == 5000'
 run all 3 "$(cut_from "$followers" 5s)"
 holds "a leader that loses only its followers is lost with acks=all" failover_is 5000
 for acks in 1 0; do
