@@ -13,8 +13,7 @@ from pathlib import Path
 from typing import Any
 
 RECORD = re.compile(r'\{"at_ns":\d+,"record":"(?:started|crashed|paused|resumed|action_begin|action_end|term|'
-                    r'became_\w+|committed|partition_led|partition_left)".*')
-BROKERS = 3  # Replicas are assigned to b1, b2 and b3 in turn.
+                    r'became_\w+|committed|partition_led|partition_left|partition_changed)".*')
 
 
 @dataclass
@@ -32,11 +31,8 @@ class Cluster:
         nodes = scenario["cluster"]["nodes"]
         self.voters = scenario["cluster"].get("controllers") or [f"n{i + 1}" for i in range(nodes)]
         self.faults = scenario["timeline"] + scenario["chaos"]
-        self.topics = {f"{topic['name']}/{i}": topic for topic in scenario.get("topics", [])
-                       for i in range(topic["partitions"])}
-        self.partitions = list(self.topics)
-        self.replicas = {name: {f"b{(first + i) % BROKERS + 1}" for i in range(topic["replication_factor"])}
-                         for first, (name, topic) in enumerate(self.topics.items())}
+        self.partitions = [f"{topic['name']}/{i}" for topic in scenario.get("topics", []) for i in range(topic["partitions"])]
+        self.replicas: dict[str, set[str]] = {}  # A partition's first ISR has all its replicas.
         self.running: set[str] = set()
         self.isolated: dict[int, str] = {}  # This maps each active isolation to its node.
         self.terms: dict[str, int] = defaultdict(int)
@@ -65,6 +61,8 @@ class Cluster:
             self.leaders[self.partitions[record["partition"]]] = node, term
         elif kind == "partition_left":
             self.resign(self.partitions[record["partition"]], node)
+        elif kind == "partition_changed":
+            self.replicas.setdefault(self.partitions[record["partition"]], set(record["isr"]))
         if kind in ("started", "term"):
             self.terms[node] = term
         if kind == "crashed" or record.get("was") == "leader":

@@ -83,10 +83,13 @@ def convergence_includes_failover(case: Case) -> Iterator[str]:
 
 @law()
 def terms_add_up(case: Case) -> Iterator[str]:
-    """Each term has a winner or has failed. Each leader change needs a winner besides the first."""
+    """Each term has a winner, has failed, or is still being voted on when the run ends. Each leader change needs a
+    winner besides the first."""
     begun, failed, won, changes = (figure(case.result(), name) for name in
                                    ("terms.begun", "terms.failed", "leaders.count", "leader_changes"))
-    if begun != failed + won or changes > max(0, won - 1):
+    undecided = {campaign["term"] for episode in case.result()["episodes"] for campaign in episode["campaigns"]
+                 if campaign["result"] == "not ended" and not campaign["prevote"]}
+    if not 0 <= begun - failed - won <= len(undecided) or changes > max(0, won - 1):
         yield f"{begun} terms began, {failed} failed and {won} were won, with {changes} leader changes"
 
 
