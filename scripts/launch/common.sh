@@ -11,3 +11,11 @@ shift 4
 mkdir -p "$dir" || exit 74
 dir=$(cd "$dir" && pwd)
 export RAFTSIM
+steps=$(cd "$(dirname "$0")" && pwd)
+shard=$steps/shard merge=$steps/merge
+for number in $(seq "$shards"); do
+    [ -s "$dir/$number.db" ] || continue
+    echo "note: the shards reuse their stored runs, and run only a few of them again;" >&2
+    echo "      after a change to your code, use a new folder" >&2
+    break
+done

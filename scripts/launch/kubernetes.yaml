@@ -1,7 +1,8 @@
 # An indexed Job: a pod a shard, all writing to one volume. Build the image (Containerfile), make a
 # claim that many nodes may write to (ReadWriteMany), set FILE, SEEDS and SHARDS (also completions), then:
 #   kubectl apply -f kubernetes.yaml
-# It needs Kubernetes 1.29 (backoffLimitPerIndex). When it has completed, anywhere with the volume: raftsim merge /shards/*.db --store all.db
+# It needs Kubernetes 1.29 (backoffLimitPerIndex). When it has completed, anywhere with the volume:
+#   scripts/launch/merge SHARDS /shards [the shards' flags]
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -42,3 +42,19 @@ holds "and blames no shard" test "$(grep -c "shard failed" "$folder/err")" = 0
 holds "and does not print an earlier result" test ! -s "$folder/out"
 expect "a failed shard fails the script" 1 launch_sweep fail-shard
 holds "which says so" complained "a shard failed"
+
+# The merge step, which all launchers share, needs the user's code too.
+"${CC:-cc}" -shared -fPIC -o "$folder/lib mine.so" examples/own-raft/minimal.c
+# Arguments: scenario, a new folder, flags.
+launch_own_code()
+{
+    MOCK=accept PATH=$folder/bin:$PATH SBATCH_FLAGS=--account=lab scripts/launch/slurm "$1" 1..2 2 "$folder/$2" "${@:3}"
+}
+expect "a user's library reaches the merge" 0 launch_own_code "$folder/small.json" "own raft" --strict \
+    --backend "$folder/lib mine.so" --set seed=3
+tells "which has all runs" "2 runs"
+expect "also as --back=FILE" 0 launch_own_code "$folder/small.json" short "--back=$folder/lib mine.so"
+expect "and so does a user's elector" 0 launch_own_code scenarios/elector/elector-broker-stays-down.json elector \
+    --elector examples/own-elector/elector.py
+rm "$folder/shards/2.db"
+expect "the merge step notices a missing file" 2 scripts/launch/merge 2 "$folder/shards"
