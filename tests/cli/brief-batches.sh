@@ -30,7 +30,7 @@ tells "  and shows it, the undecided check and the caveat" "FAIL failover.total_
     "1 of 3 sweep checks passed" "Each run stopped"
 holds "  but no details" lacks -E "PASS failover|####|same for any --jobs"
 holds "merge prints the same" cmp out <(./raftsim merge a.db)
-cp out printed
+cp out printed && rm a.db
 expect "--out keeps the exit status" 1 ./raftsim "${failing[@]}" --out written
 holds "  and writes the output to the file" cmp printed written
 holds "  only" test ! -s out

@@ -5,7 +5,14 @@ plan=scenarios/leader-crash.json
 
 sweep() { "$program" sweep "$plan" --seeds 1..600 --format json "$@" | grep -v elapsed_s; }
 
-sweep --jobs 1 >"$folder/whole"
+"$program" sweep "$plan" --seeds 1..600 --format json --jobs 1 >"$folder/whole.json"
+grep -v elapsed_s "$folder/whole.json" >"$folder/whole"
+# Is the input that sweep, apart from the time and the number of reused runs?
+is_whole()
+{
+    jq -es 'map(del(.elapsed_s, .reused_runs) | .judgement.reason |= sub("; [0-9]+ runs? from the results file.*"; "")) |
+        .[0] == .[1]' "$folder/whole.json" - >/dev/null
+}
 for jobs in 2 3; do
     sweep --jobs $jobs >"$folder/$jobs"
     holds "$jobs workers say what one says" cmp "$folder/whole" "$folder/$jobs"
@@ -37,8 +44,7 @@ done
 expect "a merge keeps the whole" 0 "$program" merge $parts --store "$folder/all.db" --format json
 expect "which is a store like another" 0 "$program" sweep "$plan" --seeds 1..600 \
     --store "$folder/all.db" --format json
-grep -v elapsed_s "$folder/out" >"$folder/again"
-holds "and says the same" cmp "$folder/whole" "$folder/again"
+holds "and says the same" is_whole <"$folder/out"
 expect "a hole in a merge is told" 6 "$program" merge "$folder/1.db" "$folder/2.db" --format json
 holds "with the number of seeds that are missing" grep -qF "428 of the 600 seeds" "$folder/err"
 
@@ -57,7 +63,8 @@ done
 differs=
 for i in {1..20}; do
     # Its workers end when they next look for it, and its lock with it.
-    sweep --store "$folder/killed$i.db" 2>"$folder/err" | cmp -s "$folder/whole" - || differs="$differs $i"
+    "$program" sweep "$plan" --seeds 1..600 --format json --store "$folder/killed$i.db" 2>"$folder/err" |
+        is_whole || differs="$differs $i"
 done
 holds "killed at 20 random instants, a sweep goes on to the same end" test -z "$differs"
 expect "Ctrl-C exits 130 and tells what finished" 130 interrupted_by ctrl-c \

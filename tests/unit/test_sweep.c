@@ -768,8 +768,9 @@ TEST(a_seed_in_two_shards_counts_once_and_must_have_the_same_run)
             paths[shard] = copy_text(str("%s/%d.db", folder, shard));
             ck_assert(store_close(store_runs(&made, paths[shard], rows[i].shards[shard]), &error));
         }
-        enum join_end end = sweep_join(&made.sweep, &made.columns,
-                                       &(struct shards){paths, 2, {1, 2, 0, 1}}, &error);
+        enum join_end end =
+            sweep_join(&made.sweep, &made.columns,
+                       &(struct shards){paths, 2, {1, 2, 0, 1}, &(struct seed_set){0}}, &error);
         for (int shard = 0; shard < 2; shard++) {
             unlink(paths[shard]);
             free(paths[shard]);

@@ -1,4 +1,5 @@
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/cli/command.h"
@@ -37,27 +38,29 @@ struct merge {
     struct store_plan plan; /* of the first part; the others must have the same */
     struct scenario scenario;
     struct columns columns;
-    struct seed_range range;
+    struct seed_set asked;   /* by any part */
+    struct seed_range range; /* from the lowest of them to the highest */
 };
 
-static bool widen(struct merge *merge, struct error *error)
+static bool read_asked_seeds(struct merge *merge, struct error *error)
 {
-    merge->range = (struct seed_range){merge->plan.first, merge->plan.last, 0, 1};
-    for (int i = 1; i < merge->count; i++) {
-        struct store_plan other;
-        bool ok = store_plan_read(&other, merge->parts[i], error);
-        if (ok && strcmp(other.kind, merge->plan.kind) != 0)
+    struct seed_set *asked = &merge->asked;
+    for (int i = 0; i < merge->count; i++) {
+        struct store_plan part;
+        bool ok = store_plan_read(&part, merge->parts[i], error);
+        if (ok && strcmp(part.kind, merge->plan.kind) != 0)
             ok = refuse(error,
                         "%s contains runs from another scenario or another version of raftsim",
                         merge->parts[i]);
-        if (ok && other.first < merge->range.first)
-            merge->range.first = other.first;
-        if (ok && other.last > merge->range.last)
-            merge->range.last = other.last;
-        store_plan_close(&other);
+        ok = ok && store_plan_check_asked(&part, merge->parts[i], error);
+        for (size_t k = 0; k < part.asked.count; k++)
+            seed_set_add(asked, part.asked.spans[k].first, part.asked.spans[k].last);
+        store_plan_close(&part);
         if (!ok)
             return false;
     }
+    merge->range =
+        (struct seed_range){asked->spans[0].first, asked->spans[asked->count - 1].last, 0, 1};
     return true;
 }
 
@@ -67,13 +70,13 @@ static int absorb_all(struct merge *merge, struct store *store, struct error *er
     for (int i = 0; i < merge->count; i++)
         if (!store_absorb(store, merge->parts[i], &two_runs, error))
             return two_runs ? verdict_status(VERDICT_NONDETERMINISTIC) : STATUS_USAGE;
-    if (store_ask(store, merge->range.first, merge->range.last))
+    if (store_ask(store, &merge->asked))
         return STATUS_HELD;
     refuse(error, "%s", store_error(store));
     return STATUS_OUTPUT;
 }
 
-/* A hole is no failure, but nobody should take the part for the whole. */
+/* Standard output may go to a file, where nobody reads the verdict. */
 static void print_missing(const struct merge *merge, uint64_t runs)
 {
     uint64_t all = merge->range.last - merge->range.first + 1;
@@ -108,7 +111,8 @@ static int join_into_store(struct merge *merge, struct error *error)
     if (end != STORE_OPEN)
         return end == STORE_FAILED ? STATUS_OUTPUT : STATUS_USAGE;
     int status = absorb_all(merge, store, error);
-    if (status == STATUS_HELD && sweep_read(&sweep, &merge->columns, store, &merge->range))
+    if (status == STATUS_HELD && sweep_read(&sweep, &merge->columns, store, &merge->range) &&
+        sweep_find_missing(&sweep, store, &merge->asked))
         status = print_result(merge, &sweep, store);
     sweep_close(&sweep);
     return store_close(store, error) ? status : STATUS_OUTPUT;
@@ -117,7 +121,7 @@ static int join_into_store(struct merge *merge, struct error *error)
 static int join_in_place(const struct merge *merge, struct error *error)
 {
     struct sweep sweep;
-    struct shards shards = {merge->parts, merge->count, merge->range};
+    struct shards shards = {merge->parts, merge->count, merge->range, &merge->asked};
     enum join_end end = sweep_join(&sweep, &merge->columns, &shards, error);
     int status = end == JOINED          ? print_result(merge, &sweep, NULL)
                  : end == JOIN_TWO_RUNS ? verdict_status(VERDICT_NONDETERMINISTIC)
@@ -153,10 +157,11 @@ static int command(int argc, char **argv)
     if (store_plan_read(&merge.plan, merge.parts[0], &error) &&
         scenario_parse(&merge.scenario, merge.plan.file, merge.plan.plan, strlen(merge.plan.plan),
                        &error) &&
-        expectations_check(&merge.scenario, &error) && widen(&merge, &error))
+        expectations_check(&merge.scenario, &error) && read_asked_seeds(&merge, &error))
         status = join(&merge, &error);
     if (error.text[0])
         fprintf(stderr, "%s\n", error.text);
+    free(merge.asked.spans);
     scenario_close(&merge.scenario);
     store_plan_close(&merge.plan);
     return status;
@@ -167,7 +172,8 @@ const struct command command_merge = {
     .summary = "combine the results of a sharded sweep",
     .operands = "PART.db...",
     .help = "Combines the results files of a sharded sweep. The output is the same as if one sweep "
-            "had run all seeds, except for the elapsed time.",
+            "had run all seeds, except for the elapsed time. A strict sweep is undecided if "
+            "seeds are missing.",
     .examples = {"raftsim merge 1.db 2.db", "raftsim merge 1.db 2.db --store all.db"},
     .notes = "To write the parts, run `raftsim sweep FILE --shard 1/2 --store 1.db` and so on.\n",
     .main_flags = {"store", "objective", "format", "v"},

@@ -72,7 +72,7 @@ static const struct exit_row exits[] = {
     EXIT_SAFETY,
     EXIT_LIVENESS,
     EXIT_DETERMINISM,
-    EXIT_UNDECIDED("for example, a check needs more runs"),
+    EXIT_UNDECIDED("for example, a check needs more runs, or a strict results file lacks seeds"),
     EXIT_BUG,
     EXIT_OUTPUT,
     {0},
@@ -130,13 +130,16 @@ static int check_folder(struct request *request, const char *scenario_file)
 }
 
 /* Adds the runs up as they come, so that they need not be read back from the store. */
-static int run_missing(struct study *study, uint64_t jobs, struct error *error)
+static int run_missing(struct study *study, const struct report_flags *given, struct error *error)
 {
     struct source *own = &study->own;
-    struct sweep_plan plan = {
-        .columns = &own->columns, .store = own->store, .range = own->range, .jobs = (uint32_t)jobs};
-    if (!sweep_can_add(&plan, own->path, error))
+    struct sweep_plan plan = {.columns = &own->columns,
+                              .store = own->store,
+                              .range = own->range,
+                              .jobs = (uint32_t)given->jobs};
+    if (given->store && !sweep_can_use_store(&plan, own->path, error))
         return STATUS_USAGE;
+    study->report.reused = plan.reused;
     interrupt_watch();
     objectives_warn_of_too_few_runs(&own->scenario, range_count(&own->range));
     plan.totals = totals_new(&own->columns, &own->range);
@@ -149,7 +152,10 @@ static int run_missing(struct study *study, uint64_t jobs, struct error *error)
     }
     if (!interrupt_signal())
         return STATUS_HELD;
-    refuse(error, "interrupted; run the same command again to continue");
+    refuse(error, "interrupted; %s",
+           given->store || run_cache_can_resume(&own->scenario)
+               ? "run the same command again to continue"
+               : "a report on your own code can be resumed only with --store");
     return STATUS_SIGNAL + interrupt_signal();
 }
 
@@ -172,7 +178,7 @@ static int sweep_plan_of(struct request *request, struct error *error)
     request->study.report.settings = settings;
     status =
         status_of(source_make(own, store, given->store ? NULL : &request->cache, settings, error));
-    return status == STATUS_HELD ? run_missing(&request->study, given->jobs, error) : status;
+    return status == STATUS_HELD ? run_missing(&request->study, given, error) : status;
 }
 
 static int open_store(struct request *request, struct error *error)
@@ -192,8 +198,13 @@ static int open_store(struct request *request, struct error *error)
         return status;
     if (!stored_objectives_change(&own->columns, &own->scenario, settings, error))
         return STATUS_USAGE;
-    if (given->seeds.given)
+    if (given->seeds.given) {
         own->range = (struct seed_range){given->seeds.first, given->seeds.last, 0, 1};
+        own->plan.asked.count = 0;
+        seed_set_add(&own->plan.asked, given->seeds.first, given->seeds.last);
+    }
+    if (!store_plan_check_asked(&own->plan, own->path, error))
+        return STATUS_USAGE;
     request->study.report.settings = &own->plan.settings;
     return check_folder(request, file_of_store(own));
 }
@@ -416,7 +427,8 @@ const struct command command_report = {
     .operands = "FILE",
     .help =
         "Writes an HTML page with charts of many runs. FILE is a scenario to run, or the results "
-        "file of an earlier sweep. If you run it again, only the missing seeds are simulated. "
+        "file of an earlier sweep. If you run it again, only the missing seeds are simulated, "
+        "unless raftsim was rebuilt or you give --backend or --elector. "
         "The page is also written if a check fails.",
     .exits = exits,
     .examples = {"raftsim report scenarios/leader-crash.json",

@@ -112,6 +112,7 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
     bool ran = sweep_run(plan);
     report.elapsed_s = wall_s() - since_s;
     report.made = plan->made;
+    report.reused = plan->reused;
     report.ended = interrupt_signal() ? "interrupted" : "the --budget ran out";
     totals_finish(plan->totals, &sweep);
     if (ran && !interrupt_signal())
@@ -138,7 +139,7 @@ static int run_with_store(const char *program, struct sweep_plan *plan,
         store_open(&plan->store, given->store, plan->columns, &given->settings.settings, error);
     if (end != STORE_OPEN)
         return end == STORE_FAILED ? STATUS_OUTPUT : STATUS_USAGE;
-    if (!sweep_can_add(plan, given->store, error)) {
+    if (!sweep_can_use_store(plan, given->store, error)) {
         store_close(plan->store, &ignored);
         return STATUS_USAGE;
     }
@@ -188,7 +189,8 @@ const struct command command_sweep = {
     .operands = "FILE",
     .help = "Runs a scenario with many seeds and prints the verdict, convergence, term churn, "
             "failover times and failures. If a sweep with --store is interrupted, repeat the "
-            "command to resume it.",
+            "command to resume it. A few stored seeds are run again first, and the file is refused "
+            "if one differs.",
     .examples = {"raftsim sweep scenarios/leader-crash.json",
                  "raftsim sweep mine.json --runs 500 --store runs.db",
                  "sqlite3 runs.db 'SELECT seed, total_ms FROM episode LIMIT 5'"},

@@ -92,6 +92,11 @@ static bool rename_old_store(const char *folder, const char *path, struct error 
     return true;
 }
 
+bool run_cache_can_resume(const struct scenario *scenario)
+{
+    return !scenario_runs_user_code(scenario);
+}
+
 enum store_end run_cache_open(struct run_cache *cache, struct store **store,
                               const struct columns *columns, const struct settings *settings,
                               struct error *error)
@@ -110,7 +115,8 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
         enum store_end end = store_open(store, path.text, columns, settings, error);
         if (end == STORE_FAILED)
             return end;
-        if (end == STORE_OPEN && !store_is_older(*store)) {
+        if (end == STORE_OPEN && !store_is_older(*store) &&
+            run_cache_can_resume(columns->scenario) && store_is_of_this_executable(*store)) {
             cache->is_own = owner == OWNED_BY_REPORT;
             return owner == OWNED_BY_USER || add_scenario_hash_to_manifest(cache, columns, error)
                        ? end

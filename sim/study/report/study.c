@@ -125,7 +125,8 @@ bool study_read(struct study *study)
 {
     struct source *own = &study->own;
     bool summed = study->sweep.scenario != NULL;
-    if (!summed && !sweep_read(&study->sweep, &own->columns, own->store, &own->range))
+    if (!summed && (!sweep_read(&study->sweep, &own->columns, own->store, &own->range) ||
+                    !sweep_find_missing(&study->sweep, own->store, &own->plan.asked)))
         return false;
     study->report.sweep = &study->sweep;
     find_groups(study);

@@ -148,8 +148,9 @@ static bool begin(struct store *store)
 bool store_add(struct store *store, const struct bytes *packed)
 {
     const struct result result = *unpack_run(&store->unpacking, store->columns, packed);
-    if (begin(store))
+    if (begin(store) && (store->has_added || !store->path || store_record_own_executable(store)))
         add_run(store, &result);
+    store->has_added = true;
     for (uint32_t i = 0; i < result.episode_count; i++)
         add_episode(store, &result, i);
     uint32_t omitted = store_partition_outages(store, &result);
@@ -163,10 +164,22 @@ bool store_add(struct store *store, const struct bytes *packed)
     return !store->failed;
 }
 
-bool store_ask(struct store *store, uint64_t first, uint64_t last)
+bool store_ask(struct store *store, const struct seed_set *seeds)
 {
-    return store_exec(store, "UPDATE sweep SET first_seed = %" PRIu64 ", last_seed = %" PRIu64,
-                      first, last);
+    static const char table[] =
+        "CREATE TABLE asked_seeds ( -- only if a merge left gaps in the range of the table sweep\n"
+        "  first_seed INTEGER, last_seed INTEGER -- that one of its parts asked for\n"
+        ")";
+    bool has_gaps = seeds->count > 1;
+    bool ok = store_exec(store,
+                         "SAVEPOINT ask; DROP TABLE IF EXISTS asked_seeds; %s;"
+                         "UPDATE sweep SET first_seed = %" PRIu64 ", last_seed = %" PRIu64,
+                         has_gaps ? table : "", seeds->spans[0].first,
+                         seeds->spans[seeds->count - 1].last);
+    for (size_t i = 0; ok && has_gaps && i < seeds->count; i++)
+        ok = store_exec(store, "INSERT INTO asked_seeds VALUES (%" PRIu64 ", %" PRIu64 ")",
+                        seeds->spans[i].first, seeds->spans[i].last);
+    return ok && store_exec(store, "RELEASE ask");
 }
 
 bool store_each_seed(struct store *store, uint64_t first, uint64_t last,

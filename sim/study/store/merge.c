@@ -26,6 +26,18 @@ static bool read_settings(struct store_plan *plan, const char *text)
     return true;
 }
 
+static void read_asked_seeds(struct store_plan *plan, sqlite3 *handle)
+{
+    sqlite3_stmt *row = NULL;
+    if (sqlite3_prepare_v2(handle, "SELECT * FROM asked_seeds", -1, &row, NULL) == SQLITE_OK)
+        while (sqlite3_step(row) == SQLITE_ROW)
+            seed_set_add(&plan->asked, (uint64_t)sqlite3_column_int64(row, 0),
+                         (uint64_t)sqlite3_column_int64(row, 1));
+    sqlite3_finalize(row);
+    if (!plan->asked.count && (int64_t)plan->first <= (int64_t)plan->last)
+        seed_set_add(&plan->asked, plan->first, plan->last);
+}
+
 /* Reads what a store says of itself, of whatever version it is. */
 static bool read_row(struct store_plan *plan, sqlite3 *handle)
 {
@@ -42,6 +54,7 @@ static bool read_row(struct store_plan *plan, sqlite3 *handle)
         plan->first = (uint64_t)sqlite3_column_int64(statement, 3);
         plan->last = (uint64_t)sqlite3_column_int64(statement, 4);
         ok = read_settings(plan, store_text(statement, 2));
+        read_asked_seeds(plan, handle);
     }
     sqlite3_finalize(statement);
     return ok;
@@ -66,6 +79,12 @@ bool store_plan_read(struct store_plan *plan, const char *path, struct error *er
     return ok;
 }
 
+bool store_plan_check_asked(const struct store_plan *plan, const char *path, struct error *error)
+{
+    return plan->asked.count ||
+           refuse(error, "%s is unfinished: repeat the command that wrote it", path);
+}
+
 bool store_plan_predates(const struct store_plan *plan, unsigned long major, unsigned long minor)
 {
     char *rest;
@@ -78,6 +97,7 @@ void store_plan_close(struct store_plan *plan)
     for (uint32_t i = 0; i < plan->settings.count; i++)
         free(plan->items[i]);
     free(plan->items);
+    free(plan->asked.spans);
     free(plan->file);
     free(plan->plan);
     free(plan->kind);
@@ -91,7 +111,8 @@ static bool differ(struct store *store, uint64_t *seed)
 {
     sqlite3_stmt *statement =
         store_prepare(store, "SELECT p.seed FROM part.run p JOIN main.run m ON p.seed = m.seed "
-                             "WHERE p.hash IS NOT m.hash AND p.hash NOT NULL AND m.hash NOT NULL "
+                             "WHERE (p.hash <> m.hash OR p.verdict <> m.verdict) "
+                             "AND p.hash NOT NULL AND m.hash NOT NULL "
                              "ORDER BY p.seed LIMIT 1");
     bool found = store_step(store, statement);
     if (found)
@@ -106,7 +127,8 @@ static bool copy(struct store *store)
 {
     static const char *const tables[] = {"episode", "asked", "run"};
     const char *where = "WHERE NOT EXISTS (SELECT 1 FROM main.run m WHERE m.seed = p.seed)";
-    bool ok = store_exec(store, "BEGIN") && copy_partition_blocks(store, where);
+    bool ok = store_exec(store, "BEGIN") && store_copy_executables(store) &&
+              copy_partition_blocks(store, where);
     for (size_t i = 0; i < countof(tables) && ok; i++)
         ok = store_copy_table(store, tables[i], where);
     return ok && store_backfill_columns(store) && store_exec(store, "COMMIT");

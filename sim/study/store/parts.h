@@ -19,6 +19,7 @@ struct store {
     bool open;  /* a transaction is */
     bool older; /* its results are of another version: nothing is added to them */
     bool only_reads, omits_starts;
+    bool has_added; /* a run was added since it was opened */
     bool failed;
     struct error error; /* the first: those after it are its consequences */
 };
@@ -66,6 +67,13 @@ void store_derive_harms(const struct columns *columns, struct result *run);
 /* Fills an empty store with all runs from an older version's results file, and computes the columns
  * that the file lacks. */
 bool store_import_older(struct store *store, const char *path);
+
+/* ---- executable.c ---- */
+
+/* Call these in the transaction that adds runs, before the runs: either this process's own, or
+ * those of the attached store `part`. */
+bool store_record_own_executable(struct store *store);
+bool store_copy_executables(struct store *store);
 
 /* ---- block.c: the episodes of partitions ---- */
 

@@ -8,6 +8,7 @@
 
 #include "sim/base/str.h"
 #include "sim/observe/pool/columns.h"
+#include "sim/study/store/seeds.h"
 #include "sim/study/store/sql.h"
 
 /* How an attempt ended: a file that is none of ours is the user's mistake (exit 2), a disk that
@@ -25,11 +26,13 @@ enum store_end store_open_to_read(struct store **store, const char *path,
 /* Was it made by another version of raftsim? Its results can be reported, but not added to: two
  * versions may run the same seed differently. */
 bool store_is_older(const struct store *store);
+/* Did an executable with the same bytes as this one make all of its runs? */
+bool store_is_of_this_executable(struct store *store);
 /* Saves what is left; the file is then complete in itself. */
 bool store_close(struct store *store, struct error *error);
 
-/* The seeds that the report is about. */
-bool store_ask(struct store *store, uint64_t first, uint64_t last);
+/* Records the seeds that were asked for, at least one, in place of the earlier ones. */
+bool store_ask(struct store *store, const struct seed_set *seeds);
 /* Calls `each` with every seed of first..last that has a result, ascending. */
 bool store_each_seed(struct store *store, uint64_t first, uint64_t last,
                      void (*each)(void *context, uint64_t seed), void *context);
@@ -55,14 +58,19 @@ struct store_plan {
     struct settings settings;
     char **items; /* what `settings` points to */
     uint64_t first, last;
+    /* The seeds of first..last that were asked for; a merge can leave gaps. The set is empty if the
+     * command that created the file ended before it recorded them. */
+    struct seed_set asked;
 };
 /* Reads it; false: `error` names the file. The caller closes it, whatever came of it. */
 bool store_plan_read(struct store_plan *plan, const char *path, struct error *error);
+/* Refuses a file that does not say which seeds were asked for: nobody can tell what it lacks. */
+bool store_plan_check_asked(const struct store_plan *plan, const char *path, struct error *error);
 /* Was the store written by a version before major.minor? */
 bool store_plan_predates(const struct store_plan *plan, unsigned long major, unsigned long minor);
 void store_plan_close(struct store_plan *plan);
-/* Takes over what another store holds. Seeds that both have must agree in their hash: else false,
- * with `two_runs` set. */
+/* Takes over what another store holds. Seeds that both have must agree in hash and verdict: else
+ * false, with `two_runs` set. */
 bool store_absorb(struct store *store, const char *path, bool *two_runs, struct error *error);
 
 /* Whether the path is a readable SQLite file. */

@@ -42,7 +42,7 @@ void sweep_print_head(const struct sweep_report *report, struct doc *doc)
         .judgement = sweep_judgement(report),
         .subject = scenario_subject(sweep->scenario, seeds_text(&sweep->range), doc->format),
         .faults_of = sweep->scenario};
-    if (sweep_status(sweep) != verdict_status(VERDICT_PASS))
+    if (sweep_status_of_runs(sweep) != verdict_status(VERDICT_PASS))
         head.findings = sweep_describe_harms(sweep, harms_beside_failure(sweep, grounds.group));
     else if (sweep_unexpected_harms(sweep) && grounds.harm < HARM_COUNT) /* it lists all harms */
         head.deciding_words = sweep_harm_text(sweep, grounds.harm);

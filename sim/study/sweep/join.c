@@ -3,19 +3,24 @@
 #include <stdlib.h>
 
 #include "sim/base/map.h"
-#include "sim/study/sweep/sweep.h"
+#include "sim/study/sweep/parts.h"
 
-/* A seed's state is one of these constants, or else the trace hash of the seed's run. The hash has
- * its lowest bit set, so that it never equals a constant. */
+/* A seed's state is one of these constants, or else a mix of its run's trace hash and verdict. The
+ * mix has its lowest bit set, so that it never equals a constant. */
 enum { SEED_UNSEEN = 0, SEED_DIED = 2 };
 enum { BLOCK_SEEDS = 512 };
+
+struct seed_block {
+    uint64_t first; /* the seed of states[0] */
+    uint64_t *states;
+};
 
 struct joining {
     struct totals *totals;
     const struct columns *columns;
     /* Seeds may lie far apart, so their states are kept in blocks of BLOCK_SEEDS seeds. */
     struct map blocks; /* maps seed / BLOCK_SEEDS to the block's index in `seen` */
-    uint64_t **seen;
+    struct seed_block *seen;
     size_t block_room;
     bool two_runs;
     uint64_t seed; /* the first seed that gave two different runs */
@@ -30,9 +35,10 @@ static uint64_t *find_or_add_slot_for_seed(struct joining *joining, uint64_t see
     if (block == count) {
         joining->seen =
             make_room(joining->seen, &joining->block_room, count + 1, sizeof *joining->seen);
-        joining->seen[block] = allocate(BLOCK_SEEDS, sizeof **joining->seen);
+        joining->seen[block] =
+            (struct seed_block){seed - seed % BLOCK_SEEDS, allocate(BLOCK_SEEDS, sizeof(uint64_t))};
     }
-    return &joining->seen[block][seed % BLOCK_SEEDS];
+    return &joining->seen[block].states[seed % BLOCK_SEEDS];
 }
 
 /* Adds a run to the totals. A seed that is in several shards counts once, and its runs must
@@ -41,7 +47,9 @@ static void add_run_once(void *context, const struct result *run)
 {
     struct joining *joining = context;
     uint64_t *seen = find_or_add_slot_for_seed(joining, run->seed);
-    uint64_t now = run->verdict == VERDICT_DIED ? SEED_DIED : run->trace_hash | 1;
+    uint64_t now = run->verdict == VERDICT_DIED
+                       ? SEED_DIED
+                       : (run->trace_hash ^ (uint64_t)run->verdict << 1) | 1;
     if (*seen == SEED_UNSEEN) {
         *seen = now;
         totals_add(joining->totals, run);
@@ -68,6 +76,24 @@ static enum join_end add_shard(struct joining *joining, const char *path, const 
     return JOIN_TWO_RUNS;
 }
 
+static int by_first_seed(const void *left, const void *right)
+{
+    const struct seed_block *a = left, *b = right;
+    return (a->first > b->first) - (a->first < b->first);
+}
+
+/* Reorders the blocks, so no run can be added afterwards. */
+static void find_missing(struct joining *joining, const struct seed_set *asked, struct sweep *sweep)
+{
+    struct missing_search search = {asked, .missing = &sweep->missing};
+    stable_sort(joining->seen, joining->blocks.count, sizeof *joining->seen, by_first_seed);
+    for (size_t i = 0; i < joining->blocks.count; i++)
+        for (uint64_t at = 0; at < BLOCK_SEEDS; at++)
+            if (joining->seen[i].states[at] != SEED_UNSEEN)
+                missing_search_skip(&search, joining->seen[i].first + at);
+    missing_search_finish(&search);
+}
+
 enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
                          const struct shards *shards, struct error *error)
 {
@@ -75,10 +101,11 @@ enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
     enum join_end end = JOINED;
     for (int i = 0; i < shards->count && end == JOINED; i++)
         end = add_shard(&joining, shards->paths[i], range_where(&shards->range), error);
+    totals_finish(joining.totals, sweep);
+    find_missing(&joining, shards->asked, sweep);
     for (size_t i = 0; i < joining.blocks.count; i++)
-        free(joining.seen[i]);
+        free(joining.seen[i].states);
     free(joining.seen);
     map_close(&joining.blocks);
-    totals_finish(joining.totals, sweep);
     return end;
 }

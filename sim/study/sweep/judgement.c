@@ -1,6 +1,7 @@
 /* Finds the verdict of a sweep, and the reason that decided it. */
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/show/objectives.h"
 #include "sim/show/run_judgement.h"
 #include "sim/study/sweep/page.h"
@@ -99,7 +100,7 @@ static struct sweep_grounds failure_grounds(const struct sweep *sweep, int statu
 
 struct sweep_grounds sweep_grounds(const struct sweep *sweep)
 {
-    int status = sweep_status(sweep);
+    int status = sweep_status_of_runs(sweep);
     if (sweep_light(sweep, status) == LIGHT_RED)
         return failure_grounds(sweep, status);
     struct sweep_grounds grounds = {
@@ -154,17 +155,25 @@ static const char *pass_reason(const struct sweep *sweep)
 struct judgement sweep_judgement(const struct sweep_report *report)
 {
     const struct sweep *sweep = report->sweep;
-    int status = sweep_status(sweep);
+    int status = sweep_status_of_runs(sweep);
     enum light light = sweep_light(sweep, status);
     uint64_t all = range_count(&sweep->range);
     bool whole = sweep->runs >= all && !report->signal_status;
     const char *reason = light == LIGHT_RED     ? failure_reason(sweep, status)
                          : light == LIGHT_AMBER ? sweep_describe_pass_warning(sweep)
                                                 : pass_reason(sweep);
+    if (report->reused)
+        reason = str("%s%s %s from the results file %s not run again", reason,
+                     ends_with(reason, ".") ? "" : ";", str_counted(report->reused, "run"),
+                     report->reused == 1 ? "was" : "were");
     if (whole)
         return judgement_of(judgement_word_for(status, light), reason);
-    return judgement_of(
-        judgement_word_for(report->signal_status ? report->signal_status : status, LIGHT_AMBER),
-        str("the sweep has only %s of %s%s; so far, %s", str_count(sweep->runs),
-            str_counted(all, "run"), IF(report->ended, " (%s)", report->ended), reason));
+    const char *missing =
+        IF(sweep->missing.count, "; %s %s missing", seed_set_text(&sweep->missing),
+           seed_set_size(&sweep->missing) == 1 ? "is" : "are");
+    status = report->signal_status ? report->signal_status : sweep_status(sweep);
+    return judgement_of(judgement_word_for(status, LIGHT_AMBER),
+                        str("the sweep has only %s of %s%s%s; so far, %s", str_count(sweep->runs),
+                            str_counted(all, "run"), IF(report->ended, " (%s)", report->ended),
+                            missing, reason));
 }

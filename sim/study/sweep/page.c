@@ -329,11 +329,12 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
         doc_print(doc, "Add -v for the settings, all tables and histograms.\n");
 }
 
-/* Rows cannot say that some are missing, or why the exit status is not 0, so stderr does. */
+/* Rows cannot say that some are missing or reused, or why the exit status is not 0, so stderr does.
+ */
 static void print_csv(const struct sweep_report *report)
 {
     struct doc doc = doc_terminal();
-    if (sweep_status(report->sweep) != verdict_status(VERDICT_PASS) ||
+    if (sweep_status(report->sweep) != verdict_status(VERDICT_PASS) || report->reused ||
         report->sweep->objectives.count || report->sweep->runs < range_count(&report->sweep->range))
         sweep_print_head(report, &doc);
     notes_print(report->sweep->scenario, NULL, &doc);

@@ -15,6 +15,7 @@ struct sweep_report {
     const struct settings *settings;
     double elapsed_s;
     uint64_t made;     /* runs made in that time; the others were there */
+    uint64_t reused;   /* runs from a --store file that were not run again */
     const char *ended; /* why some runs were not made: "interrupted"; or NULL */
     int signal_status; /* the exit status if a signal ended the sweep, or 0 */
     bool verbose, colour;

@@ -41,6 +41,29 @@ struct totals {
     struct spool_file file;
 };
 
+/* Runs one seed in a worker, and packs its result. */
+static inline void sweep_run_seed(const struct columns *columns, struct run *run, uint64_t seed,
+                                  struct bytes *packed)
+{
+    run_execute(run, columns->scenario, seed, NULL);
+    if (run_needs_confirming(run))
+        run_repeat(run, NULL);
+    columns_pack(columns, run, packed);
+}
+
+/* ---- missing.c ---- */
+
+/* Adds to `missing` the seeds of `asked` that are not skipped. */
+struct missing_search {
+    const struct seed_set *asked;
+    struct seed_set *missing;
+    size_t span;   /* the first one of `asked` that is not done */
+    uint64_t next; /* all lower seeds are done */
+};
+/* Skips a seed that has a run. Seeds must ascend. It can be used as a callback. */
+void missing_search_skip(void *context, uint64_t seed);
+void missing_search_finish(struct missing_search *search);
+
 /* ---- samples.c ---- */
 
 /* Fills in all that follows from the pools. One metric is in memory at a time. */

@@ -4,7 +4,7 @@
 #include "sim/base/hint.h"
 #include "sim/base/stopwatch.h"
 #include "sim/study/batch/batch.h"
-#include "sim/study/sweep/sweep.h"
+#include "sim/study/sweep/parts.h"
 
 /* A save forces the disk: often enough that little is lost, seldom enough to cost nothing. */
 #define SAVE_S 0.5
@@ -57,11 +57,7 @@ static bool find_seeds(struct sweeping *sweeping)
 static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
     const struct sweeping *sweeping = context;
-    const struct columns *columns = sweeping->plan->columns;
-    run_execute(worlds[0], columns->scenario, sweeping->seeds[job], NULL);
-    if (run_needs_confirming(worlds[0]))
-        run_repeat(worlds[0], NULL);
-    columns_pack(columns, worlds[0], result);
+    sweep_run_seed(sweeping->plan->columns, worlds[0], sweeping->seeds[job], result);
 }
 
 /* ---- in the parent ---- */
@@ -113,28 +109,12 @@ bool sweep_can_run(const struct seed_range *range, struct error *error)
                   str_count(BATCH_SEEDS_MAX));
 }
 
-static bool has_all(struct store *store, const struct seed_range *range)
-{
-    sqlite3_stmt *row = store_prepare(store, "SELECT count(*) FROM run %s", range_where(range));
-    bool all =
-        store_step(store, row) && (uint64_t)sqlite3_column_int64(row, 0) == range_count(range);
-    sqlite3_finalize(row);
-    return all;
-}
-
-bool sweep_can_add(const struct sweep_plan *plan, const char *path, struct error *error)
-{
-    return !store_is_older(plan->store) || has_all(plan->store, &plan->range) ||
-           refuse(error,
-                  "cannot add runs to %s: it was made by another version of raftsim. Use a new "
-                  "file, or view the stored runs with `raftsim report`",
-                  path);
-}
-
 bool sweep_run(struct sweep_plan *plan)
 {
     struct sweeping sweeping = {.plan = plan, .since_s = wall_s()};
-    bool ok = !plan->store || (store_ask(plan->store, plan->range.first, plan->range.last) &&
+    const struct seed_set asked = {&(struct seed_span){plan->range.first, plan->range.last},
+                                   .count = 1};
+    bool ok = !plan->store || (store_ask(plan->store, &asked) &&
                                (!plan->totals || totals_read(plan->totals, plan->store)));
     ok = ok && find_seeds(&sweeping);
     if (ok) {

@@ -40,6 +40,7 @@ void sweep_close(struct sweep *sweep)
     }
     free(sweep->summaries);
     free(sweep->groups);
+    free(sweep->missing.spans);
     free(sweep->answers);
     free(sweep->findings);
     free(sweep->blames.items);
@@ -50,6 +51,7 @@ struct sweep sweep_without_lists(const struct sweep *sweep)
 {
     struct sweep copy = *sweep;
     copy.pool = NULL;
+    copy.missing = (struct seed_set){0};
     copy.answers = NULL;
     copy.findings = NULL;
     copy.finding_count = 0;
@@ -174,7 +176,7 @@ void sweep_judge_checks(struct sweep *sweep)
             find_bounds(sweep, i);
 }
 
-int sweep_status(const struct sweep *sweep)
+int sweep_status_of_runs(const struct sweep *sweep)
 {
     const struct expectation_result *findings = sweep->findings;
     bool missed = sweep->verdicts[VERDICT_EXPECTATION] > 0;
@@ -193,4 +195,12 @@ int sweep_status(const struct sweep *sweep)
         return verdict_status(VERDICT_EXPECTATION);
     return verdict_status(
         objectives_verdict(&sweep->objectives, undecided ? VERDICT_UNDECIDED : VERDICT_PASS));
+}
+
+int sweep_status(const struct sweep *sweep)
+{
+    int status = sweep_status_of_runs(sweep);
+    bool is_open = sweep->missing.count && sweep->scenario->strict;
+    return is_open && status == verdict_status(VERDICT_PASS) ? verdict_status(VERDICT_UNDECIDED)
+                                                             : status;
 }

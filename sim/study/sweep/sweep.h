@@ -116,6 +116,7 @@ struct answer {
 struct sweep {
     const struct scenario *scenario;
     struct seed_range range; /* that were asked for */
+    struct seed_set missing; /* if it was read from results files: asked for, but not in them */
     uint64_t runs, verdicts[VERDICT_DIED + 1];
     uint64_t first_seeds[VERDICT_DIED + 1]; /* the lowest with each verdict other than a pass */
     uint64_t first_hashes[VERDICT_DIED + 1];
@@ -164,6 +165,8 @@ struct sweep {
 /* Reads all that the store has of the range. False: store_error. */
 bool sweep_read(struct sweep *sweep, const struct columns *columns, struct store *store,
                 const struct seed_range *range);
+/* Fills in `missing`, after sweep_read. False: store_error. */
+bool sweep_find_missing(struct sweep *sweep, struct store *store, const struct seed_set *asked);
 void sweep_close(struct sweep *sweep);
 
 /* Returns a copy that owns no memory: the counts, results and objectives. */
@@ -177,7 +180,9 @@ const struct summary *sweep_find(const struct sweep *sweep, const char *name);
 uint64_t summary_total(const struct summary *summary);
 /* Fills in the findings from the answers. */
 void sweep_judge_checks(struct sweep *sweep);
-/* The exit status: the gravest of all runs and of what was expected of them together. */
+/* The gravest status of all runs and of what was expected of them together. */
+int sweep_status_of_runs(const struct sweep *sweep);
+/* The exit status: that of the runs, except that a strict sweep with missing seeds cannot pass. */
 int sweep_status(const struct sweep *sweep);
 
 /* ---- harms.c ---- */
@@ -248,10 +253,11 @@ struct shards {
     char **paths;
     int count;
     struct seed_range range;
+    const struct seed_set *asked; /* by any of them */
 };
 enum join_end { JOINED, JOIN_REFUSED, JOIN_TWO_RUNS };
 /* Reads the shards' results files as one sweep. A seed that is in several files must have the same
- * hash in each. Sets `error` on failure. The caller closes the sweep in either case. */
+ * hash and verdict in each. Sets `error` on failure. The caller closes the sweep in either case. */
 enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
                          const struct shards *shards, struct error *error);
 
@@ -265,12 +271,18 @@ struct sweep_plan {
     uint32_t jobs;   /* workers; 0: one for each processor */
     double budget_s; /* begins no more runs after that; 0: no limit */
     uint64_t made;   /* result: runs that were made now */
+    uint64_t reused; /* set by sweep_can_use_store: stored runs that it did not run again */
 };
 /* Are they few enough for one sweep? */
 bool sweep_can_run(const struct seed_range *range, struct error *error);
-/* False: seeds are missing, and the store at `path` was made by another version of raftsim. */
-bool sweep_can_add(const struct sweep_plan *plan, const char *path, struct error *error);
 /* Runs the seeds that the store does not have yet. False: the store failed. */
 bool sweep_run(struct sweep_plan *plan);
+
+/* ---- reuse.c ---- */
+
+/* Runs a few stored seeds again, and sets `reused`. Refuses the store at `path` if one of them
+ * gives another run, or if seeds are missing and another version of raftsim made it. Writes
+ * nothing. Call it before interrupt_watch. */
+bool sweep_can_use_store(struct sweep_plan *plan, const char *path, struct error *error);
 
 #endif

@@ -53,6 +53,14 @@ static cJSON *tree_of_later_rules(const struct sweep *sweep)
     return list;
 }
 
+static cJSON *tree_of_seeds(const struct seed_set *seeds)
+{
+    cJSON *list = cJSON_CreateArray();
+    for (size_t i = 0; i < seeds->count; i++)
+        ADD_ITEM(list, seed_span_text(seeds->spans[i]));
+    return list;
+}
+
 /* As a rate a day, with its interval. */
 static cJSON *tree_of_unplanned(const struct sweep *sweep)
 {
@@ -99,5 +107,6 @@ cJSON *sweep_tree(const struct sweep_report *report)
         KEY("unplanned", tree_of_unplanned(sweep)), KEY("metrics", metrics),
         KEY("failures", failures),
         KEY_IF(sweep->scenario->continue_after.count, "later_rules", tree_of_later_rules(sweep)),
-        KEY("elapsed_s", report->elapsed_s));
+        KEY("elapsed_s", report->elapsed_s), KEY_IF(report->reused, "reused_runs", report->reused),
+        KEY_IF(sweep->missing.count, "missing_seeds", tree_of_seeds(&sweep->missing)));
 }
