@@ -24,8 +24,13 @@ inputs:
   settings-before:
     description: >-
       The same settings before the change. The step then fails if the change is for the worse. With `preset`, the
-      default is their version before the pull request, the unprotected branch, or the push. Files that git does not
+      default is their version before the pull request, the short-lived branch, or the push. Files that git does not
       track need this or `render`
+  branches:
+    description: >-
+      Your long-lived branches besides the default one, separated by spaces, such as `develop release/*`. Each push to
+      them is judged alone. Any other branch is compared with the newest commit that it shares with them. Without this,
+      protected branches are judged push by push, and the others are compared with the default branch
   render:
     description: >-
       A shell command that writes `settings` from tracked files, such as `helm template chart >out.yaml`. With
@@ -56,6 +61,7 @@ runs:
         esac
         [ -z "$RAFTSIM_PRESET$RAFTSIM_SETTINGS" ] || strict=
         [ -z "$RAFTSIM_PRESET" ] || SCENARIOS=
+        [ -z "$BRANCHES" ] || export RAFTSIM_BRANCHES=$BRANCHES
         read -rd '' -a flags <<<"$FLAGS" || true
         # shellcheck disable=SC2086 # files and folders are words
         "$GITHUB_ACTION_PATH/scripts/ci/raftsim-check" $strict "${flags[@]}" $SCENARIOS
@@ -65,6 +71,7 @@ runs:
         STRICT: ${{ inputs.strict }}
         JUNIT: ${{ inputs.junit }}
         RAFTSIM_CACHE: ${{ runner.temp }}/raftsim-cache
+        BRANCHES: ${{ inputs.branches }}
         FLAGS: ${{ inputs.flags }}
         RAFTSIM_PULL_BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
         RAFTSIM_PUSH_BASE: ${{ github.event.before }}

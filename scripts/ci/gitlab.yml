@@ -10,6 +10,7 @@ raftsim:
     RAFTSIM_REF: main                            # pin a tag, so that only your changes can fail the job
     # RAFTSIM_PRESET: kubeadm
     # RAFTSIM_SETTINGS: deploy/etcd.yaml
+    # RAFTSIM_BRANCHES: develop release/*        # your long-lived branches besides the default one
     JUNIT: junit/raftsim.xml
     RAFTSIM_CACHE: .raftsim-cache                # raftsim is rebuilt only if its source has changed
   cache:
