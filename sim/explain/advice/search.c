@@ -399,8 +399,8 @@ static bool is_worse_across_seeds(struct advice *advice, struct fix *fix)
     bool valid = apply_variant(&fix->variant, &advice->scenario, &changed);
     must(valid);
     const struct scenario *const plans[2] = {&advice->scenario, &changed};
-    struct change_trial *trial =
-        run_change_trial(plans, trials->seed, trials->count, trials->jobs, 0);
+    struct change_trial *trial = run_change_trial(plans, trials->seed, trials->count, trials->jobs,
+                                                  (struct tolerance){.with_paired_median = true});
     trials->spent += trials->count * (advice->before.scores->events + fix->variant.scores->events);
     fix->loss = why_trial_rejects_fix(trial, &trials->goal, fix);
     change_trial_free(trial);

@@ -90,9 +90,10 @@ static struct ranked rank_with_failures(const struct comparison *failures,
 
 /* Compares both scenarios on each metric. Stores in `verdict` the comparisons, their combined
  * rating, the deciding metric, and any metric that moved the opposite way. */
-static void compare_all_metrics(struct change_verdict *verdict, const struct criteria *criteria,
-                                double tolerance)
+static void compare_all_metrics(struct change_verdict *verdict,
+                                const struct change_request *request)
 {
+    const struct criteria *criteria = request->criteria;
     const struct runs *runs = verdict->harms.runs;
     const uint32_t *sides = verdict->harms.sides;
     struct criterion_change changes[CRITERIA_MAX];
@@ -101,7 +102,8 @@ static void compare_all_metrics(struct change_verdict *verdict, const struct cri
     for (uint32_t i = 0; i < criteria->count; i++) {
         const struct chosen_criterion *chosen = &criteria->items[i];
         struct comparison *c = &verdict->comparisons[i];
-        struct tolerance allowed = criteria_tolerance(criteria, chosen, runs, tolerance);
+        struct tolerance allowed = criteria_tolerance(criteria, chosen, runs, request->tolerance);
+        allowed.with_paired_median = request->with_paired_median;
         if (chosen->row && chosen->row->needs_acks)
             allowed.least_ms =
                 fmax(allowed.least_ms, criteria_sampling_error_ms(criteria, runs, sides));
@@ -275,7 +277,7 @@ struct change_verdict judge_change(const struct change_request *request)
 {
     struct change_verdict verdict = {
         .harms = harms_compare(request->runs, request->before, request->after, request->tolerance)};
-    compare_all_metrics(&verdict, request->criteria, request->tolerance);
+    compare_all_metrics(&verdict, request);
     verdict.rating = rate_change(&verdict, request);
     stop_more_failures(&verdict);
     return verdict;
@@ -309,7 +311,7 @@ bool change_needs_seeds(const struct change_request *request)
 
 /* Runs the original scenario, plans[0], and the changed one, plans[1], and compares them. */
 struct change_trial *run_change_trial(const struct scenario *const plans[2], uint64_t first_seed,
-                                      uint64_t seeds, uint32_t jobs, double tolerance)
+                                      uint64_t seeds, uint32_t jobs, struct tolerance allowed)
 {
     struct change_trial *trial = allocate(1, sizeof *trial);
     struct criteria criteria = {0};
@@ -319,8 +321,9 @@ struct change_trial *run_change_trial(const struct scenario *const plans[2], uin
     runs_execute(runs, jobs, "seeds with and without a change");
     criteria_add_defaults(&criteria, runs, leading_causes_of(runs->sides));
     runs->sides[0].lacks = 1U << ROW_MISSED;
-    trial->verdict = judge_change(&(struct change_request){runs, &criteria, 0, runs->side_count - 1,
-                                                           tolerance, .depth = JUDGE_MARGINS});
+    trial->verdict = judge_change(&(struct change_request){
+        runs, &criteria, 0, runs->side_count - 1, allowed.share, .depth = JUDGE_MARGINS,
+        .with_paired_median = allowed.with_paired_median});
     return trial;
 }
 

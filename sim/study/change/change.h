@@ -70,6 +70,7 @@ struct change_request {
     double tolerance;       /* a fraction */
     enum change_depth depth;
     const struct objective_answers *objectives[2]; /* of both sides, or NULL to ignore them */
+    bool with_paired_median;                       /* see judges_paired_median */
 };
 struct change_verdict judge_change(const struct change_request *request);
 /* Returns true if a further objective that only A meets would make B worse. */
@@ -104,13 +105,14 @@ void change_close(struct change_verdict *verdict);
 /* A trial of a suggested change: compares the changed scenario, plans[1], with the original,
  * plans[0], as `compare` would. The trial ignores three things: the timeout risks that
  * weigh_timeout_risk finds, changed settings that no run tested, and the scenario's checks. The
- * checks may expect the very failure that is being fixed. The scenarios must outlive the trial. */
+ * checks may expect the very failure that is being fixed. The scenarios must outlive the trial.
+ * Of `allowed`, only `share` and `with_paired_median` are used. */
 struct change_trial {
     struct runs *runs;
     struct change_verdict verdict;
 };
 struct change_trial *run_change_trial(const struct scenario *const plans[2], uint64_t first_seed,
-                                      uint64_t seeds, uint32_t jobs, double tolerance);
+                                      uint64_t seeds, uint32_t jobs, struct tolerance allowed);
 void change_trial_free(struct change_trial *trial);
 
 /* ---- veto.c: timeouts that are so short that healthy leaders are replaced ---- */

@@ -69,6 +69,16 @@ static struct confidence stretched(struct confidence bounds, double centre, doub
                                centre + factor * (bounds.high - centre)};
 }
 
+/* The tolerance is a share of the smaller value, so that A and B can be swapped. A paired
+ * difference is measured against the medians. */
+static double tolerated_gap(const struct comparison *c, const struct change *change)
+{
+    const struct change *base = change->a.known ? change : &c->changes[CHANGE_P50];
+    double share = fmax(c->tolerance.share, c->tolerance.least_share);
+    double smaller = fmin(fabs(base->a.number), fabs(base->b.number));
+    return fmax(isfinite(smaller) ? share * smaller : 0, c->tolerance.least_ms);
+}
+
 static void judge(const struct comparison *c, struct change *change, struct confidence strict,
                   struct confidence corrected)
 {
@@ -76,12 +86,7 @@ static void judge(const struct comparison *c, struct change *change, struct conf
     change->sure = change->bounded ? rating_of(c, strict) : RATING_SAME;
     if (has_other_seeds(c) && change->sure != rating_by_swaps(c, change))
         change->sure = RATING_SAME;
-    /* Against the smaller value, so that A and B can be swapped. That of the usual seed is measured
-     * against the medians. */
-    const struct change *base = change->a.known ? change : &c->changes[CHANGE_P50];
-    double share = fmax(c->tolerance.share, c->tolerance.least_share);
-    double smaller = fmin(fabs(base->a.number), fabs(base->b.number));
-    double most = fmax(isfinite(smaller) ? share * smaller : 0, c->tolerance.least_ms);
+    double most = tolerated_gap(c, change);
     change->judged = most > 0 && fabs(change->gap.number) <= most ? RATING_SAME : change->sure;
     if (!has_other_seeds(c) && change->judged != rating_of(c, corrected)) {
         change->suspect = change->judged == RATING_WORSE;
@@ -195,6 +200,13 @@ static void find_seed_change(struct comparison *c)
         corrected = (struct ranks){1, count}; /* so few seeds must all agree */
     judge(c, change, (struct confidence){seeds[strict.low - 1], seeds[strict.high - 1]},
           (struct confidence){seeds[corrected.low - 1], seeds[corrected.high - 1]});
+    /* With too few seeds for an interval of the median, a gate can still tell that the median has
+     * moved beyond the tolerance: it has if every seed has. */
+    double most = tolerated_gap(c, change);
+    bool proves_median_moved =
+        !c->changes[CHANGE_P50].bounded && (seeds[0] > most || seeds[count - 1] < -most);
+    if (!c->tolerance.with_paired_median && !proves_median_moved)
+        change->judged = RATING_SAME;
 }
 
 /* ---- rates ---- */

@@ -36,7 +36,16 @@ struct tolerance {
     /* The metric is the share of failed requests. Only its mean is judged, and `least_ms` is
      * converted to a share of the run before the comparison. */
     bool of_failures;
+    /* The median paired difference may decide; see judges_paired_median. */
+    bool with_paired_median;
 };
+
+/* The median paired difference reveals a small shift that all seeds share. But it can exceed the
+ * change of every percentile and of the mean, so gates and tolerances do not judge it. */
+static inline bool judges_paired_median(bool is_gate, double tolerance)
+{
+    return !is_gate && !(tolerance > 0);
+}
 
 /* A statistic under A and under B. The change of a quantile (of all) is not the quantile of the
  * changes (of each seed): both are here, under their own names. */

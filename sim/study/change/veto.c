@@ -76,7 +76,7 @@ static bool is_slower_than_needed(const struct change_verdict *verdict, enum rat
     if (!slower) {
         const struct scenario *const plans[2] = {&retimed, after};
         struct change_trial *rest = run_change_trial(plans, runs->first, runs->done, runs->jobs,
-                                                     verdict->deciding->tolerance.share);
+                                                     verdict->deciding->tolerance);
         slower = change_gate(&rest->verdict) != VERDICT_PASS;
         change_trial_free(rest);
     }

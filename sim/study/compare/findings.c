@@ -128,7 +128,8 @@ void judge_compared_scenarios(struct compare_report *report, double tolerance)
                                      side,
                                      tolerance,
                                      report->is_part ? JUDGE_RISKS : JUDGE_SETTINGS,
-                                     {&report->variants[0].objectives, &variant->objectives}});
+                                     {&report->variants[0].objectives, &variant->objectives},
+                                     judges_paired_median(report->is_gate, tolerance)});
         if (report->is_part) /* raftsim chose the client of the standard faults */
             variant->change.harms.excused = 0;
     }

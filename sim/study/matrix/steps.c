@@ -128,15 +128,17 @@ const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32
         allocate(1, sizeof *change + matrix->metric_count * sizeof *change->deltas);
     if (from == to)
         return change;
-    struct change_verdict verdict = judge_change(&(struct change_request){
-        report->runs,
-        &report->criteria,
-        report->first_row + from,
-        report->first_row + to,
-        report->judged ? report->variants[1].change.deciding->tolerance.share : 0,
-        JUDGE_RUNS,
-        {&matrix_row_variant(matrix, from)->objectives,
-         &matrix_row_variant(matrix, to)->objectives}});
+    double tolerance = report->judged ? report->variants[1].change.deciding->tolerance.share : 0;
+    struct change_verdict verdict =
+        judge_change(&(struct change_request){report->runs,
+                                              &report->criteria,
+                                              report->first_row + from,
+                                              report->first_row + to,
+                                              tolerance,
+                                              JUDGE_RUNS,
+                                              {&matrix_row_variant(matrix, from)->objectives,
+                                               &matrix_row_variant(matrix, to)->objectives},
+                                              judges_paired_median(report->is_gate, tolerance)});
     change->rating = verdict.rating;
     change->weaker_acks = verdict.harms.acks.rating == RATING_WORSE;
     change->fails_checks = verdict.harms.rows[ROW_MISSED].rating == RATING_WORSE;

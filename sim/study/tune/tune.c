@@ -232,7 +232,8 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     const uint64_t seeds = min_u64(affordable_seeds(tune, WHOLE_SHARE, cost), WHOLE_MOST);
     const struct scenario *const plans[2] = {tune->scenario,
                                              candidate->present ? tune->scenario : &plan};
-    struct change_trial *trial = run_change_trial(plans, tune->first, seeds, tune->jobs, 0);
+    struct change_trial *trial = run_change_trial(plans, tune->first, seeds, tune->jobs,
+                                                  (struct tolerance){.with_paired_median = true});
     const struct harm_comparison *harms = &trial->verdict.harms;
     tune->lost += trial->runs->lost;
     candidate->adds = harms_added(harms);
@@ -405,6 +406,16 @@ static bool longer_may_help(const struct tune *tune)
            !meets_demands(last, &tune->demands);
 }
 
+static bool is_chosen_shorter(const struct tune *tune)
+{
+    struct scenario plan;
+    bool ok = experiment_plan(tune->scenario, chosen_of(tune), WHOLE_SCENARIO, 0, &plan);
+    must(ok);
+    bool is_shorter = shortens_timeouts(tune->scenario, &plan);
+    scenario_close(&plan);
+    return is_shorter;
+}
+
 bool tune_run(struct tune *tune)
 {
     tune->count = candidates_list(tune->scenario, &tune->demands, tune->candidates);
@@ -412,5 +423,8 @@ bool tune_run(struct tune *tune)
         from = tune->count;
         tune->count = candidates_extend(tune->scenario, &tune->demands, tune->candidates, from);
     }
-    return !interrupt_signal();
+    if (interrupt_signal())
+        return false;
+    tune->shortens = !tune->broken && is_chosen_shorter(tune);
+    return true;
 }

@@ -136,6 +136,7 @@ struct tune {
     /* Told: */
     struct candidate candidates[CANDIDATES_MAX];
     uint32_t count, chosen;
+    bool shortens;           /* the chosen timers have a shorter timeout than the scenario */
     uint64_t sampled_events; /* spent on needless elections so far */
     /* The whole scenario under the present timers: */
     uint64_t whole_runs;
