@@ -217,9 +217,10 @@ const struct command command_tune = {
             "recommends a setting that misses an objective in its runs, causes a new problem or is "
             "below the "
             "system's minimum. It "
-            "recommends a shorter timeout only if you have measured the scenario's delays, and "
-            "never one that causes more than one needless election per month, unless an objective "
-            "allows that.",
+            "never recommends a shorter timeout that causes more than one needless election per "
+            "month, unless an objective allows that, or if the scenario's latency is missing or a "
+            "placeholder. It takes any other delays as true, measured or not. So advice to shorten "
+            "a timeout names them, and warns if disk writes take no time.",
     .exits = exits,
     .examples = {"raftsim tune mine.json", "raftsim tune mine.json --stall 1s --spurious 24h"},
     .main_flags = {"spurious", "stall", "budget", "out", "settings", "objective", "v"},

@@ -145,5 +145,7 @@ cJSON *tune_tree(const struct tune_report *report)
         KEY("too_good", text_or_null(tune_too_good(tune))),
         KEY("few_samples", text_or_null(tune_few_samples(tune))),
         KEY("system_caveat", text_or_null(describe_system_caveat(tune->scenario))),
-        KEY("replay", tune_again_command(report)));
+        KEY("replay", tune_again_command(report)),
+        KEY("assumed_delays", text_or_null(tune_assumed_delays(tune))),
+        KEY("disk_warning", text_or_null(tune_disk_warning(tune))));
 }

@@ -18,10 +18,10 @@ enum light tune_light(const struct tune *tune)
     const struct candidate *chosen = &tune->candidates[tune->chosen];
     bool passed = !tune->broken && !tune->lost && flaw_passes(chosen->flaw) &&
                   !first_unmet_objective(&chosen->objectives);
-    return light_of(passed, tune_harms(tune) || chosen->flaw == FLAW_CHECK ||
-                                is_partly_checked(chosen) ||
-                                objectives_amber_reason(&chosen->objectives) ||
-                                *default_elector_warning(tune->scenario));
+    return light_of(passed,
+                    tune_harms(tune) || chosen->flaw == FLAW_CHECK || is_partly_checked(chosen) ||
+                        objectives_amber_reason(&chosen->objectives) ||
+                        *default_elector_warning(tune->scenario) || *tune_disk_warning(tune));
 }
 
 static const char *heartbeat_words(const struct raft_options *timers)
@@ -91,5 +91,6 @@ struct judgement tune_judgement(const struct tune *tune)
     return judgement_of(tune->lost ? JUDGED_FAIL : judgement_word_for(status, tune_light(tune)),
                         tune->broken ? broken_runs(tune)
                                      : SENTENCES(opening(tune), chosen_timers(tune), drawback(tune),
+                                                 tune_disk_warning(tune),
                                                  IF(*elector, "%s.", str_capital(elector))));
 }

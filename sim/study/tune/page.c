@@ -82,6 +82,7 @@ void tune_print_advice(const struct tune *tune, struct doc *doc)
     DOC_SAY(doc,
             SENTENCES(str("This setting %s", needless_text(&chosen->needless, false)),
                       p99_sentence(chosen, now), now && now != chosen ? tune_flaw(tune, now) : ""));
+    DOC_SAY(doc, tune_assumed_delays(tune));
     DOC_SAY(doc, tune_placeholders(tune), .paint = PAINT_WARN);
 }
 

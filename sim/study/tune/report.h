@@ -49,7 +49,7 @@ struct judgement tune_judgement(const struct tune *tune);
 
 /* The scenario's own timers, or NULL. */
 const struct candidate *present_of(const struct tune *tune);
-/* Prints the judgement, what the chosen timers achieve, and whether the delays are assumed. */
+/* Prints the judgement, what the chosen timers achieve, and the delays that they rest on. */
 void tune_print_advice(const struct tune *tune, struct doc *doc);
 /* The objectives under the current and the chosen timers. */
 void tune_objectives(const struct tune *tune, struct doc *doc);
@@ -87,6 +87,10 @@ const char *tune_why_not_shorter(const struct tune *tune);
 const char *tune_why_not_longer(const struct tune *tune);
 /* Says that the delays are placeholders, if they are. */
 const char *tune_placeholders(const struct tune *tune);
+/* Names the delays that a shorter timeout rests on, if one is chosen. */
+const char *tune_assumed_delays(const struct tune *tune);
+/* Warns if a shorter timeout is chosen although the scenario's disk writes take no time. */
+const char *tune_disk_warning(const struct tune *tune);
 /* Returns a sentence for each measured delay that has too few samples for a rate per month. */
 const char *tune_few_samples(const struct tune *tune);
 /* Returns why the figures may be better than the real cluster's: constant or placeholder delays. */

@@ -5,6 +5,7 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/settings.h"
 #include "sim/scenario/system_settings.h"
+#include "sim/show/amounts.h"
 #include "sim/show/objectives.h"
 #include "sim/study/needless/shorter.h"
 #include "sim/study/tune/report.h"
@@ -258,6 +259,52 @@ const char *tune_placeholders(const struct tune *tune)
               "%s Until then, these results may not apply to your cluster, and raftsim does not "
               "recommend shorter timeouts.",
               placeholders_text(tune->scenario));
+}
+
+/* Describes the link between voters that has the longest delays, and the highest loss of any. */
+static const char *voter_links_text(const struct scenario *scenario)
+{
+    const struct raft_set *voters = &scenario->members.voters;
+    const struct link_class *slowest = NULL;
+    uint64_t loss = 0;
+    bool differ = false;
+    for (uint32_t from = 0; (from = raft_set_next(voters, from));)
+        for (uint32_t to = 0; (to = raft_set_next(voters, to));) {
+            if (from == to)
+                continue;
+            size_t at = from * (scenario->node_count + 1) + to;
+            const struct link_class *link = &scenario->classes[scenario->link_classes[at]];
+            differ |= slowest && link != slowest;
+            loss = max_u64(loss, link->loss);
+            if (!slowest ||
+                distribution_high(&link->latency) > distribution_high(&slowest->latency))
+                slowest = link;
+        }
+    if (!slowest)
+        return "";
+    return str("one-way latency %s%s; %s", distribution_brief(&slowest->latency),
+               IF(differ, " on the slowest link"),
+               loss ? str("loss %s%s", IF(differ, "up to "), probability_text(loss)) : "no loss");
+}
+
+const char *tune_assumed_delays(const struct tune *tune)
+{
+    const struct scenario *scenario = tune->scenario;
+    if (!tune->shortens)
+        return "";
+    return str("The shorter timeout rests on the scenario's delays: %s. Use it only if your "
+               "cluster's delays are no longer.",
+               JOIN("; ", voter_links_text(scenario),
+                    str("fsync %s", distribution_brief(&scenario->fsync)),
+                    IF(distribution_high(&scenario->step_time), "processing %s",
+                       distribution_brief(&scenario->step_time))));
+}
+
+const char *tune_disk_warning(const struct tune *tune)
+{
+    return IF(tune->shortens && !distribution_high(&tune->scenario->fsync),
+              "The scenario has no disk delay, but slow writes can depose a leader: set "
+              "disk.fsync and tune again.");
 }
 
 /* A cluster draws a delay about once per heartbeat; samples show none that is rarer than one of
