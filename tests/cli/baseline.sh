@@ -56,7 +56,9 @@ baseline "the scenario's cluster may change: that is what is checked" 1 check "$
 sed -i 's/"etcd-3.5"/"etcd-3.5", "pre_vote": false/' "$plan"
 baseline "also in the file" 1 check "$plan"
 sed -i 's/"12s"/"13s"/' "$plan"
-baseline "what is done to the cluster may not" 2 check "$plan"
+baseline "a longer run does not hide that" 1 check "$plan"
+sed -i 's/, "pre_vote": false//' "$plan"
+baseline "but alone it needs a new baseline" 2 check "$plan"
 holds "and that is said" complained 'saved with a different "duration"'
 
 cp scenarios/leader-crash.json "$plan"

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "sim/base/json.h"
+#include "sim/scenario/bind.h"
 #include "sim/study/baseline/baseline.h"
 #include "tests/unit/made_runs.h"
 #include "tests/unit/quoted.h"
@@ -107,12 +108,14 @@ static bool save_and_open(const struct setup *setup, uint64_t seeds)
 #define TOPIC(name)                                                                                \
     "topics[0].name=" name ";clients[0].produce.topic=" name                                       \
     ";timeline=[{'at': '4s', 'do': 'elect', 'topic': '" name "', 'partition': 1}]"
+#define CHAOS(until) "chaos=[{'every': '3s', 'do': 'propose', 'until': '" until "'}]"
 #define OBJECTIVE(limit) "objectives={'failover.total_ms.max': '<= " limit "'};"
 /* clang-format off */
 static const struct {
     struct setup setup;
     const char *refusal;
     bool reruns; /* the saved scenario runs again */
+    uint32_t changed_keys;
 } edits[] = {
     {{.sides.b = NULL}, .reruns = false},
     {{.sides.b = "name=other;description=Other."}, .reruns = false},
@@ -124,15 +127,17 @@ static const struct {
     {{.sides = {.kafka = true, .a = TOPIC("a"), .b = TOPIC("orders")}}, .reruns = true},
     {{.fresh_seeds = 2}, .reruns = true},
     {{.fresh_seeds = 3}, .refusal = "as many seeds as the baseline (2)"},
-    {{.sides.b = "clients[0].propose.every=501ms"}, .refusal = "different \"clients\""},
-    {{.sides.b = "duration=11s"}, .refusal = "made.json has now; save the baseline again"},
-    {{.sides.b = OBJECTIVE("9s") "duration=11s"}, .refusal = "only if the objectives are met"},
-    {{.sides.b = "timeline[0].at=5s"}, .refusal = "different \"timeline\""},
-    {{.sides.b = "timeline=[];clients=[]"}, .refusal = "different \"timeline\""},
-    {{.sides.b = "chaos=[]"}, .refusal = "different \"chaos\""},
-    {{.sides.a = "chaos=[]"}, .refusal = "different \"chaos\""},
+    {{.sides.b = "chaos=[]"}, .reruns = true},
+    {{.sides.a = "chaos=[]"}, .reruns = true},
+    {{.sides.b = "clients[0].propose.every=501ms"}, NULL, true, CHANGED_LOAD},
+    {{.sides.b = "duration=11s"}, NULL, true, CHANGED_DURATION},
+    {{.sides.b = "timeline[0].at=5s"}, NULL, true, CHANGED_TIMELINE},
+    {{.sides.b = "timeline[0].id=other"}, NULL, true, CHANGED_TIMELINE},
+    {{.sides.b = "until=failover"}, NULL, true, CHANGED_UNTIL},
+    {{.sides = {.a = CHAOS("9s"), .b = CHAOS("8s")}}, NULL, true, CHANGED_CHAOS},
+    {{.sides.b = "timeline=[];clients=[]"}, NULL, true, CHANGED_TIMELINE | CHANGED_LOAD},
     {{.sides = {.kafka = true, .a = TOPIC("a"), .b = TOPIC("orders") ";timeline[0].partition=0"}},
-     .refusal = "different \"timeline\""},
+     NULL, true, CHANGED_TIMELINE},
     {{.sides.b = "cluster.nodes=5", .history = OTHER_BUILD}, .refusal = "for another version of"},
 };
 /* clang-format on */
@@ -144,6 +149,21 @@ TEST_EACH(other_faults_or_less_load_need_a_new_baseline, 0, countof(edits))
                     edits[_i].refusal ? edits[_i].refusal : "");
     if (opened)
         ck_assert_int_eq(at.check.runs->side_count > SAVED_AGAIN, edits[_i].reruns);
+    ck_assert_uint_eq(at.check.changed_keys, edits[_i].changed_keys);
+}
+
+/* A parameter that cannot be compared would make every new spelling a change. */
+TEST(every_parameter_of_an_action_can_be_compared)
+{
+    for (size_t i = 0; i < action_count(); i++)
+        for (const struct field *field = action_at(i)->fields; field && field->name; field++) {
+            bool is_known = field->read == bind_topic || field->read == bind_brokers ||
+                            field->read == bind_command_size;
+            ck_assert_msg(field->kind != FIELD_TEXT && field->kind != FIELD_RTT &&
+                              field->kind != FIELD_NODES && field->kind != FIELD_RANGE &&
+                              (field->kind != FIELD_SPECIAL || is_known),
+                          "add \"%s\" to sim/study/baseline/faults.c", field->name);
+        }
 }
 
 /* ---- the verdict ---- */
@@ -202,7 +222,17 @@ static const struct {
      .reason = "the scenario is unchanged, but this version of raftsim gives other results",
      .json = "results: median failover"},
     {"an upgrade removes a harm", JUDGED_WARN, {.history = UPGRADED | OTHER_HARMS},
-     .json = "results: all 10 runs before lost acknowledged data"},
+     .json = "results: all 10 runs in the baseline lost acknowledged data"},
+    {"an upgrade adds a harm", JUDGED_WARN, {.history = UPGRADED | NEW_HARMS},
+     .reason = "as did all 10 in a rerun of the saved scenario",
+     .json = "compared with none in the baseline"},
+    {"a longer run", JUDGED_UNDECIDED, {.sides.b = "duration=11s"},
+     .reason = "save the baseline again", .json = "\"same_runs\":false"},
+    {"a longer run hides no slower edit", JUDGED_FAIL, {.sides.b = "duration=11s;" SLOW},
+     .reason = "worse than the baseline", .findings = "ran with the current faults"},
+    {"a longer run hides no new harm of the model", JUDGED_FAIL,
+     {.sides.b = "duration=11s", .history = NEW_HARMS},
+     .reason = "compared with none in the baseline", .findings = "without your edits"},
     {"an upgrade hides no slower edit", JUDGED_FAIL, {.sides.b = SLOW, .history = UPGRADED | MODEL},
      .reason = "worse than the baseline"},
 };

@@ -71,6 +71,7 @@ struct job {
     const struct baseline_flags *given;
     struct scenario scenario;
     struct objective_answers objectives; /* of the saved runs */
+    struct baseline_replacement replacement;
     struct baseline_check check;
     bool is_judged;
     struct error error;
@@ -86,6 +87,7 @@ struct baseline_output {
     struct text reason;
     int status;
     uint32_t judged;
+    bool has_outdated; /* some baseline must be saved again; any failure is more serious */
 };
 
 /* The order of `raftsim test`; and a signal ends all. */
@@ -160,6 +162,7 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         baseline_add_harms(object, &harms,
                            objectives_verdict(&job->objectives, VERDICT_PASS) == VERDICT_PASS);
         notes_add_json(object, &job->scenario);
+        ADD_KEYS(object, KEY("replaced", baseline_replacement_to_json(&job->replacement)));
         cJSON_AddItemToArray(output->json, object);
     } else {
         struct doc *doc = &output->doc;
@@ -171,6 +174,7 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
                 doc_print(doc, "    harm    %s in %s of %s\n", harm_row_title(row),
                           str_count(harms.rows[row].runs[1]), str_counted(harms.seeds, "run"));
         }
+        baseline_write_replacement(&job->replacement, doc);
     }
 }
 
@@ -228,6 +232,8 @@ static int save(struct job *job, struct baseline_output *output)
     struct baseline old;
     struct error ignored;
     bool replaces = baseline_open(&old, path, &ignored);
+    job->replacement.edits = baseline_edits(&job->scenario, &job->given->settings.settings);
+    job->replacement.old = baseline_summarise(path);
     struct runs *runs = runs_new_of(&job->scenario, seeds.first, seeds.last);
     if (job->given->metric)
         runs_ask(runs, job->given->metric);
@@ -240,7 +246,7 @@ static int save(struct job *job, struct baseline_output *output)
     baseline_ask(&baseline, runs, metrics);
     /* The next build of a user's code can be compared only with saved values, so save them all. */
     if (baseline_runs_user_code(&job->scenario))
-        baseline_criteria(&baseline, runs, &(struct criteria){0});
+        baseline_criteria(&baseline, runs, baseline_leading_causes(&baseline));
     bool too_close = !job->given->seeds.given && runs_objectives_need_seeds(runs, 0);
     struct runs *judged = runs, *more = NULL;
     if (too_close && !runs->lost && runs_verdict(runs, 0) == VERDICT_PASS) {
@@ -256,6 +262,7 @@ static int save(struct job *job, struct baseline_output *output)
     } else if (!baseline_write(&baseline, path, runs, &job->error)) {
         status = refused(job, STATUS_OUTPUT);
     } else {
+        job->replacement.now = baseline_summarise(path);
         print_saved(job, runs, path, baseline.gated[0], output);
         status = judge_saved(job, output);
         if (replaces)
@@ -285,7 +292,9 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     notes_print(&job->scenario, NULL, doc);
     DOC_SAY(doc, settings_caveat(&job->scenario), .indent = 4);
     DOC_SAY(doc, baseline_veto_text(check), .indent = 4);
-    if (!is_broken(check->verdict))
+    if (baseline_is_outdated(check))
+        DOC_SAY(doc, baseline_outdated_text(check), .indent = 4);
+    else if (!is_broken(check->verdict))
         baseline_write_changes(check, head.judgement.reason, doc);
     DOC_SAY(doc, text_of(&check->upgrade), .indent = 4);
     if (!is_broken(check->verdict) && !objectives_find(&check->objectives, OBJECTIVE_MISSED) &&
@@ -301,6 +310,11 @@ static int report_check(struct job *job, struct baseline_output *output)
 {
     struct baseline_check *check = &job->check;
     baseline_check_retry_undecided(check);
+    if (baseline_is_outdated(check) && !objectives_find(&check->objectives, OBJECTIVE_MISSED)) {
+        fprintf(stderr, "%s\n", baseline_outdated_text(check));
+        output->has_outdated = true;
+        return STATUS_HELD;
+    }
     struct judgement judgement = baseline_judgement(check);
     if (job->given->json) {
         ADD_ITEM(output->json, ADD_KEYS(baseline_check_to_json(check),
@@ -542,6 +556,9 @@ static int command(int argc, char **argv)
     interrupt_watch();
     struct baseline_output output = {.json = cJSON_CreateArray(), .doc = doc_terminal()};
     status = more_serious(status, run_jobs(argv[0], &files, &given, saves, &output));
+    if (output.has_outdated &&
+        (status == STATUS_HELD || status == verdict_status(VERDICT_UNDECIDED)))
+        status = STATUS_USAGE;
     paths_close(&files);
     print_results(&output, status, saves, &given);
     return status;
@@ -552,7 +569,8 @@ const struct command command_baseline = {
     .summary = "fail when a change causes new problems or slower elections",
     .operands = "save|check FILE|DIR...",
     .help = "`save` records the election times and problems (harms) of each seed in a small file "
-            "next to the scenario. `check` runs the same seeds again. It fails if significantly "
+            "next to the scenario, and prints how it differs from the file that it replaces. "
+            "`check` runs the same seeds again. It fails if significantly "
             "more runs have a problem or miss an expectation. It also fails if waits, outages or "
             "elections got significantly longer, by more than the tolerance.",
     .exits = exits,

@@ -33,27 +33,32 @@ void baseline_gates(const struct side *side, struct baseline *baseline)
 }
 
 /* `gated` is what baseline_gates made, which ends with a total and its phases, and then the extra
- * metric. */
-const char *baseline_extra_metric(const struct baseline *baseline)
+ * metric. Returns the position after those phases, or 0. */
+static uint32_t end_of_phases(const struct baseline *baseline)
 {
-    uint32_t end = 0;
-    for (uint32_t i = 0; i < baseline->gated_count && !end; i++) {
+    for (uint32_t i = 0; i < baseline->gated_count; i++) {
         struct metric_ref ref;
         if (metric_resolve(baseline->gated[i], &ref, NULL) && ref.metric->kind == METRIC_EPISODE)
-            end = i + 1 + PHASE_COUNT;
+            return i + 1 + PHASE_COUNT;
     }
-    return end < baseline->gated_count ? baseline->gated[baseline->gated_count - 1] : NULL;
+    return 0;
 }
 
-/* The causes that were saved stay the leading ones, because only they are sure to have saved
- * values. */
-void baseline_criteria(const struct baseline *baseline, struct runs *runs,
-                       struct criteria *criteria)
+const char *baseline_extra_metric(const struct baseline *baseline)
+{
+    uint32_t count = baseline->gated_count;
+    return end_of_phases(baseline) < count ? baseline->gated[count - 1] : NULL;
+}
+
+bool baseline_gates_phase(const struct baseline *baseline, uint32_t position)
+{
+    uint32_t end = end_of_phases(baseline);
+    return position < end && position + PHASE_COUNT >= end;
+}
+
+struct leading_causes baseline_leading_causes(const struct baseline *baseline)
 {
     struct leading_causes leading = {0};
-    const char *extra = baseline_extra_metric(baseline);
-    if (extra)
-        criteria_add_named(criteria, runs, extra);
     for (uint32_t i = 0; i < baseline->gated_count; i++) {
         const struct metric_ref ref = metric_named(baseline->gated[i]);
         uint32_t cause = ref.one_cause ? ref.cause : CAUSE_START;
@@ -61,10 +66,22 @@ void baseline_criteria(const struct baseline *baseline, struct runs *runs,
             leading.partitions = cause;
         if (ref.metric->kind == METRIC_EPISODE) {
             leading.raft = cause;
-            criteria_add_defaults(criteria, runs, leading);
-            return;
+            break;
         }
     }
+    return leading;
+}
+
+struct criteria baseline_criteria(const struct baseline *baseline, struct runs *runs,
+                                  struct leading_causes leading)
+{
+    struct criteria criteria = {0};
+    const char *extra = baseline_extra_metric(baseline);
+    if (extra)
+        criteria_add_named(&criteria, runs, extra);
+    if (end_of_phases(baseline))
+        criteria_add_defaults(&criteria, runs, leading);
+    return criteria;
 }
 
 void baseline_close(struct baseline *baseline)

@@ -4,7 +4,13 @@
  *
  * The saved scenario is run again and compared with the present one by study/change. If its
  * results are not the saved ones, that is a warning after an upgrade of raftsim. In the same
- * version the model has changed, and such a check never passes. */
+ * version, either the user's code has changed and is judged against the saved results, or the model
+ * has changed and the check never passes.
+ *
+ * If the faults were edited or the load reduced, the saved results say nothing about the present
+ * scenario. The check then compares the saved scenario with its saved results, and the present
+ * scenario with the saved settings under the present faults. A regression in either fails;
+ * otherwise the baseline is outdated. */
 #ifndef SIM_STUDY_BASELINE_BASELINE_H
 #define SIM_STUDY_BASELINE_BASELINE_H
 
@@ -49,9 +55,13 @@ void baseline_gates(const struct side *side, struct baseline *baseline);
 
 /* The --metric that it was saved with, or NULL. */
 const char *baseline_extra_metric(const struct baseline *baseline);
+/* Is the gated metric at this position one phase of a failover? */
+bool baseline_gates_phase(const struct baseline *baseline, uint32_t position);
+/* Returns the causes that led when it was saved. Only they are sure to have saved values. */
+struct leading_causes baseline_leading_causes(const struct baseline *baseline);
 /* Requests the criteria of a check: the metric that the user named when saving, and the table. */
-void baseline_criteria(const struct baseline *baseline, struct runs *runs,
-                       struct criteria *criteria);
+struct criteria baseline_criteria(const struct baseline *baseline, struct runs *runs,
+                                  struct leading_causes leading);
 
 /* Values as they are kept: in steps of a microsecond, of 1, or of a millionth. Both sides of a
  * check are rounded alike. */
@@ -75,8 +85,17 @@ void baseline_close(struct baseline *baseline);
 
 /* ---- check.c ---- */
 
-/* The sides of a check. */
-enum { SAVED_VALUES, NOW, SAVED_AGAIN };
+/* The sides of a check. Its last side runs the scenario as it was saved. */
+enum { SAVED_VALUES, NOW, SAVED_AGAIN, ORIGINAL };
+
+/* The edits after which the saved results cannot be compared with the current runs. */
+enum changed_key {
+    CHANGED_DURATION = 1,
+    CHANGED_TIMELINE = 2,
+    CHANGED_CHAOS = 4,
+    CHANGED_UNTIL = 8,
+    CHANGED_LOAD = 16 /* the clients send less */
+};
 
 struct baseline_check {
     /* Given by the caller. */
@@ -93,8 +112,11 @@ struct baseline_check {
     struct objective_answers objectives; /* after baseline_check_objectives; not in `verdict` */
     const char *path;                    /* belongs to the scope in which the check was opened */
     struct baseline baseline;
-    struct scenario saved; /* as it was saved; runs only if `now` or its seeds are others */
-    struct runs *runs;     /* sides: saved values, `now`, `saved` */
+    /* The saved settings under the current faults. It runs only if `now` or its seeds differ. */
+    struct scenario saved;
+    uint32_t changed_keys;    /* a set of enum changed_key */
+    struct scenario original; /* as it was saved, if there are changed keys; else `saved` is that */
+    struct runs *runs;        /* sides: saved values, `now`, `saved`, `original` */
     uint32_t metrics[GATED_MAX];
     struct criteria criteria;
     struct change_verdict change;
@@ -105,8 +127,9 @@ struct baseline_check {
     const char *why;      /* undecided: the reason */
     struct text failure;  /* why a run failed by itself, if one did */
     uint64_t failed_seed;
-    bool model_changed;
-    uint32_t before;     /* the side that the current runs are compared with */
+    bool results_differ;    /* the saved scenario no longer gives the saved results */
+    bool model_changed;     /* and neither an upgrade nor the user's code explains that */
+    uint32_t before, after; /* the sides that `change` compares */
     struct text upgrade; /* how another version of raftsim changed the saved results, if it did */
 };
 
@@ -125,10 +148,55 @@ void baseline_check_retry_undecided(struct baseline_check *check);
 /* Evaluates the current objectives into check->objectives, unless that is already done. Uses the
  * check's seeds, or judges as `test` does if those are too few. */
 void baseline_check_objectives(struct baseline_check *check);
+/* Returns true if the check found no failure, but cannot pass until the user saves again. */
+bool baseline_is_outdated(const struct baseline_check *check);
 /* If a shortened timeout looks too risky, appends a warning with the reason. The warning does not
  * change the exit status. */
 const char *baseline_veto_text(const struct baseline_check *check);
 void baseline_check_close(struct baseline_check *check);
+
+/* ---- saved.c ---- */
+
+/* Makes the saved text name the --backend and --elector of `now`, wherever it named user code. */
+void baseline_use_current_code(struct baseline *baseline, const struct scenario *now);
+/* Fills `saved`, `changed_keys` and `original`. */
+bool baseline_read_saved_scenario(struct baseline_check *check, struct error *error);
+/* Lists what was edited since the scenario's baseline was saved; see sim/scenario/edits.h. */
+struct strs baseline_edits(const struct scenario *now, const struct settings *typed);
+/* Returns a sentence that names the changed keys, and asks the user to save again. */
+const char *baseline_outdated_text(const struct baseline_check *check);
+
+/* ---- faults.c ---- */
+
+/* Returns the keys about faults and the length of a run whose meaning differs, as a set of enum
+ * changed_key. Nodes are compared by their number. */
+uint32_t baseline_changed_faults(const struct scenario *saved, const struct scenario *now);
+
+/* ---- replaced.c ---- */
+
+enum { SUMMARY_QUANTILES = 2 };
+
+/* The main results in a baseline's file. */
+struct baseline_summary {
+    bool is_read; /* false if the file is missing or damaged */
+    uint64_t first, last;
+    struct summary_metric {
+        const char *name;
+        double quantiles[SUMMARY_QUANTILES]; /* the median and p99; NaN without values */
+    } metrics[GATED_MAX];
+    uint32_t metric_count;
+    uint64_t harms[HARM_ROWS]; /* how many runs have each */
+    uint32_t lacks;            /* the harms that the file has no record of, a bit each */
+};
+struct baseline_summary baseline_summarise(const char *path);
+
+struct baseline_replacement {
+    struct strs edits;
+    struct baseline_summary old, now;
+};
+/* These give nothing, or null, unless both files could be read. */
+void baseline_write_replacement(const struct baseline_replacement *replacement, struct doc *doc);
+struct cJSON *baseline_replacement_to_json(const struct baseline_replacement *replacement);
 
 /* ---- upgrade.c ---- */
 
@@ -156,8 +224,6 @@ void baseline_excuse_sweep(const struct baseline_check *check, struct sweep *swe
 /* Prints what became worse or better, except what the reason `verdict` says. */
 void baseline_write_changes(const struct baseline_check *check, const char *verdict,
                             struct doc *doc);
-/* Lists what was edited since the scenario's baseline was saved; see sim/scenario/edits.h. */
-struct strs baseline_edits(const struct scenario *now, const struct settings *typed);
 /* Returns the name of the harm, or the metric and its statistic, that became worse. */
 const char *baseline_worst_regression_text(const struct baseline_check *check);
 /* Returns the flags that `baseline save` needs to keep the extra metric and at least as many seeds.
@@ -166,6 +232,13 @@ const char *baseline_save_flags(const struct baseline_check *check);
 
 /* ---- judgement.c ---- */
 
+/* Names the side that a comparison starts from. "The baseline" means its saved results, or a rerun
+ * that reproduces them. */
+struct side_name {
+    const char *label;  /* a noun, such as "baseline" */
+    const char *phrase; /* after a number of runs, such as "in the baseline" */
+};
+struct side_name baseline_side_name(const struct baseline_check *check, uint32_t side);
 /* Returns why a side's runs violate safety or liveness, or do not repeat. */
 const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side);
 /* Returns the reason for check->verdict, without a verdict's word or the scenario's name. */

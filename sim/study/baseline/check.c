@@ -1,4 +1,3 @@
-#include <ctype.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -6,7 +5,6 @@
 
 #include "sim/base/json.h"
 #include "sim/study/baseline/baseline.h"
-#include "sim/study/sides/clients.h"
 
 bool baseline_exists(const char *scenario)
 {
@@ -15,106 +13,6 @@ bool baseline_exists(const char *scenario)
 }
 
 /* ---- the saved scenario ---- */
-
-/* Returns the length of `word` if the text begins with it as a whole word, or else 0. */
-static size_t leading_word_length(const char *text, const char *word)
-{
-    size_t size = strlen(word);
-    return strncmp(text, word, size) == 0 && !isalnum((unsigned char)text[size]) ? size : 0;
-}
-
-/* Returns true if two JSON texts are equal but for the names of renamed topics. */
-static bool is_same_but_for_topic_names(const struct scenario *saved, const char *old,
-                                        const struct scenario *now, const char *own)
-{
-    while (*old && *old == *own) {
-        bool begins_name = *old == '"' || *old == ':';
-        size_t skipped[2] = {0};
-        for (uint32_t i = 0; begins_name && i < saved->layout.topic_count; i++) {
-            size_t size = leading_word_length(old + 1, saved->topic_names[i]);
-            if (size > skipped[0] && matching_topic(saved, i, now) == i &&
-                leading_word_length(own + 1, now->topic_names[i])) {
-                skipped[0] = size;
-                skipped[1] = strlen(now->topic_names[i]);
-            }
-        }
-        old += 1 + skipped[0];
-        own += 1 + skipped[1];
-    }
-    return *old == *own;
-}
-
-/* Returns the first key about faults or the length of a run, such as "timeline", that differs
- * between the two scenarios, or NULL. If such a key differs, comparing the runs cannot show whether
- * the cluster became worse. */
-static const char *changed_fault_key(const struct scenario *saved, const struct scenario *now)
-{
-    static const char *const keys[] = {"duration", "timeline", "chaos", "until"};
-    const char *differs = NULL;
-    struct json trees[2] = {scenario_json(saved), scenario_json(now)};
-    for (size_t i = 0; i < countof(keys) && !differs; i++) {
-        const cJSON *a = json_member(trees[0].root, keys[i]);
-        const cJSON *b = json_member(trees[1].root, keys[i]);
-        char *old = a ? json_text(a) : NULL, *new = b ? json_text(b) : NULL;
-        if (!old != !new || (old && !is_same_but_for_topic_names(saved, old, now, new)))
-            differs = keys[i];
-        free(old);
-        free(new);
-    }
-    json_close(&trees[0]);
-    json_close(&trees[1]);
-    return differs;
-}
-
-/* Reads the scenario again without the keys that only control how harms are judged. */
-static bool reread_without_verdict_keys(struct scenario *scenario, const char *file,
-                                        struct error *error)
-{
-    struct json json = scenario_json(scenario);
-    cJSON_DeleteItemFromObjectCaseSensitive(json.root, STRICT_KEY);
-    cJSON_DeleteItemFromObjectCaseSensitive(json.root, "expected_harms");
-    cJSON_DeleteItemFromObjectCaseSensitive(json.root, OBJECTIVES_KEY);
-    char *text = json_text(json.root);
-    json_close(&json);
-    scenario_close(scenario);
-    bool read = variant_read(scenario, file, text, NULL, error);
-    free(text);
-    return read;
-}
-
-/* Reads the scenario with which the baseline was saved. raftsim 0.2.0 stored only the scenario's
- * digest (a hash), not its text. In that case the current file is read without --set, and must
- * match the digest. */
-static bool read_saved_scenario(struct baseline_check *check, struct error *error)
-{
-    const struct baseline *baseline = &check->baseline;
-    const struct scenario *now = check->now;
-    const char *file = now->file;
-    bool same = baseline->plan == now->digest;
-    if (!variant_read(&check->saved, file, same ? now->text : baseline->text, NULL, error) ||
-        (!baseline->text && check->saved.digest != baseline->plan &&
-         !reread_without_verdict_keys(&check->saved, file, error)))
-        return refuse(error,
-                      "%s: cannot read the saved scenario; pass the --backend or --elector that it "
-                      "was saved with, or save the baseline again",
-                      check->path);
-    if (check->saved.digest != baseline->plan)
-        return refuse(error, "%s was saved for another version of %s; save the baseline again",
-                      check->path, file);
-    const char *other = changed_fault_key(&check->saved, now);
-    if (!other && has_less_load(&check->saved, now))
-        return refuse(
-            error,
-            "%s was saved with a different \"clients\": less load could hide a regression. Test "
-            "other changes with the old load before you save the baseline again",
-            check->path);
-    return !other ||
-           refuse(
-               error,
-               "%s was saved with a different \"%s\" than %s has now%s; save the baseline again%s",
-               check->path, other, file, check->settings->count ? " with these flags" : "",
-               check->given->objectives.count ? ", but only if the objectives are met" : "");
-}
 
 /* Returns the text without the keys that cannot affect a run, or NULL if it is not JSON. The caller
  * frees the result. */
@@ -162,6 +60,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
         return refuse(error, "--seeds or --runs must cover as many seeds as the baseline (%s)",
                       short_count(baseline->last - baseline->first + 1).text);
     check->given = check->now;
+    baseline_use_current_code(&check->baseline, check->now);
     ignore_cosmetic_edits(check);
     /* The saved scenario is rerun if the seeds are fresh, or if the scenario was edited. A
      * different digest does not prove an edit: the digest is a hash of the scenario's text, but
@@ -169,7 +68,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
      * because the old build is no longer available. */
     bool same_text = baseline->text && strcmp(baseline->text, check->now->text) == 0;
     bool runs_saved = check->is_fresh || (baseline->plan != check->now->digest && !same_text);
-    if (runs_saved && !read_saved_scenario(check, error))
+    if (runs_saved && !baseline_read_saved_scenario(check, error))
         return false;
     check->runs = runs_new(baseline->first, baseline->last);
     runs_add_side(check->runs, NULL);
@@ -182,6 +81,8 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
         runs_add_side(check->runs, &check->saved);
         check->runs->yardstick = &check->saved;
     }
+    if (check->changed_keys)
+        runs_add_side(check->runs, &check->original);
     if (check->is_fresh)
         check->runs->sides[NOW].shift = check->fresh_first - baseline->first;
     baseline_ask(baseline, check->runs, check->metrics);
@@ -194,6 +95,7 @@ void baseline_check_close(struct baseline_check *check)
     change_close(&check->change);
     baseline_close(&check->baseline);
     scenario_close(&check->saved);
+    scenario_close(&check->original);
     scenario_close(&check->unedited);
     text_close(&check->upgrade);
     text_close(&check->failure);
@@ -207,8 +109,8 @@ static bool same_value(double a, double b)
     return a == b || (isnan(a) && isnan(b));
 }
 
-/* Returns true if new runs have the metric values that the baseline file stores. `side` selects the
- * runs: NOW for the current scenario, or SAVED_AGAIN for the rerun of the saved scenario. */
+/* Returns true if new runs have the metric values that the baseline file stores. `side` runs the
+ * scenario as it was saved. */
 static bool has_baseline_metric_values(const struct baseline_check *check, uint32_t side)
 {
     const struct runs *runs = check->runs;
@@ -226,7 +128,7 @@ static bool has_baseline_metric_values(const struct baseline_check *check, uint3
 }
 
 /* Returns true if each new run has the harms that the baseline file stores for its seed, and agrees
- * with the file on whether a check failed. `side` is NOW or SAVED_AGAIN. */
+ * with the file on whether a check failed. */
 static bool has_baseline_harms(const struct runs *runs, uint32_t side)
 {
     for (uint64_t job = 0; job < runs_seeds(runs); job++)
@@ -236,8 +138,7 @@ static bool has_baseline_harms(const struct runs *runs, uint32_t side)
     return true;
 }
 
-/* Returns true if new runs reproduce the baseline. `side` selects the current scenario (NOW) or the
- * rerun of the saved scenario (SAVED_AGAIN). A match of either the trace hashes or the metric
+/* Returns true if new runs reproduce the baseline. A match of either the trace hashes or the metric
  * values is enough, because another version of raftsim may compute hashes or metrics differently.
  * The harms must always match, because a run can lose Kafka records without changing its hash. */
 static bool reproduces_baseline(const struct baseline_check *check, uint32_t side)
@@ -254,6 +155,8 @@ static const char *why_undecided(const struct baseline_check *check)
     const struct harm_comparison *harms = &change->harms;
     if (!runs_are_complete(check->runs))
         return "cannot tell: an added seed did not finish";
+    if (check->changed_keys)
+        return "the faults, the duration or the load changed; save the baseline again";
     if (check->model_changed)
         return baseline_refers_to_sample_file(&check->baseline)
                    ? "the model or a sample file changed; save the baseline again"
@@ -268,7 +171,7 @@ static const char *why_undecided(const struct baseline_check *check)
     if (change->rating == RATING_MIXED)
         return "mixed: some results are better and some are worse";
     if (change->undecided)
-        return "more runs are undecided than in the baseline; raftsim sweep says why";
+        return "more runs are undecided after the change; raftsim sweep says why";
     if (change->unexercised.count)
         return "no run exercised a changed setting";
     if (change->reason == REASON_NEEDLESS || change->reason == REASON_RARE_HEARTBEATS)
@@ -291,10 +194,14 @@ static enum verdict gate_verdict(const struct baseline_check *check)
                                                   : check->change.harms.verdict == RATING_WORSE;
         return worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
     }
+    if (check->changed_keys)
+        return verdict == VERDICT_EXPECTATION ? verdict : VERDICT_UNDECIDED;
     /* On fresh seeds, even the comparison of a scenario with itself can be inconclusive. An
      * unchanged scenario passes anyway. */
-    bool unchanged = check->baseline.plan == check->now->digest && !check->change.undecided;
-    return unchanged && verdict == VERDICT_UNDECIDED ? VERDICT_PASS : verdict;
+    bool unchanged = check->before == NOW ||
+                     (check->before == SAVED_AGAIN && check->saved.digest == check->now->digest);
+    return unchanged && !check->change.undecided && verdict == VERDICT_UNDECIDED ? VERDICT_PASS
+                                                                                 : verdict;
 }
 
 /* Fails the check if a run of that side failed, unless the verdict is already as serious. The saved
@@ -360,45 +267,83 @@ static void judge_with_objectives(struct baseline_check *check, struct change_re
     scenario_close(&saved);
 }
 
-/* Finds out whether the saved results still hold, and so what to compare the current runs with. */
-static void choose_reference(struct baseline_check *check)
+static struct change_request request_for(const struct baseline_check *check, uint32_t before,
+                                         uint32_t after)
 {
-    const struct runs *runs = check->runs;
-    uint32_t rerun = runs->side_count > SAVED_AGAIN ? SAVED_AGAIN : NOW;
-    for (uint64_t job = 0; job < runs_seeds(runs); job++)
-        if (!check->baseline.has_amounts && runs->sides[rerun].facts[job].account.partition_churn)
-            check->runs->sides[SAVED_VALUES].lacks |= HARM_BIT(term_churn);
-    bool same = reproduces_baseline(check, rerun);
-    /* The saved amounts say nothing about another scenario, or about other seeds. */
-    check->runs->sides[SAVED_VALUES].has_amounts &= rerun == NOW;
-    check->before = rerun; /* an unchanged scenario is compared with itself */
-    check->same_runs = rerun == SAVED_AGAIN ? runs_are_identical(runs, rerun, NOW)
-                                            : same && runs->sides[SAVED_VALUES].sweep.hash ==
-                                                          runs->sides[NOW].sweep.hash;
-    if (baseline_is_from_other_version(check)) {
-        baseline_describe_upgrade(check, rerun, same);
-        check->same_runs &= !check->upgrade.count;
-    } else if (!same) {
-        bool new_build = rerun == NOW && check->baseline.plan != check->now->digest &&
-                         strcmp(check->baseline.program, RAFTSIM_VERSION) == 0;
-        check->model_changed = !new_build;
-        /* A rerun of the saved scenario would hide a harm that the changed model gives to both. */
-        if (rerun == NOW ||
-            harms_compare(runs, SAVED_VALUES, NOW, check->tolerance).verdict == RATING_WORSE)
-            check->before = SAVED_VALUES;
-    }
+    return (struct change_request){check->runs, &check->criteria, before,
+                                   after,       check->tolerance, .depth = JUDGE_SETTINGS};
 }
 
-static struct change_request request_of(const struct baseline_check *check)
+static enum verdict gate_between(const struct baseline_check *check, uint32_t before,
+                                 uint32_t after)
 {
-    return (struct change_request){check->runs, &check->criteria, check->before,
-                                   NOW,         check->tolerance, .depth = JUDGE_SETTINGS};
+    const struct change_request request = request_for(check, before, after);
+    struct change_verdict change = judge_change(&request);
+    enum verdict verdict = change_gate(&change);
+    change_close(&change);
+    return verdict;
+}
+
+/* Finds out whether the side `rerun` still gives the saved results, and if not, why. */
+static void examine_rerun(struct baseline_check *check, uint32_t rerun)
+{
+    struct runs *runs = check->runs;
+    const struct scenario *plan = rerun == NOW ? check->now : runs->sides[rerun].plan;
+    for (uint64_t job = 0; job < runs_seeds(runs); job++)
+        if (!check->baseline.has_amounts && runs->sides[rerun].facts[job].account.partition_churn)
+            runs->sides[SAVED_VALUES].lacks |= HARM_BIT(term_churn);
+    check->results_differ = !reproduces_baseline(check, rerun);
+    if (baseline_is_from_other_version(check)) {
+        baseline_describe_upgrade(check, rerun, !check->results_differ);
+    } else if (check->results_differ) {
+        /* The digest misses the modules and libraries that the user's code loads. */
+        bool is_new_code = strcmp(check->baseline.program, RAFTSIM_VERSION) == 0 &&
+                           (baseline_runs_user_code(plan) || check->baseline.plan != plan->digest);
+        check->model_changed = !is_new_code;
+    }
+    check->same_runs =
+        !check->results_differ && !check->upgrade.count && !check->changed_keys &&
+        (rerun == NOW ? runs->sides[SAVED_VALUES].sweep.hash == runs->sides[NOW].sweep.hash
+                      : runs_are_identical(runs, rerun, NOW));
+}
+
+/* A rerun of the saved scenario hides what changed code does to both scenarios. Returns true if the
+ * comparison of `side` with the saved results shows that, and so must decide the check. */
+static bool do_saved_results_decide(const struct baseline_check *check, uint32_t side)
+{
+    if (check->model_changed)
+        return harms_compare(check->runs, SAVED_VALUES, side, check->tolerance).verdict ==
+               RATING_WORSE;
+    enum verdict verdict = gate_between(check, SAVED_VALUES, side);
+    return verdict == VERDICT_EXPECTATION ||
+           (verdict == VERDICT_UNDECIDED && !check->changed_keys &&
+            gate_between(check, SAVED_AGAIN, NOW) != VERDICT_EXPECTATION);
+}
+
+/* Chooses the two sides whose comparison decides the check. */
+static void choose_sides(struct baseline_check *check, uint32_t rerun)
+{
+    struct runs *runs = check->runs;
+    check->before = rerun == NOW ? NOW : SAVED_AGAIN; /* unchanged: it is compared with itself */
+    check->after = NOW;
+    if (check->results_differ && !check->upgrade.count) {
+        uint32_t side = check->changed_keys || runs_are_identical(runs, rerun, NOW) ? rerun : NOW;
+        /* The saved amounts say nothing about another scenario, or about other seeds. */
+        runs->sides[SAVED_VALUES].has_amounts &= side == rerun;
+        if (rerun == NOW || do_saved_results_decide(check, side)) {
+            check->before = SAVED_VALUES;
+            check->after = side;
+        }
+    }
+    if (check->changed_keys && check->before == SAVED_AGAIN) /* other faults have other causes */
+        check->criteria =
+            baseline_criteria(&check->baseline, runs, leading_causes_of(&runs->sides[SAVED_AGAIN]));
 }
 
 static void decide(struct baseline_check *check)
 {
     const struct runs *runs = check->runs;
-    const struct change_request request = request_of(check);
+    const struct change_request request = request_for(check, check->before, check->after);
     check->change = judge_change(&request);
     if (!check->failure.count && check->before == SAVED_AGAIN && !check->model_changed &&
         check->given->objectives.count && change_gate(&check->change) != VERDICT_PASS)
@@ -419,11 +364,13 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
     struct runs *runs = check->runs;
     check->tolerance = tolerance;
     runs->jobs = check->jobs;
-    baseline_criteria(&check->baseline, runs, &check->criteria);
+    check->criteria =
+        baseline_criteria(&check->baseline, runs, baseline_leading_causes(&check->baseline));
     for (uint32_t side = NOW; side < runs->side_count; side++)
         baseline_round(runs, side);
-    choose_reference(check);
-    const struct change_request request = request_of(check);
+    examine_rerun(check, runs->side_count - 1);
+    choose_sides(check, runs->side_count - 1);
+    const struct change_request request = request_for(check, check->before, check->after);
     runs->saved_limits = NULL; /* added seeds have no saved harms */
     while (check->may_add_seeds && check->before != SAVED_VALUES && !check->model_changed &&
            change_needs_seeds(&request) && runs_add_seeds(runs))
@@ -448,6 +395,11 @@ void baseline_check_objectives(struct baseline_check *check)
 {
     if (check->given->objectives.count && !check->objectives.count)
         check->objectives = evaluate_objectives(check, NOW, check->given);
+}
+
+bool baseline_is_outdated(const struct baseline_check *check)
+{
+    return check->changed_keys && check->verdict == VERDICT_UNDECIDED;
 }
 
 const char *baseline_veto_text(const struct baseline_check *check)

@@ -4,7 +4,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/scenario/edits.h"
 #include "sim/study/baseline/baseline.h"
 #include "sim/study/batch/batch.h"
 
@@ -60,8 +59,7 @@ static void write_changes(const struct baseline_check *check, enum rating rating
     const struct change_verdict *verdict = &check->change;
     const struct harm_comparison *harms = &verdict->harms;
     const char *label = rating == RATING_SAME ? "harm" : rating_name(rating);
-    const char *before =
-        check->upgrade.count ? "of the saved scenario in this version" : "in the baseline";
+    const char *before = baseline_side_name(check, check->before).phrase;
     for (uint32_t place = 0, implied = 0; place < HARM_ROWS; place++) {
         uint32_t row = harms_row_by_seriousness(harms, place);
         const struct harm_change *change = &harms->rows[row];
@@ -101,6 +99,24 @@ static const char *missing_data_note(const struct baseline_check *check)
                                    : "so the saved scenario was run again");
 }
 
+/* Says what was compared, unless that is simply the current scenario and the baseline. */
+static const char *compared_sides_text(const struct baseline_check *check)
+{
+    bool is_rerun = check->before == SAVED_AGAIN;
+    if (check->changed_keys)
+        return is_rerun ? "The saved and the current settings both ran with the current faults, "
+                          "duration and load."
+                        : "This compares the saved scenario, without your edits, with its saved "
+                          "results.";
+    if (check->change.rating == RATING_SAME || !check->results_differ || check->upgrade.count)
+        return "";
+    if (!check->model_changed)
+        return IF(is_rerun, "Your code changed too. The saved and the current settings both ran "
+                            "with the current code.");
+    return is_rerun ? "Changes from the saved scenario, with both run by this version of raftsim:"
+                    : "Changes since the version of raftsim that saved the baseline:";
+}
+
 void baseline_write_changes(const struct baseline_check *check, const char *verdict,
                             struct doc *doc)
 {
@@ -111,19 +127,15 @@ void baseline_write_changes(const struct baseline_check *check, const char *verd
     if (check->model_changed && check->verdict == VERDICT_EXPECTATION)
         doc_print(doc,
                   "    The model changed too. Fix this first, then save the baseline again.\n");
-    if (check->model_changed && change->rating != RATING_SAME)
-        doc_print(
-            doc,
-            change->harms.sides[0] == SAVED_AGAIN
-                ? "    Changes from the saved scenario, with both run by this version of raftsim:\n"
-                : "    Changes since the version of raftsim that saved the baseline:\n");
+    DOC_SAY(doc, compared_sides_text(check), .indent = 4);
     if (change->reason > REASON_TRADED_HARMS)
         write_finding(out, "reason", text_of(&change->reason_words));
     write_finding(out, "unsure", describe_untested_settings(&change->unexercised));
     for (size_t i = 0; i < countof(order); i++)
         write_changes(check, order[i], out);
     if (!change->reason && (!change->avoided || change->harms.verdict != RATING_BETTER))
-        write_finding(out, "but", change_offset_text(change, "in the baseline"));
+        write_finding(out, "but",
+                      change_offset_text(change, baseline_side_name(check, check->before).phrase));
     if (check->verdict == VERDICT_PASS && change->of_criteria == RATING_SAME)
         write_finding(out, "note", compare_unjudged_tail(change->deciding));
     if (change->rating != RATING_WORSE)
@@ -162,18 +174,4 @@ const char *baseline_save_flags(const struct baseline_check *check)
     return str("%s%s",
                IF(has_more_seeds, " --seeds %" PRIu64 "..%" PRIu64, saved->first, saved->last),
                IF(extra, " --metric %s", str_shell(extra)));
-}
-
-struct strs baseline_edits(const struct scenario *now, const struct settings *typed)
-{
-    struct baseline baseline = {0};
-    struct scenario saved = {0};
-    struct strs edits = {0};
-    struct error ignored;
-    if (baseline_open(&baseline, baseline_path(now->file), &ignored) && baseline.text &&
-        variant_read(&saved, now->file, baseline.text, NULL, &ignored))
-        edits = describe_scenario_changes(&saved, now, typed);
-    scenario_close(&saved);
-    baseline_close(&baseline);
-    return edits;
 }

@@ -5,7 +5,21 @@
 #include "sim/show/objectives.h"
 #include "sim/study/baseline/baseline.h"
 
-#define BEFORE "in the baseline"
+struct side_name baseline_side_name(const struct baseline_check *check, uint32_t side)
+{
+    bool has_unsaved_harm = check->change.harms.harms[0] & check->runs->sides[SAVED_VALUES].lacks;
+    if (side != SAVED_VALUES && check->changed_keys)
+        return (struct side_name){"saved settings", "with the saved settings under these faults"};
+    if (side == SAVED_VALUES ||
+        !(check->results_differ || check->upgrade.count || has_unsaved_harm))
+        return (struct side_name){"baseline", "in the baseline"};
+    return (struct side_name){"saved scenario", "in a rerun of the saved scenario"};
+}
+
+static const char *before_text(const struct baseline_check *check)
+{
+    return baseline_side_name(check, check->before).phrase;
+}
 
 const char *baseline_failed_runs_text(const struct runs *runs, uint32_t side)
 {
@@ -27,7 +41,7 @@ static const char *why_passed(const struct baseline_check *check)
     if (check->upgrade.count && check->before == NOW)
         return "the scenario is unchanged";
     if (check->change.rating == RATING_BETTER)
-        return str("better than the baseline, %s", seeds);
+        return str("better than the %s, %s", baseline_side_name(check, check->before).label, seeds);
     if (check->change.rating == RATING_UNSAFE)
         return "safety violations did not increase; times are not compared";
     if (check->change.rating == RATING_MIXED && check->change.too_short.count)
@@ -43,7 +57,7 @@ static const char *warning_text(const struct baseline_check *check)
     uint32_t row =
         harms->harms[1] ? harms_most_serious(harms->harms[1], harms->outweighed) : ROW_MISSED;
     if (has_harm_after_change(harms))
-        return harm_change_text(harms, row, BEFORE);
+        return harm_change_text(harms, row, before_text(check));
     if (change->veto.count)
         return "the shorter timeout may depose healthy leaders";
     bool is_outweighed = change->against && change->deciding->verdict == RATING_BETTER;
@@ -71,9 +85,9 @@ const char *baseline_reason(const struct baseline_check *check)
     if (check->verdict == VERDICT_UNDECIDED)
         return check->why;
     if (check->verdict == VERDICT_EXPECTATION)
-        return SENTENCES(
-            str("worse than the baseline: %s.", change_loss_text(&check->change, BEFORE)),
-            change_tolerance_text(&check->change));
+        return SENTENCES(str("worse than the baseline: %s.",
+                             change_loss_text(&check->change, before_text(check))),
+                         change_tolerance_text(&check->change));
     if (check->verdict != VERDICT_PASS)
         return str("%s", text_of(&check->failure));
     return str("%s%s", why_passed(check),

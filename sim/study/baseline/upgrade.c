@@ -37,7 +37,8 @@ static const char *main_effect(const struct baseline_check *check, uint32_t side
         check->runs, &saved, SAVED_VALUES, side, check->tolerance, .depth = JUDGE_RUNS});
     const char *words = "";
     if (effect.harms.verdict != RATING_SAME)
-        words = harm_change_text(&effect.harms, harms_headline_row(&effect.harms), "before");
+        words = harm_change_text(&effect.harms, harms_headline_row(&effect.harms),
+                                 baseline_side_name(check, SAVED_VALUES).phrase);
     else if (effect.of_criteria != RATING_SAME && effect.of_criteria != RATING_UNSURE &&
              effect.of_criteria != RATING_UNSAFE)
         words = compare_text(effect.deciding);

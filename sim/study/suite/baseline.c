@@ -20,6 +20,12 @@ static void find_shared_seeds(struct suite_case *one)
     one->shared = first <= last ? last - first + 1 : 0;
 }
 
+static void add_refusal(struct suite_case *one, enum suite_kind kind, const char *sentence)
+{
+    suite_add_failure(one, kind, SUITE_OF_BASELINE, sentence)->detail =
+        copy_text(str("    %s\n", sentence));
+}
+
 void suite_baseline_open(struct suite *suite, struct suite_case *one)
 {
     /* The check ignores --strict: that flag would make the scenario differ from the saved one, and
@@ -40,8 +46,7 @@ void suite_baseline_open(struct suite *suite, struct suite_case *one)
         find_shared_seeds(one);
         return;
     }
-    suite_add_failure(one, SUITE_REFUSED, SUITE_OF_BASELINE, error.text)->detail =
-        copy_text(str("    %s\n", error.text));
+    add_refusal(one, SUITE_REFUSED, error.text);
     suite_baseline_close(one);
 }
 
@@ -78,9 +83,12 @@ static void describe_change_from_baseline(struct suite_case *one)
     if (identical || change->rating == RATING_UNSAFE)
         return;
     const struct harm_comparison *harms = &change->harms;
-    const char *words = change->reason ? change_reason_text(change, "in the baseline")
+    const struct side_name name = baseline_side_name(check, check->before);
+    const char *before = name.phrase;
+    one->compared_with = name.label;
+    const char *words = change->reason ? change_reason_text(change, before)
                         : harms->verdict != RATING_SAME
-                            ? harm_change_text(harms, harms_headline_row(harms), "in the baseline")
+                            ? harm_change_text(harms, harms_headline_row(harms), before)
                             : compare_text(change->deciding);
     bool gone = harms->gone && check->verdict == VERDICT_PASS;
     one->change_words =
@@ -149,6 +157,11 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
         return;
     baseline_check_retry_undecided(check);
     suite_added_seeds_finish(suite, one);
+    if (baseline_is_outdated(check)) {
+        add_refusal(one, SUITE_OUTDATED, baseline_outdated_text(check));
+        suite_baseline_close(one);
+        return;
+    }
     describe_change_from_baseline(one);
     one->veto = copy_unless_empty(baseline_veto_text(check));
     one->upgrade = copy_unless_empty(text_of(&check->upgrade));

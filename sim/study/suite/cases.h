@@ -8,7 +8,8 @@
 #include "sim/study/sweep/sweep.h"
 
 /* Lists the outcomes of a test case, most serious first, as id, name, exit status and JUnit
- * outcome. ERROR means that the scenario could not be judged. */
+ * outcome. ERROR means that the scenario could not be judged. OUTDATED asks the user to save a
+ * baseline again, so it must not hide a failure. */
 #define SUITE_KINDS(X)                                                                             \
     X(REFUSED, "scenario error", 2, ERROR)                                                         \
     X(FAULT, "fault of raftsim", 70, ERROR)                                                        \
@@ -21,6 +22,7 @@
     X(EXPECTATION, "expectation missed", 1, FAILURE)                                               \
     X(WORSE, "worse than baseline", 1, FAILURE)                                                    \
     X(CHANGED, "behaviour changed", 1, FAILURE)                                                    \
+    X(OUTDATED, "scenario error", 2, ERROR)                                                        \
     X(UNDECIDED, "undecided", 6, ERROR)                                                            \
     X(AMBER, "passed, but with a harm", 0, PASSED)                                                 \
     X(UNCONFIRMED, "passed, objective open", 0, PASSED)                                            \
@@ -143,6 +145,7 @@ struct suite_case {
     struct results results;              /* from the sweep, or else from the scenario's own seed */
     struct objective_answers objectives; /* from the same runs as `results` */
     const char *change;                  /* one word for the change from the baseline, or NULL */
+    const char *compared_with;           /* the label of the other side; see baseline_side_name */
     char *change_words;                  /* what changed; or NULL */
     uint64_t work_ns;                    /* the time spent on all its runs */
     uint64_t weight;                     /* the estimated cost of one run */

@@ -26,7 +26,8 @@ struct suite_charts {
 
 struct suite_charts *suite_charts_new(const struct suite_case *one)
 {
-    static const char *const names[] = {"baseline", "now"};
+    const char *before = baseline_side_name(one->baseline, one->baseline->before).label;
+    const char *const names[] = {before, "now"};
     const struct change_verdict *change = &one->baseline->change;
     const struct comparison *deciding = change->deciding;
     const struct result_summary summary =
@@ -116,7 +117,7 @@ bool suite_charts_draw(const struct suite *suite, const char *folder, struct doc
         const char *name = str(FILE_NAME, ++count);
         drawn = diagram_draw(diagram, folder, name, error);
         web_figure(page, &(struct web_figure){folder, name, text_of(&diagram->title),
-                                              "The same seeds in the baseline and now."});
+                                              "The same seeds before and after the change."});
     }
     if (suite->count == 1 && drawn != DRAWN_FAILED) /* many cases open with their table */
         drawn = (enum drawn)max_u64(drawn, suite_draw_timeline(suite, folder, page, error));

@@ -35,8 +35,8 @@ static uint32_t harm_counted_by_verdict(const struct suite_case *one)
 
 static struct strs case_findings(const struct suite_case *one)
 {
-    struct strs findings =
-        STRS(IF(suite_case_improved(one), "better than the baseline: %s", one->change_words));
+    struct strs findings = STRS(IF(suite_case_improved(one), "better than the %s: %s",
+                                   one->compared_with, one->change_words));
     uint32_t named = one->kind == SUITE_SAFETY || one->kind == SUITE_LIBRARY ? HARM_BIT(safety) : 0;
     named |= one->seeds ? harm_counted_by_verdict(one) : one->stated;
     for (uint32_t left = one->harms & ~named; left;) {

@@ -1,0 +1,188 @@
+/* Describes how a new baseline differs from the file that it replaces. Git shows a baseline as
+ * binary, so a reviewer would not see that otherwise. The two files may have different faults and
+ * seeds, so their results are listed but not judged. */
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/object.h"
+#include "sim/base/statistics.h"
+#include "sim/study/baseline/baseline.h"
+
+static const struct {
+    const char *name;
+    uint64_t percent;
+} quantiles[SUMMARY_QUANTILES] = {{"p50", 50}, {"p99", 99}};
+
+static struct summary_metric summarise_metric(const struct runs *runs, uint32_t metric)
+{
+    struct summary_metric summary = {.name = str("%s", runs->metrics[metric].name)};
+    double *values = NULL;
+    size_t count = 0, room = 0;
+    for (uint64_t seed = runs->first; seed <= runs->last; seed++)
+        for (uint32_t row = 0; row < runs_rows(runs, 0, metric, seed); row++) {
+            values = make_room(values, &room, count + 1, sizeof *values);
+            values[count] = runs_value(runs, 0, metric, seed, row);
+            count += isnan(values[count]) ? 0 : 1;
+        }
+    for (size_t i = 0; i < SUMMARY_QUANTILES; i++) {
+        size_t rank = (size_t)quantile_rank(count, quantiles[i].percent, 100);
+        summary.quantiles[i] = count ? statistics_select(values, count, rank) : (double)NAN;
+    }
+    free(values);
+    return summary;
+}
+
+static void summarise_runs(struct baseline_summary *summary, const struct runs *runs)
+{
+    summary->first = runs->first;
+    summary->last = runs->last;
+    summary->lacks = runs->sides[0].lacks;
+    for (uint64_t job = 0; job < runs_seeds(runs); job++) {
+        const struct run_account *account = &runs->sides[0].facts[job].account;
+        for (uint32_t row = 0; row < HARM_ROWS; row++)
+            summary->harms[row] +=
+                row == ROW_MISSED ? account->missed != 0 : (account->harms >> row & 1) != 0;
+    }
+}
+
+struct baseline_summary baseline_summarise(const char *path)
+{
+    struct baseline_summary summary = {0};
+    struct baseline baseline;
+    struct error ignored;
+    uint32_t metrics[GATED_MAX];
+    if (baseline_open(&baseline, path, &ignored)) {
+        struct runs *runs = runs_new_of(NULL, baseline.first, baseline.last);
+        baseline_ask(&baseline, runs, metrics);
+        summary.is_read = baseline_read(&baseline, path, runs, &ignored);
+        for (uint32_t i = 0; summary.is_read && i < baseline.gated_count; i++)
+            if (!baseline_gates_phase(&baseline, i))
+                summary.metrics[summary.metric_count++] = summarise_metric(runs, metrics[i]);
+        if (summary.is_read)
+            summarise_runs(&summary, runs);
+        runs_free(runs);
+    }
+    baseline_close(&baseline);
+    return summary;
+}
+
+/* ---- the differences ---- */
+
+/* In each pair, index 0 is the replaced file and index 1 the new one. */
+struct result_changes {
+    struct result_change {
+        const char *metric, *statistic;
+        double values[2]; /* NaN: the file has no value */
+    } items[2 * GATED_MAX * SUMMARY_QUANTILES];
+    size_t count;
+};
+
+static const struct summary_metric *find_metric(const struct baseline_summary *summary,
+                                                const char *name)
+{
+    for (uint32_t i = 0; i < summary->metric_count; i++)
+        if (strcmp(summary->metrics[i].name, name) == 0)
+            return &summary->metrics[i];
+    return NULL;
+}
+
+static void add_result_changes(struct result_changes *changes, const char *name,
+                               const struct summary_metric *old, const struct summary_metric *now)
+{
+    for (size_t i = 0; i < SUMMARY_QUANTILES; i++) {
+        double a = old ? old->quantiles[i] : (double)NAN, b = now ? now->quantiles[i] : (double)NAN;
+        if (a != b && !(isnan(a) && isnan(b)))
+            changes->items[changes->count++] =
+                (struct result_change){name, quantiles[i].name, {a, b}};
+    }
+}
+
+static struct result_changes find_result_changes(const struct baseline_replacement *replacement)
+{
+    struct result_changes changes = {0};
+    const struct baseline_summary *const files[2] = {&replacement->old, &replacement->now};
+    for (int file = 0; file < 2; file++)
+        for (uint32_t i = 0; i < files[file]->metric_count; i++) {
+            const struct summary_metric *metric = &files[file]->metrics[i];
+            const struct summary_metric *old = find_metric(files[0], metric->name);
+            const struct summary_metric *now = find_metric(files[1], metric->name);
+            if (metric == (old ? old : now)) /* the first one of this name */
+                add_result_changes(&changes, metric->name, old, now);
+        }
+    return changes;
+}
+
+static uint64_t seed_count(const struct baseline_summary *summary)
+{
+    return summary->last - summary->first + 1;
+}
+
+static const char *seeds_text(const struct baseline_summary *summary)
+{
+    return str("%" PRIu64 "..%" PRIu64, summary->first, summary->last);
+}
+
+static bool has_harm_changed(const struct baseline_replacement *replacement, uint32_t row)
+{
+    const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
+    return !(old->lacks >> row & 1) &&
+           old->harms[row] * seed_count(now) != now->harms[row] * seed_count(old);
+}
+
+static const char *result_value_text(const char *metric, double value)
+{
+    if (!isfinite(value))
+        return isnan(value) ? "no value" : "never ended";
+    return metric_named(metric).metric->unit == UNIT_MS ? str_span_ms(value) : str_number(value, 3);
+}
+
+void baseline_write_replacement(const struct baseline_replacement *replacement, struct doc *doc)
+{
+    const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
+    if (!old->is_read || !now->is_read)
+        return;
+    const struct result_changes changes = find_result_changes(replacement);
+    struct strs results = {0};
+    for (const struct result_change *one = changes.items; one < changes.items + changes.count;
+         one++) {
+        const char *a = result_value_text(one->metric, one->values[0]);
+        const char *b = result_value_text(one->metric, one->values[1]);
+        strs_add(&results,
+                 IF(strcmp(a, b) != 0, "%s %s: %s → %s", one->metric, one->statistic, a, b));
+    }
+    for (uint32_t row = 0; row < HARM_ROWS; row++)
+        strs_add(&results, IF(has_harm_changed(replacement, row), "%s: %s of %s → %s of %s",
+                              harm_row_title(row), str_count(old->harms[row]),
+                              str_counted(seed_count(old), "run"), str_count(now->harms[row]),
+                              str_count(seed_count(now))));
+    doc_print(doc, "    Compared with the baseline that it replaces:\n");
+    for (size_t i = 0; i < replacement->edits.count; i++)
+        DOC_SAY(doc, replacement->edits.items[i], .label = "    change", .indent = 12);
+    if (old->first != now->first || old->last != now->last)
+        doc_print(doc, "    change  seeds: %s → %s\n", seeds_text(old), seeds_text(now));
+    if (!results.count)
+        strs_add(&results, "no median, p99 or harm changed");
+    for (size_t i = 0; i < results.count; i++)
+        DOC_SAY(doc, results.items[i], .label = "    result", .indent = 12);
+}
+
+cJSON *baseline_replacement_to_json(const struct baseline_replacement *replacement)
+{
+    const struct baseline_summary *old = &replacement->old, *now = &replacement->now;
+    if (!old->is_read || !now->is_read)
+        return cJSON_CreateNull();
+    const struct result_changes changes = find_result_changes(replacement);
+    cJSON *results = cJSON_CreateArray(), *harms = cJSON_CreateArray();
+    for (const struct result_change *one = changes.items; one < changes.items + changes.count;
+         one++)
+        ADD_ITEM(results, OBJECT(KEY("metric", one->metric), KEY("statistic", one->statistic),
+                                 KEY("saved", one->values[0]), KEY("now", one->values[1])));
+    for (uint32_t row = 0; row < HARM_ROWS; row++)
+        if (has_harm_changed(replacement, row))
+            ADD_ITEM(harms, OBJECT(KEY("harm", harm_row_name(row)), KEY("saved", old->harms[row]),
+                                   KEY("now", now->harms[row])));
+    return OBJECT(KEY("seeds", seeds_text(old)), KEY("edits", replacement->edits),
+                  KEY("results", results), KEY("harms", harms));
+}

@@ -1,0 +1,225 @@
+/* Reads the scenario that a baseline stores, and works out how the current one differs from it. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/backends/backend.h"
+#include "sim/backends/library.h"
+#include "sim/base/json.h"
+#include "sim/scenario/edits.h"
+#include "sim/study/baseline/baseline.h"
+#include "sim/study/sides/clients.h"
+
+/* In the order of the bits of enum changed_key. */
+static const char *const condition_keys[] = {"duration", "timeline", "chaos", "until", "clients"};
+
+enum { EDITS_SHOWN = 2 };
+
+/* Gives `to` the value that `key` has in `from`, or none if `from` has none. */
+static void copy_key(cJSON *to, const cJSON *from, const char *key)
+{
+    const cJSON *value = json_member(from, key);
+    if (!value)
+        cJSON_DeleteItemFromObjectCaseSensitive(to, key);
+    else if (json_member(to, key))
+        cJSON_ReplaceItemInObjectCaseSensitive(to, key, cJSON_Duplicate(value, true));
+    else
+        cJSON_AddItemToObject(to, key, cJSON_Duplicate(value, true));
+}
+
+/* ---- the user's code ---- */
+
+void baseline_use_current_code(struct baseline *baseline, const struct scenario *now)
+{
+    struct json saved;
+    struct error ignored;
+    if (!baseline->text || !baseline_runs_user_code(now))
+        return;
+    struct json own = scenario_json(now);
+    if (json_open(&saved, "", baseline->text, strlen(baseline->text), &ignored)) {
+        cJSON *cluster = json_member(saved.root, "cluster");
+        cJSON *elector = json_member(saved.root, "elector");
+        const cJSON *own_cluster = json_member(own.root, "cluster");
+        const char *backend = cJSON_GetStringValue(json_member(cluster, "backend"));
+        const char *given = cJSON_GetStringValue(json_member(own_cluster, "backend"));
+        const char *rules = cJSON_GetStringValue(json_member(elector, "rules"));
+        if (backend && !backend_find(backend) && given && library_find(given))
+            copy_key(cluster, own_cluster, "backend");
+        if (rules && backend_is_file(rules) && scenario_has_own_elector(now))
+            copy_key(elector, json_member(own.root, "elector"), "rules");
+        free(baseline->text);
+        baseline->text = json_text(saved.root);
+    }
+    json_close(&saved);
+    json_close(&own);
+}
+
+/* ---- the saved settings under the current faults ---- */
+
+static bool read_tree(struct scenario *scenario, const char *file, const cJSON *tree)
+{
+    struct error ignored;
+    char *text = json_text(tree);
+    scenario_close(scenario);
+    bool read = variant_read(scenario, file, text, NULL, &ignored);
+    free(text);
+    return read;
+}
+
+/* Reads `tree`. For as long as it is invalid, takes one more part from `own`: the saved checks may
+ * refer to old faults, and the current faults to new topics or nodes. */
+static bool read_with_needed_parts(struct scenario *mixed, const char *file, cJSON *tree,
+                                   const cJSON *own)
+{
+    static const char *const parts[] = {"windows", "expect",  "sweep", "clients",
+                                        "topics",  "network", "clock"};
+    for (size_t i = 0; i < countof(parts); i++) {
+        if (read_tree(mixed, file, tree))
+            return true;
+        copy_key(tree, own, parts[i]);
+    }
+    if (read_tree(mixed, file, tree))
+        return true;
+    cJSON *cluster = cJSON_Duplicate(json_member(own, "cluster"), true);
+    copy_key(cluster, json_member(tree, "cluster"), "raft");
+    cJSON_ReplaceItemInObjectCaseSensitive(tree, "cluster", cluster);
+    return read_tree(mixed, file, tree);
+}
+
+/* Reads the saved scenario with the current value of each key in `keys`, a set of enum changed_key.
+ * If the current faults need the current settings, the result is the current scenario. */
+static void read_mixed(struct scenario *mixed, const struct scenario *saved,
+                       const struct scenario *now, uint32_t keys)
+{
+    /* These limits are chosen to suit the faults. */
+    static const char *const limits[] = {"max_events", OBJECTIVES_KEY, "expected_harms"};
+    struct json tree = scenario_json(saved), own = scenario_json(now);
+    for (size_t i = 0; i < countof(condition_keys); i++)
+        if (keys >> i & 1)
+            copy_key(tree.root, own.root, condition_keys[i]);
+    for (size_t i = 0; i < countof(limits); i++)
+        copy_key(tree.root, own.root, limits[i]);
+    bool read = read_with_needed_parts(mixed, now->file, tree.root, own.root) ||
+                read_tree(mixed, now->file, own.root);
+    must(read);
+    json_close(&tree);
+    json_close(&own);
+}
+
+static uint32_t keys_with_other_text(const struct scenario *saved, const struct scenario *now)
+{
+    uint32_t keys = 0;
+    struct json old = scenario_json(saved), own = scenario_json(now);
+    for (size_t i = 0; i < countof(condition_keys); i++) {
+        const cJSON *a = json_member(old.root, condition_keys[i]);
+        const cJSON *b = json_member(own.root, condition_keys[i]);
+        keys |= (uint32_t)((a || b) && !cJSON_Compare(a, b, true)) << i;
+    }
+    json_close(&old);
+    json_close(&own);
+    return keys;
+}
+
+/* Returns the set of enum changed_key. Both versions of the faults are parsed for the saved
+ * cluster, because a zone that has gained a node is a change of the settings. */
+static uint32_t find_changed_keys(const struct scenario *saved, const struct scenario *now)
+{
+    uint32_t keys = keys_with_other_text(saved, now) & ~(uint32_t)CHANGED_LOAD;
+    struct scenario mixed = {0};
+    if (keys) {
+        read_mixed(&mixed, saved, now, keys);
+        keys &= baseline_changed_faults(saved, &mixed);
+    }
+    scenario_close(&mixed);
+    return keys | (has_less_load(saved, now) ? CHANGED_LOAD : 0);
+}
+
+/* ---- the saved scenario ---- */
+
+/* Reads the scenario again without the keys that only control how harms are judged. */
+static bool reread_without_verdict_keys(struct scenario *scenario, const char *file)
+{
+    struct json json = scenario_json(scenario);
+    cJSON_DeleteItemFromObjectCaseSensitive(json.root, STRICT_KEY);
+    cJSON_DeleteItemFromObjectCaseSensitive(json.root, "expected_harms");
+    cJSON_DeleteItemFromObjectCaseSensitive(json.root, OBJECTIVES_KEY);
+    bool read = read_tree(scenario, file, json.root);
+    json_close(&json);
+    return read;
+}
+
+bool baseline_read_saved_scenario(struct baseline_check *check, struct error *error)
+{
+    const struct baseline *baseline = &check->baseline;
+    const struct scenario *now = check->now;
+    struct scenario *saved = &check->saved;
+    /* raftsim 0.2.0 stored only the scenario's digest (a hash), not its text. In that case the
+     * current file is read without --set, and must match the digest. */
+    bool same = baseline->plan == now->digest;
+    if (!variant_read(saved, now->file, same ? now->text : baseline->text, NULL, error) ||
+        (!baseline->text && saved->digest != baseline->plan &&
+         !reread_without_verdict_keys(saved, now->file)))
+        return refuse(error,
+                      "%s: cannot read the saved scenario; if it ran your code, pass that with "
+                      "--backend or --elector, or else save the baseline again",
+                      check->path);
+    if (saved->digest != baseline->plan && !(baseline->text && baseline_runs_user_code(saved)))
+        return refuse(error, "%s was saved for another version of %s; save the baseline again",
+                      check->path, now->file);
+    check->changed_keys = find_changed_keys(saved, now);
+    if (check->changed_keys) {
+        check->original = *saved;
+        *saved = (struct scenario){0};
+        read_mixed(saved, &check->original, check->given, check->changed_keys);
+    }
+    return true;
+}
+
+/* ---- in words ---- */
+
+/* Returns the bit of enum changed_key for the key that an edit's line begins with, or 0. */
+static uint32_t key_of_edit(const char *edit)
+{
+    for (size_t i = 0; i < countof(condition_keys); i++)
+        if (starts_with(edit, condition_keys[i]) && strchr(":.[", edit[strlen(condition_keys[i])]))
+            return 1U << i;
+    return 0;
+}
+
+struct strs baseline_edits(const struct scenario *now, const struct settings *typed)
+{
+    struct baseline baseline = {0};
+    struct scenario saved = {0};
+    struct strs edits = {0};
+    struct error ignored;
+    bool opened = baseline_open(&baseline, baseline_path(now->file), &ignored) && baseline.text;
+    if (opened)
+        baseline_use_current_code(&baseline, now);
+    if (opened && variant_read(&saved, now->file, baseline.text, NULL, &ignored)) {
+        const struct strs all = describe_scenario_changes(&saved, now, typed);
+        uint32_t respelled = ~(find_changed_keys(&saved, now) | CHANGED_LOAD);
+        for (size_t i = 0; i < all.count; i++)
+            if (!(key_of_edit(all.items[i]) & respelled))
+                strs_add(&edits, all.items[i]);
+    }
+    scenario_close(&saved);
+    baseline_close(&baseline);
+    return edits;
+}
+
+const char *baseline_outdated_text(const struct baseline_check *check)
+{
+    const struct strs all =
+        describe_scenario_changes(&check->original, check->now, check->settings);
+    struct strs keys = {0}, edits = {0};
+    for (size_t i = 0; i < countof(condition_keys); i++)
+        strs_add(&keys, IF(check->changed_keys >> i & 1, "\"%s\"", condition_keys[i]));
+    for (size_t i = 0; i < all.count; i++)
+        if (key_of_edit(all.items[i]) & check->changed_keys)
+            strs_add(&edits, all.items[i]);
+    return str("%s was saved with a different %s than %s has now%s%s%s; save the baseline again%s",
+               str_escaped(check->path), strs_and(keys), str_escaped(check->now->file),
+               IF(check->settings->count, " with these flags"),
+               IF(edits.count, " (%s)", strs_join(strs_first(edits, EDITS_SHOWN), "; ")),
+               IF(check->changed_keys & CHANGED_LOAD, ", and less load could hide a regression"),
+               IF(check->given->objectives.count, ", but only if the objectives are met"));
+}

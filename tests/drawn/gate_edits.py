@@ -1,0 +1,81 @@
+"""Checks on random incidents that a harmless edit never hides a regression from `test`.
+
+usage: gate_edits.py PROGRAM FOLDER FIRST_SEED LAST_SEED [LIBRARY]
+Each incident gets a baseline, and then a doubled timeout: Raft's election timeout, or Kafka's session timeout.
+With LIBRARY, a build of examples/own-raft/minimal.c, some incidents run on that library."""
+import copy
+import json
+import re
+import shutil
+import sys
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from incidents import Json, election_timeout_ms, has_topics, ms, parse_ms
+from laws.case import Case, CommandFailed, require
+from laws.runner import law, main
+
+SEEDS = "1..12"  # The sign test needs 10.
+LIBRARY = sys.argv.pop(5) if len(sys.argv) > 5 else ""
+
+
+def doubled_timeout(scenario: Json) -> Json:
+    changed = copy.deepcopy(scenario)
+    if has_topics(scenario):
+        return changed | {"elector": {"timeout": "18s"}}
+    raft, longest = changed["cluster"]["raft"], election_timeout_ms(scenario)
+    raft["election_timeout"] = [ms(longest), ms(2 * longest)]
+    return changed
+
+
+def in_microseconds(value: Any) -> Any:
+    return json.loads(re.sub(r'"(\d+)ms"', r'"\g<1>000us"', json.dumps(value)))
+
+
+def with_defaults(scenario: Json) -> Json:
+    defaults = {"optional": False, "wait_for_leader": False, "until_repaired": False}
+    return scenario | {"chaos": [], "timeline": [defaults | item for item in scenario["timeline"]]}
+
+
+EDITS: dict[str, Callable[[Json], Json]] = {
+    "sorted keys": lambda s: json.loads(json.dumps(s, sort_keys=True)),
+    "other units": lambda s: s | {key: in_microseconds(s[key]) for key in ("duration", "timeline")},
+    "defaults": with_defaults,
+    "longer duration": lambda s: s | {"duration": ms(parse_ms(s["duration"]) * 1.25)},
+    "description": lambda s: s | {"description": "Edited."},
+}
+
+
+def status(case: Case, *words: str) -> int:
+    """Returns the exit status, which is 2 if raftsim refuses the command."""
+    try:
+        case.command(*words, "--jobs", "1")
+    except CommandFailed as error:
+        if "exited with 2:" not in str(error):
+            raise
+        return 2
+    return case.last_status
+
+
+@law("Raft", "Kafka", "longer duration")
+def harmless_edit_hides_no_regression(case: Case) -> Iterator[str]:
+    """If `test` exits with 1, it still does after a harmless edit in the same commit."""
+    scenario = case.incident | {"strict": False, "sweep": {"seeds": SEEDS}}
+    code: list[str] = []
+    if LIBRARY and not case.has_topics and case.seed % 3 == 0:
+        code = ["--backend", str(shutil.copy(LIBRARY, case.folder.resolve() / "libmine.so"))]
+    file = case.save("s", scenario)
+    require(status(case, "baseline", "save", file, *code) == 0)
+    slower = doubled_timeout(scenario)
+    require(status(case, "test", case.save("s", slower), *code) == 1)
+    names = ["longer duration", case.chance.choice([name for name in EDITS if name != "longer duration"])]
+    case.count("regression", scenario)
+    case.counts.update(names + ["other path"] * bool(code))
+    for name in names:
+        got = status(case, "test", case.save("s", EDITS[name](slower)), *code[:1], *["./libmine.so"] * bool(code))
+        if got != 1:
+            yield f"after the edit '{name}', test exits with {got}"
+
+
+if __name__ == "__main__":
+    sys.exit(main(__doc__))
