@@ -3,7 +3,7 @@ from collections.abc import Iterator
 
 from incidents import Json, actions_of, broker_names, election_timeout_ms, ms, node_names, parse_ms, with_lossy_node
 from laws.case import Case, require
-from laws.reading import changed_results, figure, leader_outages
+from laws.reading import changed_results, figure, leader_outages, partition_episodes
 from laws.runner import law
 
 # A harmless fault may move an event by this much: a drift of 50 ppm adds up to 5 ms in 100 s.
@@ -16,12 +16,19 @@ def run_with_fault(case: Case, scenario: Json, fault: Json, name: str = "harmles
     return case.run(name, scenario | {"timeline": [*scenario["timeline"], harmless]})
 
 
+def election_times(result: Json) -> list[float]:
+    return sorted(episode["at_ms"] + episode["total_ms"] for episode in result["episodes"] + partition_episodes(result)
+                  if episode.get("total_ms") is not None)
+
+
 def behaves_alike(before: Json, after: Json) -> bool:
     """Returns whether the nodes and clients did the same in both runs, so that any difference lies in the measuring.
-    Even a tiny fault can swap two events, and from then on the runs draw different random numbers."""
-    return before["events"] + 4 >= after["events"] >= before["events"] and \
-        all(figure(before, name) == figure(after, name) for name in ("messages.sent", "messages.lost", "entries.applied")) and \
-        abs(figure(before, "client.slowest_ms") - figure(after, "client.slowest_ms")) <= SHIFT_MS
+    Even a tiny fault can swap two events, and from then on the runs draw different random numbers. Counts of traffic
+    show that up to the duration, and the times of elections also afterwards."""
+    if any(figure(before, name) != figure(after, name) for name in ("messages.sent", "messages.lost", "entries.applied")):
+        return False
+    old, new = ([*election_times(result), figure(result, "client.slowest_ms")] for result in (before, after))
+    return len(old) == len(new) and all(abs(a - b) <= SHIFT_MS for a, b in zip(old, new))
 
 
 def changes(case: Case, scenario: Json, fault: Json) -> Iterator[str]:
@@ -72,21 +79,27 @@ def harmless_fault_during_outage(case: Case) -> Iterator[str]:
 @law()
 def harmless_fault_takes_no_blame(case: Case) -> Iterator[str]:
     """A drift of 50 ppm or a disk sync of 2 ms is never the cause of an outage, even where bad hardware deposes leaders.
-    An outage that ends at the same time with and without that fault has the same cause, and does not begin a
-    timeout earlier or later. Unlike the laws above, this one holds even if the runs diverge."""
+    An outage that ends at the same time and in the same way without that fault does not begin a timeout earlier or later.
+    Both hold even if the runs diverge.
+
+    The outage also keeps its cause, unless the runs diverge. If one follower is down and another is lossy, the cause
+    depends on which packets were lost."""
     node = random_server(case)
     scenario = with_lossy_node(case.incident, node) if case.chance.random() < 0.6 else case.incident
     faults: dict[str, Json] = {"clock": {"do": "clock-drift", "node": case.chance.choice([node, "all"]), "ppm": 50}}
     if not any(action.startswith("disk-") for action in actions_of(scenario)):
         scenario = scenario | {"disk": {"fsync": "2ms"}}
         faults["disk"] = {"do": "disk-slow", "node": "all", "fsync": "2ms"}
-    before = leader_outages(case.run("before", scenario))
-    require(before)
+    before = case.run("before", scenario)
+    require(leader_outages(before))
     timeout = election_timeout_ms(scenario) / 3  # No preset has a shorter election timeout or session.
     for cause, fault in faults.items():
-        for new in leader_outages(run_with_fault(case, scenario, fault, cause)):
-            twins = [old for old in before if old.name == new.name and abs(old.end_ms - new.end_ms) <= SHIFT_MS]
+        after = run_with_fault(case, scenario, fault, cause)
+        for new in leader_outages(after):
+            twins = [old for old in leader_outages(before)
+                     if (old.name, old.ended) == (new.name, new.ended) and abs(old.end_ms - new.end_ms) <= SHIFT_MS]
             if new.cause == cause:
                 yield f"{fault['do']} is blamed for {new}"
-            elif twins and not any(old.cause == new.cause and abs(old.start_ms - new.start_ms) < timeout for old in twins):
+            elif twins and (all(abs(old.start_ms - new.start_ms) >= timeout for old in twins)
+                            or (behaves_alike(before, after) and all(old.cause != new.cause for old in twins))):
                 yield f"{fault['do']} turns {twins[0]} into {new}"

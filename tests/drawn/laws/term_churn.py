@@ -116,8 +116,10 @@ def real_fault_causes_no_churn(case: Case) -> Iterator[str]:
         [{"do": "cut", "from": leader, "to": "others", "both": True},
          {"do": "flap", "node": leader, "up": "1ms", "down": f"{2 * timeout_ms}ms", "for": f"{2 * timeout_ms}ms"}])
     real = {"for": f"{3 * timeout_ms}ms", "every": f"{8 * timeout_ms}ms"} | real
+    # Nomad's leader steps down after half an election timeout without replies, so less is harmless there.
+    fsync_ms = timeout_ms // (16 if preset == "nomad" else 8)
     lasting: Json = chance.choice([{"do": "delay", "add": f"{timeout_ms // 50}ms"}, {"do": "slow", "node": "all", "factor": 2},
-                                   {"do": "disk-slow", "node": "all", "fsync": f"{timeout_ms // 8}ms"}])
+                                   {"do": "disk-slow", "node": "all", "fsync": f"{fsync_ms}ms"}])
     for elections, churns in sweep(case, "real", cluster | {"timeline": [lasting | {"at": "0s"}], "chaos": [real]}, 1):
         case.counts["deposed"] += elections >= 4
         if churns:
