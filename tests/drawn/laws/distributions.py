@@ -107,14 +107,16 @@ def slower_client_keeps_elections(case: Case) -> Iterator[str]:
 
 @law()
 def slower_client_adds_no_harm(case: Case) -> Iterator[str]:
-    """A request every second instead of every 200 ms does not add a harm on 8 or more of 12 seeds."""
+    """A request every second instead of every 200 ms adds no harm that appears on 8 or more of 12 seeds. Each harm is
+    counted by itself, because several harms that come and go by chance can add up to 8."""
     sides = {"fast": with_workload(case, every="200ms"), "slow": with_workload(case, every="1000ms")}
     added: list[set[str]] = []
     for seeds in range(1, 1 + FIRST_RUNS), range(1 + FIRST_RUNS, 1 + RUNS):
         if not added or any(added):
             added += [harms(slow) - harms(fast) for fast, slow in zip(*sweeps(case, sides, seeds))]
-    if sum(map(bool, added)) >= MOST_RUNS:
-        yield f"{sum(map(bool, added))} of {RUNS} seeds gain a harm: {sorted(set().union(*added))}"
+    for harm, count in Counter(harm for gained in added for harm in sorted(gained)).items():
+        if count >= MOST_RUNS:
+            yield f"{count} of {RUNS} seeds gain {harm}"
 
 
 @law()

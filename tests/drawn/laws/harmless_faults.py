@@ -1,5 +1,4 @@
 """Laws about a fault that is too small to matter: only what happened may change a result, not what is listed."""
-import re
 from collections.abc import Iterator
 
 from incidents import Json, actions_of, broker_names, election_timeout_ms, ms, node_names, parse_ms, with_lossy_node
@@ -12,8 +11,9 @@ SHIFT_MS = 5
 TINY_DRIFT: Json = {"do": "clock-drift", "ppm": 1}
 
 
-def with_fault(scenario: Json, fault: Json) -> Json:
-    return scenario | {"timeline": [*scenario["timeline"], {"id": "harmless", "optional": True, "at": "1000ms"} | fault]}
+def run_with_fault(case: Case, scenario: Json, fault: Json, name: str = "harmless") -> Json:
+    harmless = {"id": "harmless", "optional": True, "at": "1000ms"} | fault
+    return case.run(name, scenario | {"timeline": [*scenario["timeline"], harmless]})
 
 
 def election_times(result: Json) -> list[float]:
@@ -31,22 +31,14 @@ def behaves_alike(before: Json, after: Json) -> bool:
     return len(old) == len(new) and all(abs(a - b) <= SHIFT_MS for a, b in zip(old, new))
 
 
-def requests_in_trace(case: Case, name: str, scenario: Json) -> list[str]:
-    """Returns which node got each request, and how it ended, without the times."""
-    return sorted(re.findall(r'"record":"(?:proposed|answered|acked)".*', case.trace(name, scenario)))
-
-
 def changes(case: Case, scenario: Json, fault: Json) -> Iterator[str]:
-    """Yields each result, harm and cause that the fault changes. Traces are slow, so they only confirm a difference."""
-    changed = with_fault(scenario, fault)
-    before, after = case.run("before", scenario), case.run("harmless", changed)
+    """Yields each result, harm and cause that the fault changes."""
+    before, after = case.run("before", scenario), run_with_fault(case, scenario, fault)
     require(behaves_alike(before, after))
-    found = list(changed_results(before, after, SHIFT_MS))
+    yield from changed_results(before, after, SHIFT_MS)
     causes = [sorted((str(outage.name), outage.cause) for outage in leader_outages(result)) for result in (before, after)]
     if causes[0] != causes[1]:
-        found.append(f"the causes change from {causes[0]} to {causes[1]}")
-    require(not found or requests_in_trace(case, "before", scenario) == requests_in_trace(case, "harmless", changed))
-    yield from found
+        yield f"the causes change from {causes[0]} to {causes[1]}"
 
 
 def random_server(case: Case) -> str:
@@ -102,7 +94,7 @@ def harmless_fault_takes_no_blame(case: Case) -> Iterator[str]:
     require(leader_outages(before))
     timeout = election_timeout_ms(scenario) / 3  # No preset has a shorter election timeout or session.
     for cause, fault in faults.items():
-        after = case.run(cause, with_fault(scenario, fault))
+        after = run_with_fault(case, scenario, fault, cause)
         for new in leader_outages(after):
             twins = [old for old in leader_outages(before)
                      if (old.name, old.ended) == (new.name, new.ended) and abs(old.end_ms - new.end_ms) <= SHIFT_MS]

@@ -15,6 +15,14 @@ def is_temporary(scenario: Json) -> bool:
     return all("for" in fault or fault["do"] in ("reassign", "add-node", "remove-node") for fault in faults_of(scenario))
 
 
+def removed_node_disrupts(scenario: Json, result: Json) -> bool:
+    """Returns whether a removed node may go on deposing leaders. Without pre-vote it does so for ever, like a fault
+    that is never repaired."""
+    dead = [fault["node"] for fault in scenario["timeline"] if fault["do"] == "crash" and "for" not in fault]
+    return figure(result, "leaders.disrupted") > 0 and \
+        any(fault["do"] == "remove-node" and fault["node"] not in dead for fault in scenario["timeline"])
+
+
 def with_tight_limits(case: Case, scenario: Json) -> Json:
     """Returns the scenario with objectives that its run only just misses. Waits get at least 1 s: a shorter one need
     not be an outage."""
@@ -45,7 +53,7 @@ def quiet_time_changes_nothing(case: Case) -> Iterator[str]:
         case.counts.update(harms(before) & set(HARMS))
         if max(figure(result, "client.wait_ms") for result in (before, after)) < ORDINARY_REQUEST_MS:
             after["metrics"]["client.wait_ms"] = before["metrics"].get("client.wait_ms")
-        settles = name == "incident" or is_temporary(scenario)
+        settles = (name == "incident" or is_temporary(scenario)) and not removed_node_disrupts(scenario, before)
         yield from changed_results(before, after) if settles else removed_harms(before, after)
 
 
@@ -58,7 +66,7 @@ def early_end_hides_nothing(case: Case) -> Iterator[str]:
 
     Counterexample without the proviso: permanent packet loss can depose a leader at any later time, so a long enough
     run has an outage that a short run cannot see. The proviso does not depend on when raftsim ends the short run."""
-    if not actions_of(case.incident) & SPORADIC:
+    if not actions_of(case.incident) & SPORADIC and not removed_node_disrupts(case.incident, case.result()):
         case.counts["same failover"] += 1
         shorter = case.run("incident-shorter", cut_short(case.chance, case.incident))
         yield from changed_figures(case.result(), shorter, ["failover_ms", "data.lost"])
