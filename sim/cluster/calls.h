@@ -44,12 +44,13 @@ struct call {
     uint32_t node, incarnation; /* the process that accepted the call, or 0 if none has yet */
     /* The list of commands that `node` had applied when it answered, as an id in calls.prefixes. */
     uint32_t prefix;
-    uint32_t hint;   /* the leader that `node` knew when it answered */
-    uint32_t key;    /* the key that the call reads or writes in the key-value store */
-    uint8_t kind;    /* enum call_kind */
-    uint8_t outcome; /* enum call_outcome, as seen by the client */
-    uint8_t answer;  /* enum call_outcome, as answered by the node; CALL_OPEN until then */
-    uint8_t delay;   /* enum call_delay */
+    uint32_t hint;    /* the leader that `node` knew when it answered */
+    uint32_t key;     /* the key that the call reads or writes in the key-value store */
+    uint8_t kind;     /* enum call_kind */
+    uint8_t outcome;  /* enum call_outcome, as seen by the client */
+    uint8_t answer;   /* enum call_outcome, as answered by the node; CALL_OPEN until then */
+    uint8_t delay;    /* enum call_delay */
+    bool to_outsider; /* `to` was not a member when the latest attempt was sent */
 };
 
 /* The calls of one client. They time out in the order in which they were sent, so the unanswered

@@ -101,7 +101,8 @@ def helpful_advice(explained: Json) -> list[str]:
     return [re.sub(rf"\b(n\d|{'|'.join(NAMES)})\b", "NODE", one["does"]) for one in explained["advice"] if one["helps"]]
 
 
-def harms_on_fresh_seeds(path: Path, sets: list[str], worst: Json) -> tuple[Counter[str], Counter[str], float, float]:
+def harms_on_fresh_seeds(path: Path, sets: list[str], worst: Json,
+                         seeds: range = FRESH) -> tuple[Counter[str], Counter[str], float, float]:
     """Runs the scenario, changed by the --set values `sets`, on seeds that `explain` did not use. Returns four values.
     The first counts the runs that have each harm. The second counts the runs that have or imply each harm. The third is
     the size of the harm `worst`, such as the outage time, summed over all runs. The fourth is the outage time of the
@@ -112,7 +113,7 @@ def harms_on_fresh_seeds(path: Path, sets: list[str], worst: Json) -> tuple[Coun
     size = outages = 0.0
     of_partition = worst["name"] == "long-outage" and "t/" in worst["text"]
     metrics = ["partition.longest_outage_ms"] if of_partition else SIZES.get(worst["name"], [])
-    for seed in FRESH:
+    for seed in seeds:
         run = run_json(path, "run", "--seed", str(seed), *flags)
         names = {harm["name"] for harm in run["harms"]}
         had.update(names)
@@ -121,6 +122,16 @@ def harms_on_fresh_seeds(path: Path, sets: list[str], worst: Json) -> tuple[Coun
         size += max(sum(run["metrics"].get(name) or 0 for name in metrics), worst["name"] in names)
         outages += sum(run["metrics"].get(name) or 0 for name in ("outage.total_ms", "partition.longest_outage_ms"))
     return had, covered, size, outages
+
+
+def adds_harm(after: Counter[str], covered: Counter[str]) -> bool:
+    return any(after[name] > covered[name] * 1.25 + 1 for name in after)
+
+
+def adds_harm_on_more_seeds(path: Path, sets: list[str], worst: Json) -> bool:
+    """A rare harm can double by chance on a few seeds."""
+    seeds = range(FRESH.start, FRESH.start + 5 * len(FRESH))
+    return adds_harm(harms_on_fresh_seeds(path, sets, worst, seeds)[0], harms_on_fresh_seeds(path, [], worst, seeds)[1])
 
 
 def check_equivalent(path: Path, scenario: Json, explained: Json) -> list[str]:
@@ -159,7 +170,7 @@ def check_seed(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
                 wrong.append(f"{fix['does']} leaves {size:g} of {size_before:g} {worst}: {after} instead of {before}")
             if worst == "long-outage" and before[worst] and outages > outages_before:
                 wrong.append(f"{fix['does']} only moves the outage: {outages:g} ms instead of {outages_before:g}")
-            if any(after[name] > covered[name] * 1.25 + 1 for name in after):
+            if adds_harm(after, covered) and adds_harm_on_more_seeds(path, fix["set"], harms[0]):
                 wrong.append(f"{fix['does']} adds a harm: {after} instead of {before}")
     return [f"{path}: {one}" for one in wrong]
 

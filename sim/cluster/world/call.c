@@ -202,6 +202,7 @@ void call_send(struct world *world, uint64_t id, struct chosen_node to, uint64_t
     if (measures_call_faults(world) && (call->delay || to.dial_ns))
         call_faults_on_send(world, call, to.id, to.dial_ns > 0);
     call->to = to.id;
+    call->to_outsider = !members_have(&world->state.members, to.id);
     call->delay = CALL_NOT_DELAYED;
     call->delayed_ns = world->state.now_ns - call_sent_ns(&world->state, call);
     if (to.dial_ns)

@@ -103,7 +103,9 @@ bool call_went_to_faulty_node(const struct cluster_state *cluster, const struct 
     /* A client that is placed beside the node shares its faults, and may have no other choice. */
     if (plan->placed && raft_set_has(&plan->near, blame.node))
         return false;
-    if (!members_have(&cluster->members, blame.node))
+    /* A node that joins keeps the requests that it got earlier until it has a leader. */
+    if (!members_have(&cluster->members, blame.node) ||
+        (call->to_outsider && blame.node == call->to))
         return true;
     if (!blame.fault)
         return false;

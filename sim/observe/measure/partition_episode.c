@@ -275,8 +275,9 @@ static const struct broker_silence *silence_of(struct partition_episodes *episod
     return &timeout->silence;
 }
 
-static void decided(struct partition_episodes *episodes, const struct cluster_state *cluster,
-                    const struct record *record)
+__attribute__((noinline)) static void decided(struct partition_episodes *episodes,
+                                              const struct cluster_state *cluster,
+                                              const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     struct partition_state *state = &episodes->states[partition];
@@ -512,8 +513,9 @@ static void acked(struct partition_episodes *episodes, const struct cluster_stat
 }
 
 /* Something happened to nodes, links or disks. */
-static void cluster_changed(struct partition_episodes *episodes,
-                            const struct cluster_state *cluster, const struct record *record)
+__attribute__((noinline)) static void cluster_changed(struct partition_episodes *episodes,
+                                                      const struct cluster_state *cluster,
+                                                      const struct record *record)
 {
     if (record->kind == RECORD_PAUSED && !broker_runs(cluster, record->node))
         paused(episodes, cluster, record->node);
