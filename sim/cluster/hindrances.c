@@ -26,8 +26,7 @@ struct hindrances {
     /* For each link, how many items await a message: on most links, a message needs no look-up. */
     uint32_t *awaiting;
     size_t awaiting_room;
-    struct packet_load packet; /* valid while `in_packet` */
-    bool in_packet;
+    const struct packet_view *packet; /* the TCP packet that is being sent, or NULL */
     bool incomplete;
 };
 
@@ -38,7 +37,8 @@ void hindrances_open(struct cluster_state *cluster)
     struct hindrances *hindrances = cluster->hindrances;
     hindrances->count = 0;
     hindrances->crowded = FEW_HINDRANCES;
-    hindrances->in_packet = hindrances->incomplete = false;
+    hindrances->packet = NULL;
+    hindrances->incomplete = false;
     hindrances->awaiting =
         zeroed_room(hindrances->awaiting, &hindrances->awaiting_room,
                     (size_t)cluster->stride * cluster->stride, sizeof *hindrances->awaiting);
@@ -65,10 +65,10 @@ static uint64_t shortest_silence_ns(const struct cluster_state *cluster)
                    scenario->elector ? scenario->elector_options.timeout_ns : NS_MAX);
 }
 
-/* Returns the shortest hindrance that matters to any leader, or to a commit. */
-static uint64_t least_hindrance_ns(const struct cluster_state *cluster)
+void hindrances_follow_timeouts(struct cluster_state *cluster)
 {
-    return noticeable_hindrance_ns(min_u64(shortest_silence_ns(cluster), NOTICEABLE_STALL_NS));
+    cluster->least_hindrance_ns =
+        noticeable_hindrance_ns(min_u64(shortest_silence_ns(cluster), NOTICEABLE_STALL_NS));
 }
 
 /* Returns the earliest time that can explain a timeout which expires now. */
@@ -98,7 +98,7 @@ static uint32_t *awaiting_on(const struct cluster_state *cluster, uint32_t from,
 
 static void notice(struct cluster_state *cluster, const struct deed *fault, uint64_t length_ns)
 {
-    if (fault && length_ns >= least_hindrance_ns(cluster))
+    if (fault && length_ns >= cluster->least_hindrance_ns)
         cluster->deeds[fault->number].noticed = true;
 }
 
@@ -150,7 +150,7 @@ static struct noted *note(struct cluster_state *cluster, struct hindrance_place 
         forget_old_hindrances(cluster);
     uint64_t *at = map_put(&hindrances->latest, node_key(place), fault_key(place), 0);
     const struct noted *latest = *at ? &hindrances->items[*at - 1] : NULL;
-    if (!latest || !place.node || latest->to_ns - latest->from_ns >= least_hindrance_ns(cluster)) {
+    if (!latest || !place.node || latest->to_ns - latest->from_ns >= cluster->least_hindrance_ns) {
         hindrances->items = make_room(hindrances->items, &hindrances->room, hindrances->count + 1,
                                       sizeof *hindrances->items);
         *at = ++hindrances->count;
@@ -186,15 +186,20 @@ void hindrance_end(struct cluster_state *cluster, struct hindrance_place place)
         latest_in(cluster, place)->to_ns = cluster->now_ns;
 }
 
-void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place, uint64_t delay_ns)
+__attribute__((noinline)) static void note_delay(struct cluster_state *cluster,
+                                                 struct hindrance_place place, uint64_t delay_ns)
 {
-    if (delay_ns < least_hindrance_ns(cluster))
-        return;
     notice(cluster, place.fault, delay_ns);
     const struct noted *latest = latest_in(cluster, place);
     /* A delay within an earlier one that is at least as long tells nothing new. */
     if (!latest || latest->to_ns <= cluster->now_ns || latest->to_ns - latest->from_ns < delay_ns)
         note(cluster, place, min_u64(cluster->now_ns + delay_ns, NS_MAX - 1));
+}
+
+void hindrance_delay(struct cluster_state *cluster, struct hindrance_place place, uint64_t delay_ns)
+{
+    if (delay_ns >= cluster->least_hindrance_ns)
+        note_delay(cluster, place, delay_ns);
 }
 
 /* ---- messages ---- */
@@ -225,24 +230,23 @@ static uint64_t signs_of_life(enum heartbeats heartbeats)
                                                 : REPLICATION;
 }
 
-void hindrance_packet_begins(struct cluster_state *cluster, struct packet_load load)
+void hindrance_packet_begins(struct cluster_state *cluster, const struct packet_view *packet)
 {
-    cluster->hindrances->packet = load;
-    cluster->hindrances->in_packet = true;
+    cluster->hindrances->packet = packet;
 }
 
 void hindrance_packet_ends(struct cluster_state *cluster)
 {
-    cluster->hindrances->in_packet = false;
+    cluster->hindrances->packet = NULL;
 }
 
 static struct packet_load load_of(const struct cluster_state *cluster,
                                   const struct raft_message *message)
 {
     uint64_t kind = UINT64_C(1) << message->kind;
-    return cluster->hindrances->in_packet
-               ? cluster->hindrances->packet
-               : (struct packet_load){.awaited_by = kind, .delivers = kind};
+    const struct packet_view *packet = cluster->hindrances->packet;
+    return packet ? packet->load(packet)
+                  : (struct packet_load){.awaited_by = kind, .delivers = kind};
 }
 
 static bool is_between_nodes(const struct raft_message *message)
@@ -298,8 +302,8 @@ __attribute__((noinline)) static void delay_link(struct cluster_state *cluster,
     size_t at = (size_t)message->from * cluster->stride + message->to;
     /* A late message holds up all of an ordered link. A late acknowledgement slows its connection
      * later, when it may have heartbeats to carry. */
-    bool holds_up_all = cluster->hindrances->in_packet
-                            ? !cluster->hindrances->packet.awaited_by
+    bool holds_up_all = cluster->hindrances->packet
+                            ? !load_of(cluster, message).awaited_by
                             : scenario->classes[scenario->link_classes[at]].fifo;
     struct hindrance_place link = link_of(fault, message);
     if (holds_up_all) {
@@ -315,7 +319,7 @@ __attribute__((noinline)) static void delay_link(struct cluster_state *cluster,
 void hindrance_message_delayed(struct cluster_state *cluster, const struct deed *fault,
                                const struct raft_message *message, uint64_t delay_ns)
 {
-    if (delay_ns >= least_hindrance_ns(cluster))
+    if (delay_ns >= cluster->least_hindrance_ns)
         delay_link(cluster, fault, message, delay_ns);
 }
 
@@ -406,7 +410,7 @@ static bool has_unseen_hardware(const struct cluster_state *cluster)
             const struct link_class *class =
                 &scenario->classes[scenario->link_classes[(size_t)from * cluster->stride + to]];
             if (from != to && (class->loss || bandwidth_is_limited(cluster, from, to) ||
-                               distribution_high(&class->latency) >= least_hindrance_ns(cluster)))
+                               distribution_high(&class->latency) >= cluster->least_hindrance_ns))
                 return true;
         }
     return false;

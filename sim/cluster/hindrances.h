@@ -41,6 +41,12 @@ struct packet_load {
     bool is_ack; /* it only acknowledges, so those messages travel the other way */
 };
 
+/* Few packets are lost or late, so their load is worked out only on demand. */
+struct packet_view {
+    struct packet_load (*load)(const struct packet_view *packet);
+    const void *connection, *wire;
+};
+
 /* Returns the shortest hindrance that matters with this timeout: about one heartbeat interval. */
 static inline uint64_t noticeable_hindrance_ns(uint64_t timeout_ns)
 {
@@ -50,6 +56,8 @@ static inline uint64_t noticeable_hindrance_ns(uint64_t timeout_ns)
 /* ---- for the world ---- */
 
 void hindrances_open(struct cluster_state *cluster);
+/* Sets least_hindrance_ns to what matters to any leader, or to a commit. */
+void hindrances_follow_timeouts(struct cluster_state *cluster);
 void hindrances_close(struct cluster_state *cluster);
 
 /* A hindrance lasts from its first hindrance_begin until hindrance_end, or until its fault ends. */
@@ -65,7 +73,7 @@ void hindrance_message_delayed(struct cluster_state *cluster, const struct deed 
 void hindrance_message_stopped(struct cluster_state *cluster, const struct deed *fault,
                                const struct raft_message *message, bool stopped);
 /* Between these calls, the message is a TCP packet. */
-void hindrance_packet_begins(struct cluster_state *cluster, struct packet_load load);
+void hindrance_packet_begins(struct cluster_state *cluster, const struct packet_view *packet);
 void hindrance_packet_ends(struct cluster_state *cluster);
 /* Returns the message kinds that this node sends as Raft's heartbeats, or as replies to them. */
 uint64_t raft_heartbeat_kinds(const struct node_state *node);

@@ -148,6 +148,7 @@ struct cluster_state {
     uint64_t now_ns, end_ns;
     uint64_t last_heal_ns;        /* when the last heal that is scheduled so far is due, or 0 */
     uint64_t shortest_timeout_ns; /* the shortest election timeout of any node */
+    uint64_t least_hindrance_ns;  /* a shorter delay is not noted; see hindrances.h */
     uint32_t knows;               /* what can be observed in this run, as a mask of KNOWS_* flags */
     uint32_t node_count;
     /* Indexed by node id, from 1. Element 0 is a dummy node that is always down. */

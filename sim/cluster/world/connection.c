@@ -248,8 +248,10 @@ static uint64_t undelivered_kinds(const struct connection_end *end, uint64_t to)
 }
 
 /* A packet delivers nothing if an earlier one is lost, or if its data has arrived before. */
-static struct packet_load load_of(const struct connection *connection, const struct wire *wire)
+static struct packet_load load_of(const struct packet_view *packet)
 {
+    const struct connection *connection = packet->connection;
+    const struct wire *wire = packet->wire;
     const struct connection_end *from = &connection->ends[!wire->to],
                                 *to = &connection->ends[wire->to];
     const struct tcp_range data = wire->tcp.data;
@@ -276,8 +278,8 @@ static void transmit_packet(struct world *world, struct connection *connection,
                         .packet = true,
                         .dials = wire->tcp.kind == TCP_SYN,
                         .number = chance_draw(connection->id, from->packets++)};
-    if (world->state.deed_count > 0)
-        hindrance_packet_begins(&world->state, load_of(connection, wire));
+    const struct packet_view packet = {load_of, connection, wire};
+    hindrance_packet_begins(&world->state, &packet);
     if (from->loses_next) {
         from->loses_next = false;
         record_packet_loss(world, connection, wire, 0);

@@ -264,7 +264,8 @@ static struct node_wait work_of(const struct deed *fault, uint64_t from_ns, uint
                               takes_ns - min_u64(takes_ns, usual_ns)};
 }
 
-uint64_t plan_write_ns(struct world *world, uint32_t node, uint64_t number, uint64_t fsync_ns)
+__attribute__((noinline)) static uint64_t write_under_faults_ns(struct world *world, uint32_t node,
+                                                                uint64_t number, uint64_t fsync_ns)
 {
     struct hindrance_place disk = {.kind = HINDRANCE_DISK, .node = node};
     uint64_t usual_ns = fsync_ns;
@@ -282,6 +283,12 @@ uint64_t plan_write_ns(struct world *world, uint32_t node, uint64_t number, uint
         call_faults_on_work(world, node,
                             work_of(disk.fault, world->state.now_ns, fsync_ns, usual_ns));
     return fsync_ns;
+}
+
+uint64_t plan_write_ns(struct world *world, uint32_t node, uint64_t number, uint64_t fsync_ns)
+{
+    bool is_calm = !has_slowdowns(world) && fsync_ns < world->state.least_hindrance_ns;
+    return is_calm ? fsync_ns : write_under_faults_ns(world, node, number, fsync_ns);
 }
 
 /* Each fault answers for what it would add alone, not for multiplying what another has added. */

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "sim/cluster/hindrances.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/call.h"
 #include "sim/cluster/world/clock.h"
@@ -444,6 +445,7 @@ void world_find_shortest_timeout(struct world *world)
     world->state.shortest_timeout_ns = NS_MAX;
     for (uint32_t id = 1; id <= world->state.node_count; id++)
         shorten_to(world, &world->nodes[id].state.options);
+    hindrances_follow_timeouts(&world->state);
 }
 
 void node_hold(struct world *world, uint32_t id)

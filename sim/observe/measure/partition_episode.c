@@ -275,9 +275,8 @@ static const struct broker_silence *silence_of(struct partition_episodes *episod
     return &timeout->silence;
 }
 
-__attribute__((noinline)) static void decided(struct partition_episodes *episodes,
-                                              const struct cluster_state *cluster,
-                                              const struct record *record)
+static void decided(struct partition_episodes *episodes, const struct cluster_state *cluster,
+                    const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     struct partition_state *state = &episodes->states[partition];
@@ -513,9 +512,8 @@ static void acked(struct partition_episodes *episodes, const struct cluster_stat
 }
 
 /* Something happened to nodes, links or disks. */
-__attribute__((noinline)) static void cluster_changed(struct partition_episodes *episodes,
-                                                      const struct cluster_state *cluster,
-                                                      const struct record *record)
+static void cluster_changed(struct partition_episodes *episodes,
+                            const struct cluster_state *cluster, const struct record *record)
 {
     if (record->kind == RECORD_PAUSED && !broker_runs(cluster, record->node))
         paused(episodes, cluster, record->node);
@@ -625,14 +623,16 @@ void partition_episodes_open(void *state, const struct cluster_state *cluster)
     episodes->started_ns = 0;
     partition_health_open(&episodes->health, cluster);
     episodes->under_replicated = episodes->under_min_isr = episodes->offline = 0;
+    const struct partition_state fresh = {
+        .decided_ns = UINT64_MAX, .spurious_ns = UINT64_MAX, .stopped = true};
     for (uint32_t partition = 0; partition < partitions; partition++) {
-        bool ignored = is_offsets_partition(cluster->scenario, partition) != episodes->of_offsets;
-        episodes->states[partition] = (struct partition_state){.decided_ns = UINT64_MAX,
-                                                               .spurious_ns = UINT64_MAX,
-                                                               .ignored = ignored,
-                                                               .stopped = true};
-        if (!ignored)
-            begin(episodes, partition, PARTITION_LOST_START, 0);
+        struct partition_state *own = &episodes->states[partition];
+        *own = fresh;
+        own->ignored = is_offsets_partition(cluster->scenario, partition) != episodes->of_offsets;
+        if (own->ignored)
+            continue;
+        own->episode = episodes->count++;
+        init(episodes, partition, PARTITION_LOST_START, 0);
     }
     episodes->tally.now[COUNT_LEADERLESS] = episodes->count;
 }

@@ -128,9 +128,20 @@ static void update_longest_waits(struct service *service, enum flow_kind kind, s
                      min_u64(wait.to_ns, scenario->windows[i].to_ns));
 }
 
+__attribute__((noinline)) static void maybe_list_wait(struct service *service,
+                                                      struct service_wait wait)
+{
+    if (wait_length_ns(&wait) < LONG_WAIT_NS && !repair_of_wait_ns(service, &wait))
+        return;
+    service->waits = make_room(service->waits, &service->wait_room, service->wait_count + 1,
+                               sizeof *service->waits);
+    service->waits[service->wait_count++] = wait;
+}
+
 /* Updates service->later and service->calm_ns, the longest waits after a first success. Also adds
  * the wait to service->waits if it lasted at least LONG_WAIT_NS, or needed a repair. */
-static void add_wait_to_statistics(struct service *service, struct service_wait wait)
+__attribute__((always_inline)) static inline void add_wait_to_statistics(struct service *service,
+                                                                         struct service_wait wait)
 {
     struct interval *later = &service->later[wait.flow.kind];
     if (!wait.first && wait_length_ns(&wait) > later->to_ns - later->from_ns) {
@@ -138,12 +149,8 @@ static void add_wait_to_statistics(struct service *service, struct service_wait 
         if (service->cluster->deed_count == 0)
             service->calm_ns[wait.flow.kind] = wait_length_ns(&wait);
     }
-    if (wait_length_ns(&wait) < LONG_WAIT_NS &&
-        (wait.from_ns >= service->last_repair_ns || !repair_of_wait_ns(service, &wait)))
-        return;
-    service->waits = make_room(service->waits, &service->wait_room, service->wait_count + 1,
-                               sizeof *service->waits);
-    service->waits[service->wait_count++] = wait;
+    if (wait_length_ns(&wait) >= LONG_WAIT_NS || wait.from_ns < service->last_repair_ns)
+        maybe_list_wait(service, wait);
 }
 
 /* Counts one more failure or slow request in the period, and widens the period to include
@@ -474,8 +481,8 @@ static void on_produced(struct service *service, const struct produced *produced
 }
 
 /* Returns when the producer first tried the record's partition in its current wait. */
-static uint64_t first_try_ns(const struct service *service, struct produced record,
-                             uint64_t from_ns)
+__attribute__((noinline)) static uint64_t first_try_ns(const struct service *service,
+                                                       struct produced record, uint64_t from_ns)
 {
     const struct brokers *brokers = service->cluster->brokers;
     for (uint64_t number = brokers->records.count; number > 0; number--) {
@@ -489,8 +496,8 @@ static uint64_t first_try_ns(const struct service *service, struct produced reco
 }
 
 /* Describes a record that succeeds now. This may invalidate the pointer, as it reads older ones. */
-static struct success success_of_record(const struct service *service,
-                                        const struct produced *record)
+__attribute__((always_inline)) static inline struct success
+success_of_record(const struct service *service, const struct produced *record)
 {
     struct success success = {.sent_ns = record->first_ns,
                               .needed_repair = record_needed_repair(service, record)};
