@@ -136,3 +136,7 @@ check "a producer that would have found the new leader did not" '.wait > 10000 a
     "$(repaired 15s pause '"node": "partition-leader:t/0"' 20s)"
 check "one whose partition had no leader did" '.repaired | index("client")' $rare \
     "$(repaired 15s pause '"node": "partition-leader:t/0"' 4s)"
+check "  but it gave up on no record" '.failed > 0 and .harms == []' $rare "$(repaired 15s pause '"node": "partition-leader:t/0"' 1500ms)" \
+    --set 'clients[0].produce.every=200ms'
+check "no failover waits for the repair of a fault that held nothing up" '.failover > 500 and .repaired == []' "$healthy" \
+    "$(at 10s crash '"node": "leader"'), $(repaired 2s clock-drift '"node": "all", "ppm": 1' 8500ms)"

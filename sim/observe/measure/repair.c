@@ -14,8 +14,8 @@ uint64_t repair_during_ns(const struct cluster_state *cluster, struct interval o
 {
     if (outage.to_ns > cluster->now_ns || !scenario_has_repairs(cluster->scenario))
         return 0;
-    const struct fault_query query = {.during = timespan(outage.from_ns, outage.to_ns),
-                                      .lasting = true};
+    const struct fault_query query = {
+        .during = timespan(outage.from_ns, outage.to_ns), .lasting = true, .noticed = true};
     uint64_t repaired_ns = 0;
     for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));)
         if (cluster->scenario->items[fault->item].until_repaired &&

@@ -11,7 +11,7 @@
 
 bool scenario_has_repairs(const struct scenario *scenario);
 /* Returns when the last fault with "until_repaired" ended during this outage. Returns 0 if none
- * did, or if the outage has not ended. */
+ * did, or if the outage has not ended. A fault that was never `noticed` needs no repair. */
 uint64_t repair_during_ns(const struct cluster_state *cluster, struct interval outage);
 
 #endif

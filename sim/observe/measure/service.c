@@ -294,10 +294,13 @@ static void on_client_success(struct service *service, struct flow_id id,
     client->idle = (struct interval){0};
     client->excused_ns = 0;
     client->flow.pending--;
-    if (success->needed_repair)
-        client->failed += is_counted(service, success->sent_ns);
-    else
-        client->succeeded += is_counted(service, success->sent_ns);
+    bool counted = is_counted(service, success->sent_ns);
+    if (success->needed_repair) {
+        client->failed += counted;
+        client->repaired += counted;
+    } else {
+        client->succeeded += counted;
+    }
     client->bursts.credit -= client->bursts.credit > 0;
     client->all_bursts.credit -= client->all_bursts.credit > 0;
 }

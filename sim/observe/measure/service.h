@@ -145,6 +145,7 @@ struct client_flow {
     uint64_t asked_ns, failed_ns; /* times of the last request and the last failure */
     uint64_t first_failed_ns;     /* 0 until a request fails */
     uint64_t succeeded, failed;
+    uint64_t repaired;     /* of `failed`, those that did succeed, but needed a repair */
     struct interval first; /* the wait for the first success */
     /* If that wait belongs to the cold start, its end. Otherwise 0. Requests that were sent earlier
      * and fail count in `cold_failed` as well as in `failed`, and in no burst. */

@@ -141,7 +141,7 @@ static void mark_clients_of_topics(const struct service *service, bool (*unserva
 
 static bool awaits_repair(const struct cluster_state *cluster, const struct deed *fault)
 {
-    return cluster->scenario->items[fault->item].until_repaired;
+    return cluster->scenario->items[fault->item].until_repaired && fault->noticed;
 }
 
 /* Replaces the last entry if no repair came at its instant. */

@@ -5,9 +5,11 @@ static struct harm_sign detect_dropped_records(const struct harm_view *view)
 {
     const struct scenario *scenario = view->cluster->scenario;
     struct harm_sign result = {0};
-    for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= scenario->client_count; id.number++)
+    for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= scenario->client_count; id.number++) {
+        const struct client_flow *client = client_flow_at(measures_service(view->measures), id);
         if (scenario->clients[id.number - 1].kind == CLIENT_PRODUCES)
-            result.count += client_flow_at(measures_service(view->measures), id)->failed;
+            result.count += client->failed - client->repaired;
+    }
     return result;
 }
 
