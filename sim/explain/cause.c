@@ -409,6 +409,9 @@ const char *most_frequent_cause_text(const struct explain *explain)
     uint64_t longest_ns = 0;
     for (uint32_t i = 1; i < explain->page.episode_count; i++) {
         uint32_t cause = explain->page.episodes[i].cause;
+        /* The clause of this cause says "deposed", which is untrue of a leader that stalled. */
+        if (cause == CAUSE_UNPLANNED && explain->page.episodes[i].awaited != AWAITED_NOTHING)
+            continue;
         uint64_t held_ns =
             cause == CAUSE_DISK ? write_duration_ns(explain, &explain->watch->lost_leaders[i]) : 0;
         most = ++counts[cause] > counts[most] ? cause : most;

@@ -248,17 +248,25 @@ enum awaited cause_awaited(const struct cluster_state *cluster)
 }
 
 /* Returns the followers that the leader could count on when its wait began at `from_ns`: not those
- * that were silent already, or that lack committed entries. */
+ * that lack committed entries, nor those that were silent already and that it could do without. */
 static struct raft_set followers_before_stall(const struct cluster_state *cluster, uint32_t leader,
                                               uint64_t from_ns)
 {
     struct raft_set followers = followers_of(cluster, leader);
     for (uint32_t id = 0; (id = raft_set_next(&followers, id));) {
         const struct node_state *node = cluster->nodes[id];
-        bool lags = node->running && cluster_knows(cluster, KNOWS_LOGS) &&
-                    node->view->last < health_of(cluster)->stall.commit;
-        if (lags || cluster->stream->unanswered.since_ns[id] < from_ns)
+        if (node->running && cluster_knows(cluster, KNOWS_LOGS) &&
+            node->view->last < health_of(cluster)->stall.commit)
             raft_set_remove(&followers, id);
+    }
+    const uint64_t *silent_ns = cluster->stream->unanswered.since_ns;
+    while (raft_set_count(&followers) > followers_needed(cluster, leader)) {
+        uint32_t first = raft_set_next(&followers, 0);
+        for (uint32_t id = first; (id = raft_set_next(&followers, id));)
+            first = silent_ns[id] < silent_ns[first] ? id : first;
+        if (silent_ns[first] >= from_ns)
+            break;
+        raft_set_remove(&followers, first);
     }
     return followers;
 }
