@@ -117,7 +117,7 @@ static const struct decision two_faults[] = {
      "failover[unplanned].total_ms: 0..3000"},
     {"a dead peer that blocks a shared send queue",
      PRESET("etcd-3.5", ", 'shared_send_queue': true") LED(THEN("5s", "crash", ON("n3"))),
-     "elections.unplanned: 0 | no-leader/began: 5..5.3"},
+     "elections.unplanned: 0 | no-leader/length: 100..120"},
     {"a cut that only prolongs a broker's silence",
      KAFKA("40s")
      TIMELINE(AT("15s", "heartbeat-stop", ON("n1") FOR("10s")) THEN("21s", "cut", TO_CONTROLLER)),
