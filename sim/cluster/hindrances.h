@@ -1,7 +1,7 @@
 /* For how long the faults and the hardware of a run have held up heartbeats and commits. A leader
  * is deposed by silence, so a slow write or a lost message counts only if something waits for it.
- * The world notes each hindrance where it takes effect. Hindrances are not hashed, nothing is noted
- * before a run's first fault, and each is forgotten a few timeouts after its end. */
+ * The world notes each hindrance where it takes effect. Hindrances are not hashed, and each is
+ * forgotten a few timeouts after its end. */
 #ifndef SIM_CLUSTER_HINDRANCES_H
 #define SIM_CLUSTER_HINDRANCES_H
 

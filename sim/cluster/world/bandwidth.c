@@ -98,7 +98,6 @@ bool bandwidth_enqueue(struct world *world, const struct raft_message *label, ui
         *queues[i].idle_ns = world->state.now_ns + wait_ns;
         fate->queued_ns = max_u64(fate->queued_ns, wait_ns);
     }
-    if (world->state.deed_count > 0)
-        hindrance_message_delayed(&world->state, NULL, label, fate->queued_ns);
+    hindrance_message_delayed(&world->state, NULL, label, fate->queued_ns);
     return true;
 }

@@ -212,7 +212,7 @@ static void note_wait(struct world *world, const struct node *node, enum heartbe
     const struct disk *disk = &node->state.disk;
     if (disk->stalls > 0)
         hindrance_begin(&world->state, wait_of(node, heartbeats));
-    else if (world->state.deed_count > 0 && disk->due_ns > world->state.now_ns)
+    else if (disk->due_ns > world->state.now_ns)
         hindrance_delay(&world->state, wait_of(node, heartbeats),
                         disk->due_ns - world->state.now_ns);
 }
@@ -478,7 +478,7 @@ void disk_told(struct disk *disk)
 void disk_wait(struct world *world, struct node *node, uint64_t ticket, struct packet *packet)
 {
     struct disk *disk = &node->state.disk;
-    if (world->state.deed_count > 0 && raft_heartbeat_kinds(&node->state) >> packet->label.kind & 1)
+    if (raft_heartbeat_kinds(&node->state) >> packet->label.kind & 1)
         note_wait(world, node, HEARTBEATS_OF_RAFT);
     for (size_t i = disk->count; i-- > 0;) {
         struct pending *pending = at(disk, i);
@@ -678,8 +678,7 @@ static void note_real_wait(struct world *world, const struct node *node, bool sy
 
 uint64_t disk_waits(struct world *world, struct node *node, uint64_t since_ns)
 {
-    if (world->state.deed_count > 0)
-        note_real_wait(world, node, since_ns != NS_MAX);
+    note_real_wait(world, node, since_ns != NS_MAX);
     uint64_t hangs_ns = since_ns == NS_MAX ? NS_MAX : since_ns + world->state.shortest_timeout_ns;
     bool hung = hangs_ns <= world->state.now_ns;
     if (hung && !node->state.disk.hung)

@@ -168,8 +168,7 @@ static inline bool is_lost_by_chance(struct world *world, const struct link_clas
     if (!class->loss)
         return false;
     bool lost = rng_chance(link_draw(world->loss_base, label, number), class->loss);
-    if (world->state.deed_count > 0)
-        hindrance_message_stopped(&world->state, NULL, label, lost);
+    hindrance_message_stopped(&world->state, NULL, label, lost);
     return lost;
 }
 
@@ -254,8 +253,7 @@ static inline uint64_t latency_ns(struct world *world, const struct link_class *
 {
     uint64_t takes_ns =
         distribution_sample(&class->latency, link_draw(world->latency_base, label, number));
-    if (world->state.deed_count > 0)
-        hindrance_message_delayed(&world->state, NULL, label, takes_ns);
+    hindrance_message_delayed(&world->state, NULL, label, takes_ns);
     return takes_ns;
 }
 

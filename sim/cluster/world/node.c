@@ -570,7 +570,7 @@ static bool takes_time(struct world *world, struct node *node, struct event *eve
     uint64_t number = node->steps++;
     uint64_t bits = chance_draw(rng_key(world->seed, RNG_STEP_TIME, node->state.id, 0), number);
     uint64_t cost_ns = step_cost_ns(world, event, bits);
-    if (world->state.deed_count > 0)
+    if (cost_ns > 0 || world->state.stepper_count > 0)
         cost_ns = plan_step_ns(world, node->state.id, number, cost_ns);
     if (cost_ns == 0 && node->state.busy_until_ns <= world->state.now_ns)
         return false;

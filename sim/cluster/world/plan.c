@@ -277,8 +277,7 @@ __attribute__((noinline)) static uint64_t write_under_faults_ns(struct world *wo
         fsync_ns = deed->action->on_write(deed, node, number, fsync_ns);
         disk.fault = deed;
     }
-    if (world->state.deed_count > 0)
-        hindrance_delay(&world->state, disk, fsync_ns);
+    hindrance_delay(&world->state, disk, fsync_ns);
     if (measures_call_faults(world) && has_slowdowns(world))
         call_faults_on_work(world, node,
                             work_of(disk.fault, world->state.now_ns, fsync_ns, usual_ns));

@@ -182,7 +182,7 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
                                    sizeof *episodes->gaps);
         gap = &episodes->gaps[episodes->gap_count++];
         *gap = next;
-        state->gap = (uint32_t)episodes->gap_count;
+        state->gap = state->last_gap = (uint32_t)episodes->gap_count;
     }
     const struct replica_group group = group_of(episodes, partition);
     stopwatch_set(&gap->too_few,

@@ -135,6 +135,7 @@ struct partition_state {
     uint32_t epoch, agreed_epoch;
     uint32_t episode;                   /* position of its last one */
     uint32_t gap;                       /* 1 + position of the gap that lasts; 0: none */
+    uint32_t last_gap;                  /* the same of its latest gap, which may have ended */
     uint16_t replicas, isr, min_insync; /* by the metadata */
     uint16_t leader;                    /* the broker that took it over last; 0: none yet */
     uint16_t agreed;                    /* whom the metadata names */

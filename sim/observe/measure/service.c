@@ -179,15 +179,24 @@ static void list_trouble(struct service *service, struct stretch *stretch, struc
     service->troubles[stretch->listed - 1] = (struct troubled_period){*stretch, id, failing};
 }
 
+/* Returns true if the partition could not acknowledge anything until a moment ago. */
+static bool waited_for_outage(const struct service *service, uint32_t partition)
+{
+    const struct partition_episodes *all = measures_state(service->measures, &family_partitions);
+    uint32_t gap = all->states[partition].last_gap;
+    return gap && all->gaps[gap - 1].to_ns + LONG_WAIT_NS >= service->cluster->now_ns;
+}
+
+/* A reply that `ends_outage` is slow, but shows no queue. */
 static void update_slow_credit(struct slow_stretch *slow, uint64_t now_ns, uint64_t took_ns,
-                               bool is_slow)
+                               bool is_slow, bool ends_outage)
 {
     uint64_t sent_ns = now_ns - took_ns;
     uint64_t apart_ns = max_u64(sent_ns, slow->sent_ns) - min_u64(sent_ns, slow->sent_ns);
     if (!slow->credit || now_ns - slow->replied_ns >= apart_ns / BURST_SPEEDUP) {
         slow->balance = slow->credit;
         slow->most = slow->credit + (slow->credit < SLOW_CREDIT_MAX);
-        slow->bursts += is_slow;
+        slow->bursts += is_slow && !ends_outage;
     }
     slow->balance = is_slow ? slow->balance + 1 : slow->balance - 1;
     slow->credit = (uint32_t)min_u64(slow->balance, slow->most);
@@ -209,7 +218,9 @@ static void update_backlog(struct service *service, struct backlog *backlog,
         return;
     if (!slow->credit)
         *slow = (struct slow_stretch){0};
-    update_slow_credit(slow, service->cluster->now_ns, took_ns, is_slow);
+    update_slow_credit(slow, service->cluster->now_ns, took_ns, is_slow,
+                       is_slow && id.kind == FLOW_PARTITION &&
+                           waited_for_outage(service, id.number));
     if (!is_slow)
         return;
     extend_period_to(&slow->stretch, service->cluster->now_ns);
@@ -469,9 +480,11 @@ static void track_single_copy_acks(struct service *service, const struct produce
 static void on_produced(struct service *service, const struct produced *produced)
 {
     struct client_flow *producer = &service->clients[produced->client - 1][FLOW_COMMANDS];
-    if (producer->flow.since_ns == NS_MAX)
+    if (producer->flow.since_ns == NS_MAX) {
         producer->awaits_new_partition =
             produced->acks != ACKS_NONE && !service->partitions[produced->partition].flow.served;
+        producer->tried_ns = produced->acks == ACKS_NONE ? produced->first_ns : NS_MAX;
+    }
     if (produced->acks != ACKS_NONE || cluster_knows(service->cluster, KNOWS_REPLICAS))
         on_client_request(service, (struct flow_id){produced->client, FLOW_COMMANDS});
     if (produced->acks == ACKS_NONE) {
@@ -479,6 +492,8 @@ static void on_produced(struct service *service, const struct produced *produced
         return;
     }
     struct partition_flow *partition = &service->partitions[produced->partition];
+    if (partition->flow.since_ns >= producer->flow.since_ns)
+        producer->tried_ns = min_u64(producer->tried_ns, produced->first_ns);
     begin_request(service, &partition->flow, FLOW_PARTITION, produced->first_ns);
     partition->tried_ns = min_u64(partition->tried_ns, produced->first_ns);
 }
@@ -504,9 +519,11 @@ success_of_record(const struct service *service, const struct produced *record)
 {
     struct success success = {.sent_ns = record->first_ns,
                               .needed_repair = record_needed_repair(service, record)};
-    uint64_t since_ns = service->clients[record->client - 1][FLOW_COMMANDS].flow.since_ns;
-    if (since_ns < record->first_ns && since_ns + LONG_WAIT_NS <= service->cluster->now_ns)
-        success.untried = (struct interval){since_ns, first_try_ns(service, *record, since_ns)};
+    const struct client_flow *producer = &service->clients[record->client - 1][FLOW_COMMANDS];
+    uint64_t since_ns = producer->flow.since_ns;
+    if (since_ns != NS_MAX && since_ns + LONG_WAIT_NS <= service->cluster->now_ns)
+        success.untried = (struct interval){
+            since_ns, max_u64(producer->tried_ns, first_try_ns(service, *record, since_ns))};
     return success;
 }
 

@@ -150,6 +150,9 @@ struct client_flow {
     /* If that wait belongs to the cold start, its end. Otherwise 0. Requests that were sent earlier
      * and fail count in `cold_failed` as well as in `failed`, and in no burst. */
     uint64_t cold_until_ns, cold_failed;
+    /* When a producer first tried a partition that was not stalled already, in its current wait.
+     * Until then, only those partitions' own waits count. NS_MAX if it has not. */
+    uint64_t tried_ns;
     bool awaits_new_partition;    /* the current wait began at a partition that had acknowledged
                                      nothing */
     struct failure_bursts bursts; /* without requests to a faulty node */
