@@ -148,6 +148,10 @@ enum effect {
 /* Requests that choose a leader. They often only prepare another action. */
 #define EFFECTS_CHOOSING_LEADER                                                                    \
     (EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) | EFFECT(TRANSFERS) | EFFECT(ELECTS))
+/* Single messages, writes or steps are late or lost, so a leader may be deposed at any time. */
+#define EFFECTS_SLOWING                                                                            \
+    (EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES) | \
+     EFFECT(DELAYS) | EFFECT(REORDERS) | EFFECT(HOLDS_MESSAGES))
 #define EFFECTS_ON_MEMBERS (EFFECT(ADDS_MEMBER) | EFFECT(REMOVES_MEMBER))
 #define EFFECTS_ON_PARTITIONS (EFFECT(STOPS_PRODUCERS) | EFFECT(ELECTS) | EFFECT(REASSIGNS))
 

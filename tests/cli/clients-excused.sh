@@ -38,6 +38,10 @@ excused='.failed > 0.1 and .slowest > 4000 and .wait < 1000 and .harms == []'
 check "a request that waits for its node to join is excused" '.slowest > 3000 and .wait < 1000 and .harms == []' "$healthy" \
     "$(at 12s add-node '"node": "n4"')" --set cluster.nodes=4 --set cluster.voters=3 --set 'clients[0].timeout=20s'
 
+slow_disk() { at 4s disk-slow '"node": "'"$1"'", "fsync": "600ms"'; }
+holds "a fault of every node excuses nothing, even if it is written once per node" \
+    cmp <(summary "$healthy" "$(slow_disk all)") <(summary "$healthy" "$(slow_disk n1), $(slow_disk n2), $(slow_disk n3)")
+
 # ---- a fault that held nothing up excuses nothing ----
 messages=(--set network.transport=messages --set duration=90s --set 'clients[0].timeout=1s')
 far=(--set 'network.links=[{"from": "n1", "both": true, "latency": "400ms"}]' --set 'clients[0].propose.every=10ms' --set duration=12s)

@@ -84,6 +84,8 @@ holds "a paused leader that resumes and is deposed has one long outage" agrees_w
 holds '  also with "until": "recovered"' agrees_with_whole_runs '{"recovered": "1ms"}' 'max(failover_ms) > 8000'
 holds "a flap is followed to its end" agrees_with_whole_runs failover 'max("outage.count") > 1' \
     --set 'timeline[0]={"at": "25s", "do": "flap", "node": "leader", "down": "2s", "up": "1s", "for": "15s"}'
+holds "so is a slowdown that deposes one leader after another" agrees_with_whole_runs failover 'max("outage.count") > 1' \
+    --set 'timeline[0]={"at": "25s", "do": "loss", "probability": 0.5, "for": "15s"}'
 holds "so is a fault that begins during the failover" agrees_with_whole_runs failover 'max("outage.count") > 1' \
     --set duration=90s --set 'timeline=[{"at": "25s", "do": "crash", "node": "leader"},
                      {"at": "26s", "do": "loss", "from": "all", "probability": 0.5, "for": "20s"}]'

@@ -118,6 +118,11 @@ static const struct decision two_faults[] = {
     {"a dead peer that blocks a shared send queue",
      PRESET("etcd-3.5", ", 'shared_send_queue': true") LED(THEN("5s", "crash", ON("n3"))),
      "elections.unplanned: 0 | no-leader/length: 100..120"},
+    {"a reset that loses the only reply under way",
+     CLUSTER("30s", 3, "'preset': 'kraft-4.0'") NETWORK(", 'transport': 'tcp'")
+     TIMELINE(AT("10s", "crash", ON("follower") ", 'power': true")
+     THEN("15s", "reset-connection", "'from': 'leader'")),
+     "failover[link].outage_ms: 500..5000"},
     {"a cut that only prolongs a broker's silence",
      KAFKA("40s")
      TIMELINE(AT("15s", "heartbeat-stop", ON("n1") FOR("10s")) THEN("21s", "cut", TO_CONTROLLER)),

@@ -1,4 +1,5 @@
 #include "sim/cluster/actions/fields.h"
+#include "sim/cluster/hindrances.h"
 #include "sim/cluster/world/transport.h"
 
 struct reset_connection {
@@ -23,6 +24,14 @@ static void reset_connections(struct world *world, struct deed *fault)
             if (deed_covers(fault, from, to) &&
                 transport_reset(world, from, to, reset->kinds ? reset->kinds : UINT64_MAX))
                 took_effect(fault);
+    /* A reset loses what is under way, which costs at least one round of heartbeats. */
+    const struct raft_options *options = &world->state.scenario->nodes[1].options;
+    if (fault_hits_message_kinds(fault, raft_peer_message_mask()))
+        hindrance_throughout(&world->state,
+                             (struct hindrance_place){.fault = fault,
+                                                      .kind = HINDRANCE_LINK,
+                                                      .heartbeats = HEARTBEATS_OF_RAFT},
+                             options->heartbeat * timer_unit_ns(options));
 }
 
 const struct action action_reset_connection = {

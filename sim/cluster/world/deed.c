@@ -8,9 +8,8 @@
 #define EFFECTS_STOPPING (EFFECTS_ENDING_PROCESS | EFFECT(PAUSES) | EFFECT(HANGS_WRITES))
 /* What these do depends on their size, and on what they meet. */
 #define EFFECTS_OF_DEGREE                                                                          \
-    (EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES) | \
-     EFFECT(DELAYS) | EFFECT(REORDERS) | EFFECT(HOLDS_MESSAGES) | EFFECT(DUPLICATES) |             \
-     EFFECT(CHANGES_CLOCK) | EFFECT(DAMAGES_PENDING) | EFFECT(FAKES_DURABILITY))
+    (EFFECTS_SLOWING | EFFECT(DUPLICATES) | EFFECT(CHANGES_CLOCK) | EFFECT(DAMAGES_PENDING) |      \
+     EFFECT(FAKES_DURABILITY))
 
 uint64_t deed_draw(const struct deed *deed, uint64_t a, uint64_t b, uint64_t n)
 {

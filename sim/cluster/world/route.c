@@ -958,6 +958,7 @@ static uint64_t send_due_on_channels(struct world *world, struct route *route)
     uint32_t timed = packet_state->client ? 0 : connections->streams | connections->beating,
              busy = timed;
     uint64_t next_ns = NS_MAX;
+#pragma GCC unroll 8
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
         busy |= (uint32_t)(packet_state->channels[i].waiting.count > 0) << i;
     for (; busy; busy &= busy - 1) {

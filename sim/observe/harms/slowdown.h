@@ -17,9 +17,6 @@ struct slowdowns {
     uint32_t oldest;    /* no earlier fault is a piece for its remaining elections */
 };
 
-/* Returns true if both entries have the same action, and `one` is at least as strong. */
-bool is_as_strong(const struct item *one, const struct item *other);
-
 /* Call this before judging the elections of another partition. */
 void slowdowns_next_leader(struct slowdowns *slowdowns);
 /* Notes that `cause` deposed a leader that had been in office since `elected_ns`. Returns true if

@@ -4,6 +4,7 @@
 #include "sim/cluster/sets.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/service.h"
+#include "sim/scenario/strength.h"
 
 /* The longest time between two retransmissions on a connection that a client keeps open. */
 #define KEPT_CONNECTION_NS (120 * NS_PER_S)
@@ -70,8 +71,21 @@ static bool keeps_asking(const struct client_plan *plan, const struct call *call
            (plan->endpoints_given && raft_set_count(&plan->endpoints) == 1);
 }
 
-/* Returns the nodes that the fault spared. Faults of the same action that lost other requests since
- * `sent_ns` count as a part of it. */
+/* Returns true if `other` is the same fault on other nodes: it has held something up and is as
+ * strong, or it has the same action and has lost a request since `sent_ns`. */
+static bool is_part_of(const struct cluster_state *cluster, const struct deed *other,
+                       const struct deed *fault, struct timespan during, uint64_t sent_ns)
+{
+    const struct item *items = cluster->scenario->items;
+    const struct fault_query meanwhile = {.during = during, .noticed = true};
+    return other->action == fault->action &&
+           (other->lost_call_ns >= sent_ns ||
+            (fault_matches(cluster, other, &meanwhile) &&
+             is_as_strong(&items[other->item], &items[fault->item])));
+}
+
+/* Returns the nodes that the fault spared, however many entries of the scenario it is written in.
+ */
 static struct raft_set spared_nodes(const struct cluster_state *cluster, const struct deed *fault,
                                     struct timespan during, uint64_t sent_ns)
 {
@@ -82,7 +96,7 @@ static struct raft_set spared_nodes(const struct cluster_state *cluster, const s
     const struct fault_query query = {.during = timespan_since(sent_ns),
                                       .effects = fault->action->effects};
     for (const struct deed *other = NULL; (other = fault_next(cluster, &query, other));) {
-        if (other == fault || other->action != fault->action || other->lost_call_ns < sent_ns)
+        if (other == fault || !is_part_of(cluster, other, fault, during, sent_ns))
             continue;
         for (uint32_t id = 1; id <= cluster->node_count; id++)
             if (hits_node(cluster, other, id, query.during))
@@ -116,7 +130,8 @@ bool call_went_to_faulty_node(const struct cluster_state *cluster, const struct 
         timespan_at(max_u64(blame.fault->began_ns, min_u64(sent_ns, max_u64(end_ns, 1) - 1)));
     if (!hits_node(cluster, blame.fault, blame.node, during))
         return false;
+    if (call->delay == CALL_AWAITS_CONNECTION)
+        return true;
     const struct raft_set spared = spared_nodes(cluster, blame.fault, during, sent_ns);
-    return (raft_set_has(&spared, leader) || call->delay == CALL_AWAITS_CONNECTION) &&
-           members_quorum(&cluster->members, &spared);
+    return raft_set_has(&spared, leader) && members_quorum(&cluster->members, &spared);
 }

@@ -828,6 +828,14 @@ static void on_call_answered(struct service *service, uint64_t call_id, const st
         client->excused_ns = 0;
 }
 
+/* Returns true if the command is the last entry of the working leader's log. */
+static bool awaits_commit(const struct cluster_state *cluster, uint64_t command)
+{
+    const struct node_state *leader = cluster->nodes[health_of(cluster)->serving];
+    return leader->running && cluster_knows(cluster, KNOWS_LOGS) &&
+           node_entry(leader, leader->view->last).id == command;
+}
+
 /* Remembers which client proposed the command; `client_id` is that client, or 0 for none. Starts
  * the client's wait, and times this command unless another of the client's commands is being timed.
  */
@@ -838,8 +846,10 @@ static void on_proposed(struct service *service, uint32_t client_id, uint64_t co
     if (!client_id)
         return;
     struct client_flow *client = mutable_client_flow(service, id);
-    if (client->flow.since_ns != NS_MAX)
+    if (client->flow.since_ns != NS_MAX && !awaits_commit(service->cluster, client->latest_id)) {
         client->idle = served_since(service->cluster, client->asked_ns);
+        client->idle_until_id = command;
+    }
     client->latest_id = command;
     on_client_request(service, id);
     if (!client->timed_command) {
@@ -875,7 +885,7 @@ static void on_committed(struct service *service, const struct record *record)
         if (!id.number)
             continue;
         struct client_flow *client = mutable_client_flow(service, id);
-        if (command != client->latest_id) /* it was under way, so the client was not idle */
+        if (command != client->idle_until_id) /* it was under way, so the client was not idle */
             client->idle = (struct interval){0};
         on_client_success(service, id, &(struct success){.sent_ns = record->at_ns});
         if (command == client->timed_command)

@@ -150,6 +150,7 @@ struct client_flow {
     /* If that wait belongs to the cold start, its end. Otherwise 0. Requests that were sent earlier
      * and fail count in `cold_failed` as well as in `failed`, and in no burst. */
     uint64_t cold_until_ns, cold_failed;
+    uint64_t idle_until_id; /* the command that ended `idle`, if the client awaits no replies */
     /* When a producer first tried a partition that was not stalled already, in its current wait.
      * Until then, only those partitions' own waits count. NS_MAX if it has not. */
     uint64_t tried_ns;

@@ -24,6 +24,18 @@ static void start_tracking_offsets_leaders(void *state, const struct cluster_sta
     partition_episodes_open(state, cluster);
 }
 
+/* Most records are about the partitions of other topics, so those are dismissed first. */
+static void observe_offsets_leaders(void *state, const struct cluster_state *cluster,
+                                    const struct record *record)
+{
+    const struct partition_episodes *episodes = state;
+    bool is_of_partition =
+        record->kind == RECORD_PARTITION_DECIDED || record->kind == RECORD_PARTITION_CHANGED ||
+        record->kind == RECORD_PARTITION_LED || record->kind == RECORD_PARTITION_LEFT;
+    if (!is_of_partition || !episodes->states[record->index].ignored)
+        partition_episodes_observe(state, cluster, record);
+}
+
 static struct value consumer_metric_value(const void *state, const struct measures *measures,
                                           uint32_t row, const struct period *period)
 {
@@ -47,7 +59,7 @@ const struct family family_consume = {
     .rows_at_end = ALL_ROWS,
     .state_size = sizeof(struct partition_episodes),
     .open = start_tracking_offsets_leaders,
-    .observe = partition_episodes_observe,
+    .observe = observe_offsets_leaders,
     .value = consumer_metric_value,
     .close = partition_episodes_close,
 };

@@ -197,8 +197,8 @@ static bool awaits_effect_of_fault(const struct run *run, const struct harm_view
 }
 
 /* Returns true if "until": "failover" has seen the failover that the timeline causes. It has not if
- * the old leader merely resumed, if a fault began after the leader was lost, or if a flap will cut
- * its links again. */
+ * the old leader merely resumed, if a fault began after the leader was lost, or if a flap or a
+ * slowdown may depose the next one too. */
 static bool has_seen_last_failover(const struct run *run)
 {
     const struct episode *all;
@@ -212,7 +212,8 @@ static bool has_seen_last_failover(const struct run *run)
         if (run->scenario->items[fault->item].chaos || action_does(fault->action, EFFECT(HEALS)))
             continue;
         if (fault->began_ns > last->begin_ns ||
-            (fault->running && action_does(fault->action, EFFECT(FLAPS_LINKS))))
+            (fault->running && fault->noticed &&
+             action_does(fault->action, EFFECT(FLAPS_LINKS) | EFFECTS_SLOWING)))
             return false;
     }
     return true;

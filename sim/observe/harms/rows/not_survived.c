@@ -4,7 +4,7 @@
 
 #include "sim/cluster/sets.h"
 #include "sim/observe/harms/outages.h"
-#include "sim/observe/harms/slowdown.h"
+#include "sim/scenario/strength.h"
 
 /* A cluster may lack a quorum, or a partition enough replicas, for this long without a harm. */
 #define NO_FAILOVER_MAX_NS (2 * NS_PER_S)
