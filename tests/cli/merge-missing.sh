@@ -47,6 +47,20 @@ expect "or reported" 0 report gaps.db
 expect "a part between them can still be incomplete" 6 merge gaps.db half.db
 holds "and only its seeds are named" lacks_seeds '["1002", "1004"]'
 
+expect "a --store file that lacks seeds" 6 merge half.db --store grown.db
+expect "still lacks them after a merge of other seeds" 6 merge far.db --store grown.db
+holds "which names them" lacks_seeds '["1002", "1004"]'
+
+for seeds in 4..5 1..3 6..6; do part again.db --strict --seeds $seeds; done
+sqlite3 again.db "UPDATE run SET verdict = 'liveness' WHERE seed = 2"
+expect "the failure of an earlier sweep into a file fails its merge" 4 merge again.db
+expect "and its report" 4 report again.db
+expect "unless --seeds excludes it" 0 report again.db --seeds 3..6
+expect "it also fails a merge into that file" 4 merge far.db --store again.db
+part shorter.db --strict --runs 4 && part shorter.db --strict --runs 2
+expect "after a shorter sweep" 0 merge shorter.db
+holds "all stored runs still count" json_has '.runs == 4'
+
 part lax.db --runs 9 --shard 1/3
 expect "a sweep that is not strict keeps its status" 0 merge lax.db
 holds "with a warning" json_has '.judgement.word == "WARN" and (.missing_seeds | length) == 3'

@@ -39,28 +39,42 @@ struct merge {
     struct scenario scenario;
     struct columns columns;
     struct seed_set asked;   /* by any part */
-    struct seed_range range; /* from the lowest of them to the highest */
+    struct seed_range range; /* covers those seeds, and the runs of all parts */
 };
+
+static void add_seeds_of_part(struct merge *merge, const struct store_plan *part)
+{
+    if (!part->asked.count)
+        return;
+    if (!merge->asked.count)
+        merge->range = (struct seed_range){part->first, part->last, 0, 1};
+    merge->range.first = min_u64(merge->range.first, part->first);
+    merge->range.last = max_u64(merge->range.last, part->last);
+    for (size_t i = 0; i < part->asked.count; i++)
+        seed_set_add(&merge->asked, part->asked.spans[i].first, part->asked.spans[i].last);
+}
 
 static bool read_asked_seeds(struct merge *merge, struct error *error)
 {
-    struct seed_set *asked = &merge->asked;
+    struct store_plan part;
     for (int i = 0; i < merge->count; i++) {
-        struct store_plan part;
         bool ok = store_plan_read(&part, merge->parts[i], error);
         if (ok && strcmp(part.kind, merge->plan.kind) != 0)
             ok = refuse(error,
                         "%s contains runs from another scenario or another version of raftsim",
                         merge->parts[i]);
         ok = ok && store_plan_check_asked(&part, merge->parts[i], error);
-        for (size_t k = 0; k < part.asked.count; k++)
-            seed_set_add(asked, part.asked.spans[k].first, part.asked.spans[k].last);
+        add_seeds_of_part(merge, &part);
         store_plan_close(&part);
         if (!ok)
             return false;
     }
-    merge->range =
-        (struct seed_range){asked->spans[0].first, asked->spans[asked->count - 1].last, 0, 1};
+    /* An existing --store file is a part too. store_open refuses it if it does not fit. */
+    if (merge->given->store && store_file_exists(merge->given->store)) {
+        if (store_plan_read(&part, merge->given->store, &(struct error){""}))
+            add_seeds_of_part(merge, &part);
+        store_plan_close(&part);
+    }
     return true;
 }
 

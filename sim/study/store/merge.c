@@ -38,6 +38,19 @@ static void read_asked_seeds(struct store_plan *plan, sqlite3 *handle)
         seed_set_add(&plan->asked, plan->first, plan->last);
 }
 
+/* Earlier sweeps into the same file may have asked for other seeds. Their runs count too. */
+static void widen_to_stored_seeds(struct store_plan *plan, sqlite3 *handle)
+{
+    static const char sql[] = "SELECT (SELECT min(seed) FROM run), (SELECT max(seed) FROM run)";
+    sqlite3_stmt *row = NULL;
+    if (sqlite3_prepare_v2(handle, sql, -1, &row, NULL) == SQLITE_OK &&
+        sqlite3_step(row) == SQLITE_ROW && sqlite3_column_type(row, 0) != SQLITE_NULL) {
+        plan->first = min_u64(plan->first, (uint64_t)sqlite3_column_int64(row, 0));
+        plan->last = max_u64(plan->last, (uint64_t)sqlite3_column_int64(row, 1));
+    }
+    sqlite3_finalize(row);
+}
+
 /* Reads what a store says of itself, of whatever version it is. */
 static bool read_row(struct store_plan *plan, sqlite3 *handle)
 {
@@ -55,6 +68,7 @@ static bool read_row(struct store_plan *plan, sqlite3 *handle)
         plan->last = (uint64_t)sqlite3_column_int64(statement, 4);
         ok = read_settings(plan, store_text(statement, 2));
         read_asked_seeds(plan, handle);
+        widen_to_stored_seeds(plan, handle);
     }
     sqlite3_finalize(statement);
     return ok;

@@ -57,6 +57,7 @@ struct store_plan {
     char *kind;        /* scenario and version: only stores of one kind can be joined */
     struct settings settings;
     char **items; /* what `settings` points to */
+    /* This range covers the seeds that were asked for, and all stored runs. */
     uint64_t first, last;
     /* The seeds of first..last that were asked for; a merge can leave gaps. The set is empty if the
      * command that created the file ended before it recorded them. */
