@@ -68,8 +68,18 @@ refused "the refusal says what differs" "timeline[0].for: 6s → 7s" baseline ch
 new_node=(--set cluster.nodes=5 --set 'timeline[1]={"at": "11s", "do": "crash", "node": "n5"}')
 expect "a fault on a new node hides no doubled timeout" 1 check "$raft" "${new_node[@]}" "${slower[@]}"
 expect "  and alone needs a new baseline" 2 check "$raft" "${new_node[@]}"
+expect "  nor a slower network" 1 check "$raft" "${new_node[@]}" --set network.latency=200ms
 save "$spelled" --runs 60 >"$folder/out"
 expect "other seeds hide none either" 1 check "$spelled" --seeds 101..160 --set duration=13s "${slower[@]}"
+link=(--set 'timeline[1]={"id": "link", "at": "11s", "do": "delay", "to": "n1", "add": "1ms", "for": "1ms"}')
+while read -r later; do
+    save "$spelled" --runs 2 "${link[@]}" --set "$later" >"$folder/out"
+    expect "\"from\": \"all\" is a change if same-as refers to it in ${later%%=*}" 2 \
+        check "$spelled" "${link[@]}" --set "$later" --set 'timeline[1].from=all'
+done <<'END'
+timeline[2]={"at": "11.5s", "do": "pause", "node": "same-as:link", "for": "1ms"}
+timeline[2]={"at": "11.5s", "do": "partition", "sides": ["same-as:link", "others"], "for": "1ms"}
+END
 expect "test fails too" 1 suite "$raft" --set duration=13s "${slower[@]}"
 holds "  as worse than the baseline" json_has '.judgement.reason | contains("worse than the baseline")'
 expect "test asks for a new baseline if nothing is worse" 2 suite "$raft" --set duration=13s

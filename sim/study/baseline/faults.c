@@ -145,6 +145,31 @@ static bool are_default_targets(const struct field *field, const struct targets 
            (kind == TARGET_LEADER && strstr(field->help, "default: leader"));
 }
 
+static bool has_same_as(const struct targets *targets, size_t position)
+{
+    for (uint32_t i = 0; targets && i < targets->count; i++)
+        if (targets->items[i].kind == TARGET_SAME_AS && targets->items[i].item == position)
+            return true;
+    return false;
+}
+
+/* Returns true if another item refers to this one with "same-as". */
+static bool is_referred_to(const struct scenario *scenario, const struct item *item)
+{
+    size_t position = (size_t)(item - scenario->items);
+    bool found = false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *other = &scenario->items[i];
+        for (const struct field *field = other->action->fields; field && field->name; field++) {
+            const struct sides *sides = item_param(other, field->name, FIELD_SIDES);
+            found |= has_same_as(item_param(other, field->name, FIELD_TARGETS), position);
+            for (uint32_t side = 0; sides && side < sides->count; side++)
+                found |= has_same_as(&sides->items[side], position);
+        }
+    }
+    return found;
+}
+
 static bool is_default_blocking(const struct scenario *scenario, const char *choice)
 {
     enum sync_blocks blocks = strcmp(choice, "node") == 0 ? SYNC_BLOCKS_NODE : SYNC_BLOCKS_WRITES;
@@ -166,6 +191,10 @@ static bool has_implied_value(const struct scenario *scenario, const struct item
         return false;
     if (field->given && !item_param_is_given(item, field->name))
         return true;
+    /* "same-as" means a link's "from" if that is written out, and otherwise its "to". */
+    if (field->kind == FIELD_TARGETS && strcmp(field->name, "from") == 0 &&
+        is_referred_to(scenario, item))
+        return ((const struct targets *)value)->count == 0;
     if (field->kind == FIELD_TARGETS)
         return are_default_targets(field, value);
     if (field->kind == FIELD_PROBABILITY)

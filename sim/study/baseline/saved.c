@@ -66,23 +66,33 @@ static bool read_tree(struct scenario *scenario, const char *file, const cJSON *
 }
 
 /* Reads `tree`. For as long as it is invalid, takes one more part from `own`: the saved checks may
- * refer to old faults, and the current faults to new topics or nodes. */
+ * refer to old faults, and the current faults to new topics or nodes. Then restores each part that
+ * was not needed, because a part that both sides share cannot show a regression. */
 static bool read_with_needed_parts(struct scenario *mixed, const char *file, cJSON *tree,
                                    const cJSON *own)
 {
     static const char *const parts[] = {"windows", "expect",  "sweep", "clients",
                                         "topics",  "network", "clock"};
-    for (size_t i = 0; i < countof(parts); i++) {
-        if (read_tree(mixed, file, tree))
-            return true;
-        copy_key(tree, own, parts[i]);
+    cJSON *saved = cJSON_Duplicate(tree, true);
+    size_t taken = 0;
+    bool read = read_tree(mixed, file, tree);
+    for (; !read && taken < countof(parts); read = read_tree(mixed, file, tree))
+        copy_key(tree, own, parts[taken++]);
+    if (!read) {
+        cJSON *cluster = cJSON_Duplicate(json_member(own, "cluster"), true);
+        copy_key(cluster, json_member(tree, "cluster"), "raft");
+        cJSON_ReplaceItemInObjectCaseSensitive(tree, "cluster", cluster);
+        read = read_tree(mixed, file, tree);
     }
-    if (read_tree(mixed, file, tree))
-        return true;
-    cJSON *cluster = cJSON_Duplicate(json_member(own, "cluster"), true);
-    copy_key(cluster, json_member(tree, "cluster"), "raft");
-    cJSON_ReplaceItemInObjectCaseSensitive(tree, "cluster", cluster);
-    return read_tree(mixed, file, tree);
+    while (read && taken-- > 0) {
+        copy_key(tree, saved, parts[taken]);
+        if (!read_tree(mixed, file, tree)) {
+            copy_key(tree, own, parts[taken]);
+            read = read_tree(mixed, file, tree);
+        }
+    }
+    cJSON_Delete(saved);
+    return read;
 }
 
 /* Reads the saved scenario with the current value of each key in `keys`, a set of enum changed_key.
