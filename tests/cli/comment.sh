@@ -62,8 +62,10 @@ write_pr_comment compare kafka --set request.timeout.ms=5000 --objective 'client
 holds "an objective that only B meets is the first chart" first_html_match_contains "$chart" objective-1
 write_pr_comment compare kafka --set acks=0 --runs 20 --out "$folder/page"
 holds "weaker acknowledgements come before the shorter wait" first_html_match_contains "$verdict" "acknowledge"
-holds "  and an outage that the producer no longer notices is not better" lacks better
-tells "  nor is it the same" "20 of 20 | 0 of 20 | not counted"
+holds "  which is not called better" lacks better
+write_pr_comment compare kafka --both min.insync.replicas=3 --set acks=0 --runs 20
+tells "an outage that the producer no longer notices is neither better nor the same" \
+    "clients not served (runs) | 20 of 20 | 0 of 20 | not counted"
 
 write_pr_comment compare etcd --set cluster.nodes=2 --both duration=90s --runs 20 --out "$folder/page"
 holds "a deciding harm is the verdict" first_html_match_contains "$verdict" "all 20 runs"
