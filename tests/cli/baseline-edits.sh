@@ -140,6 +140,9 @@ if beyond_sample; then
     expect "a setting may make up for a slower build" 0 check "$raft" --backend "$folder/libslow.so" --set cluster.raft.election_ticks=3
     holds "  and its gain is not credited to the baseline" json_has '.judgement.reason | contains("better than the saved scenario")'
 fi
+save "$spelled" --runs 5 --backend "$folder/libminimal.so" >"$folder/out"
+expect "with too few saved seeds, an edit does not let a slower build pass" 6 \
+    check "$spelled" --backend "$folder/libslow.so" --set 'timeline[0].for=6000ms'
 refused "the library must be given" "--backend" baseline check "$raft" --set duration=13s
 
 cp examples/own-elector/elector.py "$folder/first.py"

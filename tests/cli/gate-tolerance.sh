@@ -15,6 +15,7 @@ expect "it stops one that is 10 % slower" 1 compare_tick 110ms --strict
 expect "  also on 100 seeds" 1 compare_tick 110ms --strict --runs 100
 expect "12 seeds suffice to stop a tripled timeout" 1 compare_tick 300ms --strict --runs 12
 expect "  but do not blame a change of 4 %" 6 compare_tick 104ms --strict --runs 12
+expect "  nor one that only most of them put beyond the tolerance" 6 compare_tick 106ms --strict --runs 12
 expect "a comparison with the same tolerance" 0 compare_tick 104ms --tolerance 5%
 holds "  agrees with the gate" json_has '.judgement.word == "SAME"'
 expect "a comparison without a tolerance" 0 compare_tick 104ms

@@ -29,6 +29,9 @@ expect "but not after another executable has added to it" 2 report "$crash" --ru
 holds "and the user's runs are kept" has_runs "$folder/swept/runs.db" 5
 "$program" merge "$folder/page/runs.db" --store "$folder/merged/runs.db" >/dev/null
 expect "a merge does not hide who made the runs" 2 report "$crash" --runs 3 --out "$folder/merged"
+mkdir "$folder/unnamed" && sweep "$crash" --runs 3 --store "$folder/unnamed/runs.db" >/dev/null
+sqlite3 "$folder/unnamed/runs.db" 'DROP TABLE executable'
+expect "a default file that names no executable is not reused" 2 report "$crash" --runs 3 --out "$folder/unnamed"
 
 # ---- a user's code, changed in a file that raftsim is not given ----
 
@@ -61,7 +64,11 @@ sed '/^static void ask_for_votes/,/^{/s/^{/{ int is_broken(void); if (is_broken(
     "${CC:-cc}" -shared -fPIC -I$example -o "$folder/libmine.so" -x c - -L"$folder" -llinked -Wl,-rpath,"$folder"
 break_library() { build_linked 1; }
 check_change "a linked library" 0 3 break_library "$crash" --seeds 1..2 --backend "$folder/libmine.so"
-expect "merge still reads that file" 0 "$program" merge "$folder/break_library.db" --backend "$folder/libmine.so"
+crashing=("$crash" --seeds 1..2 --backend "$folder/libmine.so" --store "$folder/crashing.db")
+sweep "${crashing[@]}" >/dev/null
+sqlite3 "$folder/crashing.db" "UPDATE run SET hash = '0000000000000001'"
+expect "a library that crashed may crash at another point" 3 sweep "${crashing[@]}"
+expect "merge still reads the file from before the change" 0 "$program" merge "$folder/break_library.db" --backend "$folder/libmine.so"
 
 cp examples/own-elector/elector.py "$folder/myelector.py" && importer elector.py 'import myelector; myelector.main()'
 break_elector() { sed -i 's|^\( *\)electors\[call\["node"\]\] = Elector(call)|\1sys.exit(1)|' "$folder/myelector.py"; }

@@ -109,6 +109,8 @@ static bool save_and_open(const struct setup *setup, uint64_t seeds)
     "topics[0].name=" name ";clients[0].produce.topic=" name                                       \
     ";timeline=[{'at': '4s', 'do': 'elect', 'topic': '" name "', 'partition': 1}]"
 #define CHAOS(until) "chaos=[{'every': '3s', 'do': 'propose', 'until': '" until "'}]"
+#define STALL(what)                                                                                \
+    "timeline=[{'at': '4s', 'do': 'disk-stall', 'node': 'n1', 'blocks': '" what "'}]"
 #define OBJECTIVE(limit) "objectives={'failover.total_ms.max': '<= " limit "'};"
 /* clang-format off */
 static const struct {
@@ -135,6 +137,11 @@ static const struct {
     {{.sides.b = "timeline[0].id=other"}, NULL, true, CHANGED_TIMELINE},
     {{.sides.b = "until=failover"}, NULL, true, CHANGED_UNTIL},
     {{.sides = {.a = CHAOS("9s"), .b = CHAOS("8s")}}, NULL, true, CHANGED_CHAOS},
+    {{.sides = {.a = "chaos=[{'every': '3s', 'do': 'propose'}]", .b = CHAOS("8s")}},
+     NULL, true, CHANGED_CHAOS},
+    {{.sides = {.a = "timeline[0].at={'uniform': ['4s', '5s']}",
+                .b = "timeline[0].at={'uniform': ['4s', '6s']}"}}, NULL, true, CHANGED_TIMELINE},
+    {{.sides = {.a = STALL("writes"), .b = STALL("node")}}, NULL, true, CHANGED_TIMELINE},
     {{.sides.b = "timeline=[];clients=[]"}, NULL, true, CHANGED_TIMELINE | CHANGED_LOAD},
     {{.sides = {.kafka = true, .a = TOPIC("a"), .b = TOPIC("orders") ";timeline[0].partition=0"}},
      NULL, true, CHANGED_TIMELINE},
