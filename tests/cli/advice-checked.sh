@@ -21,8 +21,8 @@ n1_leads='{"at": "1ms", "do": "campaign", "node": "n1"}'
 any_server='clients[0]={"propose": {"every": "1s", "ask": "any"}, "timeout": "3s"}'
 explain_json consul '"nodes": 3' "$n1_leads"', {"at": "12s", "do": "block-dial", "to": "n1", "by": "firewall"},
     {"at": "12s", "do": "reset-connection", "to": "n1"}' --set "$any_server"
-claim "many short client outages under one leader are traced to the network" \
-    '.harms[0].name == "client-outage" and .necessary != [] and any(fixes[].does; startswith("Fix the network"))'
+claim "many failed requests under one leader are traced to the network" \
+    '.harms[0].name == "requests-failed" and .necessary != [] and any(fixes[].does; startswith("Fix the network"))'
 explain_json etcd-3.6 '"nodes": 3' '{"at": "8s", "do": "crash", "node": "leader"}' --set "$any_server"
 claim "no request timeout is advised for a client that keeps asking a dead server" \
     '.harms == [] and (fixes | all(.does | test("client.*timeout") | not))'

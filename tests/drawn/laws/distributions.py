@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from incidents import OFFSETS, Json, actions_of, broker_names, controller_names, is_rolling, ms, parse_ms, workload
 from laws.case import Case, require
-from laws.reading import ELECTION_FIGURES, cell, figure, harms
+from laws.reading import ELECTION_FIGURES, cell, figure, harms, partition_episodes
 from laws.runner import law
 from laws.two_runs import temporary_faults, with_node_names
 
@@ -73,11 +73,11 @@ def with_workload(case: Case, **keys: str) -> Json:
 
 @law()
 def later_incident_is_alike(case: Case) -> Iterator[str]:
-    """The same incident 20 s later gives the same elections, waits and harms. It may lose more data, because more
-    records are in the page cache."""
-    later: Json = case.copy() | {"duration": ms(parse_ms(case.incident["duration"]) + 20000)}
+    """The same incident 24 s later gives the same elections, waits and harms. It may lose more data, because more
+    records are in the page cache. That time is whole rounds of the producer, which sends to the partitions in turn."""
+    later: Json = case.copy() | {"duration": ms(parse_ms(case.incident["duration"]) + 24000)}
     for fault in later["timeline"]:
-        fault["at"] = ms(parse_ms(fault["at"]) + 20000)
+        fault["at"] = ms(parse_ms(fault["at"]) + 24000)
     yield from changes(case, later, [*ELECTION_FIGURES, "client.wait_ms", ANY_HARM])
 
 
@@ -121,7 +121,10 @@ def slower_client_adds_no_harm(case: Case) -> Iterator[str]:
 
 @law()
 def second_client_keeps_elections(case: Case) -> Iterator[str]:
-    """An added reader, or a second producer with acks=1, changes no election."""
+    """An added reader, or a second producer with acks=1, changes no election.
+
+    Once a client waits for replies, a commit that a slow disk keeps from being applied counts as an outage."""
+    require(case.has_topics or "timeout" in case.incident["clients"][0] or "disk-slow" not in actions_of(case.incident))
     client: Json = {"read": {"every": "1000ms", "ask": "any"}, "timeout": "2000ms"}
     if case.has_topics:
         client = {"produce": {"topic": "t", "every": "1000ms", "from": "8000ms", "acks": "1"}}
@@ -164,7 +167,7 @@ def no_client_keeps_elections(case: Case) -> Iterator[str]:
 
 @law()
 def topics_equal_partitions(case: Case) -> Iterator[str]:
-    """Three topics of 6 partitions have the same failover and terms as one topic of 18."""
+    """Three topics of 6 partitions have the same failover and terms as one topic of 18, if the same brokers lead them."""
     require(case.has_topics and len(case.incident["timeline"]) == 1 and "reassign" not in actions_of(case.incident))
     require(all(topic["name"] != OFFSETS for topic in case.incident["topics"]))
     (topic,), (client,) = case.incident["topics"], case.incident["clients"]
@@ -172,6 +175,9 @@ def topics_equal_partitions(case: Case) -> Iterator[str]:
     three = {"topics": [topic | {"name": name, "partitions": 6} for name in "tuv"],
              "clients": [client | {"produce": client["produce"] | {"topic": name, "every": every}} for name in "tuv"]}
     sides = {"one-topic": case.incident | {"topics": [topic | {"partitions": 18}]}, "three-topics": case.incident | three}
+    first_leaders = [{episode["leader"] for episode in partition_episodes(case.run(name, scenario)) if episode["cause"] == "start"}
+                     for name, scenario in sides.items()]
+    require(first_leaders[0] == first_leaders[1])
     yield from differences(case, sides, ["failover_ms", "terms.begun"])
 
 

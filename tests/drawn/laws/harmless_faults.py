@@ -21,13 +21,18 @@ def election_times(result: Json) -> list[float]:
                   if episode.get("total_ms") is not None)
 
 
+def late_ends(result: Json) -> list[float]:
+    return sorted(outage["end_ms"] for outage in result["outages"] if (outage["end_ms"] or 0) > result["simulated_ms"])
+
+
 def behaves_alike(before: Json, after: Json) -> bool:
     """Returns whether the nodes and clients did the same in both runs, so that any difference lies in the measuring.
     Even a tiny fault can swap two events, and from then on the runs draw different random numbers. Counts of traffic
-    show that up to the duration, and the times of elections also afterwards."""
+    show that up to the duration, and the times at which elections and outages end also afterwards."""
     if any(figure(before, name) != figure(after, name) for name in ("messages.sent", "messages.lost", "entries.applied")):
         return False
-    old, new = ([*election_times(result), figure(result, "client.slowest_ms")] for result in (before, after))
+    old, new = ([*election_times(result), figure(result, "client.slowest_ms"), *late_ends(result)]
+                for result in (before, after))
     return len(old) == len(new) and all(abs(a - b) <= SHIFT_MS for a, b in zip(old, new))
 
 
@@ -79,7 +84,7 @@ def harmless_fault_during_outage(case: Case) -> Iterator[str]:
 @law()
 def harmless_fault_takes_no_blame(case: Case) -> Iterator[str]:
     """A drift of 50 ppm or a disk sync of 2 ms is never the cause of an outage, even where bad hardware deposes leaders.
-    An outage that ends at the same time and in the same way without that fault does not begin a timeout earlier or later.
+    An outage that ends in an election, and at the same time without that fault does not begin a timeout earlier or later.
     Both hold even if the runs diverge.
 
     The outage also keeps its cause, unless the runs diverge. If one follower is down and another is lossy, the cause
@@ -100,6 +105,6 @@ def harmless_fault_takes_no_blame(case: Case) -> Iterator[str]:
                      if (old.name, old.ended) == (new.name, new.ended) and abs(old.end_ms - new.end_ms) <= SHIFT_MS]
             if new.cause == cause:
                 yield f"{fault['do']} is blamed for {new}"
-            elif twins and (all(abs(old.start_ms - new.start_ms) >= timeout for old in twins)
+            elif twins and ((new.ended == "replaced" and all(abs(old.start_ms - new.start_ms) >= timeout for old in twins))
                             or (behaves_alike(before, after) and all(old.cause != new.cause for old in twins))):
                 yield f"{fault['do']} turns {twins[0]} into {new}"

@@ -69,11 +69,15 @@ def random_slowdown(chance: random.Random, preset: str) -> Json:
     return chance.choice(forms)
 
 
+def count_elections(scenario: Json, run: dict[str, str]) -> int:
+    # Each loss of a partition's preferred leader is followed by its return.
+    return int(run["partition.leader_changes"]) // 2 if "topics" in scenario else int(run["leaders.count"]) - 1
+
+
 def sweep(case: Case, name: str, scenario: Json, runs: int) -> list[tuple[int, bool]]:
     """Returns for each run how often its leader was replaced, and whether it had term churn."""
-    # Each loss of a partition's preferred leader is followed by its return.
-    return [(int(run["partition.leader_changes"]) // 2 if "topics" in scenario else int(run["leaders.count"]) - 1,
-             "term-churn" in run["harms"].split()) for run in case.sweep(name, scenario, range(1, runs + 1))]
+    return [(count_elections(scenario, run), "term-churn" in run["harms"].split())
+            for run in case.sweep(name, scenario, range(1, runs + 1))]
 
 
 def leader_and_other(cluster: Json) -> tuple[str, str]:
@@ -106,7 +110,9 @@ def harmless_fault_excuses_no_churn(case: Case) -> Iterator[str]:
 
 @law("deposed")
 def real_fault_causes_no_churn(case: Case) -> Iterator[str]:
-    """A repeated fault that does depose the leader causes no term-churn, also beside a harmless fault that lasts."""
+    """A repeated fault that does depose the leader causes no term-churn, also beside a harmless fault that lasts.
+
+    Each election may need several terms, and so many terms can be term-churn by themselves."""
     chance = case.chance
     preset = chance.choice(list(TIMEOUTS_MS))
     timeout_ms, cluster = TIMEOUTS_MS[preset], random_cluster(chance, preset)
@@ -120,7 +126,7 @@ def real_fault_causes_no_churn(case: Case) -> Iterator[str]:
     fsync_ms = timeout_ms // (16 if preset == "nomad" else 8)
     lasting: Json = chance.choice([{"do": "delay", "add": f"{timeout_ms // 50}ms"}, {"do": "slow", "node": "all", "factor": 2},
                                    {"do": "disk-slow", "node": "all", "fsync": f"{fsync_ms}ms"}])
-    for elections, churns in sweep(case, "real", cluster | {"timeline": [lasting | {"at": "0s"}], "chaos": [real]}, 1):
-        case.counts["deposed"] += elections >= 4
-        if churns:
+    for run in case.sweep("real", cluster | {"timeline": [lasting | {"at": "0s"}], "chaos": [real]}, range(1, 2)):
+        case.counts["deposed"] += count_elections(cluster, run) >= 4
+        if "term-churn" in run["harms"].split() and (int(run["elections.unnecessary"]) or not int(run["terms.failed"])):
             yield f"a repeated {real['do']} of the leader is term-churn"
