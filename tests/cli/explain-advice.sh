@@ -43,5 +43,5 @@ holds "it rejects another fault, setting and figure" \
 holds "each crash without which the outage of writes is no harm is a cause" says_like 'Cause: the crash of b2 .* and the crash of b3 '
 
 "$program" explain tests/cli/schedules/zone-and-controller-lost.json --runs 1 --jobs 1 >"$folder/out"
-holds "a stuck leader waits for the controllers" judged WARN "orders/0 had no working leader for 26 s"
+holds "a stuck leader waits for the controllers" judged WARN "no working controller for 25.4 s"
 holds "  and a third replica, which would stall writes for as long, is not advised" lacks "replication factor 3"

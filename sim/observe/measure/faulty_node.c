@@ -124,14 +124,16 @@ bool call_went_to_faulty_node(const struct cluster_state *cluster, const struct 
     if (!blame.fault)
         return false;
     /* The fault may be the client's, the leader's or the whole cluster's. But a node that the
-     * client has yet to redial may lead again by now. */
+     * client has yet to redial may lead again by now, and any client needs a usual backoff to do
+     * so. */
     uint64_t sent_ns = call_sent_ns(cluster, call), end_ns = fault_end_ns(blame.fault);
     const struct timespan during =
         timespan_at(max_u64(blame.fault->began_ns, min_u64(sent_ns, max_u64(end_ns, 1) - 1)));
     if (!hits_node(cluster, blame.fault, blame.node, during))
         return false;
-    if (call->delay == CALL_AWAITS_CONNECTION)
+    if (call->delay == CALL_AWAITS_CONNECTION && sent_ns <= end_ns + KEPT_CONNECTION_NS)
         return true;
     const struct raft_set spared = spared_nodes(cluster, blame.fault, during, sent_ns);
-    return raft_set_has(&spared, leader) && members_quorum(&cluster->members, &spared);
+    return (raft_set_has(&spared, leader) || call->delay == CALL_AWAITS_CONNECTION) &&
+           members_quorum(&cluster->members, &spared);
 }

@@ -179,12 +179,13 @@ static void list_trouble(struct service *service, struct stretch *stretch, struc
     service->troubles[stretch->listed - 1] = (struct troubled_period){*stretch, id, failing};
 }
 
-/* Returns true if the partition could not acknowledge anything until a moment ago. */
+/* Returns true if the partition could not acknowledge until a moment ago, and has no queue. */
 static bool waited_for_outage(const struct service *service, uint32_t partition)
 {
     const struct partition_episodes *all = measures_state(service->measures, &family_partitions);
     uint32_t gap = all->states[partition].last_gap;
-    return gap && all->gaps[gap - 1].to_ns + LONG_WAIT_NS >= service->cluster->now_ns;
+    return gap && !service->partitions[partition].flow.pending &&
+           all->gaps[gap - 1].to_ns + LONG_WAIT_NS >= service->cluster->now_ns;
 }
 
 /* A reply that `ends_outage` is slow, but shows no queue. */

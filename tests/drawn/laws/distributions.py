@@ -100,8 +100,9 @@ def repeated_fault_is_alike(case: Case) -> Iterator[str]:
 @law()
 def slower_client_keeps_elections(case: Case) -> Iterator[str]:
     """A client that sends only once per second sees the same elections, unless a candidate's log decides them. Slow
-    disks are left out: their queues depend on the load."""
-    require("disk-slow" not in actions_of(case.incident) and not logs_decide_elections(case))
+    disks and delays are left out. A disk's queue depends on the load, and a stall is a time without any commit, which
+    many overlapping slow commands do not leave."""
+    require(not {"disk-slow", "delay"} & actions_of(case.incident) and not logs_decide_elections(case))
     yield from changes(case, with_workload(case, every="1000ms"), ELECTION_FIGURES)
 
 

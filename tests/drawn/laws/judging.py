@@ -1,7 +1,7 @@
 """The law that an objective, a check or an expected harm does not change what is measured."""
 from collections.abc import Iterator
 
-from incidents import Json, cut_short, is_rolling, ms, ordinary_failover_ms, with_loose_ends
+from incidents import election_timeout_ms, Json, cut_short, is_rolling, ms, ordinary_failover_ms, with_loose_ends
 from laws.case import FEATURES, Case
 from laws.reading import outage_metrics, wait_metrics
 from laws.runner import law
@@ -55,8 +55,11 @@ def judging_changes_nothing(case: Case) -> Iterator[str]:
     name = chance.choice([*outage_metrics(scenario), *wait_metrics(scenario), "cold_start_ms", "convergence_ms"])
     limit = {name: f"<= {ms(ordinary_failover_ms(scenario) * chance.uniform(8, 20))}"}
     limited = case.run("limited", scenario | {chance.choice(["objectives", "expect"]): limit})
+    # A leader that resumed just before raftsim stopped waiting may turn out not to have worked.
+    final_ms = plain["simulated_ms"] + plain.get("ran_on_ms", 0) - election_timeout_ms(scenario)
     for row in plain["outages"]:
-        if row["ended"] != "never" and row not in limited["outages"]:
+        may_reopen = row["subject"] == "leader" and row["ended"] == "resumed" and row["end_ms"] > final_ms and is_unsettled(plain)
+        if row["ended"] != "never" and not may_reopen and row not in limited["outages"]:
             yield f"{limit} changes {row}"
     if plain["trace_hash"] != limited["trace_hash"]:
         yield f"{limit} changes the trace hash"
