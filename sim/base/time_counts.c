@@ -31,6 +31,18 @@ void time_counts_add_ms(struct time_counts *times, double ms, uint64_t count)
     time_counts_add(times, ns >= 0 && ns < (double)NS_MAX ? (uint64_t)ns : NS_MAX, count);
 }
 
+void time_counts_remove_shortest(struct time_counts *times, uint64_t count)
+{
+    count = min_u64(count, times->total);
+    times->total -= count;
+    for (size_t bucket = 0; bucket < times->size; bucket++) {
+        uint64_t removed = min_u64(count, times->counts[bucket]);
+        times->counts[bucket] -= removed;
+        count -= removed;
+    }
+    times->unended -= count;
+}
+
 double time_counts_bucket_ms(size_t bucket)
 {
     double unit_us = 1;

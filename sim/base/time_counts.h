@@ -17,6 +17,8 @@ struct time_counts {
 void time_counts_add(struct time_counts *times, uint64_t ns, uint64_t count);
 /* The same in milliseconds. NaN is a time that never ended. */
 void time_counts_add_ms(struct time_counts *times, double ms, uint64_t count);
+/* Removes the `count` shortest times, or all if there are fewer. */
+void time_counts_remove_shortest(struct time_counts *times, uint64_t count);
 /* Returns the longest time that the bucket holds. */
 double time_counts_bucket_ms(size_t bucket);
 /* Returns the time with this rank, from 1 to total - unended. */

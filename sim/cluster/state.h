@@ -6,6 +6,7 @@
 
 #include "raft/membership.h"
 #include "sim/cluster/disk.h"
+#include "sim/cluster/health_wait.h"
 #include "sim/scenario/scenario.h"
 
 /* What can be observed in a run besides terms, roles and injected faults. The simulation has all
@@ -188,7 +189,15 @@ struct cluster_state {
     /* The kinds of membership change that a leader has refused, and that any node has accepted. Bit
      * 0 is a joint change; the others follow enum raft_change_kind. */
     uint32_t changes_refused, changes_accepted;
+    struct health_wait health_wait;
 };
+
+/* Returns the scenario's "duration", plus the time that has been added so far by waiting for a
+ * healthy cluster. */
+static inline uint64_t lengthened_duration_ns(const struct cluster_state *cluster)
+{
+    return cluster->scenario->duration_ns + cluster->health_wait.added_ns;
+}
 
 /* Raft entries that carry metadata have ids from here up; clients' commands have lower ids. */
 #define COMMAND_FIRST (UINT64_C(1) << 56)

@@ -21,7 +21,8 @@ static const struct target_word words[] = {
     {"all", "every node", TARGET_ALL},
     {"others", "all nodes that the action's other targets do not include", TARGET_OTHERS},
     {"zone:leader", "the leader and all other nodes in its zone", TARGET_LEADER_ZONE},
-    {"each:node", "one node per turn, the leader last; needs \"every\"", TARGET_EACH},
+    {"each:node", "one node per turn, the leader last; needs \"every\" or \"healthy_for\"",
+     TARGET_EACH},
     {"each:broker", "like each:node, for brokers only", TARGET_EACH},
     {"each:controller", "like each:node, for voters only", TARGET_EACH},
 };

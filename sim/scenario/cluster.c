@@ -72,6 +72,13 @@ const struct field cluster_fields[] = {
      .offset = offsetof(struct scenario, shutdown),
      .help =
          "time that a process takes to exit after its handover; default: from the preset, or 0s"},
+    {.name = "restart_after",
+     .kind = FIELD_DURATION,
+     .offset = offsetof(struct scenario, restart_after_ns),
+     .given = offsetof(struct scenario, restarts_exited),
+     .help = "time after which a process that exited by itself is started again, as by systemd or "
+             "Kubernetes. Does not apply to nodes that the scenario stopped or removed; default: "
+             "never"},
     {PART("raft", read_raft, "raft", "Raft options for all nodes; default: the \"paper\" preset"),
      .example = "{\"preset\": \"etcd\", \"pre_vote\": true}"},
     {PART("overrides", read_overrides, "overrides",

@@ -52,7 +52,8 @@ const struct field timeline_fields[] = {
     {.name = "every",
      .kind = FIELD_DISTRIBUTION,
      AT(every),
-     .help = "with a target such as each:node, the time from the start of one turn to the next"},
+     .help = "with a target such as each:node, the time from the start of one turn to the next; "
+             "with \"healthy_for\", it is optional and a minimum"},
     FOR_ROW,
     {.name = "optional",
      .kind = FIELD_BOOL,
@@ -64,6 +65,13 @@ const struct field timeline_fields[] = {
      AT(waits_for_leader),
      .help = "if there is no leader when the action is due, looks again after each election "
              "timeout; default: false"},
+    {.name = "healthy_for",
+     .kind = FIELD_DURATION,
+     AT(healthy_for_ns),
+     .given = offsetof(struct item, waits_for_health),
+     .help =
+         "delays the action, and each of its turns, until the cluster has been healthy for this "
+         "long. The run is lengthened by the wait; default: no wait"},
     {.name = "until_repaired",
      .kind = FIELD_BOOL,
      AT(until_repaired),
@@ -465,8 +473,9 @@ static bool check_each(const struct reader *reader, const cJSON *value, const st
     if (!is_usable(reader, value, "every at after"))
         return false;
     if (!every)
-        return refuse_value(reader, node, "%s requires \"every\", the time between turns",
-                            json_shown(node).text);
+        return json_member(value, "healthy_for") ||
+               refuse_value(reader, node, "%s requires \"every\", the time between turns%s",
+                            json_shown(node).text, IF(!item->chaos, ", or \"healthy_for\""));
     uint64_t gap_ns = min_u64(distribution_min(&item->every), NS_MAX / item->turns);
     uint64_t last_ns =
         distribution_min(item->at_given ? &item->at : &item->after) + (item->turns - 1) * gap_ns;
@@ -535,6 +544,7 @@ static bool read_items(struct reader *reader, const cJSON *value, const struct f
         *item = (struct item){.chaos = chaos};
         ok &= read_item(reader, child, fields, item);
         ok &= name_item(reader, child, &named, item, position);
+        scenario->waits_for_health |= item->waits_for_health;
     }
     map_close(&named);
     return ok;

@@ -132,6 +132,8 @@ struct item {
     struct targets *subject; /* first targets of params, for texts; may be NULL */
     bool chaos, optional;
     bool waits_for_leader;
+    bool waits_for_health; /* "healthy_for" is given */
+    uint64_t healthy_for_ns;
     bool until_repaired;         /* its length stands for an unknown time to repair */
     bool planned, planned_given; /* it was somebody's step, and no accident */
     bool at_given, for_given;
@@ -274,6 +276,9 @@ struct scenario {
     struct distribution shutdown;      /* of a process that has handed over, until it is gone */
     uint32_t step_in;                  /* enum step_scope, as the scenario gives it */
     uint64_t backend_jitter_ns;
+    uint64_t restart_after_ns; /* of a process that exits by itself, if `restarts_exited` */
+    bool restarts_exited;
+    bool waits_for_health; /* some item does */
     bool has_election_step, startup_of_preset;
     const struct preset_alias *preset_alias; /* by which the preset was named, or NULL */
     bool warm_start;                         /* nodes that start at 0 need no `startup` */
@@ -308,6 +313,14 @@ struct scenario {
 static inline bool scenario_is_kraft(const struct scenario *scenario)
 {
     return scenario->nodes[1].backend.fetches;
+}
+
+/* Returns the part of a run's length that its rates divide by. Waiting for a healthy cluster must
+ * not dilute them. */
+static inline uint64_t rate_divisor_ns(const struct scenario *scenario, uint64_t simulated_ns)
+{
+    bool may_be_lengthened = scenario->waits_for_health && scenario->duration_given;
+    return may_be_lengthened ? min_u64(simulated_ns, scenario->duration_ns) : simulated_ns;
 }
 
 /* Does `changed` ask for something that its flavor lacks, and that `original` does not ask for? */

@@ -154,7 +154,11 @@ static const char *times_text(const struct scenario *scenario, const struct item
                                          : IF(item->at_given, "%s %s", item->turns ? "from" : "at",
                                               distribution_brief(&item->at));
     return JOIN(" ", start, IF(item->for_given, "for %s", distribution_brief(&item->length)),
-                IF(item->chaos || item->turns, "every %s", distribution_brief(&item->every)),
+                IF(item->chaos || (item->turns &&
+                                   (!item->waits_for_health || distribution_high(&item->every))),
+                   "every %s", distribution_brief(&item->every)),
+                IF(item->waits_for_health, "when healthy%s",
+                   IF(item->healthy_for_ns, " for %s", rounded_time(item->healthy_for_ns))),
                 IF(item->chaos && item->from_ns, "from %s", rounded_time(item->from_ns)),
                 IF(item->chaos && item->until_ns && item->until_ns < scenario->duration_ns,
                    "until %s", rounded_time(item->until_ns)));

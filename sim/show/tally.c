@@ -305,6 +305,7 @@ static void summarise_rates(const struct pool *pool, const double *elections,
     uint64_t terms = 0, outage_ms = 0, rest_ns = 0, all_ms = 0;
     struct run_hits changes = {0};
     for (size_t run = 0; run < pool->runs; run++) {
+        durations_ns[run] = (double)rate_divisor_ns(scenario, round_to_count(durations_ns[run]));
         uint64_t outage_ns = round_to_count(shares[run] * durations_ns[run]);
         whole &= durations_ns[run] >= (double)scenario->duration_ns;
         terms += round_to_count(rates[run] * durations_ns[run] / 60e9);

@@ -434,6 +434,7 @@ const struct broker_hooks broker_hooks = {
     .lose_cache = broker_lose_cache,
     .receive = broker_receive,
     .event = broker_event,
+    .obstacle = broker_obstacle,
     .partition_leader = partition_leader,
     .partition_followers = partition_followers,
 };

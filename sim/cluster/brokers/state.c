@@ -40,14 +40,47 @@ uint32_t produced_add(struct brokers *brokers, struct produced produced)
     return (uint32_t)brokers->records.count;
 }
 
-const struct metadata_partition *newest_partitions(const struct cluster_state *cluster)
+static const struct metadata *newest_metadata(const struct cluster_state *cluster)
 {
     const struct broker *brokers = brokers_of(cluster)->items;
     const struct metadata *newest = &brokers[1].metadata;
     for (uint32_t id = 2; id <= cluster->node_count; id++)
         if (!newest->partitions || brokers[id].metadata.applied > newest->applied)
             newest = &brokers[id].metadata;
-    return newest->partitions;
+    return newest;
+}
+
+const struct metadata_partition *newest_partitions(const struct cluster_state *cluster)
+{
+    return newest_metadata(cluster)->partitions;
+}
+
+/* The metadata lists a killed broker as unfenced and in sync until its session ends, so the
+ * registration must be that of the present process. */
+static bool is_process_unfenced(const struct cluster_state *cluster,
+                                const struct metadata *metadata, uint32_t id)
+{
+    const struct brokers *brokers = cluster->brokers;
+    const struct metadata_broker *registered = &metadata->brokers[id];
+    return registered->incarnation == cluster->nodes[id]->incarnation && !registered->fenced &&
+           (!brokers->is_kafka || brokers->items[id].lifecycle.was_unfenced);
+}
+
+enum health_status broker_obstacle(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct brokers *brokers = cluster->brokers;
+    const struct metadata *metadata = newest_metadata(cluster);
+    const struct replica_list *held = &brokers->items[id].held;
+    if (brokers->rules->epochs && !is_process_unfenced(cluster, metadata, id))
+        return HEALTH_FENCED;
+    for (size_t i = 0; i < held->count; i++) {
+        const struct metadata_partition *committed =
+            &metadata->partitions[held->items[i]->partition];
+        uint32_t lagging = committed->has_isr ? committed->replicas & ~committed->isr : 0;
+        if (lagging & metadata_at(held->items[i]->position))
+            return HEALTH_OUT_OF_ISR;
+    }
+    return HEALTH_GOOD;
 }
 
 bool partition_needs_election(const struct cluster_state *cluster, uint32_t partition,

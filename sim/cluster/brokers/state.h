@@ -329,6 +329,8 @@ static inline struct produced *produced_at(const struct brokers *brokers, uint64
 /* Appends a produced record, and returns its number, counted from 1. */
 uint32_t produced_add(struct brokers *brokers, struct produced produced);
 
+/* Returns what keeps a running broker from being healthy, or HEALTH_GOOD. */
+enum health_status broker_obstacle(const struct cluster_state *cluster, uint32_t id);
 /* Returns the running, unblocked broker that leads the partition in the highest epoch, or 0. */
 uint32_t partition_leader(const struct cluster_state *cluster, uint32_t partition);
 /* Returns the running followers of the target's partition that match the target. The replicas and

@@ -43,6 +43,8 @@ struct broker_hooks {
     /* Handles a broker's timer (EVENT_BROKER) or a client's event (EVENT_PRODUCE, EVENT_METADATA,
      * EVENT_CONSUME). */
     void (*event)(struct world *world, struct event *event);
+    /* Returns HEALTH_GOOD if the running broker is unfenced and in all its ISRs. */
+    enum health_status (*obstacle)(const struct cluster_state *cluster, uint32_t id);
     uint32_t (*partition_leader)(const struct cluster_state *cluster, uint32_t partition);
     struct raft_set (*partition_followers)(const struct cluster_state *cluster,
                                            const struct target *target);

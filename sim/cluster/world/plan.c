@@ -7,6 +7,8 @@
 #include "sim/cluster/world/call_faults.h"
 #include "sim/cluster/world/deed.h"
 #include "sim/cluster/world/effect.h"
+#include "sim/cluster/world/roll.h"
+#include "sim/cluster/world/until.h"
 
 /* What the draws of an item's occurrence are for; fixed, so that none moves another. */
 enum item_draw { ITEM_AT, ITEM_AFTER, ITEM_LENGTH, ITEM_EVERY = ITEM_AT };
@@ -69,6 +71,7 @@ void plan_free(struct world *world)
     free(world->item_turns);
     free(world->item_seen);
     free(world->item_visited);
+    free(world->roll);
 }
 
 /* Is the item a heal of the timeline? Those of chaos would repeat for ever. */
@@ -107,6 +110,8 @@ void plan_begin(struct world *world)
                      sample(world, &item->at, item, 0, ITEM_AT) +
                          sample(world, &item->after, item, 0, ITEM_AFTER));
     }
+    if (world->state.scenario->waits_for_health)
+        roll_begin(world);
 }
 
 static bool names_starting_node(const struct world *world, const struct targets *targets)
@@ -153,12 +158,39 @@ static void begin_item(struct world *world, uint32_t index)
     if (item->for_given)
         queue_push(&world->queue, deed->planned_end_ns,
                    (struct event){.kind = EVENT_END, .number = deed->number});
+    if (world->state.scenario->waits_for_health)
+        roll_note_action(world, deed);
 }
 
-/* An item with turns waits only before the first. */
+static void begin_turn(struct world *world, uint32_t index)
+{
+    begin_item(world, index);
+    /* The turn's end is already queued, so it precedes a next turn at the same instant. */
+    if (world->item_turns[index] < world->state.scenario->items[index].turns)
+        schedule_next(world, index, world->state.now_ns);
+}
+
+static void begin_waiting_items(struct world *world)
+{
+    for (uint32_t next;
+         !world->extended && !world->stream.stopped && (next = roll_next_item(world));)
+        begin_turn(world, next - 1);
+}
+
+void plan_check_health(struct world *world)
+{
+    if (world->extended)
+        return;
+    roll_schedule_check(world);
+    begin_waiting_items(world);
+    until_follow_health_wait(world);
+}
+
+/* An item with turns waits only before the first. A wait for health includes this one. */
 static bool waits_for_leader(const struct world *world, uint32_t index)
 {
-    return world->state.scenario->items[index].waits_for_leader && !world->item_turns[index] &&
+    const struct item *item = &world->state.scenario->items[index];
+    return item->waits_for_leader && !item->waits_for_health && !world->item_turns[index] &&
            !cluster_leader(&world->state);
 }
 
@@ -172,10 +204,12 @@ void plan_event(struct world *world, const struct event *event)
             schedule(world, index, add_ns(world->state.now_ns, world->state.shortest_timeout_ns));
             return;
         }
-        begin_item(world, index);
-        /* The turn's end is already queued, so it precedes a next turn at the same instant. */
-        if (world->item_turns[index] < world->state.scenario->items[index].turns)
-            schedule_next(world, index, world->state.now_ns);
+        if (!world->state.scenario->items[index].waits_for_health) {
+            begin_turn(world, index);
+            return;
+        }
+        roll_enqueue(world, index);
+        begin_waiting_items(world);
         return;
     }
     must(event->number < world->state.deed_count);
@@ -187,6 +221,8 @@ void plan_event(struct world *world, const struct event *event)
         return;
     }
     world->state.events++;
+    if (event->kind == EVENT_END && world->state.scenario->waits_for_health)
+        roll_note_action(world, deed);
     if (event->kind == EVENT_END)
         deed_end(world, deed->number);
     else

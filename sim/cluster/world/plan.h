@@ -12,6 +12,8 @@ void plan_open(struct world *world);
 void plan_begin(struct world *world);
 /* EVENT_BEGIN, EVENT_END, EVENT_DEED, EVENT_LAST_LOOK. */
 void plan_event(struct world *world, const struct event *event);
+/* EVENT_HEALTH. */
+void plan_check_health(struct world *world);
 /* Counts what `when` and `until` wait for; only kinds in world->when_kinds matter. */
 void plan_observe(struct world *world, const struct record *record);
 void plan_free(struct world *world);

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "sim/cluster/faults.h"
 #include "sim/cluster/hindrances.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/call.h"
@@ -319,6 +320,29 @@ void node_panic(struct world *world, uint32_t id, enum crash_how how)
         (uint8_t)(how == CRASH_PANIC && node->state.role == RAFT_LEADER ? CRASH_LED_ON : how);
     if (node->state.running)
         stop(world, node, node->panic);
+    if (node->panicked && world->state.scenario->restarts_exited)
+        queue_push(&world->queue,
+                   add_ns(world->state.now_ns, world->state.scenario->restart_after_ns),
+                   (struct event){.kind = EVENT_SUPERVISOR, .node = id, .number = ++node->panics});
+}
+
+/* A node that autopilot has pruned, or that is still being added, is expected to run. */
+static bool was_removed(const struct world *world, uint32_t id)
+{
+    const struct fault_query joining = {
+        .running = true, .node = id, .effects = EFFECT(ADDS_MEMBER)};
+    return !members_have(&world->state.members, id) && !world->nodes[id].seat.managed &&
+           !fault_find(&world->state, joining);
+}
+
+/* An action that has stopped or restarted the node in the meantime has cleared `panicked`. */
+void node_restart_exited(struct world *world, const struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    if (!node->panicked || event->number != node->panics || was_removed(world, event->node))
+        return;
+    node->panicked = false;
+    node_let_up(world, event->node);
 }
 
 void node_exit(struct world *world, uint32_t id)

@@ -1,5 +1,6 @@
 #include "sim/cluster/world/until.h"
 #include "sim/cluster/faults.h"
+#include "sim/cluster/world/roll.h"
 
 static void end_run_unless_extended(struct world *world)
 {
@@ -76,7 +77,20 @@ void until_end_run_if_recovered(struct world *world)
 {
     bool recovered = world->until.served && world->state.now_ns == world->until.at_ns &&
                      has_whole_timeline_begun(world, 0) &&
-                     !fault_find(&world->state, (struct fault_query){.running = true});
+                     !fault_find(&world->state, (struct fault_query){.running = true}) &&
+                     !(world->state.scenario->waits_for_health && roll_awaits_recovery(world));
     if (recovered)
         end_run_unless_extended(world);
+}
+
+void until_follow_health_wait(struct world *world)
+{
+    const struct scenario *scenario = world->state.scenario;
+    bool has_until = scenario->until.given || scenario->until_failover || scenario->recovered_ns;
+    if (has_until && !scenario->duration_given && world->state.health_wait.is_overdue)
+        end_run_unless_extended(world);
+    if (world->until.at_ns && world->until.at_ns < world->state.now_ns) {
+        world->until.at_ns = world->state.now_ns;
+        until_end_run_if_recovered(world);
+    }
 }

@@ -11,5 +11,8 @@ void until_begin(struct world *world);
  * fault is active or still to come, and no action or leader change has occurred since the timer was
  * set. */
 void until_end_run_if_recovered(struct world *world);
+/* Call it after each check of health. Ends a run whose recovery waited only for the last node of a
+ * roll, and a run without a duration whose wait never ends. */
+void until_follow_health_wait(struct world *world);
 
 #endif

@@ -117,6 +117,7 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->costly_steps = costs_time(&scenario->step_time);
     world->until_met = world->ended = false;
     world->state.missed_item = 0;
+    world->state.health_wait = (struct health_wait){0};
     world->state.changes_refused = world->state.changes_accepted = 0;
     world->state.members = scenario->members;
     world->state.members_from = world->state.snapshot_sync_ns = 0;
@@ -184,6 +185,12 @@ static inline void happen(struct world *world, struct event *event, struct momen
     case EVENT_DEED:
     case EVENT_LAST_LOOK:
         plan_event(world, event);
+        break;
+    case EVENT_HEALTH:
+        plan_check_health(world);
+        break;
+    case EVENT_SUPERVISOR:
+        node_restart_exited(world, event);
         break;
     case EVENT_CLIENT:
     case EVENT_PROPOSE:

@@ -148,6 +148,7 @@ struct node {
     struct snapshots snapshots;
     struct takeover takeover;
     struct database database;
+    uint32_t panics; /* how often it has ended itself */
 };
 
 /* Is its port for clients open? */
@@ -239,6 +240,7 @@ struct world {
     struct raft_ledger ledger;
     bool any_snapshots; /* some node has stored one */
     bool any_takeover;  /* a node that has_takeover has started */
+    struct roll *roll;  /* see roll.h; NULL until a scenario needs it */
 };
 
 /* ---- life of a run ---- */
@@ -285,6 +287,8 @@ void node_take_down(struct world *world, uint32_t id);
 void node_close(struct world *world, uint32_t id);
 /* Its process ends itself, and stays down until somebody restarts it. */
 void node_panic(struct world *world, uint32_t id, enum crash_how how);
+/* EVENT_SUPERVISOR: "restart_after" has passed since a process ended itself. */
+void node_restart_exited(struct world *world, const struct event *event);
 /* It was removed from the cluster, and exits until it is added again. */
 void node_exit(struct world *world, uint32_t id);
 void node_let_up(struct world *world, uint32_t id);

@@ -300,6 +300,12 @@ static bool accepts_timeline_entry(const struct check *check, const struct item 
             str("live cannot do \"%s\" to %s: %s, or use `raftsim run`", action->name,
                 action->traits & ACTION_LIVE ? check->name : "real processes",
                 transfers ? "choose a leader with \"transfer\"" : "remove this action"));
+    if (entry->waits_for_health && !check->builtin)
+        return refuse_at_key(
+            check, value, "healthy_for",
+            str("live cannot tell when %s is healthy: replace \"healthy_for\" with "
+                "fixed times, or use `raftsim run`",
+                check->name));
     if (cJSON_IsTrue(json_member(value, "demote")))
         return refuse_setting(check, value, "demote", "live cannot demote a voter");
     if (json_member(value, "ask"))

@@ -191,6 +191,12 @@ uint64_t scenario_ordinary_failover_max_ns(const struct scenario *scenario);
 /* Returns the word for the Raft leader: "controller" if it elects partition leaders, else
  * "leader". */
 const char *leader_or_controller_noun(const struct harm_view *view);
+/* Returns true if the run's wait for a healthy cluster never ended, because a node that the waiting
+ * items had taken down did not recover. */
+bool roll_blocked_itself(const struct cluster_state *cluster);
+/* Returns a clause such as "the roll stopped after n1, because n1 was down". An item must be
+ * waiting. */
+const char *stopped_roll_text(const struct cluster_state *cluster);
 /* Returns the total time without a working leader. */
 uint64_t harm_leaderless_ns(const struct harm_view *view);
 /* Returns true if the leader's outages other than that of `sign` add up to more than an ordinary

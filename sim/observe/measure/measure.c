@@ -1,5 +1,6 @@
 #include "sim/observe/measure/measure.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 #include "sim/observe/measure/catch_up.h"
@@ -243,6 +244,30 @@ uint64_t measures_end_ns(const struct measures *measures)
 uint64_t measures_duration_ns(const struct measures *measures)
 {
     return measures->to_duration.to_ns ? measures->to_duration.to_ns : measures->cluster->now_ns;
+}
+
+/* The wait is added in advance, so a run that was stopped may not have lasted that long. */
+static uint64_t without_waiting_ns(const struct cluster_state *cluster, uint64_t ns)
+{
+    return ns > cluster->health_wait.added_ns ? ns - cluster->health_wait.added_ns : ns;
+}
+
+uint64_t period_divisor_ns(const struct measures *measures, const struct period *period)
+{
+    uint64_t length_ns = period->to_ns - period->from_ns;
+    return period->window ? length_ns : without_waiting_ns(measures->cluster, length_ns);
+}
+
+uint64_t measures_added_requests(const struct measures *measures, uint64_t total, uint64_t late)
+{
+    const struct scenario *scenario = measures->cluster->scenario;
+    uint64_t ns = measures_duration_ns(measures);
+    uint64_t written_ns = scenario->duration_given ? min_u64(ns, scenario->duration_ns) : ns;
+    uint64_t kept_ns = without_waiting_ns(measures->cluster, ns);
+    if (kept_ns >= written_ns)
+        return late;
+    /* "until" ended the run, so some of the time before its duration was spent waiting too. */
+    return total - (uint64_t)ceil((double)(total - late) * (double)kept_ns / (double)written_ns);
 }
 
 const struct cluster_state *measures_cluster(const struct measures *measures)

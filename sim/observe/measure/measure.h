@@ -257,6 +257,9 @@ struct spurious measures_spurious(const struct measures *measures);
 uint64_t measures_end_ns(const struct measures *measures);
 /* The simulated time so far, without the extra time. */
 uint64_t measures_duration_ns(const struct measures *measures);
+/* Returns how many of `total` requests the run has only because it waited for a healthy cluster.
+ * `late` of them were sent after the written duration. */
+uint64_t measures_added_requests(const struct measures *measures, uint64_t total, uint64_t late);
 const struct cluster_state *measures_cluster(const struct measures *measures);
 
 size_t metric_count(void);

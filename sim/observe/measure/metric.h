@@ -12,6 +12,10 @@ struct period {
     uint32_t from_mark, to_mark; /* see `mark` below; only a window has a from_mark */
 };
 
+/* Returns the time that the period's shares and rates divide by. It leaves out what waiting for a
+ * healthy cluster added to the run, so that a slow recovery cannot improve them. */
+uint64_t period_divisor_ns(const struct measures *measures, const struct period *period);
+
 #define ALL_ROWS UINT32_MAX
 
 struct family {

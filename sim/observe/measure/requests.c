@@ -58,6 +58,8 @@ static inline void add_request(struct requests *requests, struct flow_id id, uin
         return;
     }
     time_counts_add(requests->latencies, took_ns, 1);
+    if (cluster->health_wait.added_ns && cluster->scenario->duration_given)
+        requests->added += sent_ns > cluster->scenario->duration_ns && sent_ns <= duration_ns;
     if (took_ns > requests->slowest_ns && took_ns != NS_MAX)
         requests->slowest_ns = took_ns;
 }
@@ -111,6 +113,15 @@ static void add_pending(struct requests *requests, struct flow_id id, uint64_t s
         add_request(requests, id, sent_ns, age_ns > lost_ns ? NS_MAX : age_ns, NULL);
 }
 
+/* Waiting for a healthy cluster must not dilute a percentile. So the slowest requests of the longer
+ * run are kept, as many as the written duration has. */
+static void remove_added_requests(struct requests *requests)
+{
+    uint64_t total = requests->latencies->total;
+    uint64_t added = measures_added_requests(requests->measures, total, requests->added);
+    time_counts_remove_shortest(requests->latencies, added - (total && added == total));
+}
+
 void requests_finish(struct requests *requests)
 {
     const struct cluster_state *cluster = requests->service->cluster;
@@ -140,6 +151,8 @@ void requests_finish(struct requests *requests)
         pending--;
         add_pending(requests, (struct flow_id){one->client, FLOW_COMMANDS}, one->first_ns, lost_ns);
     }
+    if (cluster->health_wait.added_ns)
+        remove_added_requests(requests);
     if (!served) /* a cold start that never ends meets no limit */
         time_counts_add(requests->latencies, NS_MAX, requests->cold_failures);
 }

@@ -12,6 +12,7 @@ struct requests {
     uint32_t periods;              /* the length of `latencies` */
     uint64_t started_ns;           /* the end of the cold start, or 0 if not yet known */
     uint64_t cold_failures;
+    uint64_t added; /* the requests of latencies[0] that were sent after the written duration */
     uint64_t slowest_ns; /* the slowest success */
 };
 

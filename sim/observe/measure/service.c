@@ -236,11 +236,17 @@ static void on_client_request(struct service *service, struct flow_id id)
     begin_request(service, &client->flow, id.kind, client->asked_ns);
 }
 
-/* The share of failed requests must not depend on how long the run took to settle. */
-static bool is_counted(const struct service *service, uint64_t sent_ns)
+/* Returns true if an outcome counts in the share of failed requests, and notes if it counts only
+ * because the run was lengthened. The share must not depend on how long the run took to settle. */
+static bool count_outcome(const struct service *service, struct client_flow *client,
+                          uint64_t sent_ns)
 {
     const struct scenario *scenario = service->cluster->scenario;
-    return sent_ns <= scenario->duration_ns || !scenario->duration_given;
+    if (sent_ns <= scenario->duration_ns || !scenario->duration_given)
+        return true;
+    bool is_added = sent_ns <= lengthened_duration_ns(service->cluster);
+    client->added += is_added;
+    return is_added;
 }
 
 /* A request that has succeeded. */
@@ -295,9 +301,9 @@ static void on_client_success(struct service *service, struct flow_id id,
     client->excused_ns = 0;
     client->flow.pending--;
     if (success->needed_repair)
-        client->failed += is_counted(service, success->sent_ns);
+        client->failed += count_outcome(service, client, success->sent_ns);
     else
-        client->succeeded += is_counted(service, success->sent_ns);
+        client->succeeded += count_outcome(service, client, success->sent_ns);
     client->bursts.credit -= client->bursts.credit > 0;
     client->all_bursts.credit -= client->all_bursts.credit > 0;
 }
@@ -347,8 +353,9 @@ static void on_client_failure(struct service *service, struct flow_id id, uint64
 {
     struct client_flow *client = mutable_client_flow(service, id);
     client->flow.pending--;
-    client->failed += is_counted(service, sent_ns);
-    client->cold_failed += is_counted(service, sent_ns) && sent_ns < client->cold_until_ns;
+    bool counts = count_outcome(service, client, sent_ns);
+    client->failed += counts;
+    client->cold_failed += counts && sent_ns < client->cold_until_ns;
     client->failed_ns = service->cluster->now_ns;
     if (!client->first_failed_ns)
         client->first_failed_ns = client->failed_ns;
@@ -922,9 +929,21 @@ static int compare_end_times(const void *a, const void *b)
                            &((const struct service_wait *)b)->to_ns);
 }
 
+static void count_added_requests(struct service *service)
+{
+    for (uint32_t i = 0; i < service->cluster->scenario->client_count; i++)
+        for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
+            struct client_flow *client = &service->clients[i][kind];
+            client->added = measures_added_requests(
+                service->measures, client->failed + client->succeeded, client->added);
+        }
+}
+
 void service_finish(void *state, const struct cluster_state *cluster)
 {
     struct service *service = state;
+    if (cluster->health_wait.added_ns)
+        count_added_requests(service);
     for (uint32_t number = 1; number <= cluster->scenario->client_count; number++) {
         store_final_client_wait(service, (struct flow_id){number, FLOW_COMMANDS});
         store_final_client_wait(service, (struct flow_id){number, FLOW_READS});

@@ -145,6 +145,7 @@ struct client_flow {
     uint64_t asked_ns, failed_ns; /* times of the last request and the last failure */
     uint64_t first_failed_ns;     /* 0 until a request fails */
     uint64_t succeeded, failed;
+    uint64_t added; /* those of them that only waiting for a healthy cluster added to the run */
     struct interval first; /* the wait for the first success */
     /* If that wait belongs to the cold start, its end. Otherwise 0. Requests that were sent earlier
      * and fail count in `cold_failed` as well as in `failed`, and in no burst. */
@@ -267,7 +268,8 @@ static inline const struct client_flow *client_flow_at(const struct service *ser
 
 static inline double share_of_requests(const struct client_flow *client, uint64_t count)
 {
-    return (double)count / (double)(client->failed + client->succeeded);
+    uint64_t requests = client->failed + client->succeeded - client->added;
+    return count ? (double)count / (double)max_u64(requests, count) : 0;
 }
 
 /* Returns true if the client has had any success: a command, read or produced record succeeded, or,

@@ -138,7 +138,8 @@ static struct value value(const void *state, const struct measures *measures, ui
         if (period->to_ns <= period->from_ns)
             return (struct value){0};
         uint64_t without_ns = sum_episodes(measures, period, row == LEADERLESS_SHARE).total_ns;
-        double share = (double)without_ns / (double)(period->to_ns - period->from_ns);
+        uint64_t of_ns = period_divisor_ns(measures, period);
+        double share = (double)min_u64(without_ns, of_ns) / (double)of_ns;
         return value_of(row == AVAILABILITY ? 1.0 - share : share);
     }
     case COMMIT_GAP:

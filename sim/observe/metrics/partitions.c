@@ -231,7 +231,7 @@ static struct value value(const void *state, const struct measures *measures, ui
     if (row == PROPOSAL_RATE && period->to_ns == period->from_ns)
         return (struct value){0};
     if (row == PROPOSAL_RATE)
-        value.number *= (double)NS_PER_S / (double)(period->to_ns - period->from_ns);
+        value.number *= (double)NS_PER_S / (double)period_divisor_ns(measures, period);
     return value;
 }
 

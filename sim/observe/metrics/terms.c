@@ -121,7 +121,7 @@ static struct value value(const void *state, const struct measures *measures, ui
             count += counts(&terms[i], (enum row)row);
     if (row != PER_MINUTE)
         return value_of(count);
-    double minutes = (double)(period->to_ns - period->from_ns) / (60.0 * (double)NS_PER_S);
+    double minutes = (double)period_divisor_ns(measures, period) / (60.0 * (double)NS_PER_S);
     return minutes > 0 ? value_of(count / minutes) : (struct value){0};
 }
 

@@ -436,6 +436,20 @@ static void mark_undecided_if_untested(struct objective_answer *result,
     }
 }
 
+/* A run in which a roll stopped has not tested the remaining turns, whatever other runs show. */
+static void mark_undecided_if_roll_stopped(struct objective_answer *result,
+                                           const struct objective_tally *tally)
+{
+    for (uint32_t i = 0; tally->unfired && i < tally->scenario->item_count; i++) {
+        if (result->state == OBJECTIVE_MISSED || !tally->unfired[i] ||
+            !tally->scenario->items[i].waits_for_health)
+            continue;
+        leave_undecided(result, "a wait for a healthy cluster never ended");
+        result->runs_needed = 0;
+        result->too_close = false;
+    }
+}
+
 /* ---- all objectives ---- */
 
 struct objective_answers objectives_judge(struct objective_tally *tally)
@@ -451,6 +465,7 @@ struct objective_answers objectives_judge(struct objective_tally *tally)
                                                 .state = OBJECTIVE_UNDECIDED,
                                                 .value_text = "not measured"};
             judge_objective_limit(result, tally, tally->pools ? &tally->pools[i] : &none);
+            mark_undecided_if_roll_stopped(result, tally);
             mark_undecided_if_untested(result, tally);
         }
     return results;

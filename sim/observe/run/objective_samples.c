@@ -219,6 +219,8 @@ void run_sample_objectives(struct run *run)
     const struct expectations *objectives = &run->scenario->objectives;
     run->objective_sample_count = 0;
     record_unfired_random_faults(run);
+    if (health_wait_is_unfinished(&run->cluster->health_wait))
+        add_sample(run, 0, SAMPLE_NOT_FIRED, run->cluster->health_wait.item - 1);
     for (uint32_t i = 0; i < objectives->count; i++) {
         struct metric_ref ref;
         const char *statistic;

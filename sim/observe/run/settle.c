@@ -91,6 +91,8 @@ static uint64_t patience_ns(const struct harm_view *view)
     uint64_t ns = 0;
     for (uint32_t i = 0; i < scenario->client_count; i++)
         ns = max_u64(ns, scenario->clients[i].timeout_ns);
+    if (scenario->restarts_exited)
+        ns += scenario->restart_after_ns + distribution_high(&scenario->startup);
     ns += AWAITED_FAILOVERS * time_to_replace_ns(view, view->cluster->brokers);
     return view->cluster->brokers ? max_u64(ns, 2 * partition_election_limit_ns(scenario)) : ns;
 }
@@ -226,7 +228,8 @@ static bool awaits_final_result(const struct run *run, const struct harm_view *v
     if (!health_outage_may_continue(run->cluster) &&
         (!run_stops_at_failover(run) || has_seen_last_failover(run)))
         return false;
-    return (run->scenario->duration_given && run->cluster->now_ns < run->scenario->duration_ns) ||
+    return (run->scenario->duration_given &&
+            run->cluster->now_ns < lengthened_duration_ns(run->cluster)) ||
            awaits_effect_of_fault(run, view);
 }
 

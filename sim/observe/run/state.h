@@ -68,8 +68,8 @@ enum expectation_sample_kind {
     SAMPLE_CUT_OFF,    /* no value: the run was stopped early */
     SAMPLE_UNMEASURED, /* no value: the run cannot measure the metric */
     SAMPLE_NOT_STORED, /* no value: the objective was added after the run was stored */
-    /* A random fault never began. The value is its index among the scenario's actions. This sample
-     * applies to all objectives. */
+    /* A random fault never began, or an item never finished waiting for a healthy cluster. The
+     * value is its index among the scenario's actions. This sample applies to all objectives. */
     SAMPLE_NOT_FIRED,
     SAMPLE_KIND_COUNT
 };

@@ -311,6 +311,8 @@ static const char *nothing_fired_reason(const struct run *run)
         if (!run->scenario->items[i].chaos &&
             fault_find(run->cluster, (struct fault_query){.item = i + 1}))
             return NULL;
+    if (run->cluster->health_wait.is_overdue)
+        return stopped_roll_text(run->cluster);
     return "no timeline item fired, so the run did not test any of them; check their times and "
            "conditions";
 }

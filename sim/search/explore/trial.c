@@ -6,6 +6,7 @@
 #include "sim/base/str.h"
 #include "sim/base/text.h"
 #include "sim/cluster/faults.h"
+#include "sim/cluster/world/roll.h"
 #include "sim/cluster/world/transport.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/run/account.h"
@@ -65,10 +66,10 @@ struct calm {
 };
 
 /* Brokers notice a fault only when a session ends or a replica has lagged for long enough. */
-static struct calm calm_of(const struct scenario *scenario)
+static struct calm calm_after(const struct scenario *scenario, uint64_t over_ns)
 {
     const struct elector_options *elector = &scenario->elector_options;
-    uint64_t over_ns = calm_from_ns(scenario), recovery_ns = scenario->connections.recovery_ns;
+    uint64_t recovery_ns = scenario->connections.recovery_ns;
     uint64_t notice_ns = scenario->elector ? max_u64(elector->timeout_ns, elector->lag_ns) : 0;
     return (struct calm){.from_ns = over_ns + min_u64(notice_ns, recovery_ns),
                          .latest_ns = over_ns + recovery_ns,
@@ -85,12 +86,24 @@ static void check_connections(struct calm *calm, const struct run *run, uint64_t
     calm->look_ns = now_ns < calm->latest_ns ? now_ns + rest_ns / CHECKS_A_REST : NS_MAX;
 }
 
+/* The scenario does not tell when an item that waits for a healthy cluster will act. */
+static void postpone_calm_while_waiting(struct calm *calm, const struct run *run)
+{
+    if (!roll_is_in_progress(run->world))
+        return;
+    const struct calm later = calm_after(run->scenario, run->cluster->now_ns);
+    if (later.latest_ns > calm->latest_ns)
+        *calm = later;
+}
+
 /* Runs until a leader has served for a few timeouts in the calm, or liveness is absent; false: the
  * run is over. */
 static bool run_until_settled(struct run *run, struct calm *calm, uint64_t rest_ns)
 {
     while (run_step(run)) {
         const struct health *health = health_of(run->cluster);
+        if (run->scenario->waits_for_health)
+            postpone_calm_while_waiting(calm, run);
         if (run->cluster->now_ns >= calm->look_ns)
             check_connections(calm, run, rest_ns);
         if (run->liveness.absent ||
@@ -156,7 +169,7 @@ static uint32_t run_as_needed(struct testbed *bed, const struct scenario *scenar
 {
     struct run *run = bed->run;
     uint64_t rest_ns = SETTLED_TIMEOUTS * swarm_timeout_ns(scenario);
-    struct calm calm = calm_of(scenario);
+    struct calm calm = calm_after(scenario, calm_from_ns(scenario));
     bool goes_on = run_until_settled(run, &calm, rest_ns);
     uint32_t fresh_count = bed->watch.fresh_count;
     uint64_t look_ns = 0;

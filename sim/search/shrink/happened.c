@@ -21,6 +21,8 @@ struct history {
     const struct shrink *shrink;
     struct happening *happenings; /* in the order in which they began */
     size_t count, room;
+    uint64_t
+        lengthened_ns; /* the duration with the waits for a healthy cluster, or 0 without any */
 };
 
 /* ---- whom it meant ---- */
@@ -85,14 +87,22 @@ static cJSON *targets_of(const struct cluster_state *cluster, const struct deed 
 
 /* ---- an item ---- */
 
+static bool repeats(const cJSON *item)
+{
+    const cJSON *node = json_member(item, "node");
+    const char *word = cJSON_GetStringValue(cJSON_IsArray(node) ? node->child : node);
+    return json_member(item, "every") || (word && starts_with(word, "each:"));
+}
+
 static bool is_timing(const cJSON *item, const cJSON *member)
 {
     uint64_t ns;
     if (strcmp(member->string, "from") == 0)
         return json_member(item, "every") && tree_duration(member, &ns);
     if (strcmp(member->string, "when") == 0 || strcmp(member->string, "after") == 0)
-        return json_member(item, "every") != NULL;
-    return KEY_IS_AMONG(member->string, "id", "at", "every", "until", "max_down", "for");
+        return repeats(item);
+    return KEY_IS_AMONG(member->string, "id", "at", "every", "until", "max_down", "for",
+                        "healthy_for");
 }
 
 /* The first turn keeps its id, and with it the chance of what it does. */
@@ -108,7 +118,7 @@ static cJSON *happened(const struct cluster_state *cluster, const cJSON *item,
     cJSON *value = cJSON_CreateObject();
     bool drawn = draws_targets(item);
     put_id(value, item, world_of(cluster)->item_turns[deed->item] - 1);
-    if (!json_member(item, "when") || json_member(item, "every"))
+    if (!json_member(item, "when") || repeats(item))
         tree_put(value, "at", duration_write(deed->began_ns).text);
     for (const cJSON *member = item->child; member; member = member->next) {
         if (is_timing(item, member))
@@ -153,6 +163,8 @@ static bool history_open(struct history *history, const struct shrink *shrink)
                     &(struct run_options){.event_limit = shrink->state->event_limit,
                                           .subscribe = subscribe,
                                           .context = history});
+        if (scenario.duration_given && run->cluster->health_wait.added_ns)
+            history->lengthened_ns = lengthened_duration_ns(run->cluster);
         run_free(run);
     }
     scenario_close(&scenario);
@@ -192,6 +204,9 @@ static cJSON *plan_of(const struct history *history, size_t only)
     for (size_t i = 0; i < history->count; i++)
         if (only == SIZE_MAX || history->happenings[i].item == only)
             cJSON_AddItemToArray(timeline, cJSON_Duplicate(history->happenings[i].value, true));
+    if (history->lengthened_ns &&
+        (only == SIZE_MAX || json_member(items_at(copy, only), "healthy_for")))
+        tree_put(copy, "duration", duration_write(history->lengthened_ns).text);
     size_t more = items_count(copy) - items;
     if (!timeline->child)
         cJSON_Delete(cJSON_DetachItemViaPointer(copy, timeline));

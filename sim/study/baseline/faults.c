@@ -210,8 +210,8 @@ static bool have_same_times(struct versions both, const struct item *a, const st
 static bool is_same_item(struct versions both, const struct item *a, const struct item *b)
 {
     return SAME(action) && SAME(key) && SAME(optional) && SAME(waits_for_leader) &&
-           SAME(until_repaired) && SAME(max_down) && have_same_times(both, a, b) &&
-           have_same_params(both, a, b);
+           SAME(waits_for_health) && SAME(healthy_for_ns) && SAME(until_repaired) &&
+           SAME(max_down) && have_same_times(both, a, b) && have_same_params(both, a, b);
 }
 
 /* Returns the item at that position of "chaos" or "timeline", or NULL after the last. */

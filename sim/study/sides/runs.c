@@ -364,7 +364,7 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
                                           .broken = run->broken,
                                           .absent = judged.absent,
                                           .verdict = judged.verdict,
-                                          .simulated_ns = run->end_ns,
+                                          .simulated_ns = rate_divisor_ns(side->plan, run->end_ns),
                                           .common_failed_share = judged.common_failed_share,
                                           .fingerprint = judged.fingerprint,
                                           .account = judged.account};
@@ -377,8 +377,9 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
                  judged.library_failed ? (int)length : 0, run->detail);
     }
     for (uint32_t i = 0; judged.hidden.count && i < side->columns.run_count; i++)
-        runs->unpacking.values[i] = with_hidden_outages(&judged.hidden, side->columns.run[i].name,
-                                                        run->values[i], run->simulated_ns);
+        runs->unpacking.values[i] =
+            with_hidden_outages(&judged.hidden, side->columns.run[i].name, run->values[i],
+                                rate_divisor_ns(side->plan, run->simulated_ns));
     take_values(runs, side, job, run);
 }
 

@@ -10,7 +10,7 @@ static struct raft_set permanently_down_nodes(const struct cluster_state *cluste
     const struct scenario *scenario = cluster->scenario;
     struct raft_set gone = {{0}};
     bool is_over = cluster->now_ns >= cluster->end_ns ||
-                   (scenario->duration_given && cluster->now_ns >= scenario->duration_ns);
+                   (scenario->duration_given && cluster->now_ns >= lengthened_duration_ns(cluster));
     for (uint32_t id = 1; is_over && id <= cluster->node_count; id++) {
         const struct fault_query down = {
             .running = true, .node = id, .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};

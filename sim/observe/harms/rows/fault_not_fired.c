@@ -21,7 +21,7 @@ static const char *why_never_started(const struct harm_view *view, const struct 
     const struct scenario *scenario = view->cluster->scenario;
     uint64_t first_ns = entry->from_ns + distribution_min(&entry->every);
     if (first_ns >= entry->until_ns ||
-        (scenario->duration_given && first_ns > scenario->duration_ns))
+        (scenario->duration_given && first_ns > lengthened_duration_ns(view->cluster)))
         return "its \"every\" is longer than its time window";
     /* Do not report a missing candidate: even in a healthy cluster, whether one
      * exists at a given time depends on the timing of elections. */
@@ -49,6 +49,12 @@ static bool has_unvisited_targets(const struct cluster_state *cluster, uint32_t 
 static const char *why_no_effect(const struct harm_view *view, uint32_t index)
 {
     const struct item *entry = &view->cluster->scenario->items[index];
+    const struct health_wait *wait = &view->cluster->health_wait;
+    if (wait->is_overdue && wait->item == index + 1)
+        return roll_blocked_itself(view->cluster) ? NULL : "";
+    /* Items behind a blocked roll are part of that harm, step-unfinished. */
+    if (entry->waits_for_health && index >= wait->item && roll_blocked_itself(view->cluster))
+        return NULL;
     if (entry->optional || action_does(entry->action, EFFECT(HEALS)))
         return NULL;
     if (!outcomes_of(view)->items[index].first)
@@ -74,6 +80,8 @@ static struct harm_sign detect_unfired_faults(const struct harm_view *view)
     for (uint32_t i = 0; i < cluster->scenario->item_count; i++)
         if (why_no_effect(view, i) && result.count++ == 0)
             result.subject = i;
+    if (cluster->health_wait.is_overdue && !roll_blocked_itself(cluster))
+        result.subject = cluster->health_wait.item - 1;
     return result;
 }
 
@@ -85,6 +93,9 @@ static const char *describe_unfired_faults(const struct harm_view *view,
     const char *fault = str("the %s in %s", entry->action->name, entry->place.path);
     const char *others =
         IF(result->count > 1, "; %s more also had no effect", str_count(result->count - 1));
+    if (view->cluster->health_wait.is_overdue &&
+        view->cluster->health_wait.item == result->subject + 1)
+        return str("%s%s", stopped_roll_text(view->cluster), others);
     if (!*why)
         return str("%s never fired%s%s", fault,
                    IF(entry->when.given, " (its trigger is %s event number %u)",

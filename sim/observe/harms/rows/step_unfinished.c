@@ -98,6 +98,12 @@ static struct harm_sign detect_unfinished_actions(const struct harm_view *view)
             result = (struct harm_sign){
                 .count = result.count, .length_ns = length_ns, .subject = i, .limit_ns = limit};
     }
+    if (roll_blocked_itself(cluster)) {
+        const struct deed *turn = &cluster->deeds[cluster->health_wait.after - 1];
+        result = (struct harm_sign){.count = result.count + !is_action_unfinished(view, turn),
+                                    .length_ns = cluster->now_ns - turn->began_ns,
+                                    .subject = turn->number};
+    }
     result.permanent = result.length_ns > result.limit_ns;
     return result;
 }
@@ -109,6 +115,8 @@ static const char *describe_unfinished_actions(const struct harm_view *view,
     const char *step = str("the %s at %s", operation->action->name, str_at(operation->began_ns));
     const char *others = IF(result->count > 1, ", and %s did not finish either",
                             str_counted(result->count - 1, "other step"));
+    if (roll_blocked_itself(view->cluster))
+        return str("%s%s", stopped_roll_text(view->cluster), others);
     if (action_does(operation->action, EFFECT(SHUTS_DOWN)) &&
         !is_shutdown_pending(view->cluster, operation))
         return str("%s timed out before %s had handed over leadership%s", step,
@@ -125,7 +133,8 @@ const struct harm harm_step_unfinished = {
     .predicate = "had an operator action that never completed",
     .help = "a reassignment, membership change, leadership transfer, shutdown or requested "
             "election in the "
-            "timeline never completed, or a stopped node exited before handing over leadership",
+            "timeline never completed, a stopped node exited before handing over leadership, or a "
+            "node that a roll took down never recovered",
     .metric = "steps.unfinished",
     .kind = HARM_STATE,
     .expected_through = {.high = "steps.unfinished transfers.aborted"},
