@@ -161,6 +161,20 @@ static struct shape_count contradiction_between(const struct outline_walk *walk,
                                         outline_line(walk->outline, b.line), b.value));
 }
 
+/* Likewise for the voters that the settings name, and the servers that the file deploys. */
+static struct shape_count contradiction_with_servers(const struct outline_walk *walk,
+                                                     struct shape_count named,
+                                                     struct shape_count deployed)
+{
+    struct shape_count count = contradiction_between(walk, named, deployed);
+    count.named = named.value;
+    count.deployed = deployed.value;
+    if (deployed.value < named.value && deployed.value <= named.value / 2 + 1)
+        snprintf(count.why, sizeof count.why, "%s",
+                 str("%s, too few to keep a quorum after one crash", count.why));
+    return count;
+}
+
 /* Merges `next` into `count`, when a file states one quantity (such as the number of voters) more
  * than once. If the two values differ, `count` loses its value and records the contradiction. */
 static void merge_stated_value(const struct outline_walk *walk, struct shape_count *count,
@@ -317,7 +331,7 @@ static struct shape_count derive_voter_count(const struct outline_walk *walk,
     if (counted.state == SHAPE_STATED && !servers->may_be_one_host) {
         if (stated.value > counted.value ||
             (evidence->members.value && stated.value != counted.value))
-            return contradiction_between(walk, stated, counted);
+            return contradiction_with_servers(walk, stated, counted);
         return evidence->lists_differ || stated.value == counted.value ? stated : counted;
     }
     if (!evidence->members.state && stated.state &&

@@ -38,10 +38,13 @@ struct shape_count {
      * key. For a readable value, this holds a caveat or is empty. */
     char why[160];
     bool is_contradiction; /* unreadable, because two keys disagree */
-    bool is_join_list;     /* comes from addresses to join, which do not set the size */
-    uint64_t hash;         /* a hash of the value's text */
-    bool is_overridden;    /* the scenario uses `simulated` instead of `value` */
-    uint32_t simulated;    /* for voters and brokers, set even if the file states no value */
+    /* If the voters that the settings name contradict the servers that the file deploys, these are
+     * the two numbers. Otherwise both are 0. */
+    uint32_t named, deployed;
+    bool is_join_list;  /* comes from addresses to join, which do not set the size */
+    uint64_t hash;      /* a hash of the value's text */
+    bool is_overridden; /* the scenario uses `simulated` instead of `value` */
+    uint32_t simulated; /* for voters and brokers, set even if the file states no value */
 };
 
 enum {

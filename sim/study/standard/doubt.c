@@ -62,6 +62,29 @@ static const char *describe_unsimulated_inputs(const struct cluster_shape *shape
     return strs_join(sentences, " ");
 }
 
+const char *describe_quorum_doubt(const struct cluster_spec *cluster,
+                                  const struct cluster_fault *fault)
+{
+    const struct shape_count *voters = cluster->shape ? &cluster->shape->facts[SHAPE_VOTERS] : NULL;
+    /* --nodes can say that more members have joined, but not that absent servers are running. */
+    if (!voters || !voters->named ||
+        (voters->named < voters->deployed && cluster->flag_overrides_contradiction))
+        return "";
+    uint64_t running = min_u64(voters->named, voters->deployed), quorum = voters->named / 2 + 1;
+    uint64_t lost = fault->exceeds_redundancy ? 0 : fault->lost_voters;
+    if (running >= quorum + lost)
+        return "";
+    const char *result = running < quorum ? "there is no quorum even without a fault"
+                         : running == quorum
+                             ? "one crash loses the quorum"
+                             : str("losing %s loses the quorum", str_counted(lost, "voter"));
+    return str("%s names %s, but the files deploy %s. %s, %s.", voters->key,
+               str_counted(voters->named, "voter"), str_count(voters->deployed),
+               voters->named < voters->deployed ? "Unless more have joined"
+                                                : "Unless the rest run elsewhere",
+               result);
+}
+
 struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool strict)
 {
     const char *contradiction = cluster->contradiction;

@@ -229,7 +229,8 @@ enum standard_verdict judge_standard_fault(const struct standard *standard,
         return STANDARD_UNDECIDED;
     bool harmed = harms_of_cluster(outcome) || outcome->sweep.verdicts[VERDICT_LIVENESS];
     enum standard_verdict verdict = harmed ? judge_harms(standard, row) : STANDARD_SURVIVED;
-    bool in_doubt = outcome->sweep.unexpected_news & HARMS_OF_SCENARIO ||
+    bool in_doubt = *describe_quorum_doubt(standard->cluster, &row->fault) ||
+                    outcome->sweep.unexpected_news & HARMS_OF_SCENARIO ||
                     outcome->sweep.harms[HARM_fault_not_fired].unexpected ||
                     outcome->sweep.verdicts[VERDICT_UNDECIDED] ||
                     objectives_find(&outcome->sweep.objectives, OBJECTIVE_UNDECIDED);

@@ -24,6 +24,11 @@ void standard_faults_judge(struct standard *standard);
 /* Returns why the system's partitions were not tested, or "" if they were or it has none. */
 const char *why_partitions_untested(const struct cluster_spec *cluster);
 
+/* Returns why this fault may cost the deployed cluster its quorum although the simulated one keeps
+ * it, or "". That is so if the files name other voters than they deploy. */
+const char *describe_quorum_doubt(const struct cluster_spec *cluster,
+                                  const struct cluster_fault *fault);
+
 /* A contradiction that no flag overrides forbids a pass. Other doubts do so only if `strict`. */
 struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool strict);
 

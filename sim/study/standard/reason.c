@@ -155,6 +155,11 @@ void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard
                        undecided ? "undecided" : "liveness absent");
     if (answer && !objective_decides && (!row->cause || answer->state == OBJECTIVE_MISSED))
         explain_unmet_objective(row, answer);
+    const char *doubt = describe_quorum_doubt(cluster, &row->fault);
+    if (*doubt && outcome->complete) {
+        row->cause = row->cause ? row->cause : "missing voters";
+        add_to_reason(row, doubt);
+    }
     if (!row->cause) {
         row->cause = "stopped";
         add_to_reason(row, "The test stopped before this fault was judged.");

@@ -70,7 +70,7 @@ struct fault_definition {
     bool (*is_called_for)(const struct cluster_spec *given);
     const char *variant_of; /* this and the next are as in struct cluster_fault */
     enum spec_property called_for_by;
-    enum { STOPS_NO_VOTER, STOPS_VOTER, STOPS_TOGETHER, STOPS_ZONE, STOPS_ALL } stops;
+    enum { STOPS_NO_VOTER, STOPS_BROKER, STOPS_VOTER, STOPS_TOGETHER, STOPS_ZONE, STOPS_ALL } stops;
     bool exceeds_redundancy, lacks_consumer; /* as in struct cluster_fault */
     bool quiet; /* no failover time is to be measured, so fewer seeds suffice */
 };

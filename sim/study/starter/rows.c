@@ -49,6 +49,8 @@ struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given
         row.topic = &given->topics[instance];
     row.seeds = fault->quiet ? QUIET_SEEDS : FAILOVER_SEEDS;
     row.loses_quorum = 2 * count_stopped_voters(given, &row) >= given->nodes;
+    row.lost_voters =
+        max_u64(count_stopped_voters(given, &row), given->combined && fault->stops == STOPS_BROKER);
     name_fault(given, &row);
     const struct cluster_shape *shape = fault->stops == STOPS_ALL ? given->shape : NULL;
     for (uint32_t i = 0; shape && i < shape->danger_count; i++)

@@ -149,6 +149,7 @@ struct cluster_fault {
     enum spec_property called_for_by; /* for a variant without a topic */
     const struct spec_topic *topic;   /* the declared topics that it tests, or NULL */
     uint64_t seeds;                   /* the default for commands that run all standard faults */
+    uint64_t lost_voters;             /* how many it takes out, counting brokers that are voters */
     bool loses_quorum;                /* it takes out at least half of this cluster's voters */
     /* No cluster can stay available under it. Only lost data and the recovery are judged. */
     bool exceeds_redundancy;
