@@ -300,6 +300,7 @@ struct raft_options {
     bool leader_writes_first;  /* a leader sends entries once it has written them itself */
     bool candidates_refuse;    /* also the newer term that ends the candidacy; Raft would vote */
     bool pre_vote_ignores_log; /* a pre-vote is granted to an older log too (NuRaft) */
+    bool term_restarts_timer;  /* paper: any newer term restarts a follower's timer (NuRaft) */
     bool stale_log_waits;      /* see raft_stale_log_wait */
     bool step_down_on_removal;
     bool step_down_given;   /* false: the flavor may have another default; see raft_steps_down */

@@ -12,19 +12,21 @@ static void clear_votes(struct core *core)
 /* etcd and raft-rs restart and redraw the election timer with every change of role or term, so
  * that even a refused vote request of a higher term delays a follower. The paper (figure 2)
  * restarts it only for a leader's message, a vote given, an election begun; a leader that steps
- * down had none running. A polled timer belongs to the role. */
-static bool restarts_timer(const struct core *core, enum raft_role next)
+ * down had none running. NuRaft restarts it with every newer term (update_term). A polled timer
+ * belongs to the role. */
+static bool restarts_timer(const struct core *core, enum raft_role next, uint64_t term)
 {
     if (timer_polls(core) && core->started)
         return core->view.role != next;
     if (core->options.flavor != RAFT_PAPER || !core->started)
         return true;
-    return next != RAFT_FOLLOWER || core->view.role == RAFT_LEADER;
+    return next != RAFT_FOLLOWER || core->view.role == RAFT_LEADER ||
+           (core->options.term_restarts_timer && term > core->view.term);
 }
 
 static void enter(struct core *core, enum raft_role role, uint64_t term)
 {
-    bool restart = restarts_timer(core, role);
+    bool restart = restarts_timer(core, role, term);
     must(term >= core->view.term);
     if (term != core->view.term)
         core_set_term(core, term);

@@ -6,6 +6,7 @@
 #ifndef RAFT_ELECTORS_ELECTOR_H
 #define RAFT_ELECTORS_ELECTOR_H
 
+#include "raft/defaults.h"
 #include "raft/electors/metadata.h"
 
 /* What shows an elector that a broker is alive. */
@@ -41,12 +42,20 @@ struct elector_options {
     uint64_t timeout_ns;   /* silence after which a partition, stream or broker counts as lost */
     uint64_t heartbeat_ns; /* between two heartbeats of a broker, or of a stream; 0: none */
     uint64_t lag_ns; /* a follower behind for so long leaves the ISR; 0: the ISR never changes */
-    uint64_t rebalance_ns; /* between two looks for preferred leaders; 0: never */
-    uint64_t retry_ns;     /* what was not taken is proposed again after so long; 0: never */
-    bool elr;              /* eligible leader replicas (KIP-966) */
-    bool at_start;         /* proposes new partitions when it starts, leader or not (Chronik I4) */
-    uint8_t kafka_rules;   /* bits of enum kafka_rule */
+    uint64_t rebalance_ns;    /* between two looks for preferred leaders; 0: never */
+    uint64_t retry_ns;        /* what was not taken is proposed again after so long; 0: never */
+    uint64_t registration_ns; /* see broker_registration_ns; 0: Kafka's default */
+    bool elr;                 /* eligible leader replicas (KIP-966) */
+    bool at_start;       /* proposes new partitions when it starts, leader or not (Chronik I4) */
+    uint8_t kafka_rules; /* bits of enum kafka_rule */
 };
+
+/* Returns how soon a starting broker must register, or else it exits. */
+static inline uint64_t broker_registration_ns(const struct elector_options *options)
+{
+    return options->registration_ns ? options->registration_ns
+                                    : DEFAULT_REGISTRATION_MS * UINT64_C(1000000);
+}
 
 struct elector_rules;
 

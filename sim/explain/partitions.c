@@ -237,6 +237,7 @@ const char *exited_brokers_summary(const struct explain *explain)
     return str("%s could not register with a controller within %s "
                "(initial.broker.registration.timeout.ms) "
                "and exited%s at %s. Such a broker stays down until it is started again.",
-               names_text(explain, &exited), str_duration(BROKER_REGISTRATION_TIMEOUT_NS),
+               names_text(explain, &exited),
+               str_duration(broker_registration_ns(&explain->page.scenario->elector_options)),
                raft_set_count(&exited) > 1 ? ", the first" : "", str_at(first_ns));
 }

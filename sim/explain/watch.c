@@ -66,7 +66,8 @@ static bool restarts_in_new_term(const struct cluster_state *cluster,
     if (scenario_is_kraft(cluster->scenario))
         return node->restart.how == RESTART_HEARD &&
                cluster->nodes[id]->view->role == RAFT_FOLLOWER;
-    return cluster->nodes[id]->options.flavor != RAFT_PAPER;
+    const struct raft_options *options = &cluster->nodes[id]->options;
+    return options->flavor != RAFT_PAPER || options->term_restarts_timer;
 }
 
 static void watch_process(struct watched_node *node, const struct record *record)

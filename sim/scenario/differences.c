@@ -175,8 +175,8 @@ static bool have_same_protocol_options(const struct raft_options *a, const struc
            SAME(candidates_refuse) && SAME(pre_vote_ignores_log) && SAME(step_down_on_removal) &&
            SAME(unchecked_changes) && SAME(read) && SAME(sticky) && SAME(refuse_until_timeout) &&
            SAME(votes_for_own_leader) && SAME(separate_heartbeats) && SAME(priority) &&
-           SAME(stale_log_waits) && SAME(inflight_max) && SAME(entries_max) &&
-           raft_steps_down(a) == raft_steps_down(b);
+           SAME(stale_log_waits) && SAME(term_restarts_timer) && SAME(inflight_max) &&
+           SAME(entries_max) && raft_steps_down(a) == raft_steps_down(b);
 }
 
 static bool have_same_host_options(const struct host_options *a, const struct host_options *b)
@@ -203,7 +203,8 @@ static bool have_same_elector_options(const struct elector_options *a,
                                       const struct elector_options *b)
 {
     return SAME(check_ns) && SAME(timeout_ns) && SAME(heartbeat_ns) && SAME(lag_ns) &&
-           SAME(rebalance_ns) && SAME(retry_ns) && SAME(elr) && SAME(at_start) && SAME(kafka_rules);
+           SAME(rebalance_ns) && broker_registration_ns(a) == broker_registration_ns(b) &&
+           SAME(retry_ns) && SAME(elr) && SAME(at_start) && SAME(kafka_rules);
 }
 
 static bool have_same_topic_options(const struct metadata_topic *a, const struct metadata_topic *b)

@@ -66,6 +66,9 @@ static void fill_kafka_value(const struct scenario *scenario, struct effective_k
     fill_if_path_matches(key, prefix, "rebalance", duration_write(elector->rebalance_ns),
                          elector->rebalance_ns ? "leader.imbalance.check.interval.seconds"
                                                : REBALANCE_SWITCH);
+    fill_if_path_matches(key, prefix, "registration",
+                         duration_write(broker_registration_ns(elector)),
+                         "initial.broker.registration.timeout.ms");
     fill_if_path_matches(key, prefix, "elr", bool_text(elector->elr),
                          "eligible.leader.replicas.version");
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {

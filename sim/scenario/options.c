@@ -335,6 +335,10 @@ static const struct option options_table[] = {
            "voters grant a pre-vote without comparing logs, so a node that is behind can begin a "
            "term that it cannot win (NuRaft)",
            .field.exercise = &rejoining, NOT_IN_KRAFT(NULL)),
+    SWITCH("term_restarts_timer", MEMBER(raft.term_restarts_timer),
+           "a follower restarts its election timer whenever it sees a newer term, even if it "
+           "rejects the vote (NuRaft). The flavors etcd and raft-rs always do",
+           .field.exercise = &rejoining, .lack = {~(1U << FLAVOR_PAPER), IGNORED, NULL}),
     SWITCH("check_quorum", MEMBER(raft.check_quorum),
            "a leader steps down if it cannot reach a quorum, and voters reject candidates while "
            "they hear from a leader",

@@ -77,9 +77,10 @@ struct setting {
      * preset's options. For a switch that removes dead servers (REMOVES_DEAD), this is instead the
      * delay before removal when the switch is on. */
     uint32_t value;
-    uint32_t least, most;  /* valid range; `least` 0 means 1, and `most` 0 means no maximum */
-    uint32_t advised_from; /* smallest value to recommend; below it the model is too optimistic */
-    uint32_t effective_to; /* larger values act like this one; 0 means no limit */
+    uint32_t least, most;    /* valid range; `least` 0 means 1, and `most` 0 means no maximum */
+    uint32_t advised_from;   /* smallest value to recommend; below it the model is too optimistic */
+    uint32_t effective_from; /* a shorter time does not turn the option on */
+    uint32_t effective_to;   /* larger values act like this one; 0 means no limit */
     /* If set, `section` and `key` say where the setting is found in the system's configuration
      * file. */
     const char *section; /* "" means the top level */

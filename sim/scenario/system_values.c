@@ -222,7 +222,8 @@ static void set_non_timer_option(const struct setting *setting, double value,
                                  struct system_setup *setup)
 {
     struct node_options *options = &setup->options;
-    bool on = (value > 0) != (setting->unit == UNIT_OF_OFF_SWITCH);
+    bool on =
+        (value > 0 && value >= setting->effective_from) != (setting->unit == UNIT_OF_OFF_SWITCH);
     if (setting->controls & PRE_VOTE)
         set_boolean_option(setup, "pre_vote", &options->raft.pre_vote, on);
     if (setting->controls & CHECK_QUORUM)

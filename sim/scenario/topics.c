@@ -257,6 +257,10 @@ const struct field elector_fields[] = {
          "time before the elector retries a proposal that was not accepted (0s disables retries); "
          "default: from the rule set",
          .exercise = &broker_loss),
+    TIME("registration", registration_ns,
+         "how long a starting broker tries to register before it exits, if brokers have sessions; "
+         "default: 60s",
+         .exercise = &broker_loss),
     {.name = "elr",
      .kind = FIELD_BOOL,
      .offset = offsetof(struct scenario, elector_options.elr),
@@ -382,6 +386,8 @@ bool read_elector(struct reader *reader, const cJSON *value, void *member)
                             short_duration(times->heartbeat_ns).text);
     if (scenario->elector == &elector_kraft)
         default_by_version(scenario, value);
+    if (!times->registration_ns && json_member(value, "registration"))
+        return refuse_value(reader, json_member(value, "registration"), "expected a time above 0");
     return scenario->elector_options.timeout_ns > 0 || !json_member(value, "timeout") ||
            refuse_value(reader, json_member(value, "timeout"), "expected a time above 0");
 }

@@ -1,5 +1,6 @@
 #include "sim/show/notes.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -150,6 +151,27 @@ const char *idle_leader_warning(const struct scenario *scenario)
             scenario->nodes[id].name, str_duration(timers->heartbeat * unit_ns),
             is_lease ? "leader's lease" : "election timeout",
             str_duration((is_lease ? timers->quorum_timeout : timers->election_base) * unit_ns));
+    }
+    return "";
+}
+
+/* Only a newer term restarts the voters' timers, so a node that starts in an older term delays
+ * elections less than a real follower that is behind. */
+static const char *describe_start_in_older_term(const struct scenario *scenario)
+{
+    const struct raft_set *voters = &scenario->members.voters;
+    uint64_t term = 0;
+    for (uint32_t id = 0; (id = raft_set_next(voters, id));)
+        if (scenario->nodes[id].options.term_restarts_timer)
+            term = max_u64(term, scenario->nodes[id].first_term);
+    for (uint32_t id = 0; (id = raft_set_next(voters, id));) {
+        const struct node_plan *node = &scenario->nodes[id];
+        if (node->start != NODE_NEVER && node->first_term < term)
+            return str("%s starts in an older term than other voters. A follower that is behind in "
+                       "the same term restarts their timers with each campaign, and can spoil "
+                       "several elections. To simulate that, set "
+                       "cluster.overrides.%s.start.term=%" PRIu64 ".",
+                       node->name, node->name, term);
     }
     return "";
 }
@@ -326,6 +348,7 @@ static const struct note {
     {"default-elector", describe_default_elector},
     {"newer-preset", describe_newer_preset},
     {"rare-heartbeats", idle_leader_warning},
+    {"starts-in-older-term", describe_start_in_older_term},
     {"not-in-flavor", describe_what_flavor_lacks},
     {"behaviour-not-known", describe_unknown_behaviours},
     {"not-simulated", describe_preset_gap},

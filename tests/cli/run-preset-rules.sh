@@ -53,11 +53,11 @@ plan behind '{"duration": "40s", "network": {"latency": "1ms"}, "cluster": {"nod
     "timeline": [{"at": "9500ms", "do": "isolate", "node": "follower", "for": "501ms"},
         {"at": "9900ms", "do": "propose", "node": "leader"}, {"at": "10s", "do": "crash", "node": "leader"}]}'
 behind=("$program" sweep "$folder/behind.json" --runs 200 --objective 'failover_ms.max<=7s')
-expect "a Keeper follower that is behind delays an election only briefly" 0 "${behind[@]}"
-expect "  but for several timeouts if voters restart their timers, as real ones do" 1 "${behind[@]}" \
-    --set 'cluster.raft.newer_log_timeout=["1s", "2s"]'
-"$program" list presets keeper >"$folder/out"
-tells "  which the preset says" "restarts its timer when it rejects a vote" "set newer_log_timeout"
+for preset in keeper nuraft; do
+    expect "a $preset follower that is behind delays an election by several timeouts" 1 "${behind[@]}" \
+        --set cluster.raft.preset=$preset --set 'cluster.raft.election_timeout=["1s", "2s"]'
+done
+expect "  because a newer term restarts the voters' timers" 0 "${behind[@]}" --set cluster.raft.term_restarts_timer=false
 
 expect "Redpanda is tested with a silent leader, and can miss an objective there" 1 "$program" test --preset redpanda \
     --nodes 3 --only power --runs 5 --set 'objectives={"client.wait_ms": "<=8s"}'

@@ -270,7 +270,7 @@ static const struct {
     {"topics[0].min_insync_replicas", {.elects_cleanly = true}, false},
     {"topics[0].unclean_leader_election", {.elects_cleanly = true}, true},
     {"topics[0].unclean_leader_election", {.raises_min_isr = true}, false},
-    {"elector.timeout", {true, true}, false},
+    {"elector.timeout", {true, true, false}, false},
 };
 
 TEST_EACH(a_setting_that_only_protects_data_needs_no_fault, 0, countof(protections))

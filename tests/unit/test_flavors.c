@@ -99,6 +99,7 @@ static const struct trial {
     {"timeout_grain", "'100ms'", elections, NULL},
     {"backoff", "3", lost_votes, NULL},
     {"pre_vote", "true", elections, "'pre_vote': false"},
+    {"term_restarts_timer", "true", stale_log, "'pre_vote': false"},
     {"pre_vote_ignores_log", "true", stale_log, "'pre_vote': true"},
     {"check_quorum", "true", elections, NULL},
     {"quorum_timeout", "'2s'", elections, NULL},

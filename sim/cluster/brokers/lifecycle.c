@@ -123,7 +123,8 @@ void lifecycle_start(struct world *world, struct node *node)
     if (brokers->is_kafka) {
         schedule_heartbeat(world, node, 0);
         broker_timer(world, node, BROKER_REGISTRATION,
-                     world->state.now_ns + BROKER_REGISTRATION_TIMEOUT_NS, node->state.incarnation);
+                     world->state.now_ns + broker_registration_ns(&world->state.brokers->options),
+                     node->state.incarnation);
     } else if (brokers->options.heartbeat_ns > 0 &&
                brokers->rules->liveness != ELECTOR_BY_PRODUCE) {
         broker_timer(world, node, BROKER_BEAT, world->state.now_ns + random_phase_ns(world, node),

@@ -162,9 +162,6 @@ struct data_disk {
     bool overdue;    /* the current write should have finished by now, but the disk hangs */
 };
 
-/* A broker exits unless it registers this soon (initial.broker.registration.timeout.ms). */
-#define BROKER_REGISTRATION_TIMEOUT_NS MS_TO_NS(DEFAULT_REGISTRATION_MS)
-
 /* What the controller's replies have told a Kafka broker since it started. */
 struct lifecycle {
     uint64_t backoff_ns;        /* the wait after the last heartbeat, if that failed */

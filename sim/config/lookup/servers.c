@@ -1,5 +1,6 @@
 /* Counts the servers that a file deploys: Compose services, Kubernetes workloads, and the replicas
  * of charts and operators. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -262,7 +263,28 @@ static void add_servers_from_replica_count(const struct outline_walk *walk, cons
                                       "belongs to a second cluster");
     if (key->needs && !is_enabled(section))
         count = count_with_source(&clue->occurrence, 1);
+    if (key->note && count.value > 3)
+        snprintf(count.why, sizeof count.why, "%s", key->note);
     add_servers(walk, servers, count, roles_of_section(key, section));
+}
+
+/* Adds the servers of each resource that omits the key, if its operator has a default. */
+static void add_servers_by_default(const struct outline_walk *walk, const struct shape_key *key,
+                                   struct server_count *servers)
+{
+    for (size_t i = 0; key->if_omitted && i < walk->scopes.count; i++) {
+        const struct config_scope *scope = &walk->scopes.items[i];
+        const struct entry *kind =
+            scope->kind == SCOPE_OBJECT ? entry_member(scope->entry, "kind") : NULL;
+        if (!kind || !is_one_of(key->paths, str("/%.60s", word_of(kind))) ||
+            entry_member(entry_member(scope->entry, "spec"), key->name))
+            continue;
+        struct shape_count count = {.state = SHAPE_DEFAULT, .value = key->if_omitted};
+        snprintf(count.key, sizeof count.key, "%s", key->name);
+        if (servers->voters.state)
+            count = mark_value_unreadable(count_of_entry(kind, 0), "begins a second cluster");
+        add_servers(walk, servers, count, SERVER_VOTES);
+    }
 }
 
 /* Adds the servers that Helm values and operator resources ask for. A fallback key counts only if
@@ -279,6 +301,7 @@ static void sum_chart_and_operator_replicas(const struct outline_walk *walk,
         for (size_t i = 0, seen = 0; i < walk->clue_count; i++)
             if (walk->clues[i].key == key && !walk->clues[i].is_ignored)
                 add_servers_from_replica_count(walk, &walk->clues[i], seen++ > 0, servers);
+        add_servers_by_default(walk, key, servers);
         has_pools |= !key->is_fallback && servers->brokers.state;
     }
     /* The file counts brokers but no controllers, so the controllers must be defined elsewhere.

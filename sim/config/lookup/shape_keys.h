@@ -42,7 +42,8 @@ struct shape_key {
      * keeps it from being taken for another program's section. Used only if `paths` is NULL. */
     const char *within;
     /* For CLUE_MEMBERS, a caveat shown if the list has fewer than three members. For CLUE_ZONE, the
-     * reason why the value is not the name of a zone. */
+     * reason why the value is not the name of a zone. For CLUE_REPLICAS, a caveat shown if there
+     * are more than three servers. */
     const char *note;
     /* For CLUE_NUMBER only: */
     enum shape_part part; /* what the key counts, such as SHAPE_REPLICAS */
@@ -52,7 +53,8 @@ struct shape_key {
     /* For CLUE_REPLICAS, "" if there is only one server unless the section has "enabled: true".
      * For its meaning with CLUE_NO_RAFT, see above. */
     const char *needs;
-    bool is_fallback; /* used only if no other key counts servers with these roles */
+    uint32_t if_omitted; /* the servers of a resource that lacks the key, or 0 if unknown */
+    bool is_fallback;    /* used only if no other key counts servers with these roles */
 };
 
 #endif

@@ -90,6 +90,8 @@ static bool supports_partition_options(const struct server *server, const struct
         {"elector.check", is->check_ns == own.check_ns,
          "has no setting for \"check\": remove it, and use the preset of this version"},
         {"elector.retry", is->retry_ns == own.retry_ns, "has no setting for \"retry\": remove it"},
+        {"elector.registration", !is->registration_ns,
+         "is run without a limit on registration: remove \"registration\""},
         {"elector.initialise", is->at_start == own.at_start,
          "has no setting for \"initialise\": remove it"},
         {"topics", scenario->layout.partition_count <= PARTITIONS_MAX,

@@ -117,6 +117,7 @@ const char *first_differing_option(const struct node_options *a, const struct no
         {"timeout_grain", DIFFERS(raft.grain)},
         {"backoff", DIFFERS(raft.backoff)},
         {"pre_vote", DIFFERS(raft.pre_vote)},
+        {"term_restarts_timer", DIFFERS(raft.term_restarts_timer)},
         {"pre_vote_ignores_log", DIFFERS(raft.pre_vote_ignores_log)},
         {"protocol", DIFFERS(raft.protocol)},
         {"check_quorum", DIFFERS(raft.check_quorum)},

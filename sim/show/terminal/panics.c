@@ -33,7 +33,8 @@ static void print_registration_timeout(const struct page *page, uint32_t id)
     page_event(page, strip_lane(page->report->strip, id)->unregistered_ns,
                str("%s exited because it could not register with a controller within %s "
                    "(initial.broker.registration.timeout.ms). %s",
-                   page->scenario->nodes[id].name, str_duration(BROKER_REGISTRATION_TIMEOUT_NS),
+                   page->scenario->nodes[id].name,
+                   str_duration(broker_registration_ns(&page->scenario->elector_options)),
                    page->scenario->restarts_exited
                        ? str("Its supervisor restarts it after %s.",
                              str_duration(page->scenario->restart_after_ns))

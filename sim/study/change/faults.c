@@ -1,6 +1,7 @@
 #include "sim/study/change/faults.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "sim/observe/judge/stall.h"
 
@@ -96,6 +97,7 @@ void accept_protection_of_data(struct differences *untested, struct data_protect
     for (size_t i = 0; i < untested->count; i++) {
         const char *path = untested->items[i].path;
         if ((protection.raises_min_isr && ends_with(path, ".min_insync_replicas")) ||
+            (protection.accepts_registration && strcmp(path, "elector.registration") == 0) ||
             (protection.elects_cleanly && ends_with(path, ".unclean_leader_election")))
             difference_close(&untested->items[i]);
         else

@@ -33,6 +33,7 @@ enum rating counted_rating(const struct fault_rating *fault);
 struct data_protection {
     bool raises_min_isr; /* and leaves a spare replica */
     bool elects_cleanly;
+    bool accepts_registration; /* brokers try longer to register, or the user accepts the change */
 };
 /* Removes the untested changes that only protect data. No fault shows their benefit while another
  * setting still loses it, or if nothing was lost before. */

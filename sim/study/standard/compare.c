@@ -211,6 +211,18 @@ static struct data_protection protection_gained(const struct cluster_spec *a,
         .elects_cleanly = !cJSON_IsTrue(json_member(b->topic, "unclean_leader_election"))};
 }
 
+/* A longer limit can only keep a broker from exiting, so it needs no run that reaches it. */
+static bool accepts_registration(const struct fault_comparison *all)
+{
+    const struct cluster_shape *shape = all->shapes[1];
+    for (uint32_t i = 0; shape && i < shape->danger_count; i++)
+        if (shape->dangers[i].is_accepted &&
+            strcmp(shape->dangers[i].danger->name, "initial.broker.registration.timeout.ms") == 0)
+            return true;
+    return broker_registration_ns(&all->b->rows->scenario.elector_options) >
+           broker_registration_ns(&all->a->rows->scenario.elector_options);
+}
+
 static void find_untested_changes(struct fault_comparison *all)
 {
     struct untested_search search = {0};
@@ -222,8 +234,9 @@ static void find_untested_changes(struct fault_comparison *all)
         all->lost_reserve = fault_tolerance_warning(all->clusters[0], all->clusters[1]);
     }
     all->unexercised = untested_search_end(&search);
-    accept_protection_of_data(&all->unexercised,
-                              protection_gained(all->clusters[0], all->clusters[1]));
+    struct data_protection protection = protection_gained(all->clusters[0], all->clusters[1]);
+    protection.accepts_registration = accepts_registration(all);
+    accept_protection_of_data(&all->unexercised, protection);
     add_unsimulated_settings(&all->unexercised, all->shapes[0], all->shapes[1]);
     all->others = list_other_changes(all->shapes[0], all->shapes[1]);
 }

@@ -42,7 +42,8 @@ static struct harm_sign detect_unregistered_brokers(const struct cluster_state *
     for (uint32_t id = 1; cluster->brokers && id <= cluster->node_count; id++) {
         uint64_t exit_ns = gave_up_registering_ns(cluster, id);
         if (exit_ns && result.count++ == 0) {
-            result.length_ns = cluster->now_ns - exit_ns + BROKER_REGISTRATION_TIMEOUT_NS;
+            result.length_ns =
+                cluster->now_ns - exit_ns + broker_registration_ns(&cluster->brokers->options);
             result.subject = id;
         }
     }
