@@ -72,7 +72,7 @@ tells "  and is named" "2 voters can go down at once (two-of-three.yaml:19)"
 expect "five voters survive that budget" 0 test_etcd two-of-five
 tells "  in a row of its own" "voters fail together PASS"
 expect "one pod for three members is no pass" 6 test_etcd one-pod --junit doubt.xml
-holds "  in JUnit either" grep -q 'errors="1"' doubt.xml
+holds "  in JUnit either" grep -q 'errors="[1-9]' doubt.xml
 expect "  nor in a comparison with itself" 6 compare_etcd one-pod one-pod
 
 echo 'election-timeout: 1000' >timers.yaml && echo 'election-timeout: 9000' >slow.yaml

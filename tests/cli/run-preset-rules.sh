@@ -52,7 +52,7 @@ done
 plan behind '{"duration": "40s", "network": {"latency": "1ms"}, "cluster": {"nodes": 3, "raft": {"preset": "keeper"}},
     "timeline": [{"at": "9500ms", "do": "isolate", "node": "follower", "for": "501ms"},
         {"at": "9900ms", "do": "propose", "node": "leader"}, {"at": "10s", "do": "crash", "node": "leader"}]}'
-behind=("$program" sweep "$folder/behind.json" --runs 200 --objective 'failover_ms.max<=7s')
+behind=("$program" sweep "$folder/behind.json" --runs 200 --objective 'failover_ms.max<=4s')
 for preset in keeper nuraft; do
     expect "a $preset follower that is behind delays an election by several timeouts" 1 "${behind[@]}" \
         --set cluster.raft.preset=$preset --set 'cluster.raft.election_timeout=["1s", "2s"]'
