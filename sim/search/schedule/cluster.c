@@ -115,13 +115,20 @@ static void put_options(struct draft *draft)
     static const uint64_t rarities[] = {64, 32, 12, 4};
     uint64_t rarity = rarities[between(draft, 0, countof(rarities) - 1)];
     put_favourites(draft);
-    for (size_t i = 0; i < option_count(); i++) {
+    for (size_t i = 0, skipped = 0; i < option_count(); i++) {
         struct dice before = draft->dice;
         const char *name = option_at(i)->name;
+        /* Varied only if the preset has it, so that other schedules keep their runs. */
+        if (strcmp(name, "term_restarts_timer") == 0) {
+            if (draft->cluster.nodes[1].options.term_restarts_timer && once_in(draft, 2))
+                draft_randomise_field(draft, raft_of(draft), option_at(i), least_timeout_ns(draft));
+            skipped++;
+            continue;
+        }
         bool own_dice =
             strcmp(name, "apply_syncs") == 0 || strcmp(name, "applies_between_writes") == 0;
         if (own_dice)
-            draft->dice.key = chance_draw(~before.key, i);
+            draft->dice.key = chance_draw(~before.key, i - skipped);
         if (once_in(draft, rarity))
             draft_randomise_field(draft, raft_of(draft), option_at(i), least_timeout_ns(draft));
         if (strcmp(name, "skip_first_ticks") == 0 && draft->cluster.nodes[1].backend.build)
