@@ -134,6 +134,8 @@ static const char *why_fault_never_fired_text(const struct explain *explain, enu
         str("The action \"%s\" (%s)", entry->action->name, entry_place(explain, entry_index));
     const struct deed *fault =
         fault_find(explain->run->cluster, (struct fault_query){.item = entry_index + 1});
+    if (explain->run->cluster->health_wait.item == entry_index + 1)
+        return str("%s was still waiting for a healthy cluster when the run ended.", action);
     if (fault && fault->no_effect)
         return str("%s was not tested because %s.", action,
                    no_effect_info(fault->no_effect)->words);

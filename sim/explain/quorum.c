@@ -408,9 +408,11 @@ static struct absence absence_of(const struct explain *explain, const struct no_
                       : raft_set_has(&missing->writing, id) ? ABSENT_WRITING
                                                             : ABSENT_SLOW;
     const struct deed *fault = fault_causing_absence(explain, missing, id, how);
-    /* `panicked` is the node's state now, so it explains only periods since that panic. */
-    if (how == ABSENT_DOWN && !fault && node->panicked &&
-        explain->watch->nodes[id].stopped_ns <= missing->since_ns)
+    /* `panicked` is the node's state now, so it explains only periods since that panic.
+     * `panics` counts those after which a supervisor restarts it. */
+    if (how == ABSENT_DOWN && !fault &&
+        (node->panics ||
+         (node->panicked && explain->watch->nodes[id].stopped_ns <= missing->since_ns)))
         how = node->panic == CRASH_LED_ON         ? ABSENT_LED_ON
               : node->panic == CRASH_UNREGISTERED ? ABSENT_UNREGISTERED
                                                   : ABSENT_PANICKED;

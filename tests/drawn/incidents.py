@@ -4,6 +4,7 @@ usage: incidents.py SEED
 Prints the scenario. Odd seeds have a Raft client, and even seeds have the Kafka topic "t".
 
 Unlike in generator.py, every fault begins and ends at a known time, so a law can change one time and keep the rest.
+The exception is a roll that waits for a healthy cluster. Its written times are the earliest, and waiting lengthens the run.
 Each part of a scenario has its own random stream: a new key that uses a new stream leaves the other parts as they are.
 To add a kind of incident, add a row to `raft_incidents` or `kafka_incidents`. Times are written in whole ms."""
 import json
@@ -80,8 +81,12 @@ def is_rolling(fault: Json) -> bool:
     return str(fault.get("node")).startswith("each:")
 
 
+def waits_for_health(scenario: Json) -> bool:
+    return any("healthy_for" in fault for fault in scenario["timeline"])
+
+
 def last_start_ms(scenario: Json, fault: Json) -> int:
-    """Returns the latest time at which a timeline or chaos item, or a turn of it, can begin."""
+    """Returns the latest time at which a timeline or chaos item, or a turn of it, can begin, unless it has to wait."""
     if "until" in fault:
         return parse_ms(fault["until"])
     if is_rolling(fault):
@@ -234,6 +239,14 @@ def with_calm_end(scenario: Json) -> Json:
     return scenario | {"duration": ms(max(last_change_ms(scenario, fault) for fault in faults_of(scenario)) + calm)}
 
 
+def with_automation(chance: random.Random, scenario: Json) -> Json:
+    """Returns the scenario, perhaps with a supervisor, and with a roll that waits for a healthy cluster."""
+    supervisor = {"restart_after": ms(chance.choice([100, 10000, 40000]))} if chance.random() < 0.3 else {}
+    wait = {"healthy_for": ms(pace_ms(scenario) * chance.choice([0, 0, 2, 5]))} if chance.random() < 0.6 else {}
+    return scenario | {"cluster": scenario["cluster"] | supervisor,
+                       "timeline": [fault | wait if is_rolling(fault) else fault for fault in scenario["timeline"]]}
+
+
 def random_incident(seed: int, kinds: Collection[str] = ()) -> Json:
     """Returns a scenario without objectives. `kinds` limits it to those kinds of incident."""
     scenario: Json = {"name": "incident", "seed": seed, "strict": True,
@@ -243,7 +256,7 @@ def random_incident(seed: int, kinds: Collection[str] = ()) -> Json:
     if "add-node" in actions_of(scenario):
         voters = scenario["cluster"]["nodes"]
         scenario["cluster"] |= {"nodes": voters + 1, "voters": voters}
-    return with_calm_end(scenario)
+    return with_calm_end(with_automation(random.Random(f"automation {seed}"), scenario))
 
 
 def with_objectives(scenario: Json) -> Json:

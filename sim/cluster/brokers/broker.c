@@ -183,7 +183,10 @@ static void broker_start(struct world *world, struct node *node)
     broker->role_term = 0;
     broker->busy_count = broker->decided_count = 0;
     broker->sources_changed = broker->stops = broker->closes = broker->stop_timed_out = false;
-    broker->lifecycle = (struct lifecycle){0};
+    /* A supervisor's restart cures nothing until the broker has registered. */
+    bool is_supervised = world->state.scenario->restarts_exited;
+    broker->lifecycle =
+        (struct lifecycle){.gave_up_ns = is_supervised ? broker->lifecycle.gave_up_ns : 0};
     channels_clear(world, node->state.id);
     broker->dropped_index = broker->proposes_ns = 0;
     broker->deadline_own_ns = UINT64_MAX;

@@ -65,7 +65,7 @@ void heartbeat_complete(struct world *world, struct node *node,
         wait_ns = SHUTDOWN_RETRY_NS;
     else if (reply->unfenced && !lifecycle->was_unfenced)
         wait_ns = random_phase_ns(world, node);
-    lifecycle->backoff_ns = 0;
+    lifecycle->backoff_ns = lifecycle->gave_up_ns = 0;
     lifecycle->is_registered = true;
     lifecycle->was_unfenced |= reply->unfenced;
     lifecycle->has_shutdown_reply = reply->stops;
@@ -78,7 +78,8 @@ void lifecycle_exit_if_unregistered(struct world *world, struct node *node)
     struct lifecycle *lifecycle = &broker_of(world, node->state.id)->lifecycle;
     if (lifecycle->is_registered)
         return;
-    lifecycle->gave_up_ns = world->state.now_ns;
+    if (!lifecycle->gave_up_ns)
+        lifecycle->gave_up_ns = world->state.now_ns;
     node_panic(world, node->state.id, CRASH_UNREGISTERED);
 }
 

@@ -89,12 +89,12 @@ static void schedule(struct world *world, uint32_t item, uint64_t at_ns)
 }
 
 /* The next turn or occurrence of chaos, if it still falls before the item's end. One every 0 ns
- * would never get there. */
+ * would never get there, unless it waits for a healthy cluster. */
 static void schedule_next(struct world *world, uint32_t index, uint64_t from_ns)
 {
     const struct item *item = &world->state.scenario->items[index];
     uint64_t wait_ns = sample(world, &item->every, item, world->item_turns[index], ITEM_EVERY);
-    uint64_t at_ns = from_ns + (wait_ns > 0 ? wait_ns : 1);
+    uint64_t at_ns = from_ns + (wait_ns > 0 || item->waits_for_health ? wait_ns : 1);
     if (item->until_ns == 0 || at_ns < item->until_ns)
         schedule(world, index, at_ns);
 }

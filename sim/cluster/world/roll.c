@@ -11,11 +11,12 @@
 /* A turn waits at most this long for the cluster to recover, before the run stops growing. */
 #define RECOVERY_LIMIT_NS (600 * NS_PER_S)
 
-/* Faults that keep a node from recovering for as long as they last. */
+/* Faults that can keep a node from recovering for as long as they last. */
 #define DISABLING_EFFECTS                                                                          \
     (EFFECT(KEEPS_DOWN) | EFFECT(PAUSES) | EFFECT(STALLS_APPLY) | EFFECT(HANGS_WRITES) |           \
      EFFECT(FAILS_WRITES) | EFFECT(PARTITIONS) | EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS) |        \
-     EFFECT(BLOCKS_DIALS) | EFFECT(SILENCES_BROKER))
+     EFFECT(BLOCKS_DIALS) | EFFECT(LOSES_PACKETS) | EFFECT(DROPS_MESSAGES) |                       \
+     EFFECT(HOLDS_MESSAGES) | EFFECT(SILENCES_BROKER))
 
 struct waiting_item {
     uint64_t due_ns;      /* when its next turn became due; valid if `is_due` */
@@ -41,15 +42,19 @@ struct roll {
 
 /* ---- health ---- */
 
-/* Returns true if autopilot has removed this voter, and is expected to give it its vote back. */
+/* Returns true if autopilot has removed this voter, and is expected to give it its vote back. A
+ * node that is lost for good has been replaced by a smaller quorum. */
 static bool awaits_vote(const struct world *world, uint32_t id)
 {
     const struct seat *seat = &world->nodes[id].seat;
-    const struct fault_query query = {.running = true, .node = id, .effects = DISABLING_EFFECTS};
+    const struct fault_query query = {.running = true,
+                                      .node = id,
+                                      .effects = EFFECT(KEEPS_DOWN) | EFFECT(PAUSES) |
+                                                 EFFECT(PARTITIONS) | EFFECT(CUTS_LINKS)};
     if (!seat->managed || !seat->voted || is_voter(&world->state, id))
         return false;
     for (const struct deed *fault = NULL; (fault = fault_next(&world->state, &query, fault));)
-        if (fault_end_ns(fault) == NS_MAX && !node_runs(&world->state, id))
+        if (fault_end_ns(fault) == NS_MAX)
             return false;
     return true;
 }
@@ -95,9 +100,9 @@ static bool has_other_fault(const struct world *world, struct health_obstacle ob
                             uint32_t leader)
 {
     const struct cluster_state *cluster = &world->state;
-    struct fault_query query = {.running = true, .node = obstacle.node};
-    query.effects = obstacle.kind == HEALTH_DOWN ? EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)
-                                                 : DISABLING_EFFECTS;
+    struct fault_query query = {.running = true, .noticed = true, .node = obstacle.node};
+    query.effects = obstacle.kind <= HEALTH_STARTING ? EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)
+                                                     : DISABLING_EFFECTS;
     if (obstacle.kind > HEALTH_NO_LEADER) {
         query.from = leader;
         query.to = obstacle.node;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/backends/ability.h"
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/live/driver/fit.h"
 #include "sim/live/driver/parts.h"
@@ -286,6 +287,25 @@ static bool accepts_disk_fault(const struct check *check, const struct item *ent
 }
 
 /* Returns true if a live run can perform this timeline or chaos entry. */
+/* Returns true for the roll of `raftsim new --fault rolling-restart`. Its pauses suit a server that
+ * starts in a few seconds, so it can run without waiting. */
+static bool is_standard_roll(const struct scenario *scenario, const struct item *entry)
+{
+    return ends_with(scenario->name, "-rolling-restart") && scenario->item_count == 1 &&
+           entry->waits_for_leader && entry->waits_for_health && !entry->healthy_for_ns &&
+           distribution_high(&entry->every) > 0;
+}
+
+static bool refuse_health_wait(const struct check *check, const struct item *entry,
+                               const cJSON *value)
+{
+    const char *instead = entry->turns ? "fixed pauses (\"every\")" : "a fixed time";
+    return refuse_at_key(
+        check, value, "healthy_for",
+        str("live cannot tell when %s is healthy: use %s instead, or use `raftsim run`",
+            check->name, instead));
+}
+
 static bool accepts_timeline_entry(const struct check *check, const struct item *entry,
                                    const cJSON *value)
 {
@@ -300,12 +320,8 @@ static bool accepts_timeline_entry(const struct check *check, const struct item 
             str("live cannot do \"%s\" to %s: %s, or use `raftsim run`", action->name,
                 action->traits & ACTION_LIVE ? check->name : "real processes",
                 transfers ? "choose a leader with \"transfer\"" : "remove this action"));
-    if (entry->waits_for_health && !check->builtin)
-        return refuse_at_key(
-            check, value, "healthy_for",
-            str("live cannot tell when %s is healthy: replace \"healthy_for\" with "
-                "fixed times, or use `raftsim run`",
-                check->name));
+    if (entry->waits_for_health && !check->builtin && !is_standard_roll(check->scenario, entry))
+        return refuse_health_wait(check, entry, value);
     if (cJSON_IsTrue(json_member(value, "demote")))
         return refuse_setting(check, value, "demote", "live cannot demote a voter");
     if (json_member(value, "ask"))
@@ -460,6 +476,8 @@ void live_add_required_overrides(const struct live_plan *plan, const struct scen
     strs_add(changes, IF(!scenario->tcp, "network.transport=tcp"));
     if (server_reports_steps(plan->server))
         add_builtin_node_overrides(scenario, changes);
+    else if (scenario->waits_for_health) /* only the standard roll has been accepted */
+        strs_add(changes, "timeline[0].healthy_for=null");
     strs_add(changes, IF(must_intercept_syncs(plan, scenario) &&
                              !lab_can_delay_syncs(&(struct error){.text = ""}),
                          "disk.fsync=0s"));

@@ -136,7 +136,9 @@ static cJSON *tree_of_head(const struct run *run)
         object, KEY_IF(run->why[0], "why", run->why), KEY("liveness", run_liveness(run)),
         KEY_IF(run_stuck_partition(run), "partition_not_live", run_stuck_partition(run)),
         KEY("simulated_ms", tree_of_ms(run->duration_ns)),
-        KEY_OR_NULL(simulated, "events", run->events));
+        KEY_OR_NULL(simulated, "events", run->events),
+        KEY_IF(run->scenario->waits_for_health, "lengthened_ms",
+               tree_of_ms(run->cluster->health_wait.added_ns)));
 }
 
 static cJSON *tree_of_network(const struct scenario *scenario)

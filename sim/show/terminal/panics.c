@@ -9,6 +9,8 @@ static void print_lost_entries_panic(const struct page *page, uint32_t id)
     const struct lane *lane = strip_lane(page->report->strip, id);
     const char *fate = lane->panics > 1
                            ? str("was restarted and panicked %u times in total", lane->panics)
+                       : page->scenario->restarts_exited
+                           ? "panics again if it is restarted under this leader"
                            : "stays down, and would panic again if restarted under this leader";
     page_event(page, lane->panic_ns,
                str("%s panicked: \"tocommit is out of range\". The disk of %s lost entries that "

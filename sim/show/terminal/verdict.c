@@ -108,6 +108,17 @@ static void print_writes_during_failover(const struct page *page)
                 .gap = true);
 }
 
+static void print_health_wait(const struct page *page)
+{
+    uint64_t added_ns = page->report->run->cluster->health_wait.added_ns;
+    if (added_ns)
+        DOC_SAY(page->doc,
+                str("Waiting for a healthy cluster lengthened the run by %s. Shares and rates "
+                    "count the whole run, but divide by its length without that time.",
+                    str_span(added_ns)),
+                .gap = true);
+}
+
 void page_verdict(const struct page *page)
 {
     const struct run *run = page->report->run;
@@ -131,6 +142,7 @@ void page_verdict(const struct page *page)
     else
         print_results(&results, page->doc);
     print_writes_during_failover(page);
+    print_health_wait(page);
     bool outlasted = false;
     for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF_ALL, &one);)
         outlasted |= one.to_ns > run->duration_ns;

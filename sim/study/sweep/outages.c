@@ -1,4 +1,6 @@
 /* Reports the outages of all runs: how many, how long, and what share of the simulated time. */
+#include <math.h>
+
 #include "sim/show/json/tree.h"
 #include "sim/study/sweep/page.h"
 
@@ -15,7 +17,7 @@ static cJSON *raft_outages_json(const struct sweep *sweep)
     bool ranked = known && each && open == each->unended;
     double share = 0; /* of the simulated time */
     if (known && sweep->simulated_ms > 0)
-        share = total->mean.number * (double)total->count / sweep->simulated_ms;
+        share = fmin(1, total->mean.number * (double)total->count / sweep->simulated_ms);
     return OBJECT(KEY_OR_NULL(known, "count", summary_total(count)),
                   KEY_OR_NULL(known, "not_ended", (double)open),
                   KEY_OR_NULL(ranked, "median_ms", tree_of_value(each->quantiles[0].at)),

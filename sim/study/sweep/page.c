@@ -138,8 +138,10 @@ const char *sweep_unplanned(const struct sweep *sweep)
     if (sweep->scenario->until_failover)
         return "not measured, because each run stopped after its failover";
     double days = sweep->simulated_ms / 86400e3;
-    const char *seen = str("%s in %s of simulated time", str_count(sweep->unplanned.hits),
-                           str_span_ms(sweep->simulated_ms));
+    const char *seen = str(
+        "%s in %s of simulated time%s", str_count(sweep->unplanned.hits),
+        str_span_ms(sweep->simulated_ms),
+        IF(sweep->scenario->waits_for_health && sweep->scenario->duration_given, " without waits"));
     if (days <= 0)
         return seen;
     if (sweep->unplanned.hits == 0)

@@ -158,8 +158,9 @@ static void add_run_metrics(struct totals *totals, const struct result *run)
     struct sweep *sweep = &totals->sweep;
     sweep->unsafe += run->broken;
     sweep->hash += chance_mix(run->trace_hash ^ chance_mix(run->seed));
-    totals->whole_ms += run->end_ns / NS_PER_MS;
-    totals->rest_ns += run->end_ns % NS_PER_MS;
+    uint64_t length_ns = rate_divisor_ns(sweep->scenario, run->end_ns);
+    totals->whole_ms += length_ns / NS_PER_MS;
+    totals->rest_ns += length_ns % NS_PER_MS;
     double unplanned = run->values[totals->at.unplanned];
     run_hits_add(&sweep->unplanned, unplanned > 0 ? (uint32_t)fmin(unplanned, UINT32_MAX) : 0, 1);
     if (totals->at.partition_longest != NO_COLUMN &&

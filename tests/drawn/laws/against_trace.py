@@ -35,11 +35,19 @@ def outage_stops_writes(case: Case) -> Iterator[str]:
 
 @law()
 def commit_gap_is_failover(case: Case) -> Iterator[str]:
-    """If Raft commits nothing although its client always knows the leader, `failover_ms` covers that time."""
+    """If Raft commits nothing although its client always knows the leader, `failover_ms` covers that time.
+    The time in which the client still writes to a replaced leader that is cut off is left out."""
     require(not case.has_topics and "timeout" not in case.incident["clients"][0])
     commits = success_times(case, None)
     require(commits)
-    gap, failover = longest_gap_ms(commits, commits[0], parse_ms(case.incident["duration"])), figure(case.result(), "failover_ms")
+    term = 0
+    for record in case.records("became_leader", "proposed"):
+        if record["record"] == "became_leader":
+            term = max(term, record["term"])
+        elif record["term"] < term:
+            commits.append(record["at_ms"])
+    commits.sort()
+    gap, failover = longest_gap_ms(commits, commits[0], case.result()["simulated_ms"]), figure(case.result(), "failover_ms")
     interval = parse_ms(workload(case.incident)["every"])
     if gap > failover + 2 * interval + STALL_MARGIN_MS:  # The client is idle on both sides.
         yield f"nothing is committed for {gap:.0f} ms, but failover_ms is {failover:.0f}"

@@ -5,7 +5,7 @@ from itertools import pairwise
 from incidents import parse_ms, workload
 from laws.case import Case, require
 from laws.reading import (ROUNDING_MS, figure, leader_outages, lists_all_outages, partition_episodes, partition_outages,
-                          run_length_ms)
+                          row_end_ms, run_length_ms)
 from laws.runner import law
 from laws.writes import writable_until_ms
 
@@ -31,11 +31,13 @@ def phases_add_up(case: Case) -> Iterator[str]:
 
 @law()
 def availability_adds_up(case: Case) -> Iterator[str]:
-    """`availability` is the share of the duration that lies outside the Raft leader's listed outages."""
+    """`availability` is 1 less the Raft leader's listed outages as a share of the written duration, and at least 0.
+    Outages count up to the duration, as lengthened by waiting for a healthy cluster."""
     result, duration = case.result(), parse_ms(case.incident["duration"])
     require(lists_all_outages(result))
-    down = sum(min(duration, duration if row["end_ms"] is None else row["end_ms"]) - min(duration, row["start_ms"])
-               for row in result["outages"] if row["subject"] == "leader")
+    end = duration + result.get("lengthened_ms", 0)
+    down = min(duration, sum(min(end, row_end_ms(row)) - min(end, row["start_ms"])
+                             for row in result["outages"] if row["subject"] == "leader"))
     if abs(1 - down / duration - figure(result, "availability")) > 1e-6:  # JSON has six decimals.
         yield f"availability is {figure(result, 'availability')}, but the outages leave {1 - down / duration:.6f}"
 

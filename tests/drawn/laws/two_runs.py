@@ -3,7 +3,7 @@ import json
 import re
 from collections.abc import Iterator
 
-from incidents import SPORADIC, Json, actions_of, is_rolling, ms, parse_ms
+from incidents import SPORADIC, Json, actions_of, is_rolling, ms, parse_ms, waits_for_health
 from laws.case import Case, require
 from laws.reading import FIGURES, ROUNDING_MS, cell, changed_results, figure, leader_outages
 from laws.runner import law
@@ -89,8 +89,9 @@ def until_failover_measures_the_same(case: Case) -> Iterator[str]:
 @law()
 def time_scales(case: Case) -> Iterator[str]:
     """Doubling every time in a Raft scenario doubles every duration and keeps every count. Sporadic faults are left
-    out, because they cause short stalls, and the margin of a stall is at most 1 s on any scale."""
-    require(not case.has_topics and not actions_of(case.incident) & SPORADIC)
+    out, because they cause short stalls, and the margin of a stall is at most 1 s on any scale. So are rolls that
+    wait, because health is checked every 100 ms on any scale."""
+    require(not case.has_topics and not actions_of(case.incident) & SPORADIC and not waits_for_health(case.incident))
     scenario: Json = case.copy() | {"network": {"transport": "messages", "latency": "1ms"}, "disk": {"fsync": "2ms"}}
     scenario["cluster"]["raft"] = {"preset": "paper", "election_timeout": ["1000ms", "2000ms"], "heartbeat": "100ms",
                                    "timeout_grain": "1ms", "pre_vote": case.chance.random() < 0.5,

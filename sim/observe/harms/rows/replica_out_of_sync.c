@@ -39,6 +39,8 @@ static uint64_t gave_up_registering_ns(const struct cluster_state *cluster, uint
 static struct harm_sign detect_unregistered_brokers(const struct cluster_state *cluster)
 {
     struct harm_sign result = {.limit_ns = REJOIN_MAX_NS, .ordinary_ns = REJOIN_USUAL_NS};
+    if (cluster->scenario->restarts_exited) /* the next process gets its own time to rejoin */
+        result.limit_ns += cluster->scenario->restart_after_ns + REJOIN_MAX_NS;
     for (uint32_t id = 1; cluster->brokers && id <= cluster->node_count; id++) {
         uint64_t exit_ns = gave_up_registering_ns(cluster, id);
         if (exit_ns && result.count++ == 0) {
