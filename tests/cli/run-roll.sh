@@ -76,6 +76,7 @@ claim "  an objective that was not missed is undecided" 6 raft '.objectives[0].a
 claim "  one that was missed fails" 1 raft '.objectives[0].answer == "missed"' "${destroy[@]}" --objective 'client.wait_ms<=1us'
 expect "  a sweep is undecided too" 6 "$program" sweep "$folder/raft.json" "${destroy[@]}" --runs 2 --store "$folder/stuck.db" \
     --objective 'client.wait_ms<=1m'
+tells "  and names the obstacle" "on seed 1, the roll stopped after n1, because n3 was down"
 expect "  also with an objective that is applied to its results file" 6 "$program" merge "$folder/stuck.db" \
     --objective 'failover_ms<=1m'
 expect "  explain names the obstacle" 0 "$program" explain "$folder/raft.json" "${destroy[@]}"

@@ -484,6 +484,8 @@ class ScenarioBuilder:
             times = {"at": self.distribution_between(self.duration_ms / 8, self.duration_ms * 0.6), "when": None,
                      "after": None}
         times["every"] = None
+        # Among random faults, many waits never end, and each of those adds ten minutes to the run.
+        times["healthy_for"] = self.sometimes(0.03, lambda: f"{self.duration_ms // 50}ms")
         if action in ("crash", "stop", "pause") and self.flip_coin(0.3):
             times |= {"node": "each:node", "every": f"{max(1, self.duration_ms // (30 * len(self.nodes)))}ms"}
         return self.random_action_entry("item", action, times | {"optional": self.flip_coin(0.9)})

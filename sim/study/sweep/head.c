@@ -34,6 +34,24 @@ static void add_next_command(const struct sweep_report *report, const struct swe
     }
 }
 
+/* Runs a seed again to name what stopped its roll, because a results file does not keep that.
+ * Returns "" if no roll stopped. A user's code is not run: the command may not have loaded it. */
+static const char *stopped_roll_example(const struct sweep *sweep, enum harm_id id)
+{
+    const struct harm_runs *harmed = &sweep->harms[id];
+    if (!sweep->scenario->waits_for_health || !harmed->unexpected ||
+        scenario_runs_user_code(sweep->scenario))
+        return "";
+    struct run *run = run_new();
+    run_execute(run, sweep->scenario, harmed->seed, NULL);
+    bool stopped = run->trace_hash == harmed->hash && run->cluster->health_wait.is_overdue &&
+                   roll_blocked_itself(run->cluster) == (id == HARM_step_unfinished);
+    const char *text =
+        IF(stopped, "on seed %" PRIu64 ", %s", harmed->seed, stopped_roll_text(run->cluster));
+    run_free(run);
+    return text;
+}
+
 void sweep_print_head(const struct sweep_report *report, struct doc *doc)
 {
     const struct sweep *sweep = report->sweep;
@@ -46,6 +64,8 @@ void sweep_print_head(const struct sweep_report *report, struct doc *doc)
         head.findings = sweep_describe_harms(sweep, harms_beside_failure(sweep, grounds.group));
     else if (sweep_unexpected_harms(sweep) && grounds.harm < HARM_COUNT) /* it lists all harms */
         head.deciding_words = sweep_harm_text(sweep, grounds.harm);
+    strs_add(&head.findings, stopped_roll_example(sweep, HARM_step_unfinished));
+    strs_add(&head.findings, stopped_roll_example(sweep, HARM_fault_not_fired));
     objective_rows_add(&head.objectives, &sweep->objectives, NULL);
     add_next_command(report, &grounds, &head);
     head_print(&head, doc);
