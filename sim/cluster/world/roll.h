@@ -1,5 +1,5 @@
 /* Holds the timeline items that have "healthy_for" until the cluster has been healthy for that
- * long, and lengthens the run by the time that they wait. docs/measures.md defines "healthy". Call
+ * long, and lengthens the run by the time that they wait. docs/reference.md defines "healthy". Call
  * these functions only if scenario->waits_for_health is set. */
 #ifndef SIM_CLUSTER_WORLD_ROLL_H
 #define SIM_CLUSTER_WORLD_ROLL_H
