@@ -49,6 +49,7 @@ struct system_commands system_commands(const char *preset)
     all.defragments |= own->defragments;
     all.hand_over = own->hand_over ? own->hand_over : all.hand_over;
     all.remove = own->remove ? own->remove : all.remove;
+    all.health = own->health ? own->health : all.health;
     all.leave = own->leave ? own->leave : all.leave ? all.leave : all.remove;
     return all;
 }

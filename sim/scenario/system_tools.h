@@ -17,6 +17,7 @@ struct system_commands {
     const char *hand_over; /* transfers leadership away from a server */
     const char *remove;    /* removes a voter; this needs a quorum */
     const char *leave;     /* a running server leaves the cluster; default: `remove` */
+    const char *health;    /* shows whether all servers are back and caught up */
     bool defragments;      /* operators defragment its database, which stalls the state machine */
 };
 /* Returns the system's operator commands; missing ones come from the system that it is built on.

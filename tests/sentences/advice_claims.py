@@ -55,7 +55,7 @@ INSTRUCTIONS = {
     r"restart \S+.* of downtime|start .* together with": r"\.for=|\.start=", "stop the faulty node": r'"do": "crash"', "leave out": r"\]=null",
     "fix the (network|path)|give the servers enough|use faster": r"for=0s|=null|network\.|disk\.|step=",
     "keep the clocks": r"for=0s|=null|drift_ppm=0", "keep the disks from filling": r"for=0s|=null",
-    "take one step at a time": r'\.(at|every)=|"at"', "stop servers with SIGTERM": r"\.do=stop",
+    "take one step at a time": r'\.(at|every|healthy_for)=|"at"', "stop servers with SIGTERM": r"\.do=stop",
     "transfer leadership": r"transfer|hands_over|\.to=", "turn pre-vote on": r"pre_vote=true",
     "turn check-quorum on": r"check_quorum=true", "upgrade to": r"cluster\.raft\.", r"run \d+ ": r"cluster\.nodes=",
     "(halve|lengthen|shorten) the election timeout": r"cluster\.raft\.", "promote the non-voting": r"cluster\.voters=|\.as=voter",

@@ -217,9 +217,10 @@ static void propose_graceful_shutdown(struct fixes *fixes, bool transfers)
  * run one after another. */
 struct step_schedule {
     struct fix *fix;
-    uint64_t wait_ns; /* the pause after each step */
-    bool retires;     /* remove a server from the cluster before stopping it permanently */
-    bool moved;       /* the replicas of those retiring servers have been moved away */
+    uint64_t wait_ns;  /* the pause after each step */
+    uint32_t restarts; /* how many restarts wait */
+    bool retires;      /* remove a server from the cluster before stopping it permanently */
+    bool moved;        /* the replicas of those retiring servers have been moved away */
     /* `free_ns`: the earliest time for the next step. `late_ns`: the longest postponement of any
      * step, by which the run is extended. */
     uint64_t free_ns, late_ns;
@@ -259,16 +260,70 @@ static void add_steps_before_retirement(const struct fixes *fixes, struct step_s
     schedule->free_ns += schedule->wait_ns;
 }
 
-/* Moves the fault's timeline entry to `at_ns`. If a separate heal action ended the fault, gives the
- * entry an explicit duration, because the heal keeps its old time. */
+/* If a separate heal action ended the fault, gives its entry an explicit duration. The fault can
+ * then begin later, although the heal keeps its old time. */
+static void keep_fault_duration(const struct fixes *fixes, struct fix *fix,
+                                const struct deed *fault)
+{
+    const char *key = str("%s.for", entry_path_of(fixes, fault));
+    if (action_is_lasting_fault(fault->action) && !timeline_entry_of(fixes, fault)->for_given &&
+        fault_end_ns(fault) < NS_MAX && !changes_key(fix, key))
+        fix_set(fix, "%s=%s", key, duration_write(fault_duration_ns(fixes, fault)).text);
+}
+
 static void postpone_timeline_entry(const struct fixes *fixes, struct fix *fix,
                                     const struct deed *fault, uint64_t at_ns)
 {
-    const char *path = entry_path_of(fixes, fault);
-    fix_set(fix, "%s.at=%s", path, duration_write(round_up(at_ns, 4)).text);
-    if (action_is_lasting_fault(fault->action) && !timeline_entry_of(fixes, fault)->for_given &&
-        fault_end_ns(fault) < NS_MAX)
-        fix_set(fix, "%s.for=%s", path, duration_write(fault_duration_ns(fixes, fault)).text);
+    fix_set(fix, "%s.at=%s", entry_path_of(fixes, fault), duration_write(round_up(at_ns, 4)).text);
+    keep_fault_duration(fixes, fix, fault);
+}
+
+/* Returns the fault that keeps the voter down or cut off at the end of the run, or NULL. */
+static const struct deed *fault_keeping_voter_absent(const struct fixes *fixes, uint32_t voter)
+{
+    const struct fault_query running = {.running = true},
+                             of_voter = {.running = true, .node = voter};
+    for (const struct deed *fault = NULL;
+         (fault = fault_next(fixes->run->cluster, &running, fault));) {
+        bool removes =
+            action_does(fault->action, EFFECT(KEEPS_DOWN)) || fault->action->cause == CAUSE_ISOLATE;
+        if (!timeline_entry_of(fixes, fault)->chaos &&
+            (removes ? fault_matches(fixes->run->cluster, fault, &of_voter)
+                     : isolated_node(fixes, fault) == voter))
+            return fault;
+    }
+    return NULL;
+}
+
+/* Returns true if the operation's timeline entry restarts nodes, and can wait for a healthy
+ * cluster. Other steps may be the cluster's repair, and a member that is already lost would block
+ * it. */
+static bool can_wait_for_health(const struct fixes *fixes, const struct deed *operation)
+{
+    const struct cluster_state *cluster = fixes->run->cluster;
+    const struct deed *first =
+        fault_next(cluster, &(struct fault_query){.item = operation->item + 1}, NULL);
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct deed *fault = fault_keeping_voter_absent(fixes, id);
+        if (members_have(&cluster->members, id) &&
+            (fault ? fault->began_ns < first->began_ns : !cluster->nodes[id]->incarnation))
+            return false;
+    }
+    return action_does(first->action, EFFECTS_ENDING_PROCESS) && fault_end_ns(first) < NS_MAX;
+}
+
+/* Makes each turn of the operation's timeline entry wait until the cluster is healthy. It need not
+ * stay healthy for any time: a longer pause could move a step past an unrelated fault by luck. */
+static void wait_until_healthy(const struct fixes *fixes, struct step_schedule *schedule,
+                               const struct deed *operation)
+{
+    const char *key = str("%s.healthy_for", entry_path_of(fixes, operation));
+    schedule->restarts += raft_set_count(&operation->hit);
+    if (timeline_entry_of(fixes, operation)->waits_for_health || changes_key(schedule->fix, key))
+        return;
+    add_caveat_for_possible_accident(fixes, schedule->fix, operation);
+    fix_set(schedule->fix, "%s=0s", key);
+    keep_fault_duration(fixes, schedule->fix, operation);
 }
 
 /* Schedules an operator's action on node `id`, such as a restart, for schedule->free_ns, when the
@@ -291,6 +346,8 @@ static void schedule_step(const struct fixes *fixes, struct step_schedule *sched
     cJSON_DeleteItemFromObjectCaseSensitive(copy, "id");
     cJSON_ReplaceItemInObjectCaseSensitive(copy, "node",
                                            cJSON_CreateString(fixes->scenario->nodes[id].name));
+    if (can_wait_for_health(fixes, operation) && !json_member(copy, "healthy_for"))
+        cJSON_AddStringToObject(copy, "healthy_for", "0s");
     char *text = json_text(copy);
     text[strlen(text) - 1] = '\0';
     append_timeline_entry(fixes, schedule->fix, schedule->free_ns, text + 1);
@@ -335,9 +392,9 @@ static uint64_t postpone_faults_of_restart(const struct fixes *fixes,
     return end_ns - step->began_ns;
 }
 
-/* Slows down a rolling operation: a timeline entry with an "each:" target, which acts on one node
- * after another. Lengthens the entry's "every" interval. This function is called once per node, but
- * changes the entry only in the first call. */
+/* Slows down a rolling operation that cannot wait for a healthy cluster: a timeline entry with an
+ * "each:" target, which acts on one node after another. Lengthens the entry's "every" interval.
+ * This function is called once per node, but changes the entry only in the first call. */
 static void lengthen_rolling_interval(const struct fixes *fixes, struct step_schedule *schedule,
                                       const struct deed *operation)
 {
@@ -361,22 +418,32 @@ static void lengthen_rolling_interval(const struct fixes *fixes, struct step_sch
         max_u64(schedule->late_ns, schedule->free_ns - operation->began_ns - entry->turns * old_ns);
 }
 
+/* Returns the real system's command that shows whether the next step is safe, or NULL. */
+static const char *health_command(const struct fixes *fixes)
+{
+    return fixes->scenario->elector == &elector_kraft
+               ? "kafka-topics.sh --describe --under-replicated-partitions"
+               : real_system_commands(fixes).health;
+}
+
 /* Proposes to run the planned operations one node at a time, with a pause of schedule.wait_ns after
- * each. */
+ * each. Restarts also wait for a healthy cluster, and a rolling restart gets no other pause. */
 static void propose_spaced_out_steps(struct fixes *fixes, const struct fix_kind *kind,
                                      struct step_schedule schedule)
 {
     const struct scenario *scenario = fixes->scenario;
     bool any_retired = false;
     schedule.fix = fix_add(fixes, kind);
-    if (schedule.retires)
-        set_operator_command(schedule.fix, real_system_commands(fixes).leave);
+    set_operator_command(schedule.fix, schedule.retires ? real_system_commands(fixes).leave
+                                                        : health_command(fixes));
     for (const struct deed *operation = NULL;
          (operation = next_timeline_action(fixes, 0, operation));) {
         const struct item *entry = timeline_entry_of(fixes, operation);
         if (!is_planned_operation(fixes, operation))
             continue;
-        if (entry->turns)
+        if (can_wait_for_health(fixes, operation))
+            wait_until_healthy(fixes, &schedule, operation);
+        else if (entry->turns)
             lengthen_rolling_interval(fixes, &schedule, operation);
         if (entry->turns || !entry->at_given)
             continue;
@@ -395,9 +462,9 @@ static void propose_spaced_out_steps(struct fixes *fixes, const struct fix_kind 
         } while (id && (id = raft_set_next(&operation->hit, id)));
         any_retired |= is_permanent_stop(operation);
     }
-    if (!schedule.late_ns || (schedule.retires && !any_retired))
+    if ((!schedule.late_ns && schedule.restarts < 2) || (schedule.retires && !any_retired))
         schedule.fix->variant.sets = (struct strs){0};
-    else
+    else if (schedule.late_ns)
         fix_set(schedule.fix, "duration=%s",
                 duration_write(round_up(scenario->duration_ns + schedule.late_ns, 2)).text);
 }
@@ -412,6 +479,11 @@ static void propose_one_server_at_a_time(struct fixes *fixes)
                                             "back, reachable and caught up before you continue",
                                             "too little time between steps",
                                             "the procedure takes longer"};
+    static const struct fix_kind in_sync = {
+        EFFORT_STEP, KEEPS_SAFE | KEEPS_DATA | MOVES_LEADER,
+        "Take one step at a time, and wait until no partition is under-replicated: each server "
+        "has then caught up before the next one goes down",
+        "too little time between steps", "the procedure takes longer"};
     static const struct fix_kind retired = {
         EFFORT_STEP, KEEPS_DATA | MOVES_LEADER,
         "Retire servers one at a time, and remove each from the cluster first: a removed server no "
@@ -423,12 +495,12 @@ static void propose_one_server_at_a_time(struct fixes *fixes)
         "a time: remove each voter from the quorum first",
         .condition = "brokers that are retired while they still have replicas"};
     const struct scenario *scenario = fixes->scenario;
+    const struct fix_kind *slower = scenario->elector ? &in_sync : &in_turn;
     for (uint64_t times = 1; times <= 6; times += 5) {
         uint64_t wait_ns = times * settling_ns(scenario);
-
         propose_spaced_out_steps(fixes, scenario->elector ? &emptied : &retired,
                                  (struct step_schedule){.wait_ns = wait_ns, .retires = true});
-        propose_spaced_out_steps(fixes, &in_turn, (struct step_schedule){.wait_ns = wait_ns});
+        propose_spaced_out_steps(fixes, slower, (struct step_schedule){.wait_ns = wait_ns});
     }
 }
 
@@ -450,23 +522,6 @@ static void propose_joining_as_learner(struct fixes *fixes)
             !count_common(&fixes->scenario->members.learners, &operation->hit) &&
             is_voter(fixes->run->cluster, raft_set_next(&operation->hit, 0)))
             fix_set(fix, "%s.as=learner", entry_path_of(fixes, operation));
-}
-
-/* Returns the fault that keeps the voter down or cut off at the end of the run, or NULL. */
-static const struct deed *fault_keeping_voter_absent(const struct fixes *fixes, uint32_t voter)
-{
-    const struct fault_query running = {.running = true},
-                             of_voter = {.running = true, .node = voter};
-    for (const struct deed *fault = NULL;
-         (fault = fault_next(fixes->run->cluster, &running, fault));) {
-        bool removes =
-            action_does(fault->action, EFFECT(KEEPS_DOWN)) || fault->action->cause == CAUSE_ISOLATE;
-        if (!timeline_entry_of(fixes, fault)->chaos &&
-            (removes ? fault_matches(fixes->run->cluster, fault, &of_voter)
-                     : isolated_node(fixes, fault) == voter))
-            return fault;
-    }
-    return NULL;
 }
 
 /* Returns a time at which an operator could have reacted to an event at `at_ns`, before the next

@@ -299,6 +299,9 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
                                           .context = &seen});
         score = score_of(run, &trials->goal);
         score.seen = seen;
+        /* A roll that waits for ever avoids its outages, but only by leaving its work undone. */
+        if (run->cluster->health_wait.is_overdue)
+            score.harms |= HARM_BIT(step_unfinished);
     }
     scenario_close(&scenario);
     return score;
