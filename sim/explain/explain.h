@@ -27,6 +27,11 @@ bool watch_step(struct watch *watch);
 /* Goes on until all up to that time has happened; true: to the end, and judged. */
 bool watch_go(struct watch *watch, uint64_t until_ns);
 
+/* Returns true if the run has had a working leader, and so has each partition. */
+bool run_has_started(const struct run *run);
+/* Runs the seed. Returns sentences on why its cluster never starts, or NULL if it starts. */
+const char *explain_failed_start(const struct scenario *scenario, uint64_t seed);
+
 /* The page for a person; the same as JSON. `report->run` is the run that was watched;
  * options->at_ns, if given: up to there, and these go on with it. */
 void explain_page(const struct report *report, struct watch *watch,

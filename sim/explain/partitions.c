@@ -234,10 +234,15 @@ const char *exited_brokers_summary(const struct explain *explain)
     }
     if (first_ns == NS_MAX)
         return "";
+    const struct scenario *scenario = explain->page.scenario;
+    const char *sequel = scenario->restarts_exited
+                             ? str("Such a broker is started again after %s.",
+                                   str_duration(scenario->restart_after_ns))
+                             : "Such a broker stays down until it is started again.";
     return str("%s could not register with a controller within %s "
                "(initial.broker.registration.timeout.ms) "
-               "and exited%s at %s. Such a broker stays down until it is started again.",
+               "and exited%s at %s. %s",
                names_text(explain, &exited),
-               str_duration(broker_registration_ns(&explain->page.scenario->elector_options)),
-               raft_set_count(&exited) > 1 ? ", the first" : "", str_at(first_ns));
+               str_duration(broker_registration_ns(&scenario->elector_options)),
+               raft_set_count(&exited) > 1 ? ", the first" : "", str_at(first_ns), sequel);
 }

@@ -2,16 +2,19 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/cluster/world/world.h"
 #include "sim/explain/campaign.h"
 #include "sim/explain/cause.h"
 #include "sim/explain/connections.h"
 #include "sim/explain/consumers.h"
+#include "sim/explain/explain.h"
 #include "sim/explain/harms.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/snapshots.h"
 #include "sim/explain/summary.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/observe/run/account.h"
+#include "sim/observe/run/run.h"
 #include "sim/show/run_judgement.h"
 
 uint32_t worst_outage_index(const struct explain *explain)
@@ -500,6 +503,59 @@ const char *summary_text(const struct explain *explain)
     strs_add(&sentences, catch_up_summary(explain));
     strs_add(&sentences, lesser_harms_summary(explain));
     return strs_join(sentences, " ");
+}
+
+bool run_has_started(const struct run *run)
+{
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF_LEADERS, &one);)
+        if (one.cold_start && one.ending == ENDED_NEVER)
+            return false;
+    return true;
+}
+
+/* Names the nodes whose first start outlasted the run. */
+static const char *unfinished_starts_text(const struct explain *explain)
+{
+    struct raft_set starting = {0};
+    for (uint32_t id = 1; id <= explain->cluster->node_count; id++)
+        if (world_of(explain->cluster)->nodes[id].starting &&
+            !explain->cluster->nodes[id]->incarnation)
+            raft_set_add(&starting, id);
+    return IF(raft_set_count(&starting),
+              "The run ended after %s, with %s still starting (cluster.startup).",
+              str_span(explain->run->simulated_ns), names_text(explain, &starting));
+}
+
+static const char *failed_start_text(const struct explain *explain)
+{
+    const char *absent =
+        SENTENCES(unfinished_starts_text(explain), exited_brokers_summary(explain));
+    if (explain->page.episodes[0].outcome != OUTCOME_OPEN) {
+        const struct story story = partition_story(explain);
+        return *absent || !story.found ? absent : story_summary(explain, &story);
+    }
+    /* Absent nodes explain a missing quorum, but elections may have failed for another reason. */
+    if (*absent)
+        return SENTENCES(absent, explain->page.campaign_count
+                                     ? failures_text(explain, 0)
+                                     : "No voter ran for long enough to begin an election.");
+    return SENTENCES(str("It had no working %s in %s.", leader_noun(explain),
+                         str_span(explain->run->simulated_ns)),
+                     episode_text(explain, 0));
+}
+
+const char *explain_failed_start(const struct scenario *scenario, uint64_t seed)
+{
+    struct run *run = run_new();
+    struct watch *watch = watch_begin(run, scenario, seed, NULL);
+    watch_go(watch, NS_MAX);
+    const struct report report = {.run = run};
+    struct explain explain = explain_of(&report, watch, &(struct explain_options){0});
+    reload_outages_and_campaigns(&explain);
+    const char *reason = run_has_started(run) ? NULL : failed_start_text(&explain);
+    watch_free(watch);
+    run_free(run);
+    return reason;
 }
 
 const char *stopped_early_text(const struct explain *explain)

@@ -152,6 +152,13 @@ static const char *describe_pass(const struct fault_comparison *all)
         IF(shared.count, "A and B share a default cluster's weakness under %s.", strs_and(shared)));
 }
 
+static const char *describe_failing_fault(const struct compared_fault *fault)
+{
+    return fault->b->never_started
+               ? str("B: %s", fault->b->reason)
+               : str("%s: %s", fault->b->fault.title, describe_fault_result(fault));
+}
+
 struct judgement fault_comparison_judgement(const struct fault_comparison *all)
 {
     if (!all->complete)
@@ -159,8 +166,8 @@ struct judgement fault_comparison_judgement(const struct fault_comparison *all)
     const struct compared_fault *fault = all->leading;
     return judgement_of(judgement_word_for(verdict_status(all->gate), fault_comparison_light(all)),
                         all->gate == VERDICT_PASS ? describe_pass(all)
-                        : fault ? str("%s: %s", fault->b->fault.title, describe_fault_result(fault))
-                                : all->unjudged);
+                        : fault                   ? describe_failing_fault(fault)
+                                                  : all->unjudged);
 }
 
 /* ---- the two clusters ---- */

@@ -50,7 +50,8 @@ static cJSON *outcome_to_json(const struct standard_row *row)
                KEY("until_repaired", waited_for_repair(outcome)),
                KEY("new_terms", tree_of_value(outcome->new_terms)),
                KEY("failed_share", median_and_worst(&outcome->failed_shares)),
-               KEY("recovery_ms", median_and_worst(&outcome->recoveries)));
+               KEY("recovery_ms", median_and_worst(&outcome->recoveries)),
+               KEY("never_started", row->never_started));
     objectives_add_json(object, &sweep->objectives);
     cJSON *harms = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = sweep->unexpected_news; left;) {

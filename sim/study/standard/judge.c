@@ -36,6 +36,14 @@ static void doubt_if_waits_are_unknown(struct objective_answer *answer,
     snprintf(answer->reason, sizeof answer->reason, "the preset leaves out part of clients' waits");
 }
 
+/* Returns true if some run may have ended before the roll had reached every node. */
+static bool may_have_stopped_roll(const struct standard_row *row)
+{
+    const struct harm_runs *harms = row->outcome.sweep.harms;
+    return row->scenario.waits_for_health &&
+           (harms[HARM_step_unfinished].runs || harms[HARM_fault_not_fired].runs);
+}
+
 void review_objectives(struct standard *standard)
 {
     /* Packet loss, for example, may cause only two failovers in 400 runs, far too few for a p99.
@@ -47,7 +55,7 @@ void review_objectives(struct standard *standard)
                         row->outcome.sweep.runs >= objective_runs_needed(answer->objective);
             bool absent = !answer->value.known && is_decided_under_some_fault(standard, answer);
             if (answer->state == OBJECTIVE_UNDECIDED && (rare || absent) &&
-                !objective_is_needless(answer->objective)) {
+                !objective_is_needless(answer->objective) && !may_have_stopped_roll(row)) {
                 answer->state = OBJECTIVE_MET;
                 answer->runs_needed = 0;
                 answer->reason[0] = '\0';

@@ -23,6 +23,8 @@ void print_fault_note(struct doc *doc, const char *label, const char *words)
 
 static bool have_same_cause(const struct standard_row *a, const struct standard_row *b)
 {
+    if (a->never_started || b->never_started)
+        return a->never_started == b->never_started;
     if (is_tested(a) && (a->fault.variant_of || b->fault.variant_of))
         return a == b; /* its reason names a line of the deployment */
     return a->verdict == b->verdict && a->cause && b->cause && strcmp(a->cause, b->cause) == 0 &&
@@ -54,10 +56,10 @@ static void print_reasons(const struct standard *standard, enum standard_verdict
         for (const struct standard_row *other = row + 1; other < end; other++)
             if (have_same_cause(row, other) && is_more_serious_row(other, worst))
                 worst = other;
+        const char *faults = str("%s%s", worst->fault.title,
+                                 IF(others, " (and %s)", str_counted(others, "more fault")));
         print_fault_note(doc, standard_row_label(worst),
-                         str("%s%s: %s", worst->fault.title,
-                             IF(others, " (and %s)", str_counted(others, "more fault")),
-                             worst->reason));
+                         JOIN(": ", row->never_started ? "" : faults, worst->reason));
     }
 }
 

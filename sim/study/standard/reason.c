@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "sim/base/interrupt.h"
+#include "sim/explain/explain.h"
+#include "sim/observe/harms/outages.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/run/run.h"
 #include "sim/scenario/settings.h"
@@ -26,6 +28,42 @@ static bool lasted_until_repair(const struct run *run, enum harm_id id)
         if (one.from_ns <= sign->began_ns && one.to_ns == sign->ended_ns)
             return true;
     return false;
+}
+
+/* Returns a sentence if the first election was a long outage by itself. */
+static const char *describe_slow_start(const struct run *run)
+{
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    struct outage first = {0};
+    bool is_slow = outage_next(run->measures, OUTAGES_OF(LEADER), &first) &&
+                   long_downtime_ns(&view, &first) && run->cluster->deed_count &&
+                   first.to_ns <= run->cluster->deeds[0].began_ns;
+    return IF(is_slow, "The first election alone took %s, before the fault.",
+              str_span(outage_length_ns(&first)));
+}
+
+/* Runs row->seed without the fault. If the cluster does not start then either, the row fails, and
+ * that replaces its reason. */
+static void check_start_without_fault(struct standard_row *row)
+{
+    struct strs changes = {0};
+    for (uint32_t i = 0; i < row->changes.count; i++)
+        strs_add(&changes, row->changes.items[i]);
+    strs_add(&changes, "timeline=[]");
+    struct scenario calm = {0};
+    struct error ignored;
+    bool read = variant_read(&calm, row->fault.name, text_of(&row->text),
+                             &(struct settings){(uint32_t)changes.count, changes.items}, &ignored);
+    must(read);
+    const char *why = explain_failed_start(&calm, row->seed);
+    scenario_close(&calm);
+    if (!why)
+        return;
+    row->never_started = true;
+    row->verdict = STANDARD_FAILED;
+    row->reason = SENTENCES(
+        str("The cluster never started on seed %" PRIu64 ", even without a fault.", row->seed),
+        why);
 }
 
 /* Runs row->seed again and adds sentences on what happened in that run. The rerun is needed
@@ -61,10 +99,14 @@ static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
     if (*words)
         add_to_reason(
             row, str("On seed %" PRIu64 ", %s.", row->seed, rest ? rest + strlen(": ") : words));
+    if (id == HARM_long_outage)
+        add_to_reason(row, describe_slow_start(run));
     if (lasted_until_repair(run, id) && !row->fault.exceeds_redundancy)
         add_to_reason(row, "It recovered only after the repair.");
     if (id < HARM_COUNT && run->partition_liveness.missed_failover)
         add_to_reason(row, str("Partition %s.", run_stuck_partition(run)));
+    if (!run_has_started(run) && id != HARM_safety)
+        check_start_without_fault(row);
     run_free(run);
 }
 
@@ -153,6 +195,8 @@ void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard
                        (struct side_failure){outcome->sweep.verdicts[result],
                                              outcome->sweep.first_seeds[result]},
                        undecided ? "undecided" : "liveness absent");
+    if (row->never_started)
+        return;
     if (answer && !objective_decides && (!row->cause || answer->state == OBJECTIVE_MISSED))
         explain_unmet_objective(row, answer);
     const char *doubt = describe_quorum_doubt(cluster, &row->fault);

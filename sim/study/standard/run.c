@@ -102,10 +102,14 @@ static const char *why_outcome_is_unknown(const struct standard_row *row)
     return NULL;
 }
 
-/* Gives the row the overrides that apply to it. */
+/* Gives the row the overrides that apply to it. The faults are meant for a running cluster, so the
+ * user's startup time applies only to restarts: it could outlast the warm-up. */
 static void choose_overrides(const struct standard *standard, struct standard_row *row)
 {
     struct strs kept = {0};
+    for (uint32_t i = 0; i < standard->changes.count && !kept.count; i++)
+        if (setting_affects(standard->changes.items[i], "cluster.startup"))
+            strs_add(&kept, "cluster.warm_start=true");
     for (uint32_t i = 0; i < standard->changes.count; i++) {
         const char *item = standard->changes.items[i];
         bool is_objective = setting_is_objective(item) || starts_with(item, OBJECTIVES_KEY);

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/scenario/settings.h"
+
 const char *standard_verdict_name(enum standard_verdict verdict)
 {
     static const char *const names[STANDARD_VERDICTS] = {"failed", "undecided", "weakness",
@@ -88,6 +90,21 @@ const char *describe_tested_code(const struct standard *standard)
                 IF(has_elector, "the elector %s", str_escaped(scenario->elector->name)));
 }
 
+/* Describes the supervisor of the brokers, which --set may have changed. */
+static struct spec_value describe_supervisor(const struct standard *standard)
+{
+    const struct scenario *scenario = &standard->rows->scenario;
+    struct spec_value supervisor = {SPEC_RESTART_AFTER, .name = "a process that exits"};
+    sentence_copy(supervisor.value,
+                  scenario->restarts_exited
+                      ? str("restarts after %s", str_duration(scenario->restart_after_ns))
+                      : "stays down");
+    for (uint32_t i = 0; i < standard->changes.count; i++)
+        if (setting_affects(standard->changes.items[i], "cluster.restart_after"))
+            supervisor.origin = (struct spec_origin){SPEC_FROM_FLAG, .source = "--set"};
+    return supervisor;
+}
+
 size_t list_tested_properties(const struct standard *standard,
                               struct spec_value properties[SPEC_PROPERTIES])
 {
@@ -104,5 +121,9 @@ size_t list_tested_properties(const struct standard *standard,
         if (scenario->elector && scenario->elector->build)
             one->name = "Raft timers";
     }
+    properties[count++] =
+        (struct spec_value){SPEC_ROLL, "rolling restart", .value = "waits for a healthy cluster"};
+    if (standard->cluster->brokers)
+        properties[count++] = describe_supervisor(standard);
     return count;
 }

@@ -27,6 +27,7 @@ struct standard_row {
     uint64_t work_ns;
     enum standard_verdict verdict; /* undecided until the row is judged, unless it is not tested */
     bool skipped;                  /* it is not tested because of --only or --skip */
+    bool never_started;            /* `seed` gives no working cluster even without the fault */
     /* The harm, objective or failure behind the verdict, or why the fault is not tested. NULL if
      * the cluster survived. */
     const char *cause;
@@ -88,7 +89,8 @@ bool standard_faults_crashed(const struct standard *standard);
 const struct scenario *scenario_for_notes(const struct standard *standard);
 /* Returns the names of the user's library and elector, or "" if neither is tested. */
 const char *describe_tested_code(const struct standard *standard);
-/* Like list_spec_properties, but shows if the user's code brings its own timers. */
+/* Like list_spec_properties, but shows if the user's code brings its own timers, and adds how the
+ * cluster is operated. */
 size_t list_tested_properties(const struct standard *standard,
                               struct spec_value properties[SPEC_PROPERTIES]);
 /* Returns the row's answer to the objective that another row answered, or NULL if it has none. */

@@ -108,7 +108,7 @@ enum light standard_faults_traffic_light(const struct standard *standard)
 
 static const char *describe_row(const struct standard_row *row)
 {
-    return str("%s: %s", str_capital(row->fault.title), row->reason);
+    return JOIN(": ", row->never_started ? "" : str_capital(row->fault.title), row->reason);
 }
 
 const char *describe_own_finding(const struct standard *standard)
@@ -151,12 +151,20 @@ const char *describe_tested_cluster(const struct standard *standard)
 
 static const char *describe_counts_of_faults(const struct standard *standard)
 {
-    uint32_t tested = count_tested_faults(standard), left_out = 0;
+    uint32_t tested = count_tested_faults(standard), left_out = 0, never_started = 0;
     uint32_t failed = count_faults_with_verdict(standard, STANDARD_FAILED);
     uint32_t undecided = count_faults_with_verdict(standard, STANDARD_UNDECIDED);
     uint32_t weak = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
-    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         left_out += !is_tested(row) && !row->fault.why_not;
+        never_started += row->never_started;
+    }
+    if (never_started == tested)
+        return str("%s failed before any fault.", describe_tested_cluster(standard));
+    if (never_started)
+        return str("%s failed before %u of %s%s.", describe_tested_cluster(standard), never_started,
+                   str_counted(tested, "fault"),
+                   IF(failed > never_started, ", and under %u more", failed - never_started));
     const char *fared = failed      ? str("failed under %u of", failed)
                         : undecided ? str("is undecided under %u of", undecided)
                         : weak      ? "has no failure of its own under"

@@ -128,7 +128,8 @@ enum fault_force { FAULT_SLOWS, FAULT_STOPS };
 void plan_end_timeline_entry(struct fault_plan *plan, uint64_t for_ns, enum fault_force force);
 /* Closes the timeline of standard faults that take `faults_ns` in all, and sets the duration. */
 void plan_end_timeline(struct fault_plan *plan, uint64_t faults_ns);
-/* `stops_service` says that the cluster cannot spare a node. */
+/* Plans the only standard fault that waits for a healthy cluster: others must overlap their steps.
+ * `stops_service` says that the cluster cannot spare a node. */
 void plan_restarts_in_turn(struct fault_plan *plan, uint64_t nodes, bool stops_service);
 /* `nodes` is the JSON target for those whose disks go with their pods. The new pods are not
  * simulated: with empty disks, they form another cluster or none. */

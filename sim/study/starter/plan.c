@@ -178,8 +178,10 @@ void plan_restarts_in_turn(struct fault_plan *plan, uint64_t nodes, bool stops_s
 {
     begin_fault_plan(plan);
     text_add(&plan->description, "each node in turn is stopped and started again, the leader last");
-    text_add(&plan->keys, "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\"",
-             duration_write(STEP_NS).text);
+    text_add(
+        &plan->keys,
+        "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\", \"healthy_for\": \"0s\"",
+        duration_write(STEP_NS).text);
     plan_end_timeline_entry(plan, STANDARD_RESTART_NS, stops_service ? FAULT_STOPS : FAULT_SLOWS);
     plan_end_timeline(plan, (nodes - 1) * STEP_NS);
 }

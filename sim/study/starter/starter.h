@@ -28,6 +28,8 @@ enum spec_property {
     SPEC_DISK,
     SPEC_TIMERS,
     SPEC_CLIENT,
+    SPEC_ROLL, /* only list_tested_properties lists this and the next */
+    SPEC_RESTART_AFTER,
     SPEC_PROPERTIES
 };
 
@@ -134,6 +136,8 @@ uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone);
 #define STANDARD_FAULT_NS (70 * NS_PER_S)
 #define STANDARD_RESTART_NS (3 * NS_PER_S) /* from the signal to the next start */
 #define STANDARD_SLOW_SYNC_MS "200"
+/* A broker that exits by itself is started again after the kubelet's first delay. */
+#define STANDARD_RESTART_AFTER_NS (10 * NS_PER_S)
 
 /* One standard fault, as it applies to a particular cluster. */
 struct cluster_fault {

@@ -208,8 +208,11 @@ static void add_cluster(struct text *text, const struct fault_plan *plan)
     add_zones(text, given);
     text_add(text, "%s", brief ? "" : "    ");
     add_raft_options(text, given);
-    text_add(text, ",%s\"backend_jitter\": \"100ms\"%s},\n", brief ? " " : "\n    ",
-             brief ? "" : "\n  ");
+    text_add(text, ",%s\"backend_jitter\": \"100ms\"", brief ? " " : "\n    ");
+    if (given->brokers)
+        text_add(text, ", \"restart_after\": \"%s\"",
+                 duration_write(STANDARD_RESTART_AFTER_NS).text);
+    text_add(text, "%s},\n", brief ? "" : "\n  ");
 }
 
 static void add_given_objectives(struct text *text, const struct fault_plan *plan)
