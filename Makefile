@@ -98,6 +98,9 @@ reality: $(BUILD)/raftsim ## real servers against the simulation: [CASES="etcd-3
 real-clients: $(BUILD)/raftsim ## real client libraries under faults: [CASES="nomad/pause"]
 	@scripts/real/servers $(SERVERS) etcd-3.6 nomad writer
 	@scripts/real/clients $< --measure $(SERVERS) $(CASES)
+real-roll: $(BUILD)/raftsim ## a real etcd in a rolling restart that waits, and in one that does not
+	@scripts/real/servers $(SERVERS) etcd-3.6
+	@scripts/real/roll $< --measure $(SERVERS)
 live-shipped: $(BUILD)/raftsim ## run all shipped scenarios on a real etcd: [ETCD=PROGRAM]
 	@scripts/real/live-shipped $< $(or $(ETCD),$(SERVERS)/etcd-3.6/etcd)
 situations: $(BUILD)/raftsim ## real servers in 40 random situations: [SEED=1]

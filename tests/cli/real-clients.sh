@@ -13,3 +13,7 @@ expect "a removed Nomad follower returns sooner than a real one" 1 "${compare[@]
 holds "  and the table shows the difference" says_like 'follower is cut off .* differs'
 
 expect "an unknown case is refused" 2 "${compare[@]}" nomad/flood
+
+# A known difference: a real member without a quorum takes seconds to exit, which shortens the hasty roll's outage.
+expect "a hasty roll of etcd is simulated with a longer wait than the real one" 1 scripts/real/roll "$program" --runs 10
+holds "  and a roll that waits for /readyz agrees" says_like 'readyz` [^a-z]*to[^a-z]*to[^a-z]*to[^a-z]* agrees'
