@@ -122,7 +122,7 @@ size_t list_tested_properties(const struct standard *standard,
             one->name = "Raft timers";
     }
     properties[count++] =
-        (struct spec_value){SPEC_ROLL, "rolling restart", .value = "waits for a healthy cluster"};
+        (struct spec_value){SPEC_ROLL, "rolling restart", .value = "when healthy"};
     if (standard->cluster->brokers)
         properties[count++] = describe_supervisor(standard);
     return count;
