@@ -367,27 +367,29 @@ static const struct row procedures[] = {
     {"a whole zone is not", ZONES(4, "['a', 'b']") THEN(CRASH("'n1', 'n3'")), "before you stop",
      NONE},
     {"overlapping steps wait 2 or 12 timeouts", NODES(3) ROLLING("2s"), "ake one step",
-     "timeline[2].at=11s duration=35s | timeline[2].at=31s duration=55s",
+     "timeline[1].healthy_for=0s timeline[2].healthy_for=0s timeline[2].at=11s duration=35s | "
+     "timeline[1].healthy_for=0s timeline[2].healthy_for=0s timeline[2].at=31s duration=55s",
      "If the downtime ... !cause"},
-    {"steps that are far apart",
+    {"steps that are far apart only wait",
      NODES(3) THEN(FOR("1s", "stop", "n1", "1s") AND FOR("26s", "stop", "n2", "1s")),
      "ake one step", NONE},
     {"one entry for two servers is split",
      NODES(3) THEN(DO("5s", "stop", "'node': ['n1', 'n2'], 'for': '2s'")), "ake one step",
-     "timeline[1].node=n1 timeline[2]={'at': '11s', 'do':'stop','node':'n2','for':'2s'} "
-     "duration=36s | "
-     "timeline[1].node=n1 timeline[2]={'at': '31s', 'do':'stop','node':'n2','for':'2s'} "
-     "duration=56s",
+     "timeline[1].healthy_for=0s timeline[1].node=n1 timeline[2]={'at': '11s', "
+     "'do':'stop','node':'n2','for':'2s','healthy_for':'0s'} duration=36s | "
+     "timeline[1].healthy_for=0s timeline[1].node=n1 timeline[2]={'at': '31s', "
+     "'do':'stop','node':'n2','for':'2s','healthy_for':'0s'} duration=56s",
      "cause: too little time"},
-    {"a rolling entry is slowed",
+    {"a rolling entry only waits",
      NODES(3) THEN(DO("5s", "stop", "'node': 'each:node', 'every': '1s', 'for': '2s'")),
-     "ake one step", "timeline[1].every=6s duration=45s | timeline[1].every=26s duration=110s"},
+     "ake one step", "timeline[1].healthy_for=0s"},
     {"a restart's own fault moves with it",
      NODES(3) THEN(FOR("5s", "stop", "n1", "2s") AND FOR("6s", "stop", "n2", "2s")
                        AND FOR("9s", "isolate", "n2", "1s") AND FOR("20s", "isolate", "n2", "1s")),
      "ake one step",
-     "timeline[2].at=11s timeline[3].at=14s duration=35s | timeline[2].at=31s timeline[3].at=34s "
-     "duration=55s"},
+     "timeline[1].healthy_for=0s timeline[2].healthy_for=0s timeline[2].at=11s timeline[3].at=14s "
+     "duration=35s | timeline[1].healthy_for=0s timeline[2].healthy_for=0s timeline[2].at=31s "
+     "timeline[3].at=34s duration=55s"},
     {"a server is removed before it retires", NODES(3) THEN(AT("5s", "stop", "n2")),
      "Retire servers",
      "timeline[2]=" AT("5s", "remove-node",

@@ -50,8 +50,7 @@ static cJSON *outcome_to_json(const struct standard_row *row)
                KEY("until_repaired", waited_for_repair(outcome)),
                KEY("new_terms", tree_of_value(outcome->new_terms)),
                KEY("failed_share", median_and_worst(&outcome->failed_shares)),
-               KEY("recovery_ms", median_and_worst(&outcome->recoveries)),
-               KEY("never_started", row->never_started));
+               KEY("recovery_ms", median_and_worst(&outcome->recoveries)));
     objectives_add_json(object, &sweep->objectives);
     cJSON *harms = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = sweep->unexpected_news; left;) {
@@ -61,7 +60,7 @@ static cJSON *outcome_to_json(const struct standard_row *row)
     }
     if (outcome->complete)
         tree_add_results(object, &sweep->results);
-    return object;
+    return ADD_KEYS(object, KEY("never_started", row->never_started));
 }
 
 cJSON *standard_row_to_json(const struct standard *standard, const struct standard_row *row)
