@@ -372,7 +372,7 @@ static const struct row procedures[] = {
      "If the downtime ... !cause"},
     {"steps that are far apart only wait",
      NODES(3) THEN(FOR("1s", "stop", "n1", "1s") AND FOR("26s", "stop", "n2", "1s")),
-     "ake one step", NONE},
+     "ake one step", "timeline[1].healthy_for=0s timeline[2].healthy_for=0s"},
     {"one entry for two servers is split",
      NODES(3) THEN(DO("5s", "stop", "'node': ['n1', 'n2'], 'for': '2s'")), "ake one step",
      "timeline[1].healthy_for=0s timeline[1].node=n1 timeline[2]={'at': '11s', "
