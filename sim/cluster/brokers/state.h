@@ -162,9 +162,6 @@ struct data_disk {
     bool overdue;    /* the current write should have finished by now, but the disk hangs */
 };
 
-/* A broker exits unless it registers this soon (initial.broker.registration.timeout.ms). */
-#define BROKER_REGISTRATION_TIMEOUT_NS MS_TO_NS(DEFAULT_REGISTRATION_MS)
-
 /* What the controller's replies have told a Kafka broker since it started. */
 struct lifecycle {
     uint64_t backoff_ns;        /* the wait after the last heartbeat, if that failed */
@@ -329,6 +326,8 @@ static inline struct produced *produced_at(const struct brokers *brokers, uint64
 /* Appends a produced record, and returns its number, counted from 1. */
 uint32_t produced_add(struct brokers *brokers, struct produced produced);
 
+/* Returns what keeps a running broker from being healthy, or HEALTH_GOOD. */
+enum health_status broker_obstacle(const struct cluster_state *cluster, uint32_t id);
 /* Returns the running, unblocked broker that leads the partition in the highest epoch, or 0. */
 uint32_t partition_leader(const struct cluster_state *cluster, uint32_t partition);
 /* Returns the running followers of the target's partition that match the target. The replicas and

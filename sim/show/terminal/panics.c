@@ -9,6 +9,8 @@ static void print_lost_entries_panic(const struct page *page, uint32_t id)
     const struct lane *lane = strip_lane(page->report->strip, id);
     const char *fate = lane->panics > 1
                            ? str("was restarted and panicked %u times in total", lane->panics)
+                       : page->scenario->restarts_exited
+                           ? "panics again if it is restarted under this leader"
                            : "stays down, and would panic again if restarted under this leader";
     page_event(page, lane->panic_ns,
                str("%s panicked: \"tocommit is out of range\". The disk of %s lost entries that "
@@ -30,12 +32,15 @@ static void print_removed_leader_panic(const struct page *page, uint32_t id)
 
 static void print_registration_timeout(const struct page *page, uint32_t id)
 {
-    page_event(
-        page, strip_lane(page->report->strip, id)->unregistered_ns,
-        str("%s exited because it could not register with a controller within %s "
-            "(initial.broker.registration.timeout.ms). If a supervisor would start it again, add "
-            "a \"restart\".",
-            page->scenario->nodes[id].name, str_duration(BROKER_REGISTRATION_TIMEOUT_NS)));
+    page_event(page, strip_lane(page->report->strip, id)->unregistered_ns,
+               str("%s exited because it could not register with a controller within %s "
+                   "(initial.broker.registration.timeout.ms). %s",
+                   page->scenario->nodes[id].name,
+                   str_duration(broker_registration_ns(&page->scenario->elector_options)),
+                   page->scenario->restarts_exited
+                       ? str("Its supervisor restarts it after %s.",
+                             str_duration(page->scenario->restart_after_ns))
+                       : "If a supervisor would start it again, set \"cluster.restart_after\"."));
 }
 
 /* Prints the PANICS section, if any node panicked. */

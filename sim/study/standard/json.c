@@ -60,7 +60,7 @@ static cJSON *outcome_to_json(const struct standard_row *row)
     }
     if (outcome->complete)
         tree_add_results(object, &sweep->results);
-    return object;
+    return ADD_KEYS(object, KEY("never_started", row->never_started));
 }
 
 cJSON *standard_row_to_json(const struct standard *standard, const struct standard_row *row)

@@ -70,7 +70,7 @@ struct fault_definition {
     bool (*is_called_for)(const struct cluster_spec *given);
     const char *variant_of; /* this and the next are as in struct cluster_fault */
     enum spec_property called_for_by;
-    enum { STOPS_NO_VOTER, STOPS_VOTER, STOPS_TOGETHER, STOPS_ZONE, STOPS_ALL } stops;
+    enum { STOPS_NO_VOTER, STOPS_BROKER, STOPS_VOTER, STOPS_TOGETHER, STOPS_ZONE, STOPS_ALL } stops;
     bool exceeds_redundancy, lacks_consumer; /* as in struct cluster_fault */
     bool quiet; /* no failover time is to be measured, so fewer seeds suffice */
 };
@@ -128,7 +128,8 @@ enum fault_force { FAULT_SLOWS, FAULT_STOPS };
 void plan_end_timeline_entry(struct fault_plan *plan, uint64_t for_ns, enum fault_force force);
 /* Closes the timeline of standard faults that take `faults_ns` in all, and sets the duration. */
 void plan_end_timeline(struct fault_plan *plan, uint64_t faults_ns);
-/* `stops_service` says that the cluster cannot spare a node. */
+/* Plans the only standard fault that waits for a healthy cluster: others must overlap their steps.
+ * `stops_service` says that the cluster cannot spare a node. */
 void plan_restarts_in_turn(struct fault_plan *plan, uint64_t nodes, bool stops_service);
 /* `nodes` is the JSON target for those whose disks go with their pods. The new pods are not
  * simulated: with empty disks, they form another cluster or none. */
