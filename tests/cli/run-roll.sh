@@ -28,6 +28,13 @@ claim "the run lasts until the last node is back" 0 raft '.simulated_ms >= .acti
 claim "healthy time before an item is due counts" 0 raft '.actions[0].at_ms == 10000'
 claim "a restart between two checks interrupts that time" 0 raft '.actions[1].at_ms > 11000' \
     --set cluster.startup=0s --set 'timeline[1]={"at": "9.01s", "do": "restart", "node": "follower"}'
+claim "so does an election" 0 raft '.actions[1].at_ms > 11000' \
+    --set 'timeline[1]={"at": "9.01s", "do": "transfer", "to": "follower"}'
+for action in pause isolate; do
+    claim "a short $action makes an idle node unhealthy" 0 raft '.actions[1].at_ms >= 12400' \
+        --set clients=null --set 'timeline[1]={"at": "9.9s", "node": "follower", "for": "500ms"}' \
+        --set "timeline[1].do=$action"
+done
 spaced=(--set cluster.startup=0s --set 'timeline[0].every=8s' --set duration=40s)
 claim "every is the least spacing" 0 raft '[.actions[].at_ms] == [10000, 18000, 26000]' "${spaced[@]}"
 claim "  and a roll that never has to wait is the same run as with fixed pauses" 0 raft \
@@ -50,6 +57,12 @@ build_library mute 's/state\.leader = leader;/state.leader = 0;/'
 claim "a roll finishes on a user's Raft that never reports its leader" 0 raft "$all_turns and $(lacks_harm step-unfinished)" \
     --set cluster.raft.preset=paper --set cluster.startup=1s --backend "$folder/libmute.so"
 claim "a roll finishes with a user's elector" 0 kafka "$all_turns and .harms == []" --elector examples/own-elector/elector.py
+
+noted='any(.notes[]?; .name == "times-do-not-wait")'
+claim "a client that stops can miss a delayed turn, which a note says" 0 raft "$noted" \
+    --set 'clients[0].propose.until=30s'
+claim "  and so can a window" 0 raft "$noted" --set 'windows={"roll": ["10s", "30s"]}'
+claim "  but other rolls get no note" 0 raft "$noted | not"
 
 # ---- shares and rates ----
 
@@ -81,6 +94,9 @@ expect "  also with an objective that is applied to its results file" 6 "$progra
     --objective 'failover_ms<=1m'
 expect "  explain names the obstacle" 0 "$program" explain "$folder/raft.json" "${destroy[@]}"
 tells "  in its summary" "because n3 was down" "was still waiting for a healthy cluster"
+claim "the roll is not blamed if another fault destroys the node that it stopped" 0 raft \
+    "$(harm fault-not-fired 'n1 was down') and $(lacks_harm step-unfinished)" \
+    --set 'timeline[1]={"at": "11s", "do": "destroy", "node": "n1"}'
 claim "a node that the roll took down and that never returns is step-unfinished" 1 raft \
     "$(harm step-unfinished 'the roll stopped after n1, because n1 was still starting') and $(lacks_harm fault-not-fired)" \
     --set cluster.startup=1h --strict
@@ -121,6 +137,12 @@ for action in crash stop disk-full remove-node; do
     hash=$("$program" run "$folder/raft.json" "${fault[@]}" --format json | jq .trace_hash)
     claim "the supervisor does not undo $action" 0 raft ".trace_hash == $hash" "${fault[@]}" --set cluster.restart_after=1s
 done
+
+wiped=(--set cluster.startup=0s --set 'timeline=[{"at": "5s", "do": "wipe", "node": "n2"},
+    {"at": "8s", "do": "remove-node", "node": "n2"}]')
+hash=$("$program" run "$folder/raft.json" "${wiped[@]}" --format json | jq .trace_hash)
+claim "  nor restart a node that panicked and was then removed" 0 raft ".trace_hash == $hash" \
+    "${wiped[@]}" --set cluster.restart_after=10s
 
 # ---- other commands ----
 

@@ -21,6 +21,10 @@ for preset in etcd-3.5 consul kraft-4.1; do
 done
 holds "the roll and the supervisor are listed as assumed" json_has \
     '[.cluster[-2:][] | [.name, .origin]] == [["rolling restart", "assumed"], ["a process that exits", "assumed"]]'
+holds "  and so is the warm start" json_has \
+    'any(.cluster[]; .name == "startup time" and .origin == "assumed")'
+expect "a full restart is judged when the slow starts have ended" 0 \
+    faults etcd-3.5 full-restart --set cluster.startup=45s
 expect "a start that outlasts the warm-up harms no row" 0 faults kraft-4.1 power,rolling-restart --set cluster.startup=2m
 holds "  nor causes a warning" all_rows '.verdict == "survived"'
 

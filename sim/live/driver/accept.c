@@ -286,7 +286,6 @@ static bool accepts_disk_fault(const struct check *check, const struct item *ent
            require_fsync_delay_support(check, value, "do");
 }
 
-/* Returns true if a live run can perform this timeline or chaos entry. */
 /* Returns true for the roll of `raftsim new --fault rolling-restart`. Its pauses suit a server that
  * starts in a few seconds, so it can run without waiting. */
 static bool is_standard_roll(const struct scenario *scenario, const struct item *entry)
@@ -306,6 +305,7 @@ static bool refuse_health_wait(const struct check *check, const struct item *ent
             check->name, instead));
 }
 
+/* Returns true if a live run can perform this timeline or chaos entry. */
 static bool accepts_timeline_entry(const struct check *check, const struct item *entry,
                                    const cJSON *value)
 {

@@ -91,7 +91,8 @@ static uint64_t patience_ns(const struct harm_view *view)
     uint64_t ns = 0;
     for (uint32_t i = 0; i < scenario->client_count; i++)
         ns = max_u64(ns, scenario->clients[i].timeout_ns);
-    if (scenario->restarts_exited)
+    /* An ordinary failover covers a preset's startup time, but the user's can be far longer. */
+    if (scenario->restarts_exited || (view->cluster->deed_count && !scenario->startup_of_preset))
         ns += scenario->restart_after_ns + distribution_high(&scenario->startup);
     ns += AWAITED_FAILOVERS * time_to_replace_ns(view, view->cluster->brokers);
     return view->cluster->brokers ? max_u64(ns, 2 * partition_election_limit_ns(scenario)) : ns;

@@ -90,6 +90,14 @@ const char *describe_tested_code(const struct standard *standard)
                 IF(has_elector, "the elector %s", str_escaped(scenario->elector->name)));
 }
 
+static bool is_changed(const struct standard *standard, const char *key)
+{
+    for (uint32_t i = 0; i < standard->changes.count; i++)
+        if (setting_affects(standard->changes.items[i], key))
+            return true;
+    return false;
+}
+
 /* Describes the supervisor of the brokers, which --set may have changed. */
 static struct spec_value describe_supervisor(const struct standard *standard)
 {
@@ -99,9 +107,8 @@ static struct spec_value describe_supervisor(const struct standard *standard)
                   scenario->restarts_exited
                       ? str("restarts after %s", str_duration(scenario->restart_after_ns))
                       : "stays down");
-    for (uint32_t i = 0; i < standard->changes.count; i++)
-        if (setting_affects(standard->changes.items[i], "cluster.restart_after"))
-            supervisor.origin = (struct spec_origin){SPEC_FROM_FLAG, .source = "--set"};
+    if (is_changed(standard, "cluster.restart_after"))
+        supervisor.origin = (struct spec_origin){SPEC_FROM_FLAG, .source = "--set"};
     return supervisor;
 }
 
@@ -121,6 +128,9 @@ size_t list_tested_properties(const struct standard *standard,
         if (scenario->elector && scenario->elector->build)
             one->name = "Raft timers";
     }
+    if (is_changed(standard, "cluster.startup") && !is_changed(standard, "cluster.warm_start"))
+        properties[count++] =
+            (struct spec_value){SPEC_FIRST_START, "startup time", .value = "only for restarts"};
     properties[count++] =
         (struct spec_value){SPEC_ROLL, "rolling restart", .value = "when healthy"};
     if (standard->cluster->brokers)

@@ -28,7 +28,8 @@ enum spec_property {
     SPEC_DISK,
     SPEC_TIMERS,
     SPEC_CLIENT,
-    SPEC_ROLL, /* only list_tested_properties lists this and the next */
+    SPEC_FIRST_START, /* only list_tested_properties lists this and the next two */
+    SPEC_ROLL,
     SPEC_RESTART_AFTER,
     SPEC_PROPERTIES
 };
