@@ -115,6 +115,15 @@ static const struct decision two_faults[] = {
      LED(THEN("2s", "disk-slow", ON("n1") ", 'fsync': '150ms'")
      THEN("5s", "isolate", ON("n2") FOR("9s"))),
      "failover[unplanned].total_ms: 0..3000"},
+    {"a pause that the leader outlasted long ago",
+     CLUSTER("40s", 3, TIMEOUTS)
+     LED(THEN("3s", "pause", ON("n1") FOR("300ms")) THEN("20s", "isolate", ON("n2") FOR("5s"))),
+     "failover[unplanned].total_ms: 0..3000"},
+    {"a crash after which the same node was elected again",
+     CLUSTER("30s", 3, TIMEOUTS)
+     LED(THEN("2s", "isolate", ON("n2") FOR("9s")) THEN("10s", "restart", ON("n1"))
+     THEN("10010ms", "campaign", ON("n1"))),
+     "failover[unplanned].total_ms: 0..3000"},
     {"a dead peer that blocks a shared send queue",
      PRESET("etcd-3.5", ", 'shared_send_queue': true") LED(THEN("5s", "crash", ON("n3"))),
      "elections.unplanned: 0 | no-leader/length: 100..120"},

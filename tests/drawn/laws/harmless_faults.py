@@ -84,7 +84,7 @@ def harmless_fault_during_outage(case: Case) -> Iterator[str]:
 @law()
 def harmless_fault_takes_no_blame(case: Case) -> Iterator[str]:
     """A drift of 50 ppm or a disk sync of 2 ms is never the cause of an outage, even where bad hardware deposes leaders.
-    An outage that ends in an election, and at the same time without that fault does not begin a timeout earlier or later.
+    A partition's failover that ends at the same time without that fault does not begin a timeout earlier or later.
     Both hold even if the runs diverge.
 
     The outage also keeps its cause, unless the runs diverge. If one follower is down and another is lossy, the cause
@@ -105,6 +105,6 @@ def harmless_fault_takes_no_blame(case: Case) -> Iterator[str]:
                      if (old.name, old.ended) == (new.name, new.ended) and abs(old.end_ms - new.end_ms) <= SHIFT_MS]
             if new.cause == cause:
                 yield f"{fault['do']} is blamed for {new}"
-            elif twins and ((new.ended == "replaced" and all(abs(old.start_ms - new.start_ms) >= timeout for old in twins))
+            elif twins and ((new.name and new.ended == "replaced" and all(abs(old.start_ms - new.start_ms) >= timeout for old in twins))
                             or (behaves_alike(before, after) and all(old.cause != new.cause for old in twins))):
                 yield f"{fault['do']} turns {twins[0]} into {new}"
