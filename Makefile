@@ -98,7 +98,7 @@ reality: $(BUILD)/raftsim ## real servers against the simulation: [CASES="etcd-3
 real-clients: $(BUILD)/raftsim ## real client libraries under faults: [CASES="nomad/pause"]
 	@scripts/real/servers $(SERVERS) etcd-3.6 nomad writer
 	@scripts/real/clients $< --measure $(SERVERS) $(CASES)
-real-roll: $(BUILD)/raftsim ## a real etcd in a rolling restart that waits, and in one that does not
+real-roll: $(BUILD)/raftsim ## roll a real etcd, with and without waiting for its health
 	@scripts/real/servers $(SERVERS) etcd-3.6
 	@scripts/real/roll $< --measure $(SERVERS)
 live-shipped: $(BUILD)/raftsim ## run all shipped scenarios on a real etcd: [ETCD=PROGRAM]

@@ -35,23 +35,23 @@ static const struct {
      STRIKES("disk-slow", ON("n1") ", 'fsync': '4s'"), BLAMES("disk")},
     {"slow steps", PRESET("etcd-3.6", "") NETWORK(""),
      STRIKES("slow", ON("n1") ", 'add': '3s'"), BLAMES("pause")},
-    {"the leader's clock", PRESET("etcd-3.4", "") NETWORK(""),
+    {"the leader's clock", CLUSTER("20s", 3, TIMEOUTS) NETWORK(""),
      THEN("5s", "clock-jump", ON("n1") ", 'by': '-5s'"),
-     "failover[clock].total_ms: 0..100 | elections.unnecessary: 0"},
+     "failover[clock].total_ms: 0.001..100 | elections.unnecessary: 0"},
     {"late appends beside punctual heartbeats", PRESET("nomad", "") NETWORK(""),
      STRIKES("drop", FROM_N1 ", 'kinds': ['append']"), OUTLASTS("link")},
     {"slow disks of the followers", PRESET("nomad", "") NETWORK(""),
      STRIKES("disk-stall", "'node': ['n2', 'n3']"), OUTLASTS("quorum")},
     {"a follower's lossy link, which is no fault",
      CLUSTER("60s", 3, TIMEOUTS) LINKS(FROM_N1 ", 'to': 'n2', 'loss': 0.99"), "",
-     "failover[unplanned].total_ms: 0..3000"},
+     "failover[unplanned].total_ms: 0.001..3000"},
     {"a broker's late heartbeats", KAFKA("40s") NETWORK(""),
      THEN("15s", "heartbeat-stop", ON("n1")), "partition[session].total_ms: 7000..9100"},
     {"a broker's cut link", KAFKA("40s") NETWORK(""),
      THEN("15s", "cut", TO_CONTROLLER), "partition[isolate].total_ms: 7000..9100"},
     {"a broker's lossy link, which is no fault",
      KAFKA("100s") LINKS(TO_CONTROLLER ", 'loss': 0.7"), "",
-     "partition[session].total_ms: 0..2100"},
+     "partition[session].total_ms: 0.001..2100"},
 };
 
 /* Each begins after most of the faults above, and lasts for the rest of the run. */
@@ -104,26 +104,26 @@ static const struct decision two_faults[] = {
      BLAMES("link") " | elections.unnecessary: 0"},
     {"a fast clock of a follower",
      CLUSTER("20s", 3, TIMEOUTS) LED(THEN("5s", "clock-jump", ON("n2") ", 'by': '3s'")),
-     "failover[clock].total_ms: 0..100 | elections.unnecessary: 0"},
+     "failover[clock].total_ms: 0.001..100 | elections.unnecessary: 0"},
     {"a clock that jumped long ago",
      CLUSTER("60s", 3, TIMEOUTS ", 'pre_vote': false")
      LED(THEN("5s", "clock-jump", ON("n1") ", 'by': '1h'")
      THEN("20s", "isolate", ON("n2") FOR("5s"))),
-     "failover[unplanned].total_ms: 0..3000"},
+     "failover[unplanned].total_ms: 0.001..3000"},
     {"a slow sync as a node rejoins",
      CLUSTER("30s", 3, TIMEOUTS) CLIENTS(WRITER)
      LED(THEN("2s", "disk-slow", ON("n1") ", 'fsync': '150ms'")
      THEN("5s", "isolate", ON("n2") FOR("9s"))),
-     "failover[unplanned].total_ms: 0..3000"},
+     "failover[unplanned].total_ms: 0.001..3000"},
     {"a pause that the leader outlasted long ago",
      CLUSTER("40s", 3, TIMEOUTS)
      LED(THEN("3s", "pause", ON("n1") FOR("300ms")) THEN("20s", "isolate", ON("n2") FOR("5s"))),
-     "failover[unplanned].total_ms: 0..3000"},
+     "failover[unplanned].total_ms: 0.001..3000"},
     {"a crash after which the same node was elected again",
      CLUSTER("30s", 3, TIMEOUTS)
      LED(THEN("2s", "isolate", ON("n2") FOR("9s")) THEN("10s", "restart", ON("n1"))
      THEN("10010ms", "campaign", ON("n1"))),
-     "failover[unplanned].total_ms: 0..3000"},
+     "failover[unplanned].total_ms: 0.001..3000"},
     {"a dead peer that blocks a shared send queue",
      PRESET("etcd-3.5", ", 'shared_send_queue': true") LED(THEN("5s", "crash", ON("n3"))),
      "elections.unplanned: 0 | no-leader/length: 100..120"},

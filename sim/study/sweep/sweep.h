@@ -180,7 +180,7 @@ const struct summary *sweep_find(const struct sweep *sweep, const char *name);
 uint64_t summary_total(const struct summary *summary);
 /* Fills in the findings from the answers. */
 void sweep_judge_checks(struct sweep *sweep);
-/* The gravest status of all runs and of what was expected of them together. */
+/* The most serious status of all runs, and of their common checks. */
 int sweep_status_of_runs(const struct sweep *sweep);
 /* The exit status: that of the runs, except that a strict sweep with missing seeds cannot pass. */
 int sweep_status(const struct sweep *sweep);
