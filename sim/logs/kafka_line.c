@@ -89,7 +89,7 @@ static uint64_t hash_of_topic_id_in(const char *text)
 
 /* ---- lines ---- */
 
-enum subject { OF_NOTHING, OF_BROKER, OF_TOPIC, OF_PARTITION };
+enum line_subject { OF_NOTHING, OF_BROKER, OF_TOPIC, OF_PARTITION };
 
 /* The known kinds of line. A line must start with the text in `begins` and contain the text in
  * `holds`. The line's broker, topic or partition comes right after `begins`. The first match
@@ -97,7 +97,7 @@ enum subject { OF_NOTHING, OF_BROKER, OF_TOPIC, OF_PARTITION };
 static const struct form {
     const char *begins, *holds;
     enum kafka_event event;
-    enum subject subject;
+    enum line_subject subject;
 } forms[] = {
 #define CHANGE "Replayed BrokerRegistrationChangeRecord modifying the registration for broker "
 #define CONFIG "Replayed ConfigRecord for ConfigResource(type="
@@ -136,7 +136,7 @@ static const struct form {
 };
 
 /* Reads the broker, topic or partition at `at`. Returns false if there is none. */
-static bool read_subject(enum subject subject, const char *at, struct kafka_line *line)
+static bool read_subject(enum line_subject subject, const char *at, struct kafka_line *line)
 {
     if (subject == OF_NOTHING)
         return true;

@@ -195,13 +195,13 @@ static struct focus focus_on_check(const struct run *run, const struct expectati
 
 struct focus run_focus(const struct run *run)
 {
-    const struct verdict_grounds grounds = run_verdict_grounds(run);
+    const struct subject subject = run_judgement(run).subject;
     struct focus focus = {0};
-    if (grounds.harms)
-        focus = focus_on_harm(run, harms_first_in_table(grounds.harms));
-    else if (grounds.check)
-        focus = focus_on_check(run, grounds.check, grounds.value);
-    else if (grounds.liveness)
+    if (subject.harms)
+        focus = focus_on_harm(run, harms_first_in_table(subject.harms));
+    else if (subject.check)
+        focus = focus_on_check(run, subject.check, subject.value);
+    else if (subject.kind == SUBJECT_LIVENESS)
         focus = focus_on_symptoms(run, (struct symptom_query){.kinds = RAFT_OUTAGES});
     const char *from = str_at(focus.from_ns), *to = str_at(focus.to_ns);
     if (focus.of_loss)

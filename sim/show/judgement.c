@@ -35,7 +35,7 @@ enum light judgement_word_light(enum judgement_word word)
 
 struct judgement judgement_of(enum judgement_word word, const char *reason)
 {
-    return (struct judgement){word, str("%s", reason)};
+    return (struct judgement){.word = word, .reason = str("%s", reason)};
 }
 
 const char *judgement_line(const struct judgement *judgement)

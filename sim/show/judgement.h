@@ -3,6 +3,7 @@
 #define SIM_SHOW_JUDGEMENT_H
 
 #include "sim/show/light.h"
+#include "sim/show/subject.h"
 
 struct cJSON;
 
@@ -23,6 +24,7 @@ struct judgement {
     enum judgement_word word;
     /* Plain text, with the value and the limit: "failover took 8.4 s; the objective is 5 s". */
     const char *reason;
+    struct subject subject; /* what the reason is about */
 };
 
 /* Copies the reason into the scope of str.h. */

@@ -68,44 +68,41 @@ const char *unjudged_objective_text(const struct objective_answers *answers)
     return "";
 }
 
-/* Each function below returns a reason, and stores what it describes in `grounds`. */
+/* Each function below returns a reason, and stores what it describes in `subject`. */
 
-static const char *violation(const struct run *run, struct verdict_grounds *grounds)
+static const char *violation(const struct run *run, struct subject *subject)
 {
     const struct judge *judge = &run->cluster->stream->judge;
-    grounds->harms = HARM_BIT(safety);
+    *subject = subject_of_broken_rule(run);
     return str("%s at %s%s", broken_rule_text(run->scenario, judge->rule), str_at(judge->at_ns),
                IF(judge_library_failed(judge), ": %s", judge->detail));
 }
 
-static const char *worst_harm(const struct run *run, uint32_t harms,
-                              struct verdict_grounds *grounds)
+static const char *worst_harm(const struct run *run, uint32_t harms, struct subject *subject)
 {
     enum harm_id id = harms_most_serious(harms & ~harms_implied(harms), run->account.outweighed);
-    grounds->harms = 1u << id;
+    *subject = subject_of_harm(run, id);
     return account_harm_text(run, id);
 }
 
-static const char *objective_reason(const struct objective_answers *answers,
-                                    struct verdict_grounds *grounds)
+static const char *objective_reason(const struct run *run, const struct objective_answers *answers,
+                                    struct subject *subject)
 {
     const struct objective_answer *answer = deciding_objective(answers);
-    grounds->check = answer->objective;
-    grounds->value = answer->value;
+    *subject = subject_of_objective(run, answer);
     return objective_reason_text(answer);
 }
 
 static const char *failure(const struct run *run, const struct objective_answers *answers,
-                           struct verdict_grounds *grounds)
+                           struct subject *subject)
 {
     if (objectives_find(answers, OBJECTIVE_MISSED))
-        return objective_reason(answers, grounds);
+        return objective_reason(run, answers, subject);
     for (uint32_t i = 0; i < run->finding_count; i++) {
         const struct expectation_result *check = &run->findings[i];
         if (check->held || check->unchecked || expectation_is_strict(check->expectation))
             continue;
-        grounds->check = check->expectation;
-        grounds->value = check->got;
+        *subject = subject_of_check(run, check);
         return str("%s%s%s; the check expects %s", check->expectation->text,
                    check->bound && check->got.known ? " was " : ": ", check->got_text,
                    check->bound ? check->bound->text : check->expectation->word);
@@ -113,20 +110,20 @@ static const char *failure(const struct run *run, const struct objective_answers
     if (!account_unexpected(&run->account))
         return str("%s, which fails in strict mode", run->why);
     return str("%s; strict mode fails on any unexpected harm",
-               worst_harm(run, account_unexpected(&run->account), grounds));
+               worst_harm(run, account_unexpected(&run->account), subject));
 }
 
 static const char *warning(const struct run *run, const struct objective_answers *answers,
-                           struct verdict_grounds *grounds)
+                           struct subject *subject)
 {
     uint32_t unexpected = account_unexpected(&run->account);
     if (unexpected || run->why[0])
-        return JOIN("; ", run->why, unexpected ? worst_harm(run, unexpected, grounds) : "");
+        return JOIN("; ", run->why, unexpected ? worst_harm(run, unexpected, subject) : "");
     if (objectives_amber_reason(answers))
-        return objective_reason(answers, grounds);
+        return objective_reason(run, answers, subject);
     if (!run->account.harms)
-        return run->account.excused ? worst_harm(run, run->account.excused, grounds) : "";
-    return str("as expected, %s", worst_harm(run, run->account.harms, grounds));
+        return run->account.excused ? worst_harm(run, run->account.excused, subject) : "";
+    return str("as expected, %s", worst_harm(run, run->account.harms, subject));
 }
 
 static const char *what_was_met(const struct run *run, const struct objective_answers *answers)
@@ -141,58 +138,54 @@ static const char *what_was_met(const struct run *run, const struct objective_an
 }
 
 static const char *reason(const struct run *run, struct objective_answers answers,
-                          struct verdict_grounds *grounds)
+                          struct subject *subject)
 {
     enum verdict verdict = objectives_verdict(&answers, run->verdict);
     if (verdict == VERDICT_SAFETY)
-        return violation(run, grounds);
+        return violation(run, subject);
     if (verdict == VERDICT_EXPECTATION)
-        return failure(run, &answers, grounds);
+        return failure(run, &answers, subject);
     if (run_verdict_colour(run) == LIGHT_AMBER)
-        return JOIN("; ", default_elector_warning(run->scenario), warning(run, &answers, grounds));
+        return JOIN("; ", default_elector_warning(run->scenario), warning(run, &answers, subject));
     if (verdict == VERDICT_NONDETERMINISTIC)
         return str("the same seed gave two different runs: %s", run->why);
-    grounds->liveness = verdict == VERDICT_LIVENESS;
-    if (grounds->liveness)
+    if (verdict == VERDICT_LIVENESS) {
+        *subject = subject_of_liveness(run);
         return str("liveness was violated: %s", run_liveness_reason(run));
-    if (run_is_undecided_without_leader(run))
-        grounds->harms = run->account.harms & HARM_BIT(no_leader);
+    }
+    if (run_is_undecided_without_leader(run) && harms_have(run->account.harms, HARM_no_leader))
+        *subject = subject_of_harm(run, HARM_no_leader);
     if (run->verdict == VERDICT_UNDECIDED)
         return str("%s", run->why);
     if (verdict == VERDICT_UNDECIDED)
-        return objective_reason(&answers, grounds);
+        return objective_reason(run, &answers, subject);
     return what_was_met(run, &answers);
 }
 
 const char *run_reason_without_objectives(const struct run *run)
 {
-    return reason(run, (struct objective_answers){0}, &(struct verdict_grounds){0});
+    return reason(run, (struct objective_answers){0}, &(struct subject){0});
 }
 
 struct judgement run_judgement(const struct run *run)
 {
     int status = verdict_status(run_verdict_with_objectives(run));
-    struct verdict_grounds grounds = {0};
-    return judgement_of(judgement_word_for(status, run_verdict_colour(run)),
-                        reason(run, run_objectives(run), &grounds));
-}
-
-struct verdict_grounds run_verdict_grounds(const struct run *run)
-{
-    struct verdict_grounds grounds = {0};
-    reason(run, run_objectives(run), &grounds);
-    return grounds;
+    struct subject subject = {0};
+    struct judgement judgement = judgement_of(judgement_word_for(status, run_verdict_colour(run)),
+                                              reason(run, run_objectives(run), &subject));
+    judgement.subject = subject;
+    return judgement;
 }
 
 bool run_verdict_has_figure_of(const struct run *run, enum harm_id id)
 {
-    const struct verdict_grounds grounds = run_verdict_grounds(run);
-    const struct expectation *check = grounds.check;
+    const struct subject subject = run_judgement(run).subject;
+    const struct expectation *check = subject.check;
     const struct harm *harm = harm_at(id);
-    if (!check || !check->bound_count || !grounds.value.known ||
+    if (!check || !check->bound_count || !subject.value.known ||
         !metric_list_contains(JOIN(" ", harm->metric, harm->counts_in), check->metric))
         return false;
-    double number = grounds.value.number;
+    double number = subject.value.number;
     const char *figure = check->bounds[0].time ? str_span_ms(number) : str_count((uint64_t)number);
     const char *words = account_harm_text(run, id), *at = strstr(words, figure);
     return at && (at == words || strchr(" (", at[-1])) &&
@@ -207,7 +200,7 @@ const char *harm_without_figure(enum harm_id id)
 
 const char *run_further_harm_text(const struct run *run, enum harm_id id)
 {
-    if (harms_have(run_verdict_grounds(run).harms, id))
+    if (harms_have(run_judgement(run).subject.harms, id))
         return "";
     return run_verdict_has_figure_of(run, id) ? harm_without_figure(id)
                                               : account_harm_text(run, id);

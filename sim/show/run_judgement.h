@@ -5,21 +5,11 @@
 #include "sim/observe/run/state.h"
 #include "sim/show/judgement.h"
 
-struct objective_answers;
-
 /* The word agrees with the exit status of `raftsim run`. */
 struct judgement run_judgement(const struct run *run);
 /* For a command that judges the objectives over many runs. */
 const char *run_reason_without_objectives(const struct run *run);
 
-/* What the judgement's reason describes. It is empty for a PASS. */
-struct verdict_grounds {
-    uint32_t harms;                  /* a set of at most one harm */
-    const struct expectation *check; /* a check or an objective, or NULL */
-    struct value value;              /* what that check measured */
-    bool liveness;                   /* liveness was violated */
-};
-struct verdict_grounds run_verdict_grounds(const struct run *run);
 /* Returns true if the deciding check or objective measures this harm, and gave the same figure. */
 bool run_verdict_has_figure_of(const struct run *run, enum harm_id id);
 /* Returns what such a harm adds to its figure, which is "" unless the cluster did not recover. */

@@ -307,9 +307,9 @@ static const char *flaws_of(const struct advice *advice, const struct fix *fix)
 static const char *outcome_of(const struct advice *advice)
 {
     struct strs parts = STRS(IF(advice->is_ordinary_failover, "ordinary"),
-                             IF(advice->subject == SUBJECT_CLIENT_ADDED, "added a client"),
-                             IF(advice->subject == SUBJECT_BEGINNING, "the beginning"),
-                             IF(advice->subject == SUBJECT_FAULT_FREE, "fault-free"),
+                             IF(advice->subject == ADVISED_CLIENT_ADDED, "added a client"),
+                             IF(advice->subject == ADVISED_BEGINNING, "the beginning"),
+                             IF(advice->subject == ADVISED_FAULT_FREE, "fault-free"),
                              IF(advice->trials.moved_ns, "shifts the faults"),
                              IF(advice->needs_faults, "needs the faults"),
                              IF(advice->needs_several, "needs several"),

@@ -32,13 +32,14 @@ TEST(a_verdict_ends_with_the_last_clause_that_fits_three_lines)
 
 TEST(further_findings_of_a_reason_follow_the_verdict)
 {
-    const struct head head = {{JUDGED_WARN, "first; second"}, "first", .subject = "3 nodes"};
+    const struct head head = {
+        {.word = JUDGED_WARN, .reason = "first; second"}, "first", .subject = "3 nodes"};
     ck_assert_str_eq(printed(head, DOC_TEXT), "WARN  first\nalso       second\n3 nodes\n");
 }
 
 TEST(only_a_finding_that_the_verdict_states_is_left_out)
 {
-    const struct head head = {{JUDGED_FAIL, "x: 12 runs lost data"},
+    const struct head head = {{.word = JUDGED_FAIL, .reason = "x: 12 runs lost data"},
                               .findings = STRS("12 runs lost data", "2 runs lost data")};
     ck_assert_str_eq(printed(head, DOC_TEXT),
                      "FAIL  x: 12 runs lost data\nalso       2 runs lost data\n");
@@ -46,7 +47,7 @@ TEST(only_a_finding_that_the_verdict_states_is_left_out)
 
 TEST(only_markdown_lists_more_than_five_changes)
 {
-    const struct head head = {{JUDGED_PASS, "fine"},
+    const struct head head = {{.word = JUDGED_PASS, .reason = "fine"},
                               .changes = STRS("a", "b", "c", "d", "e", "f", "g"),
                               .changes_title = "Changed"};
     ck_assert(ends_with(printed(head, DOC_TEXT), "change     e\nchange     2 more\n"));
@@ -55,9 +56,12 @@ TEST(only_markdown_lists_more_than_five_changes)
 
 TEST(every_row_of_a_head_is_escaped)
 {
-    const struct head head = {{JUDGED_FAIL, "<i>"},      .subject = "<i>",
-                              .changes = STRS("<i>"),    .changes_title = "Changed",
-                              .findings = STRS("a <i>"), .command = "<i>"};
+    const struct head head = {{.word = JUDGED_FAIL, .reason = "<i>"},
+                              .subject = "<i>",
+                              .changes = STRS("<i>"),
+                              .changes_title = "Changed",
+                              .findings = STRS("a <i>"),
+                              .command = "<i>"};
     ck_assert_ptr_null(strstr(printed(head, DOC_HTML), "<i>"));
     ck_assert_ptr_null(strstr(printed(head, DOC_MARKDOWN), "<i>"));
 }

@@ -11,14 +11,14 @@ enum { TRIALS_MAX = 101 };
 
 /* Which run the advice is about: the run that the user asked to explain (the original run), or a
  * variant of that run. */
-enum subject {
-    SUBJECT_ORIGINAL, /* the original run */
+enum advised_run {
+    ADVISED_ORIGINAL, /* the original run */
     /* only the beginning of a long original run, if that is enough to reproduce the problem */
-    SUBJECT_BEGINNING,
+    ADVISED_BEGINNING,
     /* the original run plus a client that waits for its writes, which reveals a worse problem */
-    SUBJECT_CLIENT_ADDED,
+    ADVISED_CLIENT_ADDED,
     /* a long run without injected faults, in which slow disks, CPUs or links cause leader losses */
-    SUBJECT_FAULT_FREE
+    ADVISED_FAULT_FREE
 };
 
 /* The headings under which fixes are printed. */
@@ -26,7 +26,7 @@ enum fix_group { GROUP_END_NOW, GROUP_SURVIVE, GROUP_REMOVE_CAUSE, FIX_GROUP_COU
 enum fix_group fix_group_of(const struct fix *fix);
 
 struct advice {
-    enum subject subject;
+    enum advised_run subject;
     /* the changes that turn the user's scenario into the one that the advice is about */
     struct trial_variant staging;
     struct scenario scenario; /* the scenario with those changes */

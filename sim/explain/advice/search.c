@@ -176,19 +176,19 @@ static bool choose_run_to_advise_on(struct search *search)
     const struct run *original = search->explain->run;
     const struct goal goal = search->goal;
     struct trial_variant probe = {0}, fault_free = {0};
-    enum subject *subject = &search->advice->subject;
+    enum advised_run *subject = &search->advice->subject;
     if (goal.gauge != GAUGE_NOTHING && try_basing_advice_on_beginning(search))
-        *subject = SUBJECT_BEGINNING;
+        *subject = ADVISED_BEGINNING;
     else if (goal.harm == HARM_COUNT && original->scenario->duration_given &&
              run_cost(original) < search->budget / RUNS_LEAST &&
              add_waiting_client(original->scenario, &probe) &&
              try_basing_advice_on(search, probe, shows_worse_problem))
-        *subject = SUBJECT_CLIENT_ADDED;
+        *subject = ADVISED_CLIENT_ADDED;
     else if (score_of(original, &goal).ordinary && !exceeds_objective_limit(original) &&
              make_fault_free_variant(search, &fault_free) &&
              try_basing_advice_on(search, fault_free, changes_leader_repeatedly))
-        *subject = SUBJECT_FAULT_FREE;
-    return *subject != SUBJECT_ORIGINAL ||
+        *subject = ADVISED_FAULT_FREE;
+    return *subject != ADVISED_ORIGINAL ||
            try_basing_advice_on(search, (struct trial_variant){0}, NULL);
 }
 
@@ -655,8 +655,8 @@ void advice_find(const struct explain *explain, struct advice *advice)
         advice->buggy = "the nondeterminism of your code";
     else if (choose_run_to_advise_on(&search))
         goal =
-            goal_of(search.run, advice->subject == SUBJECT_CLIENT_ADDED ? GAUGE_WAIT
-                                : advice->subject == SUBJECT_FAULT_FREE ? GAUGE_LEADERLESS
+            goal_of(search.run, advice->subject == ADVISED_CLIENT_ADDED ? GAUGE_WAIT
+                                : advice->subject == ADVISED_FAULT_FREE ? GAUGE_LEADERLESS
                                                                         : harmless_gauge(explain));
     if (goal.gauge != GAUGE_NOTHING) {
         plan_reruns_and_run_baseline(&search, goal);

@@ -62,7 +62,7 @@ static const char *causes_text(const struct advice *advice)
                "time.";
     if (advice->needs_faults)
         return "Cause: the faults. Removing any one of them is not enough.";
-    if (advice->subject == SUBJECT_FAULT_FREE || advice->is_ordinary_failover)
+    if (advice->subject == ADVISED_FAULT_FREE || advice->is_ordinary_failover)
         return "";
     return advice->needs_no_fault
                ? "The faults in the timeline are not the cause: the problem also occurs without "
@@ -73,13 +73,13 @@ static const char *causes_text(const struct advice *advice)
 const char *necessary_causes_text(const struct advice *advice)
 {
     if (!advice->before.tried || !advice->before.scores[0].decided ||
-        (!advice->necessary.count && advice->subject <= SUBJECT_BEGINNING &&
+        (!advice->necessary.count && advice->subject <= ADVISED_BEGINNING &&
          (advice->is_ordinary_failover || !advice->scenario.item_count)))
         return "";
-    return SENTENCES(IF(advice->subject == SUBJECT_CLIENT_ADDED,
+    return SENTENCES(IF(advice->subject == ADVISED_CLIENT_ADDED,
                         "raftsim added a client that waits for its writes, and found a problem "
                         "that this run does not show."),
-                     IF(advice->subject == SUBJECT_FAULT_FREE, "%s.", fault_free_run_text(advice)),
+                     IF(advice->subject == ADVISED_FAULT_FREE, "%s.", fault_free_run_text(advice)),
                      causes_text(advice),
                      IF(advice->aggravating.count,
                         "The clients' longest wait was made longer by %s.",
@@ -88,7 +88,7 @@ const char *necessary_causes_text(const struct advice *advice)
 
 const char *cause_paragraph(const struct explain *explain, const struct advice *advice)
 {
-    bool is_obvious = advice->is_ordinary_failover && advice->subject <= SUBJECT_BEGINNING;
+    bool is_obvious = advice->is_ordinary_failover && advice->subject <= ADVISED_BEGINNING;
     return is_obvious && is_brief(explain) ? "" : necessary_causes_text(advice);
 }
 
@@ -772,11 +772,11 @@ struct lines advice_lines(const struct explain *explain, const struct advice *ad
         add_simulation_limits_line(explain, &lines);
     if (!advice->before.tried || advice->buggy)
         return lines;
-    if (advice->subject == SUBJECT_FAULT_FREE)
+    if (advice->subject == ADVISED_FAULT_FREE)
         lines_add(
             &lines, "long run",
             str("%s. The advice is based on that fault-free run.", fault_free_run_text(advice)));
-    if (advice->subject == SUBJECT_BEGINNING)
+    if (advice->subject == ADVISED_BEGINNING)
         lines_add(&lines, "long run",
                   str("The advice is based on the first %s of the run.",
                       str_duration(advice->scenario.duration_ns)));

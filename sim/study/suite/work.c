@@ -203,7 +203,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
     if (head.own) {
         head.kind = try_own(state, one, scenario, &report);
         head.harms = one->swarm ? 0 : run->account.harms & ~harms_implied(run->account.harms);
-        head.stated = run->verdict == VERDICT_PASS ? 0 : run_verdict_grounds(run).harms;
+        head.stated = run->verdict == VERDICT_PASS ? 0 : run_judgement(run).subject.harms;
         head.restated = restated_harms(run, head.harms);
         head.silence = silent_node_find(run->silence, run->cluster);
         head.excused = !one->swarm && run->account.excused;

@@ -11,7 +11,7 @@
 #include "sim/study/compare/limit_charts.h"
 #include "sim/study/report/chart.h"
 
-struct subject {
+struct charted {
     const char *title;                /* NULL: there is nothing to chart */
     const char *metric;               /* of a harm */
     const struct expectation *limits; /* or the check or objective */
@@ -32,10 +32,10 @@ static const char *metric_of_harm(enum harm_id id, const struct harm_sign *sign)
 }
 
 /* A stored run does not say whose harm it had, but the worst one was run again. */
-static struct subject subject_of_harm(const struct study *study, enum harm_id id)
+static struct charted charted_for_harm(const struct study *study, enum harm_id id)
 {
     const struct harm_runs *runs = &study->sweep.harms[id];
-    struct subject subject = {str_capital(harm_at(id)->title), harm_at(id)->metric,
+    struct charted subject = {str_capital(harm_at(id)->title), harm_at(id)->metric,
                               .value = value_of((double)runs->runs)};
     uint32_t of_anyone =
         HARM_BIT(not_survived) |
@@ -45,7 +45,7 @@ static struct subject subject_of_harm(const struct study *study, enum harm_id id
     const struct account *account = &study->worst->account;
     subject.metric = metric_of_harm(id, &account->signs[id]);
     if (!harms_have(account->harms, id)) /* another version stored it */
-        return (struct subject){subject.title, .value = subject.value};
+        return (struct charted){subject.title, .value = subject.value};
     if (starts_with(subject.metric, "partition."))
         subject.title = str("%s: partitions", subject.title);
     else if (id == HARM_term_churn)
@@ -53,26 +53,26 @@ static struct subject subject_of_harm(const struct study *study, enum harm_id id
     return subject;
 }
 
-static struct subject find_subject(const struct study *study)
+static struct charted find_subject(const struct study *study)
 {
     const struct sweep *sweep = &study->sweep;
     const struct sweep_grounds grounds = sweep_grounds(&study->sweep);
     const struct objective_answer *objective = grounds.objective;
     const struct expectation_result *check = grounds.check;
     if (grounds.harm < HARM_COUNT)
-        return subject_of_harm(study, grounds.harm);
+        return charted_for_harm(study, grounds.harm);
     if (objective)
-        return (struct subject){str("Objective: %s", objective_name_text(objective)),
+        return (struct charted){str("Objective: %s", objective_name_text(objective)),
                                 .limits = objective->objective, objective, objective->value,
                                 objective->value_text};
     if (check)
-        return (struct subject){str("Check: %s", check->expectation->text),
+        return (struct charted){str("Check: %s", check->expectation->text),
                                 .limits = check->expectation, .value = check->got, check->got_text};
     if (grounds.group)
-        return (struct subject){str_capital(sweep_group_failure(sweep, grounds.group)),
+        return (struct charted){str_capital(sweep_group_failure(sweep, grounds.group)),
                                 .limits = sweep_group_check(sweep, grounds.group),
                                 .value = value_of((double)grounds.group->runs)};
-    return (struct subject){sweep->excused ? "Clients kept asking a faulty node" : NULL,
+    return (struct charted){sweep->excused ? "Clients kept asking a faulty node" : NULL,
                             RESULTS_WAIT, .value = value_of((double)sweep->excused)};
 }
 
@@ -85,7 +85,7 @@ static bool is_in_distribution_chart(const struct study *study, const struct exp
            strcmp(latency.metric, objective->metric) == 0;
 }
 
-static void add_limits(const struct subject *subject, const char *statistic,
+static void add_limits(const struct charted *subject, const char *statistic,
                        struct diagram *diagram)
 {
     for (uint32_t i = 0; subject->limits && i < subject->limits->bound_count; i++) {
@@ -123,7 +123,7 @@ static void add_mark(struct diagram *diagram, const struct drawn_samples *sample
 }
 
 /* Returns false if the subject has no metric whose samples can be drawn against its limits. */
-static bool find_metric(const struct subject *subject, struct metric_ref *ref,
+static bool find_metric(const struct charted *subject, struct metric_ref *ref,
                         const char **statistic)
 {
     const struct expectation *limits = subject->limits;
@@ -136,7 +136,7 @@ static bool find_metric(const struct subject *subject, struct metric_ref *ref,
                               : !limits->window && ref->metric->kind != METRIC_REQUEST;
 }
 
-static void add_curve(const struct study *study, const struct subject *subject,
+static void add_curve(const struct study *study, const struct charted *subject,
                       struct diagram *diagram)
 {
     struct metric_ref ref;
@@ -172,7 +172,7 @@ static void add_curve(const struct study *study, const struct subject *subject,
     free(samples.items);
 }
 
-static void add_bar(const struct study *study, const struct subject *subject,
+static void add_bar(const struct study *study, const struct charted *subject,
                     struct diagram *diagram)
 {
     enum { HEIGHT = 90 };
@@ -192,7 +192,7 @@ static void add_bar(const struct study *study, const struct subject *subject,
 
 static void fill_verdict_chart(const struct study *study, struct diagram *diagram)
 {
-    const struct subject subject = find_subject(study);
+    const struct charted subject = find_subject(study);
     if (!subject.title || (subject.objective && is_in_distribution_chart(study, subject.limits)))
         return;
     text_add(&diagram->title, "%s", subject.title);

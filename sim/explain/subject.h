@@ -1,0 +1,12 @@
+/* Chooses what `explain` is about. The story, the cause and the fixes all read this one choice. */
+#ifndef SIM_EXPLAIN_SUBJECT_H
+#define SIM_EXPLAIN_SUBJECT_H
+
+#include "sim/show/subject.h"
+
+/* Returns the subject of the run's verdict, with two exceptions. A broken rule or lost data is the
+ * subject whatever decided the verdict. So is an objective whose limit this run exceeds, even if
+ * only a sweep can judge it. The run must have been judged. */
+struct subject subject_to_explain(const struct run *run);
+
+#endif

@@ -1,0 +1,40 @@
+/* The subject of a judgement: what decided it, as data. Code that needs to know what a verdict is
+ * about compares subjects, never sentences. */
+#ifndef SIM_SHOW_SUBJECT_H
+#define SIM_SHOW_SUBJECT_H
+
+#include "sim/observe/measure/part.h"
+#include "sim/observe/run/objective.h"
+
+enum subject_kind {
+    SUBJECT_NONE, /* as for a PASS, or a run that reached a limit */
+    SUBJECT_OBJECTIVE,
+    SUBJECT_CHECK,
+    SUBJECT_RULE, /* a safety rule was broken, or the user's code failed */
+    SUBJECT_LIVENESS,
+    SUBJECT_HARM
+};
+
+/* The pointers belong to the scenario, to the run or to a constant table. */
+struct subject {
+    enum subject_kind kind;
+    const struct expectation *check; /* the objective or check; otherwise NULL */
+    const struct bound *limit;       /* its limit that decided; NULL for a check on a word */
+    const char *rule;                /* only for SUBJECT_RULE */
+    uint32_t harms;                  /* a set of at most one harm */
+    /* The metric, as an expectation would name it, or NULL if nothing was measured. */
+    const char *measure;
+    struct value value; /* unknown without a measure, or if the measured time never ended */
+    /* Only the subject of a single run has a part. */
+    struct run_part part;
+};
+
+/* For these three, `run` is NULL if the judgement covers many runs. */
+struct subject subject_of_objective(const struct run *run, const struct objective_answer *answer);
+struct subject subject_of_check(const struct run *run, const struct expectation_result *check);
+struct subject subject_of_harm(const struct run *run, enum harm_id id);
+/* The run must have broken a rule. */
+struct subject subject_of_broken_rule(const struct run *run);
+struct subject subject_of_liveness(const struct run *run);
+
+#endif
