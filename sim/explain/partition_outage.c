@@ -340,8 +340,8 @@ static const char *other_partitions_text(const struct explain *explain, const st
 static const char *longest_waits_text(const struct explain *explain)
 {
     const struct service *service = measures_service(explain->run->measures);
-    uint64_t producer_ns = service->longest_ns[0][FLOW_PARTITION];
-    uint64_t consumer_ns = service->longest_ns[0][FLOW_CONSUMER];
+    uint64_t producer_ns = service->longest[0][FLOW_PARTITION].ns;
+    uint64_t consumer_ns = service->longest[0][FLOW_CONSUMER].ns;
     const char *consumer = "a consumer";
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++)

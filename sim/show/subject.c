@@ -1,35 +1,63 @@
 #include "sim/show/subject.h"
 
+#include "sim/observe/harms/outages.h"
 #include "sim/observe/run/expectation.h"
+
+/* A value that is too low for a metric that is worse when higher, or the reverse, is caused by what
+ * did not happen. It has no part. */
+static struct subject with_measured_part(const struct run *run, struct subject subject)
+{
+    struct metric_ref ref;
+    const char *statistic;
+    if (!run || !subject.limit || !expectation_resolve(subject.check, &ref, &statistic))
+        return subject;
+    bool is_low = subject.value.known && !is_upper_bound(subject.limit) &&
+                  subject.value.number <= subject.limit->number;
+    if (is_low == (ref.metric->worse == WORSE_LOWER))
+        subject.part = measure_part(run->measures, &ref, subject.check->window, subject.value);
+    return subject;
+}
 
 struct subject subject_of_objective(const struct run *run, const struct objective_answer *answer)
 {
-    (void)run;
-    return (struct subject){.kind = SUBJECT_OBJECTIVE,
-                            .check = answer->objective,
-                            .limit = answer->limit,
-                            .measure = answer->objective->text,
-                            .value = answer->value};
+    return with_measured_part(run, (struct subject){.kind = SUBJECT_OBJECTIVE,
+                                                    .check = answer->objective,
+                                                    .limit = answer->limit,
+                                                    .measure = answer->objective->text,
+                                                    .value = answer->value});
 }
 
 struct subject subject_of_check(const struct run *run, const struct expectation_result *check)
 {
-    (void)run;
-    return (struct subject){.kind = SUBJECT_CHECK,
-                            .check = check->expectation,
-                            .limit = check->bound,
-                            .measure = check->bound ? check->expectation->text : NULL,
-                            .value = check->got};
+    return with_measured_part(
+        run, (struct subject){.kind = SUBJECT_CHECK,
+                              .check = check->expectation,
+                              .limit = check->bound,
+                              .measure = check->bound ? check->expectation->text : NULL,
+                              .value = check->got});
+}
+
+/* A harm's own metric may be Raft's, which says nothing about a partition or a client. */
+static const char *measure_of_harm(const struct harm *harm, struct run_part part)
+{
+    if (!harm->partition_metric || part.kind == PART_LEADER || part.kind == PART_NONE)
+        return harm->metric;
+    return part.kind == PART_WAIT ? "client.wait_ms" : harm->partition_metric;
 }
 
 struct subject subject_of_harm(const struct run *run, enum harm_id id)
 {
     struct subject subject = {
         .kind = SUBJECT_HARM, .harms = 1U << id, .measure = harm_at(id)->metric};
-    if (run) {
-        const struct metric_ref ref = metric_named(subject.measure);
-        subject.value = measure_value(run->measures, &ref, 0);
-    }
+    if (!run)
+        return subject;
+    struct harm_view view = harm_view_of(run->cluster, run->measures);
+    view.as_client = harms_have(run->account.excused, id);
+    const struct harm_sign sign = view.as_client ? harm_detect(id, &view) : run->account.signs[id];
+    subject.part = harm_part(id, &view, &sign);
+    subject.measure = measure_of_harm(harm_at(id), subject.part);
+    const struct metric_ref ref = metric_named(subject.measure);
+    subject.value = measure_value(run->measures, &ref, 0);
     return subject;
 }
 
@@ -45,6 +73,15 @@ struct subject subject_of_broken_rule(const struct run *run)
 
 struct subject subject_of_liveness(const struct run *run)
 {
-    (void)run;
-    return (struct subject){.kind = SUBJECT_LIVENESS};
+    const struct liveness *liveness = &run->liveness;
+    struct subject subject = {.kind = SUBJECT_LIVENESS};
+    if (liveness->partition) {
+        subject.part = longest_outage_part(run->measures, OUTAGES_OF(PARTITION), NULL,
+                                           (struct interval){0, NS_MAX});
+        return subject;
+    }
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF(LEADER), &one);)
+        if (one.from_ns <= liveness->absent_from_ns)
+            subject.part = outage_part(run->measures, &one);
+    return subject;
 }

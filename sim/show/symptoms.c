@@ -106,14 +106,13 @@ static void add_wait(struct symptoms *all, enum symptom_kind kind, struct interv
 static void add_other_waits(const struct run *run, struct symptoms *all)
 {
     const struct service *service = measures_service(run->measures);
-    uint64_t now_ns = run->cluster->now_ns, end_ns = service->slowest_end_ns;
     for (enum flow_kind kind = 0; kind < FLOW_KINDS; kind++)
-        if (service->later[kind].to_ns - service->later[kind].from_ns < LONG_WAIT_NS)
+        if (service->later[kind].ns < LONG_WAIT_NS)
             add_wait(all, kind == FLOW_CONSUMER ? SYMPTOM_CONSUMER : SYMPTOM_CLIENT,
-                     service->later[kind], "a client waited");
-    add_wait(all, SYMPTOM_CLIENT, (struct interval){end_ns - service->slowest_wait_ns, end_ns},
+                     longest_wait_time(service->later[kind]), "a client waited");
+    add_wait(all, SYMPTOM_CLIENT, longest_wait_time(service->slowest_wait),
              "the slowest request took");
-    add_wait(all, SYMPTOM_CLIENT, (struct interval){now_ns - service->pending_ns, now_ns},
+    add_wait(all, SYMPTOM_CLIENT, longest_wait_time(service->pending),
              "a record was still unanswered after");
 }
 

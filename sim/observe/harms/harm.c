@@ -213,3 +213,23 @@ uint32_t harms_that_lengthen(const struct metric *metric)
     }
     return states;
 }
+
+struct interval harm_state_time(const struct harm_view *view, const struct harm_sign *sign)
+{
+    uint64_t now_ns = view->cluster->now_ns;
+    return (struct interval){now_ns - min_u64(now_ns, sign->length_ns), now_ns};
+}
+
+struct run_part harm_part(enum harm_id id, const struct harm_view *view,
+                          const struct harm_sign *sign)
+{
+    const struct harm *harm = harm_at(id);
+    if (!sign->count)
+        return (struct run_part){0};
+    if (harm->part)
+        return harm->part(view, sign);
+    const struct interval time = harm->kind == HARM_STATE
+                                     ? harm_state_time(view, sign)
+                                     : (struct interval){sign->began_ns, sign->ended_ns};
+    return time.to_ns ? (struct run_part){.kind = PART_OTHER, .time = time} : (struct run_part){0};
+}

@@ -7,6 +7,7 @@
 #include "sim/base/str.h"
 #include "sim/observe/measure/failover_limit.h"
 #include "sim/observe/measure/measure.h"
+#include "sim/observe/measure/part.h"
 
 /* A harm's id is its position in the table. A set of harms is a bit mask with one bit per id. */
 enum harm_id {
@@ -111,6 +112,9 @@ struct harm {
     struct harm_sign (*find)(const struct harm_view *view);
     /* Returns a clause such as "there was no working leader for the last 55 s of 60 s". */
     const char *(*text)(const struct harm_view *view, const struct harm_sign *sign);
+    /* Finds the outage or period that the harm is about, or the largest of several. If NULL, that
+     * is the sign's period. */
+    struct run_part (*part)(const struct harm_view *view, const struct harm_sign *sign);
 };
 
 const struct harm *harm_at(enum harm_id id);
@@ -123,6 +127,9 @@ enum harm_id harm_find(const char *name);
 /* Checks the run for one harm. The result is empty if the harm cannot be observed in this run, as
  * can happen on real servers. */
 struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view);
+/* Returns the part of the run that a detected harm is about, or PART_NONE if it has no time. */
+struct run_part harm_part(enum harm_id id, const struct harm_view *view,
+                          const struct harm_sign *sign);
 /* Returns the harms that may go undetected, because real servers reveal less than a simulation. */
 uint32_t harms_not_checked(const struct cluster_state *cluster);
 /* Returns true if the metric is in the space-separated list. A trailing * matches any suffix. */
@@ -180,6 +187,8 @@ uint32_t harms_parse_below_long_outage(const char *names);
  * two, even in a run that does not have that outage harm. */
 #define OUTAGE_DETAILS (HARM_BIT(not_survived) | HARM_BIT(records_dropped))
 
+/* Returns the period of a HARM_STATE, which lasts until now. */
+struct interval harm_state_time(const struct harm_view *view, const struct harm_sign *sign);
 /* Returns the time that the timeouts allow for noticing and replacing a failed leader. For a
  * partition, this includes the time that the controller needs to expire a broker's session. */
 uint64_t time_to_replace_ns(const struct harm_view *view, bool of_partition);

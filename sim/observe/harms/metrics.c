@@ -35,20 +35,21 @@ static const struct metric metrics[] = {
  * not reveal them, expectations on these two metrics are skipped. */
 static const uint32_t row_needs[ROWS] = {[DATA] = KNOWS_LOGS, [FOLLOWERS] = KNOWS_LOGS};
 
+static const enum harm_id ids[ROWS] = {[RULES] = HARM_safety,
+                                       [DATA] = HARM_data_lost,
+                                       [OPEN] = HARM_no_leader,
+                                       [CLIENTS] = HARM_clients_unserved,
+                                       [FOLLOWERS] = HARM_followers_behind,
+                                       [UNFIRED] = HARM_fault_not_fired,
+                                       [STEPS] = HARM_step_unfinished,
+                                       [TOPICS] = HARM_wrong_model};
+
 /* Returns the count of the harm that metric `row` measures, or 0 while the condition is still of
  * ordinary length. The row OPEN instead gives the length of the current leader outage, however
  * short. There is no value for a time window, or if the harm cannot be fully checked. */
 static struct value harm_metric_value(const void *state, const struct measures *measures,
                                       uint32_t row, const struct period *period)
 {
-    static const enum harm_id ids[ROWS] = {[RULES] = HARM_safety,
-                                           [DATA] = HARM_data_lost,
-                                           [OPEN] = HARM_no_leader,
-                                           [CLIENTS] = HARM_clients_unserved,
-                                           [FOLLOWERS] = HARM_followers_behind,
-                                           [UNFIRED] = HARM_fault_not_fired,
-                                           [STEPS] = HARM_step_unfinished,
-                                           [TOPICS] = HARM_wrong_model};
     const struct harm_view view = harm_view_of(measures_cluster(measures), measures);
     (void)state;
     if (period->window > 0 || harms_have(harms_not_checked(view.cluster), ids[row]))
@@ -59,10 +60,20 @@ static struct value harm_metric_value(const void *state, const struct measures *
     return value_of(harm_is_present(&result) ? (double)result.count : 0);
 }
 
+static struct run_part find_part(const void *state, const struct measures *measures, uint32_t row,
+                                 const struct period *period)
+{
+    const struct harm_view view = harm_view_of(measures_cluster(measures), measures);
+    const struct harm_sign sign = harm_detect(ids[row], &view);
+    (void)state;
+    return period->window ? (struct run_part){0} : harm_part(ids[row], &view, &sign);
+}
+
 const struct family family_harms = {
     .metrics = metrics,
     .count = ROWS,
     .row_needs = row_needs,
     .rows_at_end = 1U << RULES | 1U << DATA | 1U << CLIENTS,
     .value = harm_metric_value,
+    .part = find_part,
 };

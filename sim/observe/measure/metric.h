@@ -4,6 +4,7 @@
 
 #include "sim/base/interval.h"
 #include "sim/observe/measure/measure.h"
+#include "sim/observe/measure/part.h"
 
 /* The time that a value is about: the whole run, or one window of it. */
 struct period {
@@ -47,6 +48,9 @@ struct family {
     void (*mark)(void *state, const struct cluster_state *cluster, uint32_t mark);
     struct value (*value)(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period);
+    /* Finds where the value comes from. NULL if no row has a part. */
+    struct run_part (*part)(const void *state, const struct measures *measures, uint32_t row,
+                            const struct period *period);
     /* Is the value null because its time has not ended? NULL: never. */
     bool (*unended)(const struct measures *measures, uint32_t row, const struct period *period);
     /* Of one episode; only families of METRIC_EPISODE have it. */
@@ -91,6 +95,11 @@ bool convergence_is_cold_start(const struct measures *measures, const struct per
 /* `window` is as for measure_value. */
 struct period measures_period(const struct measures *measures, uint32_t window);
 
+/* Returns the part of the run that gave the metric this `value`, which is one of its statistics.
+ * If no single failover has that value, as for a mean, the worst one is returned. */
+struct run_part measure_part(const struct measures *measures, const struct metric_ref *ref,
+                             uint32_t window, struct value value);
+
 /* What a family has kept of the run. */
 const void *measures_state(const struct measures *measures, const struct family *family);
 
@@ -116,6 +125,11 @@ static inline void keep_longest(uint64_t *longest_ns, uint64_t from_ns, uint64_t
 {
     if (to_ns > from_ns && to_ns - from_ns > *longest_ns)
         *longest_ns = to_ns - from_ns;
+}
+
+static inline struct interval period_time(const struct period *period)
+{
+    return (struct interval){period->from_ns, period->to_ns};
 }
 
 static inline bool period_has(const struct period *period, uint64_t at_ns)

@@ -136,3 +136,36 @@ uint64_t outage_stuck_until_ns(const struct outage *outage)
     return failover->cause == PARTITION_LOST_STUCK ? min_u64(failover->struck_ns, outage->to_ns)
                                                    : outage->from_ns;
 }
+
+struct run_part outage_part(const struct measures *measures, const struct outage *outage)
+{
+    static const enum part_kind kinds[OUTAGE_SUBJECTS] = {[OUTAGE_OF_PARTITION] = PART_PARTITION,
+                                                          [OUTAGE_OF_WRITES] = PART_WRITES,
+                                                          [OUTAGE_OF_COORDINATOR] = PART_WRITES,
+                                                          [OUTAGE_OF_CLIENT] = PART_WAIT};
+    const struct interval time = {outage->from_ns, outage->to_ns};
+    if (outage->subject == OUTAGE_OF_LEADER)
+        return (struct run_part){.kind = PART_LEADER, .time = time};
+    return flow_part(measures_service(measures), kinds[outage->subject], outage->who, time);
+}
+
+struct run_part part_within(struct run_part part, struct interval time)
+{
+    bool is_instant = !interval_length_ns(part.time);
+    part.time = (struct interval){max_u64(part.time.from_ns, time.from_ns),
+                                  min_u64(part.time.to_ns, time.to_ns)};
+    bool is_left =
+        part.time.from_ns < part.time.to_ns || (is_instant && part.time.from_ns == part.time.to_ns);
+    return is_left ? part : (struct run_part){0};
+}
+
+struct run_part longest_outage_part(const struct measures *measures, uint32_t subjects,
+                                    const struct flow_id *who, struct interval time)
+{
+    struct run_part longest = {0};
+    for (struct outage one = {0}; outage_next(measures, subjects, &one);)
+        if ((!one.cold_start || one.ending == ENDED_NEVER || one.subject == OUTAGE_OF_CLIENT) &&
+            (!who || (one.who.number == who->number && one.who.kind == who->kind)))
+            keep_longest_part(&longest, part_within(outage_part(measures, &one), time));
+    return longest;
+}

@@ -56,6 +56,16 @@ const char *outage_cause_name(const struct outage *outage);
  */
 uint64_t outage_stuck_until_ns(const struct outage *outage);
 
+/* Returns the outage as a part of the run. */
+struct run_part outage_part(const struct measures *measures, const struct outage *outage);
+/* Returns what lies within `time` of a part. The result is PART_NONE if nothing does. */
+struct run_part part_within(struct run_part part, struct interval time);
+/* Returns the longest part within `time` of any outage of these subjects. A leader's cold start
+ * counts only if it never ended. `who` limits the search to one client or partition, and may be
+ * NULL. */
+struct run_part longest_outage_part(const struct measures *measures, uint32_t subjects,
+                                    const struct flow_id *who, struct interval time);
+
 static inline uint64_t outage_length_ns(const struct outage *outage)
 {
     return outage->to_ns - outage->from_ns;

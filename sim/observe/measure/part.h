@@ -24,4 +24,12 @@ struct run_part {
     uint32_t partition;   /* 1 + its index; 0 if no single partition is concerned */
 };
 
+/* Replaces `*longest` if `part` is longer, or if there is none yet. */
+static inline void keep_longest_part(struct run_part *longest, struct run_part part)
+{
+    if (part.kind &&
+        (!longest->kind || interval_length_ns(part.time) > interval_length_ns(longest->time)))
+        *longest = part;
+}
+
 #endif

@@ -307,3 +307,16 @@ void partition_logs_close(void *state)
     packed_close(&logs->offsets);
     *logs = (struct partition_logs){0};
 }
+
+struct run_part largest_loss_part(const struct measures *measures, struct interval time)
+{
+    const struct records_lost *losses, *largest = NULL;
+    for (size_t i = 0, count = measures_records_lost(measures, &losses); i < count; i++)
+        if (losses[i].at_ns >= time.from_ns && losses[i].at_ns <= time.to_ns &&
+            (!largest || losses[i].count > largest->count))
+            largest = &losses[i];
+    if (!largest)
+        return (struct run_part){0};
+    return (struct run_part){
+        PART_OTHER, {largest->sent_ns, largest->last_ns}, 0, 1 + largest->partition};
+}

@@ -29,6 +29,10 @@ struct records_lost {
     bool acks_1;       /* every one of these records was written with acks=1 */
 };
 
+/* Returns the largest loss that began within `time`, or PART_NONE. The part lasts from when the
+ * oldest lost record was sent until the last one went missing. */
+struct run_part largest_loss_part(const struct measures *measures, struct interval time);
+
 /* Counted in all (tally). WAITED: from first sent to acknowledged, all records together. */
 enum produce_count {
     COUNT_ACKED,

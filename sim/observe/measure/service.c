@@ -65,19 +65,19 @@ void service_reset_statistics(void *state, const struct cluster_state *cluster)
                                  sizeof *service->clients);
     service->partitions = make_room(service->partitions, &service->partition_room, partitions,
                                     sizeof *service->partitions);
-    service->longest_ns =
-        make_room(service->longest_ns, &service->window_room, periods, sizeof *service->longest_ns);
+    service->longest =
+        make_room(service->longest, &service->window_room, periods, sizeof *service->longest);
     for (uint32_t i = 0; i < scenario->client_count; i++)
         service->clients[i][FLOW_COMMANDS] = service->clients[i][FLOW_READS] =
             (struct client_flow){.flow = idle};
     for (uint32_t i = 0; i < partitions; i++)
         service->partitions[i] = (struct partition_flow){.flow = idle, .tried_ns = NS_MAX};
-    memset(service->longest_ns, 0, periods * sizeof *service->longest_ns);
+    memset(service->longest, 0, periods * sizeof *service->longest);
     memset(service->later, 0, sizeof service->later);
     memset(service->calm_ns, 0, sizeof service->calm_ns);
     memset(service->any, 0, sizeof service->any);
-    service->wait_count = service->slowest_ns = service->pending_ns = service->committed = 0;
-    service->slowest_wait_ns = service->trouble_count = 0;
+    service->wait_count = service->trouble_count = service->committed = 0;
+    service->slowest = service->slowest_wait = service->pending = (struct longest_wait){0};
     service->backlog = service->backlog_of_all = service->consumer_backlog = (struct backlog){0};
     packed_clear(&service->owners);
     service_forget_repairs(service);
@@ -101,7 +101,7 @@ void service_close(void *state)
     free(service->partitions);
     free(service->waits);
     free(service->troubles);
-    free(service->longest_ns);
+    free(service->longest);
     packed_close(&service->owners);
 }
 
@@ -116,16 +116,23 @@ static void begin_request(struct service *service, struct flow *requests, enum f
     requests->pending++;
 }
 
+static void keep_longest_wait(struct longest_wait *longest, struct flow_id id, uint64_t from_ns,
+                              uint64_t to_ns)
+{
+    if (to_ns > from_ns && to_ns - from_ns > longest->ns)
+        *longest = (struct longest_wait){to_ns - from_ns, to_ns, id, 0};
+}
+
 /* Updates the longest wait of this kind in the whole run, and in each of the scenario's time
  * windows. A window counts the part of the wait that lies within it. */
-static void update_longest_waits(struct service *service, enum flow_kind kind, struct interval wait)
+static void update_longest_waits(struct service *service, struct flow_id id, struct interval wait)
 {
     const struct scenario *scenario = service->cluster->scenario;
-    keep_longest(&service->longest_ns[0][kind], wait.from_ns, wait.to_ns);
+    keep_longest_wait(&service->longest[0][id.kind], id, wait.from_ns, wait.to_ns);
     for (uint32_t i = 0; i < scenario->window_count; i++)
-        keep_longest(&service->longest_ns[i + 1][kind],
-                     max_u64(wait.from_ns, scenario->windows[i].from_ns),
-                     min_u64(wait.to_ns, scenario->windows[i].to_ns));
+        keep_longest_wait(&service->longest[i + 1][id.kind], id,
+                          max_u64(wait.from_ns, scenario->windows[i].from_ns),
+                          min_u64(wait.to_ns, scenario->windows[i].to_ns));
 }
 
 __attribute__((noinline)) static void maybe_list_wait(struct service *service,
@@ -143,9 +150,9 @@ __attribute__((noinline)) static void maybe_list_wait(struct service *service,
 __attribute__((always_inline)) static inline void add_wait_to_statistics(struct service *service,
                                                                          struct service_wait wait)
 {
-    struct interval *later = &service->later[wait.flow.kind];
-    if (!wait.first && wait_length_ns(&wait) > later->to_ns - later->from_ns) {
-        *later = (struct interval){wait.from_ns, wait.to_ns};
+    struct longest_wait *later = &service->later[wait.flow.kind];
+    if (!wait.first && wait_length_ns(&wait) > later->ns) {
+        *later = (struct longest_wait){wait_length_ns(&wait), wait.to_ns, wait.flow, 0};
         if (service->cluster->deed_count == 0)
             service->calm_ns[wait.flow.kind] = wait_length_ns(&wait);
     }
@@ -265,6 +272,7 @@ static bool count_outcome(const struct service *service, struct client_flow *cli
 struct success {
     uint64_t sent_ns;
     bool needed_repair;
+    uint32_t partition; /* as in struct longest_wait */
     /* The time before it was sent in which the client had yet to try its node or partition. */
     struct interval untried;
 };
@@ -276,7 +284,7 @@ static void add_client_wait(struct service *service, struct flow_id id, struct i
     bool first = !client->flow.served || (client->awaits_new_partition &&
                                           belongs_to_cold_start(service->measures, id, wait));
     uint64_t idle_to_ns = min_u64(wait.to_ns, untried.to_ns);
-    update_longest_waits(service, id.kind, wait);
+    update_longest_waits(service, id, wait);
     add_wait_to_statistics(
         service,
         (struct service_wait){
@@ -323,12 +331,11 @@ static void on_client_success(struct service *service, struct flow_id id,
     client->all_bursts.credit -= client->all_bursts.credit > 0;
 }
 
-static void keep_slowest_request(struct service *service, uint64_t took_ns)
+static void keep_slowest_request(const struct service *service, struct longest_wait *slowest,
+                                 struct flow_id id, uint32_t partition, uint64_t took_ns)
 {
-    if (took_ns <= service->slowest_wait_ns)
-        return;
-    service->slowest_wait_ns = took_ns;
-    service->slowest_end_ns = service->cluster->now_ns;
+    if (took_ns > slowest->ns)
+        *slowest = (struct longest_wait){took_ns, service->cluster->now_ns, id, partition};
 }
 
 /* Adds a successful request's latency to the tracking of periods of slow requests. Also updates the
@@ -342,14 +349,14 @@ static void record_client_latency(struct service *service, struct flow_id id,
     uint64_t took_ns = service->cluster->now_ns - sent_ns;
     uint64_t counted_ns = sent_ns >= client->first.to_ns ? took_ns : 0;
     if (!success->needed_repair)
-        service->slowest_ns = max_u64(service->slowest_ns, counted_ns);
+        keep_slowest_request(service, &service->slowest, id, success->partition, counted_ns);
     if (call)
         update_backlog(service, &service->backlog_of_all, &client->all_slow, id, took_ns);
     /* The faults are searched only for a request that is slow enough to change a result. */
-    if (call && took_ns > min_u64(service->slowest_wait_ns, LONG_WAIT_NS) &&
+    if (call && took_ns > min_u64(service->slowest_wait.ns, LONG_WAIT_NS) &&
         call_went_to_faulty_node(service->cluster, call))
         return;
-    keep_slowest_request(service, counted_ns);
+    keep_slowest_request(service, &service->slowest_wait, id, success->partition, counted_ns);
     update_backlog(service, &service->backlog, &client->flow.slow, id, took_ns);
 }
 
@@ -364,6 +371,17 @@ static void on_client_reply(struct service *service, struct flow_id id, uint32_t
     on_client_success(service, id, success);
 }
 
+static void extend_period_of_failures(struct client_flow *client, uint64_t sent_ns)
+{
+    if (client->succeeded - client->succeeded_at_failure >= FAILING_ONE_IN)
+        client->failing = (struct stretch){0};
+    client->succeeded_at_failure = client->succeeded;
+    extend_period_to(&client->failing, sent_ns);
+    client->failing.to_ns = client->failed_ns;
+    if (client->failing.count > client->most_failing.count)
+        client->most_failing = client->failing;
+}
+
 static void on_client_failure(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
     struct client_flow *client = mutable_client_flow(service, id);
@@ -374,6 +392,8 @@ static void on_client_failure(struct service *service, struct flow_id id, uint64
     client->failed_ns = service->cluster->now_ns;
     if (!client->first_failed_ns)
         client->first_failed_ns = client->failed_ns;
+    if (counts)
+        extend_period_of_failures(client, sent_ns);
     client->idle = (struct interval){0};
 }
 
@@ -409,7 +429,7 @@ static void store_final_client_wait(struct service *service, struct flow_id id)
         return;
     /* For the metric client.outage_ms, the wait ends at the latest when the client would give up on
      * its last request. */
-    update_longest_waits(service, id.kind,
+    update_longest_waits(service, id,
                          (struct interval){from_ns, min_u64(client->asked_ns + give_up_ns, to_ns)});
     /* For the other statistics, a client that has stopped sending waits only until its last request
      * or failure. */
@@ -451,7 +471,7 @@ static void end_partition_wait(struct service *service, uint32_t partition_id,
         partition->cold_until_ns = wait.to_ns;
     if (first)
         return;
-    update_longest_waits(service, FLOW_PARTITION, wait);
+    update_longest_waits(service, (struct flow_id){partition_id, FLOW_PARTITION}, wait);
     if (interval_length_ns(wait) > interval_length_ns(partition->longest))
         partition->longest = wait;
 }
@@ -526,7 +546,8 @@ __attribute__((always_inline)) static inline struct success
 success_of_record(const struct service *service, const struct produced *record)
 {
     struct success success = {.sent_ns = record->first_ns,
-                              .needed_repair = record_needed_repair(service, record)};
+                              .needed_repair = record_needed_repair(service, record),
+                              .partition = 1 + record->partition};
     const struct client_flow *producer = &service->clients[record->client - 1][FLOW_COMMANDS];
     uint64_t since_ns = producer->flow.since_ns;
     if (since_ns != NS_MAX && since_ns + LONG_WAIT_NS <= service->cluster->now_ns)
@@ -602,10 +623,10 @@ static void record_consumed_age(struct service *service, uint32_t consumer_index
     uint64_t age_ns = service->cluster->now_ns - produced_ns;
     if (produced_ns < consumer->joined_ns)
         return;
-    service->slowest_ns = max_u64(service->slowest_ns, age_ns);
-    keep_slowest_request(service, age_ns);
-    update_backlog(service, &service->consumer_backlog, &consumer->slow,
-                   (struct flow_id){consumer_index, FLOW_CONSUMER}, age_ns);
+    const struct flow_id id = {consumer_index, FLOW_CONSUMER};
+    keep_slowest_request(service, &service->slowest, id, 0, age_ns);
+    keep_slowest_request(service, &service->slowest_wait, id, 0, age_ns);
+    update_backlog(service, &service->consumer_backlog, &consumer->slow, id, age_ns);
 }
 
 /* Ends a consumer's wait for one partition, and counts the received record's age as a latency. Also
@@ -621,7 +642,7 @@ static void on_consumed(struct service *service, uint32_t consumer_index,
             consumer, lag_on_records_received(&consumer->lag, cluster, (uint32_t)record->value)),
         cluster->now_ns};
     if (consumer->served)
-        update_longest_waits(service, FLOW_CONSUMER, wait);
+        update_longest_waits(service, (struct flow_id){consumer_index, FLOW_CONSUMER}, wait);
     if (wait.from_ns < wait.to_ns)
         add_wait_to_statistics(service, (struct service_wait){wait.from_ns,
                                                               wait.to_ns,
@@ -715,7 +736,7 @@ static void store_final_consumer_wait(struct service *service, uint32_t consumer
     if (wait.from_ns >= wait.to_ns)
         return;
     service->any[FLOW_CONSUMER] = true;
-    update_longest_waits(service, FLOW_CONSUMER, wait);
+    update_longest_waits(service, (struct flow_id){consumer_index, FLOW_CONSUMER}, wait);
     bool open =
         wait.to_ns == cluster->now_ns || consumer_wait_start_ns(service, consumer_index) != NS_MAX;
     add_wait_to_statistics(
@@ -950,7 +971,10 @@ static void measure_oldest_pending_record(struct service *service, uint64_t pend
             continue;
         pending--;
         if (produced->first_ns >= service->clients[produced->client - 1][FLOW_COMMANDS].first.to_ns)
-            service->pending_ns = cluster->now_ns - produced->first_ns;
+            service->pending = (struct longest_wait){cluster->now_ns - produced->first_ns,
+                                                     cluster->now_ns,
+                                                     {produced->client, FLOW_COMMANDS},
+                                                     1 + produced->partition};
     }
 }
 
@@ -1038,6 +1062,47 @@ uint32_t flow_partition(const struct service *service, struct flow_id id)
     return id.kind == FLOW_CONSUMER ? service->consumers[id.number].lag.partition : id.number;
 }
 
+struct run_part flow_part(const struct service *service, enum part_kind kind, struct flow_id id,
+                          struct interval time)
+{
+    if (is_client_commands_or_reads(id))
+        return (struct run_part){kind, time, id.number, 0};
+    uint32_t client = id.kind == FLOW_CONSUMER ? service->consumers[id.number].client : 0;
+    return (struct run_part){kind, time, client, 1 + flow_partition(service, id)};
+}
+
+struct run_part longest_wait_part(const struct service *service, enum part_kind kind,
+                                  struct longest_wait wait)
+{
+    if (!wait.ns)
+        return (struct run_part){0};
+    struct run_part part = flow_part(service, kind, wait.flow, longest_wait_time(wait));
+    part.partition = wait.partition ? wait.partition : part.partition;
+    return part;
+}
+
+struct run_part failures_part(const struct service *service, struct flow_id id)
+{
+    const struct stretch *most = &client_flow_at(service, id)->most_failing;
+    return most->count ? flow_part(service, PART_FAILURES, id,
+                                   (struct interval){most->from_ns, most->to_ns})
+                       : (struct run_part){0};
+}
+
+struct run_part most_failures_part(const struct service *service, enum flow_kind kind)
+{
+    struct run_part part = {0};
+    uint32_t most = 0;
+    for (struct flow_id id = {1, kind}; id.number <= service->cluster->scenario->client_count;
+         id.number++) {
+        if (client_flow_at(service, id)->most_failing.count <= most)
+            continue;
+        most = client_flow_at(service, id)->most_failing.count;
+        part = failures_part(service, id);
+    }
+    return part;
+}
+
 uint32_t count_stalled_partitions(const struct service *service, enum flow_kind kind,
                                   const struct period *period)
 {
@@ -1096,7 +1161,7 @@ struct interval partition_longest_wait(const struct measures *measures, uint32_t
 struct interval clients_longest_wait(const struct measures *measures, uint64_t from_ns)
 {
     const struct service *service = measures_service(measures);
-    struct interval longest = service->later[FLOW_COMMANDS];
+    struct interval longest = longest_wait_time(service->later[FLOW_COMMANDS]);
     for (uint32_t i = 0; i < service->cluster->scenario->client_count; i++) {
         struct interval first = service->clients[i][FLOW_COMMANDS].first;
         first.from_ns = max_u64(first.from_ns, from_ns);

@@ -57,6 +57,13 @@ struct service_wait {
     bool continues;
 };
 
+/* The longest wait or request of some kind so far. {0} if there was none. */
+struct longest_wait {
+    uint64_t ns, end_ns;
+    struct flow_id flow;
+    uint32_t partition; /* for a producer's record, 1 + its partition; otherwise 0 */
+};
+
 /* A period with `count` failures or slow requests. */
 struct stretch {
     uint64_t from_ns, to_ns;
@@ -144,6 +151,10 @@ struct client_flow {
     struct flow flow;
     uint64_t asked_ns, failed_ns; /* times of the last request and the last failure */
     uint64_t first_failed_ns;     /* 0 until a request fails */
+    /* The latest period of failures, and the one with the most. Each lasts from when its first
+     * failed request was sent until its last failure. */
+    struct stretch failing, most_failing;
+    uint64_t succeeded_at_failure; /* `succeeded` at the latest failure */
     uint64_t succeeded, failed;
     uint64_t added;    /* those of them that only waiting for a healthy cluster added to the run */
     uint64_t repaired; /* of `failed`, those that did succeed, but needed a repair */
@@ -204,18 +215,17 @@ struct service {
     size_t repair_count, repair_room;
     uint64_t last_repair_ns; /* when a fault with "until_repaired" last ended, or 0 */
     /* The longest waits: [0] in the whole run, [1 + i] in the scenario's time window i. */
-    uint64_t (*longest_ns)[FLOW_KINDS];
+    struct longest_wait (*longest)[FLOW_KINDS];
     size_t wait_count, wait_room, client_room, partition_room, window_room;
     /* The longest wait, not counting waits for a first success. */
-    struct interval later[FLOW_KINDS];
+    struct longest_wait later[FLOW_KINDS];
     /* The longest wait that ended before the scenario's first action, not counting waits for a
      * first success. */
     uint64_t calm_ns[FLOW_KINDS];
-    uint64_t slowest_ns; /* highest latency of a request sent after its client's first success */
-    uint64_t slowest_wait_ns; /* the same, without requests to a faulty node (faulty_node.h) */
-    uint64_t slowest_end_ns;  /* when the request of slowest_wait_ns succeeded */
-    uint64_t pending_ns;      /* the age of the oldest record without an answer at the end */
-    bool any[FLOW_KINDS];     /* whether any request of that kind was sent */
+    struct longest_wait slowest;      /* of the requests sent after their client's first success */
+    struct longest_wait slowest_wait; /* the same, without those to a faulty node (faulty_node.h) */
+    struct longest_wait pending;      /* the oldest record without an answer at the end */
+    bool any[FLOW_KINDS];             /* whether any request of that kind was sent */
     struct troubled_period *troubles; /* without requests to a faulty node */
     size_t trouble_count, trouble_room;
     struct backlog backlog, consumer_backlog;
@@ -297,6 +307,16 @@ static inline bool is_client_commands_or_reads(struct flow_id id)
 size_t flow_array_size(const struct service *service);
 /* Returns the partition of a FLOW_PARTITION or FLOW_CONSUMER. */
 uint32_t flow_partition(const struct service *service, struct flow_id id);
+/* Returns a part of the run that concerns this client, partition or consumer. */
+struct run_part flow_part(const struct service *service, enum part_kind kind, struct flow_id id,
+                          struct interval time);
+/* `kind` is PART_WAIT or PART_REQUEST. The result is PART_NONE if nothing waited. */
+struct run_part longest_wait_part(const struct service *service, enum part_kind kind,
+                                  struct longest_wait wait);
+/* Returns the client's period with the most failed requests, or PART_NONE. */
+struct run_part failures_part(const struct service *service, struct flow_id id);
+/* Returns the period with the most failures of any client's commands or reads, as `kind` says. */
+struct run_part most_failures_part(const struct service *service, enum flow_kind kind);
 /* Counts the partitions for which a producer or a consumer (as `kind` says) waited at least
  * LONG_WAIT_NS within the period. Waits for a first success do not count. */
 uint32_t count_stalled_partitions(const struct service *service, enum flow_kind kind,
@@ -320,6 +340,11 @@ struct interval partition_longest_wait(const struct measures *measures, uint32_t
 /* Returns the longest time that a client sent commands or records without a success (the metric
  * client.outage_ms). A client's wait for its first success counts only from `from_ns` on. */
 struct interval clients_longest_wait(const struct measures *measures, uint64_t from_ns);
+
+static inline struct interval longest_wait_time(struct longest_wait wait)
+{
+    return (struct interval){wait.end_ns - wait.ns, wait.end_ns};
+}
 
 static inline uint64_t wait_length_ns(const struct service_wait *wait)
 {

@@ -1,6 +1,6 @@
 #include <stdlib.h>
 
-#include "sim/observe/measure/metric.h"
+#include "sim/observe/measure/outage.h"
 
 enum row {
     OUTAGE_COUNT,
@@ -37,11 +37,11 @@ static const struct metric metrics[] = {
 
 /* Of a long run with many commits only the longest gaps matter: one a window and one in all. */
 struct availability {
-    bool proposed;      /* something was, ever */
-    bool waiting;       /* something was proposed since the last commit */
-    uint64_t since_ns;  /* the first such proposal */
-    uint64_t committed; /* highest index committed by anyone */
-    uint64_t *gaps_ns;  /* longest: [0] of the run, [1 + window] */
+    bool proposed;         /* something was, ever */
+    bool waiting;          /* something was proposed since the last commit */
+    uint64_t since_ns;     /* the first such proposal */
+    uint64_t committed;    /* highest index committed by anyone */
+    struct run_part *gaps; /* longest: [0] of the run, [1 + window] */
     size_t gap_room;
 };
 
@@ -51,22 +51,23 @@ static void open(void *state, const struct cluster_state *cluster)
     size_t count = (size_t)cluster->scenario->window_count + 1;
     availability->proposed = availability->waiting = false;
     availability->committed = 0;
-    availability->gaps_ns = make_room(availability->gaps_ns, &availability->gap_room, count,
-                                      sizeof *availability->gaps_ns);
+    availability->gaps =
+        make_room(availability->gaps, &availability->gap_room, count, sizeof *availability->gaps);
     for (size_t i = 0; i < count; i++)
-        availability->gaps_ns[i] = 0;
+        availability->gaps[i] = (struct run_part){0};
 }
 
 static void end_gap(struct availability *availability, const struct cluster_state *cluster)
 {
     const struct scenario *scenario = cluster->scenario;
-    uint64_t from_ns = availability->since_ns, to_ns = cluster->now_ns;
-    keep_longest(&availability->gaps_ns[0], from_ns, to_ns);
+    const struct run_part gap = {.kind = PART_OTHER,
+                                 .time = {availability->since_ns, cluster->now_ns}};
+    if (interval_length_ns(gap.time) > interval_length_ns(availability->gaps[0].time))
+        availability->gaps[0] = gap;
     for (uint32_t i = 0; i < scenario->window_count; i++) {
         const struct window *window = &scenario->windows[i];
-        keep_longest(&availability->gaps_ns[i + 1],
-                     from_ns > window->from_ns ? from_ns : window->from_ns,
-                     to_ns < window->to_ns ? to_ns : window->to_ns);
+        keep_longest_part(&availability->gaps[i + 1],
+                          part_within(gap, (struct interval){window->from_ns, window->to_ns}));
     }
 }
 
@@ -92,7 +93,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
  * it never ended. */
 struct outages {
     uint32_t count;
-    uint64_t total_ns, longest_ns;
+    uint64_t total_ns;
+    struct run_part longest;
 };
 
 static struct outages sum_episodes(const struct measures *measures, const struct period *period,
@@ -114,8 +116,8 @@ static struct outages sum_episodes(const struct measures *measures, const struct
             continue;
         sum.count++;
         sum.total_ns += to_ns - from_ns;
-        if (to_ns - from_ns > sum.longest_ns)
-            sum.longest_ns = to_ns - from_ns;
+        keep_longest_part(&sum.longest,
+                          (struct run_part){.kind = PART_LEADER, .time = {from_ns, to_ns}});
     }
     return sum;
 }
@@ -130,7 +132,7 @@ static struct value value(const void *state, const struct measures *measures, ui
     case OUTAGE_TOTAL:
         return value_ms(sum_episodes(measures, period, true).total_ns);
     case OUTAGE_LONGEST:
-        return value_ms(sum_episodes(measures, period, true).longest_ns);
+        return value_ms(interval_length_ns(sum_episodes(measures, period, true).longest.time));
     case LEADERLESS:
         return value_ms(sum_episodes(measures, period, false).total_ns);
     case AVAILABILITY:
@@ -143,8 +145,9 @@ static struct value value(const void *state, const struct measures *measures, ui
         return value_of(row == AVAILABILITY ? 1.0 - share : share);
     }
     case COMMIT_GAP:
-        return availability->proposed ? value_ms(availability->gaps_ns[period->window])
-                                      : (struct value){0};
+        return availability->proposed
+                   ? value_ms(interval_length_ns(availability->gaps[period->window].time))
+                   : (struct value){0};
     case ROWS:
         break;
     }
@@ -155,10 +158,18 @@ static struct value value(const void *state, const struct measures *measures, ui
 static void close(void *state)
 {
     struct availability *availability = state;
-    free(availability->gaps_ns);
+    free(availability->gaps);
 }
 
 static const uint32_t row_needs[ROWS] = {[COMMIT_GAP] = KNOWS_LOGS};
+
+static struct run_part find_part(const void *state, const struct measures *measures, uint32_t row,
+                                 const struct period *period)
+{
+    if (row == COMMIT_GAP)
+        return ((const struct availability *)state)->gaps[period->window];
+    return sum_episodes(measures, period, row != LEADERLESS && row != AVAILABILITY).longest;
+}
 
 const struct family family_availability = {
     .metrics = metrics,
@@ -170,5 +181,6 @@ const struct family family_availability = {
     .open = open,
     .observe = observe,
     .value = value,
+    .part = find_part,
     .close = close,
 };

@@ -1,5 +1,6 @@
 #include "sim/observe/judge/witness.h"
 #include "sim/observe/measure/metric.h"
+#include "sim/observe/measure/outage.h"
 
 enum row {
     READS,
@@ -81,6 +82,18 @@ static struct value value(const void *state, const struct measures *measures, ui
     return count > 0 ? value_of(value.number / count / (double)NS_PER_MS) : (struct value){0};
 }
 
+static struct run_part find_part(const void *state, const struct measures *measures, uint32_t row,
+                                 const struct period *period)
+{
+    (void)state;
+    bool of_reads = row == READS_REFUSED || row == READS_UNKNOWN;
+    if (!of_reads && row != COMMANDS_REFUSED && row != COMMANDS_UNKNOWN)
+        return (struct run_part){0};
+    return part_within(
+        most_failures_part(measures_service(measures), of_reads ? FLOW_READS : FLOW_COMMANDS),
+        period_time(period));
+}
+
 const struct family family_calls = {
     .metrics = metrics,
     .count = ROWS,
@@ -92,4 +105,5 @@ const struct family family_calls = {
     .tally_width = ROWS,
     .observe = observe,
     .value = value,
+    .part = find_part,
 };

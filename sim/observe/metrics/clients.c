@@ -37,18 +37,31 @@ static const struct metric metrics[] = {
 };
 
 struct waits_by_phase {
-    uint64_t elected_ns;        /* see cold_start_end_ns */
-    uint64_t cold_ns, later_ns; /* the longest waits during and after the cold start */
+    uint64_t elected_ns;         /* see cold_start_end_ns */
+    struct run_part cold, later; /* the longest waits during and after the cold start */
 };
 
 /* Counts a wait for a first success. Unless the whole wait belongs to the cold start, it is split
  * at the first election. */
-static void split_first_wait(struct waits_by_phase *split, struct interval wait, bool is_cold)
+static void split_first_wait(struct waits_by_phase *split, struct run_part wait, bool is_cold)
 {
-    uint64_t cut_ns =
-        is_cold ? wait.to_ns : max_u64(wait.from_ns, min_u64(split->elected_ns, wait.to_ns));
-    split->cold_ns = max_u64(split->cold_ns, cut_ns - wait.from_ns);
-    split->later_ns = max_u64(split->later_ns, wait.to_ns - cut_ns);
+    uint64_t cut_ns = is_cold ? NS_MAX : split->elected_ns;
+    if (!interval_length_ns(wait.time))
+        return;
+    keep_longest_part(&split->cold, part_within(wait, (struct interval){0, cut_ns}));
+    keep_longest_part(&split->later, part_within(wait, (struct interval){cut_ns, NS_MAX}));
+}
+
+/* Of equally long waits, this returns the one that names a partition. */
+static struct run_part longest_of_kinds(const struct service *service,
+                                        const struct longest_wait waits[FLOW_KINDS])
+{
+    static const enum flow_kind order[] = {FLOW_PARTITION, FLOW_CONSUMER, FLOW_COMMANDS,
+                                           FLOW_READS};
+    struct run_part longest = {0};
+    for (size_t i = 0; i < countof(order); i++)
+        keep_longest_part(&longest, longest_wait_part(service, PART_WAIT, waits[order[i]]));
+    return longest;
 }
 
 /* Returns the longest client wait during the cold start, and the longest one after it. */
@@ -57,23 +70,24 @@ static struct waits_by_phase longest_waits_by_phase(const struct service *servic
 {
     const struct scenario *scenario = service->cluster->scenario;
     struct waits_by_phase split = {.elected_ns = cold_start_end_ns(measures),
-                                   .later_ns =
-                                       max_u64(service->slowest_wait_ns, service->pending_ns)};
-    for (enum flow_kind kind = 0; kind < FLOW_KINDS; kind++)
-        split.later_ns =
-            max_u64(split.later_ns, service->later[kind].to_ns - service->later[kind].from_ns);
-    for (uint32_t i = 0; i < scenario->client_count; i++) {
-        for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
-            const struct client_flow *client = &service->clients[i][kind];
-            split_first_wait(&split, client->first, client->cold_until_ns > 0);
+                                   .later = longest_of_kinds(service, service->later)};
+    for (struct flow_id id = {1, 0}; id.number <= scenario->client_count; id.number++) {
+        for (id.kind = 0; id.kind < FLOW_PARTITION; id.kind++) {
+            const struct client_flow *client = client_flow_at(service, id);
+            split_first_wait(&split, flow_part(service, PART_WAIT, id, client->first),
+                             client->cold_until_ns > 0);
         }
     }
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++) {
         const struct interval time = {wait->from_ns, wait->to_ns};
         if (wait->first && !is_client_commands_or_reads(wait->flow))
-            split_first_wait(&split, time, belongs_to_cold_start(measures, wait->flow, time));
+            split_first_wait(&split, flow_part(service, PART_WAIT, wait->flow, time),
+                             belongs_to_cold_start(measures, wait->flow, time));
     }
+    keep_longest_part(&split.later,
+                      longest_wait_part(service, PART_REQUEST, service->slowest_wait));
+    keep_longest_part(&split.later, longest_wait_part(service, PART_REQUEST, service->pending));
     return split;
 }
 
@@ -84,53 +98,105 @@ static uint64_t overlap_with_period_ns(const struct period *period, uint64_t fro
     return max_u64(min_u64(to_ns, period->to_ns), from_ns) - from_ns;
 }
 
-/* Sums the long waits of each client, partition and consumer within the period, and returns the
- * highest sum. */
-static uint64_t highest_total_wait_ns(const struct service *service,
-                                      const struct measures *measures, const struct period *period)
+/* The sum of the long waits of one client, partition or consumer. */
+struct total_wait {
+    uint64_t ns;
+    enum outage_subject subject;
+    struct flow_id who;
+};
+
+static struct total_wait highest_total_wait(const struct service *service,
+                                            const struct measures *measures,
+                                            const struct period *period)
 {
+    struct total_wait most = {0};
     if (!measures_of_topics(measures) && !service->wait_count)
-        return 0;
+        return most;
     /* Sum the waits per client or partition and per kind of request. The extra column sums the
      * periods in which a partition could not acknowledge writes. */
     uint64_t(*sums_ns)[FLOW_KINDS + 1] = allocate(flow_array_size(service), sizeof *sums_ns);
-    uint64_t most_ns = 0;
     for (struct outage one = {0};
          outage_next(measures, OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT), &one);) {
         uint64_t *sum_ns =
             &sums_ns[one.who.number][one.subject == OUTAGE_OF_WRITES ? FLOW_KINDS : one.who.kind];
         if (outage_length_ns(&one) >= LONG_WAIT_NS)
             *sum_ns += overlap_with_period_ns(period, one.from_ns, one.to_ns);
-        most_ns = max_u64(most_ns, *sum_ns);
+        if (*sum_ns > most.ns)
+            most = (struct total_wait){*sum_ns, one.subject, one.who};
     }
     free(sums_ns);
-    return most_ns;
+    return most;
+}
+
+static struct run_part part_of_total_wait(const struct service *service,
+                                          const struct measures *measures,
+                                          const struct period *period)
+{
+    const struct total_wait most = highest_total_wait(service, measures, period);
+    return most.ns
+               ? longest_outage_part(measures, 1U << most.subject, &most.who, period_time(period))
+               : (struct run_part){0};
+}
+
+static struct run_part part_of_failed_share(const struct service *service)
+{
+    const struct client_flow *worst = flow_with_most_failures(service, NULL);
+    for (struct flow_id id = {1, 0}; id.number <= service->cluster->scenario->client_count;
+         id.number++)
+        for (id.kind = 0; id.kind < FLOW_PARTITION; id.kind++)
+            if (client_flow_at(service, id) == worst)
+                return failures_part(service, id);
+    return (struct run_part){0};
+}
+
+/* A failed request is slower than any that succeeded. */
+static struct run_part part_of_latency(const struct service *service, const struct period *period)
+{
+    const struct run_part failures =
+        part_within(part_of_failed_share(service), period_time(period));
+    const struct run_part slowest = longest_wait_part(service, PART_REQUEST, service->slowest);
+    if (failures.kind && failures.time.to_ns > cold_start_end_ns(service->measures))
+        return failures;
+    return period_has(period, slowest.time.from_ns) ? slowest : (struct run_part){0};
+}
+
+static struct run_part client_metric_part(const void *state, const struct measures *measures,
+                                          uint32_t row, const struct period *period)
+{
+    const struct service *service = state;
+    const struct longest_wait *longest = service->longest[period->window];
+    if (row == OUTAGE)
+        return longest_wait_part(service, PART_WAIT, longest[FLOW_COMMANDS]);
+    if (row == UNSERVED)
+        return part_of_total_wait(service, measures, period);
+    if (row == LATENCY)
+        return part_of_latency(service, period);
+    if (period->window > 0)
+        return row == WAIT ? longest_of_kinds(service, longest) : (struct run_part){0};
+    if (row == FAILED)
+        return part_of_failed_share(service);
+    if (row == SLOWEST)
+        return longest_wait_part(service, PART_REQUEST, service->slowest);
+    const struct waits_by_phase split = longest_waits_by_phase(service, measures);
+    return row == WAIT ? split.later : split.cold;
 }
 
 static struct value client_metric_value(const void *state, const struct measures *measures,
                                         uint32_t row, const struct period *period)
 {
     const struct service *service = state;
-    const uint64_t *longest_ns = service->longest_ns[period->window];
     const struct value none = {0};
-    bool any = service->any[FLOW_COMMANDS] || service->any[FLOW_READS];
-    if (row == OUTAGE)
-        return service->any[FLOW_COMMANDS] ? value_ms(longest_ns[FLOW_COMMANDS]) : none;
+    bool any = service->any[FLOW_COMMANDS] || (row != OUTAGE && service->any[FLOW_READS]);
     if (row == UNSERVED && (any || measures_of_topics(measures)))
-        return value_ms(highest_total_wait_ns(service, measures, period));
-    if (row == WAIT && any && period->window > 0)
-        return value_ms(max_u64(max_u64(longest_ns[FLOW_COMMANDS], longest_ns[FLOW_READS]),
-                                max_u64(longest_ns[FLOW_PARTITION], longest_ns[FLOW_CONSUMER])));
-    if (!any || period->window > 0)
+        return value_ms(highest_total_wait(service, measures, period).ns);
+    if (!any)
         return none;
     if (row == FAILED) {
         const struct client_flow *worst = flow_with_most_failures(service, NULL);
-        return worst ? value_of(share_of_requests(worst, worst->failed)) : none;
+        return worst && !period->window ? value_of(share_of_requests(worst, worst->failed)) : none;
     }
-    if (row == SLOWEST)
-        return service->slowest_ns ? value_ms(service->slowest_ns) : none;
-    struct waits_by_phase split = longest_waits_by_phase(service, measures);
-    return row == WAIT ? value_ms(split.later_ns) : split.cold_ns ? value_ms(split.cold_ns) : none;
+    uint64_t longest_ns = interval_length_ns(client_metric_part(state, measures, row, period).time);
+    return longest_ns || row == OUTAGE || row == WAIT ? value_ms(longest_ns) : none;
 }
 
 const struct family family_clients = {
@@ -142,6 +208,7 @@ const struct family family_clients = {
     .observe = service_observe,
     .finish = service_finish,
     .value = client_metric_value,
+    .part = client_metric_part,
     .close = service_close,
 };
 

@@ -44,9 +44,23 @@ static struct value consumer_metric_value(const void *state, const struct measur
     if (!service->any[FLOW_CONSUMER] || (row == STOPPED && period->window))
         return (struct value){0};
     if (row == STALL)
-        return value_ms(service->longest_ns[period->window][FLOW_CONSUMER]);
+        return value_ms(service->longest[period->window][FLOW_CONSUMER].ns);
     return value_of(row == STALLED ? count_stalled_partitions(service, FLOW_CONSUMER, period)
                                    : stopped_groups(service).count);
+}
+
+static struct run_part find_part(const void *state, const struct measures *measures, uint32_t row,
+                                 const struct period *period)
+{
+    const struct service *service = measures_service(measures);
+    (void)state;
+    if (row != STOPPED)
+        return longest_wait_part(service, PART_WAIT,
+                                 service->longest[period->window][FLOW_CONSUMER]);
+    const struct stopped_groups groups = stopped_groups(service);
+    const struct interval time = {groups.longest.from_ns, groups.longest.to_ns};
+    return groups.count ? flow_part(service, PART_WAIT, groups.longest.flow, time)
+                        : (struct run_part){0};
 }
 
 const struct family family_consume = {
@@ -61,5 +75,6 @@ const struct family family_consume = {
     .open = start_tracking_offsets_leaders,
     .observe = observe_offsets_leaders,
     .value = consumer_metric_value,
+    .part = find_part,
     .close = partition_episodes_close,
 };

@@ -44,13 +44,12 @@ static struct value shortest_wait_for_repair(const struct measures *measures)
     return shortest_ns == NS_MAX ? (struct value){0} : value_ms(shortest_ns);
 }
 
-static struct value longest_recovery(const struct measures *measures)
+static struct run_part longest_recovery(const struct measures *measures)
 {
-    struct value longest = {0};
+    struct run_part longest = {0};
     for (struct outage one = {0}; outage_next_until_repaired(measures, OUTAGES_OF_SERVICE, &one);) {
-        struct value recovery = value_ms(one.to_ns - outage_repaired_ns(measures, &one));
-        if (recovery.number >= longest.number)
-            longest = recovery;
+        one.from_ns = outage_repaired_ns(measures, &one);
+        keep_longest_part(&longest, outage_part(measures, &one));
     }
     return longest;
 }
@@ -63,8 +62,18 @@ static struct value fault_metric_value(const void *state, const struct measures 
         return (struct value){0};
     if (row == NEW_TERMS)
         return count_new_terms(measures);
-    return row == RECOVERY ? longest_recovery(measures) : shortest_wait_for_repair(measures);
+    if (row == UNTIL_REPAIRED)
+        return shortest_wait_for_repair(measures);
+    const struct run_part recovery = longest_recovery(measures);
+    return recovery.kind ? value_ms(interval_length_ns(recovery.time)) : (struct value){0};
+}
+
+static struct run_part find_part(const void *state, const struct measures *measures, uint32_t row,
+                                 const struct period *period)
+{
+    (void)state;
+    return row == RECOVERY && !period->window ? longest_recovery(measures) : (struct run_part){0};
 }
 
 const struct family family_faults = {
-    .metrics = metrics, .count = ROWS, .value = fault_metric_value};
+    .metrics = metrics, .count = ROWS, .value = fault_metric_value, .part = find_part};

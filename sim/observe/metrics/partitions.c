@@ -194,23 +194,43 @@ static struct value unavailable(const struct partition_episodes *all, const stru
 }
 
 /* The wait for the first leader counts only if none came. */
-static struct value longest_outage(const struct measures *measures, const struct period *period)
+static struct run_part longest_outage(const struct measures *measures, const struct period *period)
 {
-    uint64_t longest_ns = 0;
+    struct run_part longest = {0};
     for (struct outage one = {0};
          outage_next(measures, OUTAGES_OF(PARTITION) | OUTAGES_OF(WRITES), &one);)
         if (one.subject == OUTAGE_OF_WRITES || one.cold_start)
-            longest_ns = max_u64(longest_ns, within_ns(one.from_ns, one.to_ns, period));
-    return value_ms(longest_ns);
+            keep_longest_part(&longest,
+                              part_within(outage_part(measures, &one), period_time(period)));
+    return longest;
 }
 
-static struct value longest_stuck(const struct measures *measures, const struct period *period)
+static struct run_part longest_stuck(const struct measures *measures, const struct period *period)
 {
-    uint64_t longest_ns = 0;
-    for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(PARTITION), &one);)
-        longest_ns =
-            max_u64(longest_ns, within_ns(one.from_ns, outage_stuck_until_ns(&one), period));
-    return value_ms(longest_ns);
+    struct run_part longest = {0};
+    for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(PARTITION), &one);) {
+        one.to_ns = outage_stuck_until_ns(&one);
+        if (one.to_ns > one.from_ns)
+            keep_longest_part(&longest,
+                              part_within(outage_part(measures, &one), period_time(period)));
+    }
+    return longest;
+}
+
+/* Returns the longest time in which a partition's leader waited for followers, or else, if `waits`
+ * is false, in which it had no working leader. */
+static struct run_part longest_gap(const struct measures *measures, bool waits,
+                                   const struct period *period)
+{
+    const struct partition_gap *gaps;
+    struct run_part longest = {0};
+    for (size_t i = 0, count = measures_partition_gaps(measures, &gaps); i < count; i++) {
+        const struct run_part gap = {
+            PART_WRITES, {gaps[i].from_ns, gaps[i].to_ns}, 0, 1 + gaps[i].partition};
+        if (gaps[i].waits == waits)
+            keep_longest_part(&longest, part_within(gap, period_time(period)));
+    }
+    return longest;
 }
 
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
@@ -220,9 +240,9 @@ static struct value value(const void *state, const struct measures *measures, ui
     if (row == UNAVAILABLE)
         return unavailable(state, period);
     if (row == LONGEST_OUTAGE)
-        return longest_outage(measures, period);
+        return value_ms(interval_length_ns(longest_outage(measures, period).time));
     if (row == LONGEST_STUCK)
-        return longest_stuck(measures, period);
+        return value_ms(interval_length_ns(longest_stuck(measures, period).time));
     if (row == LEADERLESS)
         return tally_at_end(tally, COUNT_LEADERLESS, period);
     struct value value = tally_value(tally, count_of(row), period);
@@ -241,6 +261,26 @@ static const uint32_t row_needs[ROWS] = {[PUBLISH] = KNOWS_REPLICAS,
                                          [PROPOSALS] = KNOWS_REPLICAS,
                                          [PROPOSAL_RATE] = KNOWS_REPLICAS};
 
+static struct run_part find_part(const void *state, const struct measures *measures, uint32_t row,
+                                 const struct period *period)
+{
+    (void)state;
+    if (row == LONGEST_OUTAGE)
+        return longest_outage(measures, period);
+    if (row == LONGEST_STUCK)
+        return longest_stuck(measures, period);
+    if (row == UNAVAILABLE || row == OFFLINE || row == UNDER_MIN_ISR)
+        return longest_gap(measures, row == UNDER_MIN_ISR, period);
+    struct run_part longest = {0};
+    for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(PARTITION), &one);) {
+        bool is_elected = one.ending == ENDED_REPLACED && period_has_episode(period, one.from_ns);
+        if ((row == LEADERLESS && one.ending == ENDED_NEVER) || (row == ELECTIONS && is_elected) ||
+            (row == LEADER_CHANGES && is_elected && one.failover->leader != one.failover->lost))
+            keep_longest_part(&longest, outage_part(measures, &one));
+    }
+    return longest;
+}
+
 const struct family family_partitions = {
     .metrics = metrics,
     .count = ROWS,
@@ -256,6 +296,7 @@ const struct family family_partitions = {
     .observe = partition_episodes_observe,
     .mark = partition_episodes_mark,
     .value = value,
+    .part = find_part,
     .partition = partition,
     .close = partition_episodes_close,
 };

@@ -1,3 +1,4 @@
+#include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/partition_log.h"
 
 enum row { ACKED, UNKNOWN, LOST, CONFLICTING, LATENCY, ROWS };
@@ -43,6 +44,16 @@ static struct value value(const void *state, const struct measures *measures, ui
 
 static const uint32_t row_needs[ROWS] = {[LOST] = KNOWS_REPLICAS, [CONFLICTING] = KNOWS_REPLICAS};
 
+static struct run_part find_part(const void *state, const struct measures *measures, uint32_t row,
+                                 const struct period *period)
+{
+    (void)state;
+    if (row == UNKNOWN)
+        return part_within(most_failures_part(measures_service(measures), FLOW_COMMANDS),
+                           period_time(period));
+    return row == LOST ? largest_loss_part(measures, period_time(period)) : (struct run_part){0};
+}
+
 const struct family family_produce = {
     .metrics = metrics,
     .count = ROWS,
@@ -57,5 +68,6 @@ const struct family family_produce = {
     .finish = partition_logs_finish,
     .mark = mark,
     .value = value,
+    .part = find_part,
     .close = partition_logs_close,
 };

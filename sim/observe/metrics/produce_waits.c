@@ -111,8 +111,16 @@ static struct value produce_wait_metric_value(const void *state, const struct me
     if (row == STALLED && service->any[FLOW_PARTITION])
         return value_of(count_stalled_partitions(service, FLOW_PARTITION, period));
     return service->any[FLOW_PARTITION]
-               ? value_ms(service->longest_ns[period->window][FLOW_PARTITION])
+               ? value_ms(service->longest[period->window][FLOW_PARTITION].ns)
                : (struct value){0};
+}
+
+static struct run_part find_part(const void *state, const struct measures *measures, uint32_t row,
+                                 const struct period *period)
+{
+    const struct service *service = measures_service(measures);
+    (void)state, (void)row;
+    return longest_wait_part(service, PART_WAIT, service->longest[period->window][FLOW_PARTITION]);
 }
 
 const struct family family_produce_waits = {
@@ -126,5 +134,6 @@ const struct family family_produce_waits = {
     .observe = track_produce_latency,
     .finish = add_pending_record_latencies,
     .value = produce_wait_metric_value,
+    .part = find_part,
     .close = free_produce_latencies,
 };

@@ -41,17 +41,22 @@ static const struct metric metrics[] = {
 struct longest {
     uint32_t count, unended;
     uint64_t ns;
+    struct run_part part; /* the longest, or else the first that has not ended */
 };
 
 /* Counts a duration, and keeps it if it is the longest. An `end_ns` of UINT64_MAX counts as unended
  * instead. */
-static void add_duration(struct longest *longest, uint64_t begin_ns, uint64_t end_ns)
+static void add_duration(struct longest *longest, const struct measures *measures,
+                         const struct outage *outage, uint64_t end_ns)
 {
+    bool is_unended = end_ns == UINT64_MAX;
+    if (!longest->unended &&
+        (is_unended || !longest->count || end_ns - outage->from_ns > longest->ns)) {
+        longest->part = outage_part(measures, outage);
+        longest->ns = is_unended ? 0 : end_ns - outage->from_ns;
+    }
     longest->count++;
-    if (end_ns == UINT64_MAX)
-        longest->unended++;
-    else
-        longest->ns = max_u64(longest->ns, end_ns - begin_ns);
+    longest->unended += is_unended;
 }
 
 /* Such an outage has no time, although its election may have converged after the repair. */
@@ -91,7 +96,7 @@ static struct longest longest_outage(const struct measures *measures, enum row r
     struct longest longest = {0};
     for (struct outage one = {0}; outage_next(measures, subjects, &one);)
         if (counts_in(row, &one) && period_has_episode(period, one.from_ns))
-            add_duration(&longest, one.from_ns, end_for(row, &one));
+            add_duration(&longest, measures, &one, end_for(row, &one));
     return longest;
 }
 
@@ -158,10 +163,28 @@ static bool is_metric_of_unended_election(const struct measures *measures, uint3
 
 static const uint32_t row_needs[ROWS] = {[COLD_START] = KNOWS_START};
 
+static struct run_part find_part(const void *state, const struct measures *measures, uint32_t row,
+                                 const struct period *period)
+{
+    (void)state;
+    if (row != FIRST_TERM_SHARE && row != LEADER_CHANGES)
+        return longest_or_cold_start(measures, row, period).part;
+    struct run_part longest = {0};
+    for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(LEADER), &one);) {
+        const struct episode *election = one.election;
+        if (one.ending == ENDED_REPLACED && !one.cold_start &&
+            period_has_episode(period, one.from_ns) &&
+            (row == LEADER_CHANGES ? election->leader != election->lost : election->terms > 1))
+            keep_longest_part(&longest, outage_part(measures, &one));
+    }
+    return longest;
+}
+
 const struct family family_results = {
     .metrics = metrics,
     .count = ROWS,
     .row_needs = row_needs,
     .value = result_metric_value,
+    .part = find_part,
     .unended = is_metric_of_unended_election,
 };

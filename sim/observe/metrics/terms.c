@@ -2,6 +2,7 @@
 
 #include "sim/observe/measure/campaign.h"
 #include "sim/observe/measure/metric.h"
+#include "sim/observe/measure/outage.h"
 
 /* Failures in the order of their rows: one metric for each. */
 #define FAILURE_METRICS(X)                                                                         \
@@ -107,6 +108,11 @@ static bool counts(const struct term_begun *term, enum row row)
     return term_failed(term) && (row == FAILED || term->failure == failures[row]);
 }
 
+static bool is_term_in(const struct term_begun *term, const struct period *period)
+{
+    return period->window ? period_has(period, term->at_ns) : term->at_ns <= period->to_ns;
+}
+
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
@@ -117,7 +123,7 @@ static struct value value(const void *state, const struct measures *measures, ui
     if (row == CAMPAIGNS)
         return count_campaigns(measures, period);
     for (uint32_t i = 0; i < all; i++)
-        if (period->window ? period_has(period, terms[i].at_ns) : terms[i].at_ns <= period->to_ns)
+        if (is_term_in(&terms[i], period))
             count += counts(&terms[i], (enum row)row);
     if (row != PER_MINUTE)
         return value_of(count);
@@ -130,6 +136,27 @@ static void close(void *state)
     free(((struct terms *)state)->items);
 }
 
+/* A later election ranks above a cold start with as many terms. */
+static struct run_part election_with_most_terms(const void *state, const struct measures *measures,
+                                                uint32_t row, const struct period *period)
+{
+    const struct term_begun *terms;
+    struct run_part part = {0};
+    uint32_t all = measures_terms(measures, &terms), next = 0, most = 0;
+    (void)state;
+    for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(LEADER), &one);) {
+        uint32_t count = 0;
+        for (; next < all && terms[next].at_ns <= one.to_ns; next++)
+            count += terms[next].at_ns >= one.from_ns && is_term_in(&terms[next], period) &&
+                     (row == LAST || row == CAMPAIGNS || counts(&terms[next], (enum row)row));
+        if (count > most || (count && count == most && !part.time.from_ns)) {
+            most = count;
+            part = outage_part(measures, &one);
+        }
+    }
+    return part;
+}
+
 const struct family family_terms = {
     .metrics = metrics,
     .count = ROWS,
@@ -139,5 +166,6 @@ const struct family family_terms = {
     .open = open,
     .observe = observe,
     .value = value,
+    .part = election_with_most_terms,
     .close = close,
 };

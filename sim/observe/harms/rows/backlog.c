@@ -50,6 +50,13 @@ static const char *describe_backlog(const struct harm_view *view, const struct h
     "client.wait_ms client.slowest_ms read.slowest_ms produce.latency_p99_ms produce.latency_ms "  \
     "command.latency_ms read.latency_ms"
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    return flow_part(measures_service(view->measures), PART_OTHER,
+                     decode_client_or_partition(result->subject),
+                     (struct interval){result->began_ns, result->ended_ns});
+}
+
 const struct harm harm_backlog = {
     .name = "backlog",
     .title = "requests queued up",
@@ -62,4 +69,5 @@ const struct harm harm_backlog = {
     .expected_through = {.high = LATENCIES},
     .find = detect_backlog,
     .text = describe_backlog,
+    .part = find_part,
 };

@@ -208,6 +208,18 @@ static const char *describe_client_outage(const struct harm_view *view,
                is_gap ? late_writes_clause(view->measures, who.number, period) : "");
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    const struct flow_id who = decode_client_or_partition(result->subject);
+    const struct interval time = {result->began_ns, result->ended_ns};
+    bool is_gap = who.kind == FLOW_PARTITION && !is_wait_of_producer(view, result);
+    const struct run_part longest = longest_outage_part(
+        view->measures, is_gap ? OUTAGES_OF(WRITES) : OUTAGES_OF(CLIENT), &who, time);
+    /* A wait for a group's coordinator is not in the list of outages. */
+    return longest.kind ? longest
+                        : flow_part(measures_service(view->measures), PART_WAIT, who, time);
+}
+
 const struct harm harm_client_outage = {
     .name = "client-outage",
     .title = "long time without service",
@@ -221,4 +233,5 @@ const struct harm harm_client_outage = {
     .expected_through = {.high = CLIENT_WAITS},
     .find = detect_client_outage,
     .text = describe_client_outage,
+    .part = find_part,
 };

@@ -207,6 +207,12 @@ static const char *describe_unserved_clients(const struct harm_view *view,
                IF(result->count > 1, " (%s clients were waiting)", str_count(result->count)));
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    return flow_part(measures_service(view->measures), PART_WAIT,
+                     decode_client_or_partition(result->subject), harm_state_time(view, result));
+}
+
 const struct harm harm_clients_unserved = {
     .name = "clients-unserved",
     .title = "clients not served",
@@ -221,4 +227,5 @@ const struct harm harm_clients_unserved = {
                          .high = "clients.unserved consume.stopped_groups " CLIENT_WAITS},
     .find = detect_unserved_clients,
     .text = describe_unserved_clients,
+    .part = find_part,
 };

@@ -160,6 +160,16 @@ static const char *describe_data_loss(const struct harm_view *view, const struct
                 describe_stranded_data(data));
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    const struct judge *proof = stream_find_loss(view->cluster->stream);
+    const struct run_part records = largest_loss_part(view->measures, (struct interval){0, NS_MAX});
+    (void)result;
+    return records.kind || !proof
+               ? records
+               : (struct run_part){.kind = PART_OTHER, .time = {proof->at_ns, proof->at_ns}};
+}
+
 const struct harm harm_data_lost = {
     .name = "data-lost",
     .title = "acknowledged data lost",
@@ -175,4 +185,5 @@ const struct harm harm_data_lost = {
     .expected_through = {.word = "safety=broken:", .high = "data.lost produce.lost"},
     .find = detect_data_loss,
     .text = describe_data_loss,
+    .part = find_part,
 };

@@ -64,6 +64,19 @@ static const char *describe_long_outage(const struct harm_view *view,
                deposed_leader_clause(view->measures, partition, period));
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    if (result->subject)
+        return (struct run_part){
+            PART_PARTITION, {result->began_ns, result->ended_ns}, 0, result->subject};
+    for (struct outage one = {0};
+         !result->repeated && outage_next(view->measures, OUTAGES_OF(LEADER), &one);)
+        if (one.to_ns == result->ended_ns)
+            return outage_part(view->measures, &one);
+    return longest_outage_part(view->measures, OUTAGES_OF(LEADER), NULL,
+                               (struct interval){0, NS_MAX});
+}
+
 const struct harm harm_long_outage = {
     .name = "long-outage",
     .title = "long time without a leader",
@@ -81,4 +94,5 @@ const struct harm harm_long_outage = {
                          .limit = CLIENT_WAITS},
     .find = detect_long_outage,
     .text = describe_long_outage,
+    .part = find_part,
 };

@@ -30,6 +30,11 @@ static const char *describe_missing_leader(const struct harm_view *view,
                str_span(result->length_ns), str_span(all_ns));
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    return (struct run_part){.kind = PART_LEADER, .time = harm_state_time(view, result)};
+}
+
 const struct harm harm_no_leader = {
     .name = "no-leader",
     .title = "no working leader at the end",
@@ -49,4 +54,5 @@ const struct harm harm_no_leader = {
          .high = "outage.open_ms outage.total_ms outage.longest_ms leaderless_ms commit_gap_ms"},
     .find = detect_missing_leader,
     .text = describe_missing_leader,
+    .part = find_part,
 };

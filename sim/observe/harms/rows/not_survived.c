@@ -356,6 +356,18 @@ static const char *describe_outage_without_failover(const struct harm_view *view
                describe_reason(view, result->subject), str_span(result->length_ns));
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    struct outage_index outages = {.measures = view->measures};
+    struct run_part part = {0};
+    for (struct outage one = {0}; !part.kind && outage_next(view->measures, OUTAGES_OF_ALL, &one);)
+        if (one.from_ns == result->began_ns && one.to_ns == result->ended_ns &&
+            is_outage_not_survived(view, &outages, &one))
+            part = outage_part(view->measures, &one);
+    outage_index_close(&outages);
+    return part;
+}
+
 const struct harm harm_not_survived = {
     .name = "not-survived",
     .title = "did not survive the fault",
@@ -374,4 +386,5 @@ const struct harm harm_not_survived = {
                                               " partition.under_min_isr_ms partition.offline_ms"},
     .find = detect_outage_without_failover,
     .text = describe_outage_without_failover,
+    .part = find_part,
 };

@@ -48,6 +48,11 @@ static const char *describe_leaderless_partitions(const struct harm_view *view,
                str_count(result->count), str_count(data_partition_count(scenario)), name, period);
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    return (struct run_part){PART_WRITES, harm_state_time(view, result), 0, 1 + result->subject};
+}
+
 const struct harm harm_partitions_down = {
     .name = "partitions-down",
     .title = "partitions without a leader at the end",
@@ -66,4 +71,5 @@ const struct harm harm_partitions_down = {
                                  "partition.offline_ms"},
     .find = detect_leaderless_partitions,
     .text = describe_leaderless_partitions,
+    .part = find_part,
 };

@@ -1,4 +1,5 @@
 #include "sim/observe/harms/outages.h"
+#include "sim/observe/measure/service.h"
 
 /* Counts the records that producers gave up on. */
 static struct harm_sign detect_dropped_records(const struct harm_view *view)
@@ -22,6 +23,12 @@ static const char *describe_dropped_records(const struct harm_view *view,
                str_counted(result->count, "record"));
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    (void)result;
+    return most_failures_part(measures_service(view->measures), FLOW_COMMANDS);
+}
+
 const struct harm harm_records_dropped = {
     .name = "records-dropped",
     .title = "records that a producer gave up on",
@@ -33,4 +40,5 @@ const struct harm harm_records_dropped = {
     .expected_through = {.high = "produce.unknown"},
     .find = detect_dropped_records,
     .text = describe_dropped_records,
+    .part = find_part,
 };

@@ -41,6 +41,13 @@ static const char *describe_failed_requests(const struct harm_view *view,
     "client.failed_share command.refused command.unknown read.refused read.unknown "               \
     "produce.unknown"
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    return flow_part(measures_service(view->measures), PART_FAILURES,
+                     decode_client_or_partition(result->subject),
+                     (struct interval){result->began_ns, result->ended_ns});
+}
+
 const struct harm harm_requests_failed = {
     .name = "requests-failed",
     .title = "many requests failed",
@@ -54,4 +61,5 @@ const struct harm harm_requests_failed = {
     .expected_through = {.high = FAILURES_COUNTED},
     .find = detect_failed_requests,
     .text = describe_failed_requests,
+    .part = find_part,
 };

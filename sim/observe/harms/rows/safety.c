@@ -22,6 +22,16 @@ static const char *describe_safety_violation(const struct harm_view *view,
     return str("the safety rule %s was violated%s", rule, others);
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    const struct stream *stream = view->cluster->stream;
+    (void)result;
+    return stream->judge.broken
+               ? (struct run_part){.kind = PART_OTHER,
+                                   .time = {stream->judge.at_ns, stream->judge.at_ns}}
+               : (struct run_part){0};
+}
+
 const struct harm harm_safety = {
     .name = "safety",
     .title = "safety broken",
@@ -32,4 +42,5 @@ const struct harm harm_safety = {
     .expected_through = {.word = "safety=broken:"},
     .find = detect_safety_violation,
     .text = describe_safety_violation,
+    .part = find_part,
 };

@@ -2,6 +2,7 @@
 
 #include "sim/observe/harms/churn.h"
 #include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/outage.h"
 #include "sim/scenario/epochs.h"
 
 /* Report churn if 10 terms begin within 30 election timeouts. Ten split votes in a row are
@@ -108,6 +109,17 @@ static const char *describe_term_churn(const struct harm_view *view, const struc
                 is_partition_churn(HARM_term_churn, result) ? describe_partition_churn(view) : "");
 }
 
+static struct run_part find_part(const struct harm_view *view, const struct harm_sign *result)
+{
+    if (result->subject < CHURN_OF_PARTITION) {
+        const struct metric_ref terms = metric_named("terms.begun");
+        return measure_part(view->measures, &terms, 0, (struct value){0});
+    }
+    const struct flow_id partition = {result->subject - CHURN_OF_PARTITION, FLOW_PARTITION};
+    return longest_outage_part(view->measures, OUTAGES_OF(PARTITION), &partition,
+                               (struct interval){0, NS_MAX});
+}
+
 const struct harm harm_term_churn = {
     .name = "term-churn",
     .title = "term churn",
@@ -124,4 +136,5 @@ const struct harm harm_term_churn = {
                                  "leaders.disrupted elections.unplanned"},
     .find = detect_term_churn,
     .text = describe_term_churn,
+    .part = find_part,
 };
