@@ -1,6 +1,5 @@
 #include "sim/show/focus.h"
 
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,9 +9,8 @@
 
 #define RAFT_OUTAGES (SYMPTOMS_OF(COLD_START) | SYMPTOMS_OF(LEADER))
 
-/* What to mark if no symptom has exactly the measured length. */
 enum marking {
-    MARK_WORST,
+    MARK_WORST, /* the one that the value comes from */
     MARK_ALL,
     MARK_IF_ALL_COUNT /* the metric may count only some of them, and does not say which */
 };
@@ -26,8 +24,8 @@ static const struct {
     {"startup.* cold_start_ms", SYMPTOMS_OF(COLD_START), MARK_WORST},
     {"failover_ms convergence_ms not_converged fault.until_repaired_ms fault.recovery_ms",
      RAFT_OUTAGES | SYMPTOMS_OF(PARTITION), MARK_WORST},
-    {"outage.longest_ms outage.open_ms", SYMPTOMS_OF(LEADER), MARK_WORST},
-    {"failover* outage* leaderless_share", SYMPTOMS_OF(LEADER), MARK_ALL},
+    {"outage.longest_ms outage.open_ms failover*", SYMPTOMS_OF(LEADER), MARK_WORST},
+    {"outage* leaderless_share", SYMPTOMS_OF(LEADER), MARK_ALL},
     {"leaderless* availability", RAFT_OUTAGES, MARK_ALL},
     {"leader_changes leaders.disrupted leaders.resumed elections.*", SYMPTOMS_OF(LEADER),
      MARK_IF_ALL_COUNT},
@@ -39,7 +37,9 @@ static const struct {
     {"partition.isr_* partition.under_replicated_ms", 0, MARK_WORST},
     {"partition.longest_outage_ms partition.under_min_isr_ms partition.unavailable_ms",
      SYMPTOMS_OF(PARTITION) | SYMPTOMS_OF(WRITES), MARK_WORST},
-    {"partition*", SYMPTOMS_OF(PARTITION), MARK_ALL},
+    {"partition.offline_ms partition.leaderless partition.not_converged", SYMPTOMS_OF(PARTITION),
+     MARK_ALL},
+    {"partition*", SYMPTOMS_OF(PARTITION), MARK_WORST},
     {"data.lost produce.lost", SYMPTOMS_OF(LOSS), MARK_ALL},
     {"client.failed_share produce.unknown", SYMPTOMS_OF(FAILURE), MARK_WORST},
     {"consume.*", SYMPTOMS_OF(CONSUMER), MARK_WORST},
@@ -55,6 +55,7 @@ struct symptom_query {
     bool only_open;
     const struct window *window; /* NULL for the whole run */
     struct value value;          /* what a check measured */
+    struct run_part part;        /* where that value comes from */
 };
 
 static bool is_selected(const struct symptom_query *query, const struct symptom *one)
@@ -67,17 +68,14 @@ static bool is_selected(const struct symptom_query *query, const struct symptom 
             (one->to_ns >= query->window->from_ns && one->from_ns < query->window->to_ns));
 }
 
-static bool has_measured_length(const struct symptom_query *query, const struct symptom *one)
-{
-    return query->value.known &&
-           fabs(query->value.number * (double)NS_PER_MS - (double)(one->to_ns - one->from_ns)) < 1;
-}
-
-/* The measured length ranks first, then a symptom that never ended. A cold start ranks last. */
+/* The measured part ranks first, then a symptom that contains it, then one that never ended. A
+ * cold start ranks last. */
 static int symptom_rank(const struct symptom_query *query, const struct symptom *one)
 {
-    if (has_measured_length(query, one))
-        return 3;
+    const struct run_part *part = &query->part;
+    if (part->kind && (!part->partition || !one->partition || part->partition == one->partition) &&
+        one->from_ns <= part->time.from_ns && one->to_ns >= part->time.to_ns)
+        return one->to_ns - one->from_ns == interval_length_ns(part->time) ? 4 : 3;
     return one->open ? 2 : one->kind != SYMPTOM_COLD_START;
 }
 
@@ -106,8 +104,7 @@ static struct focus focus_on_symptoms(const struct run *run, struct symptom_quer
     if (!best.words ||
         (query.marking == MARK_IF_ALL_COUNT && total.count != (uint64_t)query.value.number))
         return (struct focus){0};
-    if (query.marking == MARK_WORST || total.count == best.count ||
-        has_measured_length(&query, &best))
+    if (query.marking == MARK_WORST || total.count == best.count)
         return (struct focus){best.words,      best.from_ns,   best.to_ns,
                               1U << best.kind, best.partition, best.kind == SYMPTOM_LOSS};
     const char *words = JOIN(
@@ -154,10 +151,8 @@ static struct focus focus_on_harm(const struct run *run, enum harm_id id)
             run, (struct symptom_query){.kinds = RAFT_OUTAGES, .marking = MARK_ALL});
     else if (of_leader &&
              id == HARM_long_outage) /* the sign omits the time that nodes took to start */
-        focus = focus_on_symptoms(
-            run, (struct symptom_query){
-                     .kinds = RAFT_OUTAGES,
-                     .window = &(struct window){.from_ns = sign.ended_ns, .to_ns = sign.ended_ns}});
+        focus = focus_on_symptoms(run, (struct symptom_query){.kinds = RAFT_OUTAGES,
+                                                              .part = harm_part(id, &view, &sign)});
     if (!focus.to_ns)
         focus = focus_on_symptoms(run, symptoms_behind(id, &sign));
     if (!focus.to_ns) /* for example, data on failed nodes is counted over the whole run */
@@ -168,9 +163,10 @@ static struct focus focus_on_harm(const struct run *run, enum harm_id id)
     return focus;
 }
 
-static struct focus focus_on_check(const struct run *run, const struct expectation *check,
-                                   struct value value)
+static struct focus focus_on_check(const struct run *run, const struct subject *subject)
 {
+    const struct expectation *check = subject->check;
+    const struct value value = subject->value;
     struct focus focus = {0};
     size_t row = 0;
     if (check->word)
@@ -184,7 +180,8 @@ static struct focus focus_on_check(const struct run *run, const struct expectati
                      .marking = measured[row].marking,
                      .only_open = !value.known || value.number <= 0,
                      .window = check->window ? &run->scenario->windows[check->window - 1] : NULL,
-                     .value = value});
+                     .value = value,
+                     .part = subject->part});
     for (enum harm_id id = 0; !focus.words && id < HARM_COUNT; id++)
         if (metric_list_contains(harm_at(id)->metric, check->metric) ||
             metric_list_contains(harm_at(id)->counts_in, check->metric))
@@ -200,9 +197,11 @@ struct focus run_focus(const struct run *run)
     if (subject.harms)
         focus = focus_on_harm(run, harms_first_in_table(subject.harms));
     else if (subject.check)
-        focus = focus_on_check(run, subject.check, subject.value);
+        focus = focus_on_check(run, &subject);
     else if (subject.kind == SUBJECT_LIVENESS)
-        focus = focus_on_symptoms(run, (struct symptom_query){.kinds = RAFT_OUTAGES});
+        focus = focus_on_symptoms(
+            run, (struct symptom_query){.kinds = RAFT_OUTAGES | SYMPTOMS_OF(PARTITION),
+                                        .part = subject.part});
     const char *from = str_at(focus.from_ns), *to = str_at(focus.to_ns);
     if (focus.of_loss)
         focus.words = str("%s: %s; the oldest was sent at %s", to, focus.words, from);

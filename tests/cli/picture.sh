@@ -102,10 +102,12 @@ check_marks() # a check that fails, a condition on the page, then flags
 holds "a failover that did not happen is not marked" check_marks '"failover_ms": ">= 1ms"' "'focus' not in facts"
 holds "a gap between commits is not blamed on the cold start" check_marks '"commit_gap_ms": "<= 1ms"' "'focus' not in facts"
 holds "terms with a winner are not marked as split votes" check_marks '"split_votes": ">= 9"' "'focus' not in facts"
-for check in '"leader_changes": "<= 0"' '"outage.total_ms": "<= 1ms"' '"failover.detect_ms": "<= 1ms"'; do
+for check in '"leader_changes": "<= 0"' '"outage.total_ms": "<= 1ms"'; do
     holds "$check marks both outages, without the cold start" \
         check_marks "$check" "facts['focus']['at'] == 5e6 and facts['focus']['end'] > 10e6" --set "$faults"
 done
+holds "a limit on a phase marks the failover that it was measured in" check_marks '"failover.detect_ms.last": "<= 1ms"' \
+    "10e6 <= facts['focus']['at'] < facts['focus']['end'] < 13e6" --set "$faults"
 holds "slow requests are marked where they happened" check_marks '"request.latency_ms.p99": "<= 200ms"' \
     "10e6 <= facts['focus']['at'] < 13e6" --set 'clients[0].timeout=5s' \
     --set 'timeline=[{"at": "10s", "do": "disk-slow", "node": "followers", "fsync": "300ms", "for": "3s"}]'
