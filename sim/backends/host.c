@@ -104,6 +104,7 @@ struct library_node {
     uint64_t stream;     /* seed for this term's random numbers */
     struct instant instant;
     struct campaign_request campaign_request;
+    struct raft_set prevote_asked; /* the nodes that it has asked in its current pre-vote */
     bool failed;
     /* called with `failure_context` when the node fails; may be NULL */
     void (*on_failure)(void *context);
@@ -795,6 +796,26 @@ static enum raft_note_kind infer_campaign_reason(const struct library_node *node
     return RAFT_NOTE_CAMPAIGN_TIMEOUT;
 }
 
+/* A node stays a pre-candidate in the same term from one pre-vote to the next. So a new round shows
+ * only in a second request to the same voter. Remembers this step's requests. */
+static bool repeats_prevote(struct library_node *node)
+{
+    struct raft_set asked = {{0}};
+    bool repeats = false;
+    for (uint32_t i = 0; i < node->output->message_count; i++) {
+        const struct raft_message *message = &node->output->messages[i];
+        if (message->kind != RAFT_MSG_PREVOTE)
+            continue;
+        repeats |= raft_set_has(&node->prevote_asked, message->to);
+        raft_set_add(&asked, message->to);
+    }
+    if (repeats || node->view.role != RAFT_PRE_CANDIDATE || node->view.term != node->state.term)
+        node->prevote_asked = (struct raft_set){{0}};
+    for (uint32_t id = 0; (id = raft_set_next(&asked, id));)
+        raft_set_add(&node->prevote_asked, id);
+    return repeats;
+}
+
 /* Reports a campaign if this step started one. Becoming leader without first being a candidate is
  * also reported as a campaign, because a sole voter campaigns and wins within one call. If no
  * campaign started, remembers any request to campaign in this input. */
@@ -806,8 +827,9 @@ static void emit_campaign_note(struct library_node *node)
     bool won = state->role == RAFTSIM_LEADER && same_term && before->role == RAFT_CANDIDATE;
     bool prevote = state->role == RAFTSIM_PRECANDIDATE;
     bool resumed = node->input->kind == RAFT_START && same_term && !prevote;
+    bool again = prevote && repeats_prevote(node);
     if (state->role == RAFTSIM_FOLLOWER || won || resumed ||
-        (state->role == (uint32_t)before->role && same_term)) {
+        (state->role == (uint32_t)before->role && same_term && !again)) {
         if (campaign_request_of(node->input) != RAFT_NOTE_KINDS)
             remember_campaign_request(node);
         return;

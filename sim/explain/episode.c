@@ -6,6 +6,7 @@
 #include "sim/explain/campaign.h"
 #include "sim/explain/cause.h"
 #include "sim/explain/connections.h"
+#include "sim/explain/end_state.h"
 #include "sim/explain/sections.h"
 #include "sim/show/grid.h"
 
@@ -340,9 +341,11 @@ static void campaign_row(const struct explain *explain, uint32_t at, struct grid
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct raft_set votes = votes_of(explain, at);
     const char *result =
-        campaign->won     ? str("won after %s", str_span(campaign->ended_ns - campaign->at_ns))
-        : campaign->ended ? translated_phrase(explain, campaign_failure_words(explain, at))
-                          : "still in progress";
+        campaign->won      ? str("won after %s", str_span(campaign->ended_ns - campaign->at_ns))
+        : !campaign->ended ? "still in progress"
+        : run_shows_library_bug(explain->run) /* the reason is inferred from Raft's rules */
+            ? "failed"
+            : translated_phrase(explain, campaign_failure_words(explain, at));
     GRID_ROW(grid, str_at(campaign->at_ns), name_of(explain, campaign->node),
              campaign->prevote ? "pre-vote" : translated(explain, "term %" PRIu64, campaign->term),
              str("%u of %u", raft_set_count(&votes), campaign->voters), result);

@@ -7,6 +7,7 @@
 #include "sim/explain/cause.h"
 #include "sim/explain/connections.h"
 #include "sim/explain/consumers.h"
+#include "sim/explain/end_state.h"
 #include "sim/explain/explain.h"
 #include "sim/explain/harms.h"
 #include "sim/explain/partitions.h"
@@ -332,7 +333,8 @@ static const char *episode_text(const struct explain *explain, uint32_t at)
     strs_add(&sentences, phase_text(explain, at));
     strs_add(&sentences, split_vote_text(explain, at));
     strs_add(&sentences, connections_summary(explain, at));
-    if (!node_was_silent(silent_node_find(explain->run->silence, explain->cluster)))
+    if (!node_was_silent(silent_node_find(explain->run->silence, explain->cluster)) &&
+        !run_shows_library_bug(explain->run))
         strs_add(&sentences, failures_text(explain, at));
     strs_add(&sentences, host_bugs_text(explain, at ? episode->lost : 1));
     return strs_join(sentences, " ");

@@ -21,6 +21,7 @@ void watch_free(struct watch *watch)
     evidence_free(watch->evidence);
     brokers_seen_close(&watch->brokers);
     waits_close(&watch->waits);
+    standstill_close(&watch->standstill);
     free(watch->flights.items);
     free(watch);
 }
@@ -556,6 +557,7 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     evidence_open(watch->evidence, cluster);
     brokers_seen_open(&watch->brokers, cluster);
     waits_open(&watch->waits, cluster);
+    standstill_open(&watch->standstill, watch->run, cluster);
     cluster_subscribe(cluster, record_all_kinds,
                       (struct subscription){.observe = observe, .state = watch});
     if (watch->more)

@@ -6,6 +6,7 @@
 #include "sim/explain/brokers.h"
 #include "sim/explain/explain.h"
 #include "sim/explain/flights.h"
+#include "sim/explain/standstill.h"
 #include "sim/explain/waits.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/campaign.h"
@@ -240,6 +241,7 @@ struct watch {
     struct record *blocks;
     size_t block_count, block_room;
     struct flights flights;
+    struct standstill standstill;
 };
 
 /* Returns true if the node is up but paused. Waiting for its disk does not count. */

@@ -8,6 +8,7 @@
 #include "sim/base/object.h"
 #include "sim/cluster/sets.h"
 #include "sim/scenario/behaviour.h"
+#include "sim/scenario/find.h"
 #include "sim/scenario/preset.h"
 #include "sim/scenario/system_settings.h"
 
@@ -307,9 +308,17 @@ static bool backends_start_together(const struct scenario *scenario)
     return first != last;
 }
 
+static bool is_raftsims_own(const struct scenario *scenario)
+{
+    char *folder = scenario_folder();
+    bool is_inside = folder && starts_with(scenario->file, str("%s/", folder));
+    free(folder);
+    return is_inside && scenario_is_shipped(scenario->file);
+}
+
 static const char *describe_simultaneous_start(const struct scenario *scenario)
 {
-    return IF(backends_start_together(scenario),
+    return IF(backends_start_together(scenario) && !is_raftsims_own(scenario),
               "All your nodes start at one instant, which can split more votes than in a "
               "real cluster. Set cluster.backend_jitter to 100ms.");
 }

@@ -34,9 +34,9 @@ expect "so does a report" 3 env PATH=/nowhere "$program" report storm-of-cuts --
     --out "$folder/report"
 holds "  with the same words" complained '^FAIL  the library failed'
 plan churn '{"duration": "9s", "cluster": {"nodes": 3}, "network": {"latency": "200ms"}}'
-expect "explain finds a setting that avoids the crash" 0 "$program" explain follower-isolated-rejoins --backend "$asserts" -v \
+expect "explain looks for no setting that hides the crash" 0 "$program" explain follower-isolated-rejoins --backend "$asserts" -v \
     --runs "$(few_or_all 2 20)"
-tells "  and calls the crash a failure" 'the run no longer ends with a failure in your code'
+tells "  and calls the crash a failure" 'the library failed' 'Fix your library first'
 holds "  not a violation" lacks -iE 'safety|rule was broken'
 expect "no baseline is saved of it" 3 "$program" baseline save "$folder/churn.json" --runs 30 --backend "$asserts"
 holds "  and the message blames the library" complained 'not saved: your code failed'

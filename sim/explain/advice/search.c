@@ -8,6 +8,7 @@
 #include "sim/base/quantity.h"
 #include "sim/explain/advice/advice.h"
 #include "sim/explain/advice/reject.h"
+#include "sim/explain/end_state.h"
 #include "sim/explain/long_wait.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
@@ -653,6 +654,8 @@ void advice_find(const struct explain *explain, struct advice *advice)
         advice->buggy = "the elector";
     else if (fails_only_once(run, search.run))
         advice->buggy = "the nondeterminism of your code";
+    else if (run_shows_library_bug(run))
+        advice->buggy = advice->buggy ? advice->buggy : "your library";
     else if (choose_run_to_advise_on(&search))
         goal =
             goal_of(search.run, advice->subject == ADVISED_CLIENT_ADDED ? GAUGE_WAIT

@@ -9,6 +9,7 @@
 #include "sim/explain/advice/advice.h"
 #include "sim/explain/blame.h"
 #include "sim/explain/cause.h"
+#include "sim/explain/end_state.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/summary.h"
 #include "sim/observe/judge/promise.h"
@@ -475,6 +476,8 @@ static bool ends_without_leader(const struct explain *explain)
 struct recovery_steps list_recovery_steps(const struct explain *explain)
 {
     struct recovery_steps steps = {0};
+    if (run_shows_library_bug(explain->run))
+        return steps;
     /* Steps for a past quorum loss would read as steps for the partitions that are offline now. */
     if (ends_without_leader(explain) || !find_offline_partitions(explain).count)
         add_quorum_recovery_advice(explain, &steps);

@@ -3,6 +3,7 @@
 #include "sim/explain/advice/advice.h"
 #include "sim/explain/campaign.h"
 #include "sim/explain/connections.h"
+#include "sim/explain/end_state.h"
 #include "sim/explain/page/page.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
@@ -250,6 +251,8 @@ void explain_json(const struct report *report, struct watch *watch,
         add_node_behaviour_warning_json(
             tree, silent_node_find(report->run->silence, report->run->cluster));
         add_run(&explain, tree);
+        const struct lines nodes = end_state_lines(&watch->standstill, STANDSTILL_NODES);
+        ADD_KEYS(tree, KEY_IF(nodes.count, "end_state", lines_to_json(nodes)));
         struct advice advice;
         advice_find(&explain, &advice);
         add_advice(&explain, &advice, tree);

@@ -6,6 +6,7 @@
 
 #include "sim/explain/advice/advice.h"
 #include "sim/explain/connections.h"
+#include "sim/explain/end_state.h"
 #include "sim/explain/long_wait.h"
 #include "sim/explain/partitions.h"
 #include "sim/explain/sections.h"
@@ -286,6 +287,8 @@ static void all_of_it(const struct explain *explain, const struct advice *advice
     } else {
         section(explain, "HOW THE RULE WAS BROKEN", violation_lines(explain));
     }
+    section(explain, "THE STATE OF EACH NODE",
+            end_state_lines(&explain->watch->standstill, STANDSTILL_NODES));
     page_user_log(&explain->page);
     if (is_brief(explain)) {
         if (!explain->cluster->stream->judge.broken) {

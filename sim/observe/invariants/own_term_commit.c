@@ -1,4 +1,5 @@
 #include "sim/observe/judge/chain.h"
+#include "sim/observe/judge/health.h"
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/quorum.h"
 
@@ -16,6 +17,17 @@ static bool is_part_of_commit(const struct cluster_state *cluster, const struct 
     return false;
 }
 
+/* An entry is safe once every future leader must have it. That holds for what the only voter has
+ * stored, because no election can be won without its vote. */
+static bool is_stored_by_only_voter(const struct cluster_state *cluster,
+                                    const struct record *record)
+{
+    struct raft_set self = {{0}};
+    raft_set_add(&self, record->node);
+    return members_quorum(health_members(cluster, record->node), &self) &&
+           is_entry_durable_on_quorum(cluster, record->node, record->index);
+}
+
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
@@ -23,7 +35,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (node->role != RAFT_LEADER)
         return;
     uint64_t term = node_entry(node, record->index).term;
-    if (term != node->term && !(node->backend.build && is_part_of_commit(cluster, record)))
+    if (term != node->term && !is_stored_by_only_voter(cluster, record) &&
+        !(node->backend.build && is_part_of_commit(cluster, record)))
         cluster_break(cluster, invariant_own_term_commit.name, record->node, 0,
                       "%s, leader of term %llu, committed entry %llu of term %llu by counting",
                       node_name(cluster, record->node), (unsigned long long)node->term,
