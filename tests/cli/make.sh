@@ -89,3 +89,9 @@ if [ -x "$conformance" ]; then
 else
     echo "skipped: conformance is not built"
 fi
+regress_tests() # what is tested, then words of make
+{
+    with_program --dry-run regress "${@:2}" | grep -qF " test $1 --strict"
+}
+holds "regress tests all scenarios" regress_tests scenarios/
+holds "  or only the one that is given" regress_tests "'scenarios/split-vote.json'" SCENARIO=split-vote.json
