@@ -69,7 +69,7 @@ uint64_t connection_flush(struct world *world, struct connection *connection);
  * An unreachable end loses the packet, and a closed end answers with a reset. */
 void connection_receive(struct world *world, struct connection *connection,
                         const struct wire *wire);
-/* Closes one end, and records `failure` unless there was an earlier one. With DISCONNECT_RESET it
+/* Closes one end. The dialer's records `failure`, unless it had one. With DISCONNECT_RESET it
  * sends a reset to the other end, if the machine has power. After a timeout, the other end gets a
  * reset only in reply to its next packet. */
 void connection_close(struct world *world, struct connection *connection, enum end_name name,
