@@ -121,8 +121,9 @@ static const char *aim_text(const struct scenario *scenario, const struct item *
     for (uint32_t i = 0; sides && i < sides->count; i++)
         strs_add(&names, targets_text(scenario, &sides->items[i]));
     strs_add(&names, targets_text(scenario, item_param(item, "node", FIELD_TARGETS)));
+    const char *by = targets_text(scenario, item_param(item, "by", FIELD_TARGETS));
     if (names.count)
-        return strs_join(names, " | ");
+        return JOIN(" by ", strs_join(names, " | "), by);
     /* "topic" is the first member of a struct partitions. */
     const struct partitions *partitions = item_param(item, "topic", FIELD_SPECIAL);
     if (partitions && partitions->topic_given)

@@ -45,7 +45,7 @@ holds "  or warn of it" judged PASS
 compare_weak unsized unsized >out
 holds "a doubt beside the weakness is a warning" judged WARN "(--nodes)"
 expect "test still warns of the weakness" 0 "$program" test "${weak[@]}" --settings 3.hcl
-tells "  and begins with it" "WARN Leader's disk hangs" "consul with 3 voters has no failure of its own"
+tells "  and begins with it" "WARN Leader's disk hangs" "consul with 3 voters has a warning under"
 
 # ---- what is not simulated ----
 

@@ -42,7 +42,7 @@ holds "marks the same rows in the terminal and in Markdown" \
     [ "$(significance_marks "$folder/out")" = "$(significance_marks "$folder/summary.md")" ]
 holds "leaves a change unmarked that only its 95 % interval shows" said '^  p50 .*\[[0-9.]*, [0-9.]*\]$'
 holds "and says in both that a mark needs 99 %" \
-    [ "$(grep -l 'at 99 %' "$folder/out" "$folder/summary.md" | wc -l)" -eq 2 ]
+    [ "$(grep -l 'at 99 % confidence' "$folder/out" "$folder/summary.md" | wc -l)" -eq 2 ]
 holds "which the page explains" grep -q "significant at 99 % confidence" "$folder/out"
 "$program" compare scenarios/leader-crash.json --runs 300 --both cluster.raft.pre_vote=false \
     --both 'expect={"failover[crash].total_ms.max": "<= 1s"}' --set cluster.raft.pre_vote=true >"$folder/out"

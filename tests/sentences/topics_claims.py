@@ -625,13 +625,13 @@ def was_unavailable(ctx, name, wait, exception, last):
     return has_period(ctx, [one for one in ctx.trace.outages("writes", name) if not served_promptly(*one[1:])], wait)
 
 
-@checks("the client was not served for <d>(?: across <i> outages)?")
+@checks("the client was not served for <d>(?: across <i> outages between [0-9.]+ s and [0-9.]+ s)?")
 def client_was_not_served(ctx, total, outages):
     waits = [until - since for name, since, until in ctx.trace.outages("client") if "/" not in name]
     return any(total.has(sum(waits[i:i + (outages or 1)])) for i in range(len(waits)))
 
 
-@checks("<p> (?:acknowledged no|was unavailable for) writes for <d> across <i> outages")
+@checks("<p> (?:kept writes waiting|was unavailable for writes) for <d> across <i> (?:waits|outages) between [0-9.]+ s and [0-9.]+ s")
 def acknowledged_nothing_repeatedly(ctx, name, total, outages):
     ctx.told = name
     waits = [one for one in ctx.trace.producer_waits(ctx.trace.number(name)) if one[1] - one[0] >= SECOND]
@@ -648,14 +648,14 @@ def received_nothing(ctx, name, wait):
     return has_period(ctx if not ctx.name else Context(ctx.trace), periods, wait)
 
 
-@checks("group billing received nothing for <d>(?: across <i> outages)?")
+@checks("group billing received nothing for <d>(?: across <i> outages between [0-9.]+ s and [0-9.]+ s)?")
 def group_received_nothing(ctx, total, outages):
     lists = [ctx.trace.outages("client", f"group billing on orders/{i}") for i in range(ctx.trace.topic["partitions"])]
     return any(total.has(sum(until - since for _, since, until in periods[i:i + (outages or 1)]))
                for periods in lists for i in range(len(periods)))
 
 
-@checks("group billing could not commit offsets for (?:the last )?<d>(?: across <i> outages)?")
+@checks("group billing could not commit offsets for (?:the last )?<d>(?: across <i> outages between [0-9.]+ s and [0-9.]+ s)?")
 def could_not_commit(ctx, total, outages):
     """A wait lasts from a request to the group's coordinator until a coordinator next accepts one. Waits under a second apart are one."""
     events = [*ctx.trace.find("sent", kind="group"), *ctx.trace.find("coordinator", why="found"),

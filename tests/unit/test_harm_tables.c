@@ -217,7 +217,7 @@ static const struct decision clients[] = {
     {"four short waits exceed the budget",
      RAFT("30s") AT_N3
      LED(N3_DOWN("5s", "3s") N3_DOWN("9s", "3s") N3_DOWN("13s", "3s") N3_DOWN("17s", "3s")),
-     "client-outage: the client was not served for 12* s across 4 outages | "
+     "client-outage: the client was not served for 12* s across 4 outages between * | "
      "client-outage/began: 4.9..5.1"},
     {"four shorter ones do not",
      RAFT("30s") AT_N3
@@ -281,7 +281,7 @@ static const struct decision clients[] = {
     {"slow disks do not excuse frequent waits",
      CLUSTER("90s", 3, "'preset': 'k3s'") ", 'disk': {'fsync': {'lognormal': ['600ms', 0.6]}}"
      CLIENTS("{'propose': {'every': '200ms'}, 'timeout': '5s'}"),
-     "client-outage: the client was not served for * across * outages"},
+     "client-outage: the client was not served for * across * outages between *"},
     {"a leader applies nothing for just under 1 s",
      RAFT("15s") CLIENTS(WRITER) LED(STALL("5s", "0.9s")),
      "harms: none"},
@@ -533,7 +533,7 @@ static const struct decision thresholds_of_partitions[] = {
      "client-outage: none"},
     {"four just beyond it are no long-outage",
      UNREPLICATED("45s") N2_PAUSES_OFTEN("3.3s"),
-     "client-outage: t/1 was unavailable for writes for 13.2* s across 4 outages | "
+     "client-outage: t/1 was unavailable for writes for 13.2* s across 4 outages between * | "
      "client-outage/began: 10 | long-outage: none"},
     {"three beyond it", UNREPLICATED("45s") TIMELINE(THREE_PAUSES), "client-outage: none"},
     {"an outage under 100 ms is no fourth",
@@ -541,7 +541,7 @@ static const struct decision thresholds_of_partitions[] = {
      "client-outage: none"},
     {"one over 100 ms is",
      UNREPLICATED("45s") TIMELINE(THREE_PAUSES ", " N2_PAUSES("40s", "120ms")),
-     "client-outage: t/1 * across 4 outages"},
+     "client-outage: t/1 * across 4 outages between *"},
     {"an outage of another partition is not",
      UNREPLICATED("45s") TIMELINE(THREE_PAUSES THEN("40s", "pause", ON("n1") FOR("1s"))),
      "client-outage: none"},

@@ -311,8 +311,8 @@ static const struct {
 } verdicts[] = {
     {{{0}}, KNOWN, 0, JUDGED_PASS, "survived all 13 faults.", COUNTS(0, 0, 1)},
     {{IS("pause", WEAKNESS)}, KNOWN, 0, JUDGED_WARN,
-     "has no failure of its own under 13 faults. Like a default cluster, it has a weakness under "
-     "1 fault. Leader pauses: <pause>", COUNTS(0, 0, 1)},
+     "has a warning under 1 of 13 faults. A cluster with default settings suffers from the same "
+     "fault. Leader pauses: <pause>", COUNTS(0, 0, 1)},
     {{IS("crash", WEAKNESS), IS("pause", UNDECIDED)}, KNOWN, 6, JUDGED_UNDECIDED,
      "is undecided under 1 of 13 faults. Leader pauses: <pause>", COUNTS(0, 1, 1)},
     {{IS("crash", UNDECIDED), IS("pause", FAILED)}, KNOWN, 1, JUDGED_FAIL,
@@ -359,8 +359,8 @@ static const struct {
     {{{0}}, FORBIDS, 6, JUDGED_UNDECIDED,
      "survived all 13 faults. This may not be your cluster. A doubt.", COUNTS(0, 1, 1)},
     {{IS("pause", WEAKNESS)}, WARNS, 0, JUDGED_WARN,
-     "has no failure of its own under 13 faults. This may not be your cluster. A doubt. Like a "
-     "default cluster, it has a weakness under 1 fault.",
+     "has a warning under 1 of 13 faults. This may not be your cluster. A doubt. A cluster with "
+     "default settings suffers from the same fault.",
      "WARN leader pauses:"},
     {{IS("pause", FAILED)}, FORBIDS, 1, JUDGED_FAIL,
      "failed under 1 of 13 faults. Leader pauses: <pause>", "Check A doubt."},

@@ -166,7 +166,7 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         cJSON_AddItemToArray(output->json, object);
     } else {
         struct doc *doc = &output->doc;
-        doc_print(doc, "saved %s: seeds %s, %s\n", str_escaped(path), seeds, metric);
+        doc_print(doc, "saved %s: seeds %s\n", str_escaped(path), seeds);
         print_remarks(job, &job->objectives, doc);
         for (uint32_t place = 0; place < HARM_ROWS; place++) {
             uint32_t row = harms_row_by_seriousness(&harms, place);

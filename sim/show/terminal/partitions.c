@@ -289,14 +289,16 @@ static void produce_row(const struct page *page)
 {
     uint64_t lost = count_of(page, "produce.lost");
     uint64_t conflicting = count_of(page, "produce.conflicting");
-    const char *losses =
-        metric(page, "produce.lost").known
-            ? str(", %s lost, %s conflicting", str_count(lost), str_count(conflicting))
-            : "; see OUTCOME for lost records";
+    const char *losses = metric(page, "produce.lost").known ? str(", %s lost", str_count(lost))
+                                                            : "; see OUTCOME for lost records";
     begin_section(page->doc, "PRODUCE",
                   str("%s acknowledged, %s unknown%s", str_count(count_of(page, "produce.acked")),
                       str_count(count_of(page, "produce.unknown")), losses),
                   lost || conflicting ? PAINT_BAD : PAINT_NONE);
+    DOC_SAY(page->doc,
+            IF(conflicting, "two leaders stored different records at %s",
+               str_counted(conflicting, "offset")),
+            .indent = 2);
     DOC_SAY(page->doc, waits_text(page), .indent = 2);
 }
 

@@ -50,6 +50,22 @@ struct head run_head(const struct report *report)
     return head;
 }
 
+/* Returns a flag that adds a client, if the verdict is undecided for lack of one. Otherwise "". */
+static const char *missing_client_flag(const struct scenario *scenario,
+                                       const struct judgement *judgement)
+{
+    const struct subject *subject = &judgement->subject;
+    if (judgement->word != JUDGED_UNDECIDED || subject->kind != SUBJECT_OBJECTIVE ||
+        scenario->client_count ||
+        !metric_list_contains("client.* command.* produce.* request.*", subject->check->metric))
+        return "";
+    const char *client =
+        scenario->layout.partition_count
+            ? str("{\"produce\":{\"topic\":\"%s\",\"every\":\"100ms\"}}", scenario->topic_names[0])
+            : "{\"propose\":{\"every\":\"100ms\"},\"timeout\":\"1s\"}";
+    return str("--set %s", str_shell(str("clients=[%s]", client)));
+}
+
 static void print_headline(const struct page *page)
 {
     const struct run *run = page->report->run;
@@ -58,6 +74,11 @@ static void print_headline(const struct page *page)
     if (run->cluster->deed_count || !run->scenario->item_count)
         head.faults_of = NULL; /* the section ACTIONS has them */
     head.command = page->report->brief && !passed ? page_seed_command(page, "explain") : NULL;
+    const char *client = missing_client_flag(run->scenario, &head.judgement);
+    if (*client) {
+        head.command = JOIN(" ", page_seed_command(page, "run"), client);
+        head.command_label = "try";
+    }
     head_print(&head, page->doc);
     if (!page->report->brief && !passed)
         DOC_SAY(page->doc, run_checks_text(run), .label = "Result: ");

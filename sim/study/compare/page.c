@@ -159,7 +159,7 @@ static void add_change_row(struct grid *grid, const struct comparison *c,
         !(change->gap.known || change->a.known || change->b.known))
         return;
     const char *sign = IF(change->gap.known && change->gap.number > 0, "+");
-    const char *lack = c->unended[0] + c->unended[1] ? "too few finished" : "too few";
+    const char *lack = c->unended[0] + c->unended[1] ? "too few runs ended" : "too few runs";
     const char *interval =
         change->bounded ? metric_interval(compared_metric(c), change->paired, doc) : lack;
     bool unsafe = c->rates[RATE_BROKEN].sides[1].hits; /* such a run ends early: it is not faster */
@@ -172,7 +172,7 @@ static void add_change_row(struct grid *grid, const struct comparison *c,
     if (change->bounded)
         GRID_CELL(grid, unsafe || change->sure == RATING_SAME ? "" : rating_name(change->sure));
     else
-        GRID_CELL(grid, doc->format == DOC_HTML ? lack : IF(doc_is_narrow(doc), "too few"));
+        GRID_CELL(grid, doc->format == DOC_HTML ? lack : IF(doc_is_narrow(doc), "too few runs"));
 }
 
 /* What the pairs are worth. */
@@ -215,7 +215,7 @@ void compare_table(const struct comparison *c, const char *title, struct doc *do
                                     {"B", .right = true},
                                     {"B - A", .right = true},
                                     {"95 % interval", .hidden = is_html || doc_is_narrow(doc)},
-                                    {.title = "at 99 %"}}};
+                                    {.title = "significant"}}};
     for (int row = 0; row < CHANGES; row++)
         add_change_row(&grid, c, &c->changes[row], doc);
     /* Where each run has one failover, and only that, it would say the mean again. */

@@ -242,7 +242,7 @@ enum drawn write_comparison_html(const void *report, const char *folder, const c
 void compare_declare_files(struct out_folder *folder, const char *name);
 /* The table of one comparison: its quantiles under A and B, and which changes are significant. */
 void compare_table(const struct comparison *c, const char *title, struct doc *doc);
-/* Says what its column "at 99 %" means. */
+/* Says what its column "significant" means. */
 void compare_legend(struct doc *doc);
 
 /* Returns a sentence such as "SUBJECT runs without pre-vote." if the user's library does. */

@@ -34,6 +34,8 @@ static const char *times_text(const struct result_times *times)
 {
     if (!times || !times->count)
         return "none";
+    if (times->p50.known && !times->p99.known && times->longest.known) /* too few runs for a p99 */
+        return str("p50 %s, max %s", time_text(times->p50), time_text(times->longest));
     return JOIN(", ", time_text(times->p50), time_text(times->p99), time_text(times->longest));
 }
 

@@ -102,8 +102,7 @@ static void print_head(const struct matrix *matrix, struct doc *doc)
     const struct compare_report *report = matrix->report;
     uint32_t row = matrix_deciding_row(matrix);
     const struct scenario *scenario = &matrix_row_variant(matrix, row)->scenario;
-    const char *seeds = str("%s, row \"%s\"", str_counted(report->runs->done, "seed"),
-                            matrix_row_name(matrix, row));
+    const char *seeds = str("%s per row", str_counted(report->runs->done, "seed"));
     struct head head = {.judgement = matrix_judgement(matrix),
                         .subject = scenario_subject(scenario, seeds, doc->format),
                         .faults_of = scenario,

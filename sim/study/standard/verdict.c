@@ -41,6 +41,15 @@ static bool loses_data(const struct standard_row *row)
     return row->outcome.sweep.harms[HARM_data_lost].unexpected;
 }
 
+static double share_of_harmed_runs(const struct standard_row *row)
+{
+    const struct sweep *sweep = &row->outcome.sweep;
+    uint64_t most = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        most = max_u64(most, sweep->harms[id].unexpected);
+    return (double)most / (double)max_u64(sweep->runs, 1);
+}
+
 bool is_more_serious_row(const struct standard_row *row, const struct standard_row *other)
 {
     if (row->verdict != other->verdict)
@@ -49,6 +58,8 @@ bool is_more_serious_row(const struct standard_row *row, const struct standard_r
         return standard_row_gate(row) < standard_row_gate(other);
     if (loses_data(row) != loses_data(other))
         return loses_data(row);
+    if (row->verdict == STANDARD_WEAKNESS)
+        return share_of_harmed_runs(row) > share_of_harmed_runs(other);
     return standard_row_gate(row) == VERDICT_EXPECTATION && misses_by_more(row, other);
 }
 
@@ -85,9 +96,9 @@ static const char *describe_system_weakness(const struct standard *standard)
     const char *own = standard->cluster->preset->elector;
     uint32_t weak = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
     return IF(weak && (!row || row->verdict == STANDARD_WEAKNESS),
-              "Like a default cluster%s, it has a weakness under %s.",
-              IF(tested && own && strcmp(tested->name, own) != 0, ", with the elector %s", own),
-              str_counted(weak, "fault"));
+              "A cluster with default settings%s suffers from the same %s.",
+              IF(tested && own && strcmp(tested->name, own) != 0, " and the elector %s", own),
+              weak == 1 ? "fault" : str_counted(weak, "fault"));
 }
 
 const char *describe_cluster_caveat(const struct standard *standard)
@@ -167,7 +178,7 @@ static const char *describe_counts_of_faults(const struct standard *standard)
                    IF(failed > never_started, ", and under %u more", failed - never_started));
     const char *fared = failed      ? str("failed under %u of", failed)
                         : undecided ? str("is undecided under %u of", undecided)
-                        : weak      ? "has no failure of its own under"
+                        : weak      ? str("has a warning under %u of", weak)
                         : left_out  ? "survived"
                                     : "survived all";
     return str("%s %s %s%s.", describe_tested_cluster(standard), fared,

@@ -188,6 +188,8 @@ uint32_t suite_failure_line(const struct suite_case *one)
 
 static const char *failed_seeds(const struct suite_case *one, const struct suite_failure *failure)
 {
+    if (failure->source == SUITE_OF_BASELINE && failure->runs && one->seeds > failure->runs)
+        return str("%s of %s", str_counted(failure->runs, "saved seed"), str_count(one->seeds));
     if (failure->source == SUITE_OF_BASELINE)
         return failure->runs ? str_counted(failure->runs, "seed") : "baseline";
     if (failure->source == SUITE_OF_SWEEP)

@@ -169,10 +169,16 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
     /* The phases of the cluster and of partitions: a group has only its own. The rows above TOTAL
      * add up to it, and those below end later. */
     static const struct group_row rows[] = {
-        {"no quorum", "no_quorum_ms"}, {"detect", "detect_ms"}, {"prevote", "prevote_ms"},
-        {"vote", "vote_ms"},           {"commit", "commit_ms"}, {"elect", "elect_ms"},
-        {"publish", "publish_ms"},     {"TOTAL", "total_ms"},   {"produce", "produce_ms"},
-        {"acked", "acked_ms"},
+        {"no quorum", "no_quorum_ms"},
+        {"detect", "detect_ms"},
+        {"prevote", "prevote_ms"},
+        {"vote", "vote_ms"},
+        {"commit", "commit_ms"},
+        {"elect", "elect_ms"},
+        {"publish", "publish_ms"},
+        {"TOTAL", "total_ms"},
+        {"then until a write", "produce_ms"},
+        {"TOTAL until an ack", "acked_ms"},
     };
     const struct summary *total = sweep_phase(sweep, group, "total_ms");
     bool means = doc->format != DOC_TEXT; /* text has them in a line below the table */

@@ -90,9 +90,9 @@ void tune_objectives(const struct tune *tune, struct doc *doc)
 {
     const struct candidate *chosen = chosen_of(tune), *now = present_of(tune);
     struct objective_rows rows = {0};
-    objective_rows_add(&rows, &chosen->objectives, now == chosen ? NULL : "new");
+    objective_rows_add(&rows, &chosen->objectives, now == chosen ? NULL : "new setting:");
     if (now && now != chosen)
-        objective_rows_add(&rows, &now->objectives, "now");
+        objective_rows_add(&rows, &now->objectives, "current setting:");
     objective_rows_print(&rows, doc);
     if (is_partly_checked(chosen))
         DOC_SAY(doc,

@@ -159,6 +159,8 @@ static const char *split_vote_risk(const struct tune *tune)
     if (scenario_is_kraft(tune->scenario))
         return str("The fetch timeout is not randomised, so votes can split at any value (%s).",
                    share);
+    if (!shortest->split)
+        return "";
     return str("Short timeouts also risk split votes (%s), because collecting votes takes %s.",
                share, str_span(answer_ns(tune->scenario)));
 }

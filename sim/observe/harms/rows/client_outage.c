@@ -189,8 +189,9 @@ static const char *describe_missing_service(const struct harm_view *view,
         return str("received nothing from %s", partition_name(scenario, partition));
     }
     if (who.kind == FLOW_PARTITION)
-        return is_wait_of_producer(view, result) ? "acknowledged no writes"
-                                                 : "was unavailable for writes";
+        return !is_wait_of_producer(view, result) ? "was unavailable for writes"
+               : result->count > 1                ? "kept writes waiting"
+                                                  : "acknowledged no writes";
     if (find_consumer_plan(scenario, who))
         return "could not commit offsets";
     return who.kind == FLOW_READS ? "could not read" : "was not served";
@@ -204,7 +205,9 @@ static const char *describe_client_outage(const struct harm_view *view,
     bool is_gap = who.kind == FLOW_PARTITION && !is_wait_of_producer(view, result);
     return str("%s %s for %s%s%s", client_or_partition_text(view->cluster->scenario, who),
                describe_missing_service(view, result), str_span(result->length_ns),
-               IF(result->count > 1, " across %s outages", str_count(result->count)),
+               IF(result->count > 1, " across %s %s between %s and %s", str_count(result->count),
+                  who.kind == FLOW_PARTITION && !is_gap ? "waits" : "outages",
+                  str_at(period.from_ns), str_at(period.to_ns)),
                is_gap ? late_writes_clause(view->measures, who.number, period) : "");
 }
 

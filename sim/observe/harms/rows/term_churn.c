@@ -124,10 +124,10 @@ const struct harm harm_term_churn = {
     .name = "term-churn",
     .title = "term churn",
     .predicate = "had term churn",
-    .help =
-        "Raft or one partition had 4 unplanned elections within an hour, or 10 terms began within "
-        "30 election timeouts. Each occurrence of a fault excuses one election, and so does its "
-        "repair. A slowdown with short breaks is one occurrence",
+    .help = "Raft or one partition had 4 unnecessary elections within an hour, or 10 terms began "
+            "within 30 election timeouts. Each occurrence of a fault excuses one election, and so "
+            "does its "
+            "repair. A slowdown with short breaks is one occurrence",
     .metric = "terms.begun",
     .partition_metric = "partition.elections",
     .kind = HARM_EXCESS,
