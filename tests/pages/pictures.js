@@ -37,7 +37,7 @@ function recordCanvasCalls() {
   globalThis.drawn = [];
   CanvasRenderingContext2D.prototype.fillRect = function (x, y, width, height) {
     if (this.canvas.id === 'picture' && !x && !y && width > 200) Object.assign(globalThis, {drawn: [], arrows: [], verticals: []});
-    if (width === 1 && height > 100) globalThis.verticals.push([x, y]);
+    if (width === 1 && this.canvas.id === 'picture' && y > 15 && y + height >= this.canvas.clientHeight) globalThis.verticals.push([x, y]);
     fillRect.call(this, x, y, width, height);
   };
   CanvasRenderingContext2D.prototype.fillText = function (words, x, y) {

@@ -2,7 +2,7 @@
  * `scene` holds the run and the visible time range. It also collects the position of each shape, so that a click can be
  * matched to it. */
 
-const BAND = 20, ROW = 17, BARS = 20;
+const BAND = 20, ROW = 17, BARS = 23;
 const MANY = 800; // Above this many arrows, only their density is drawn.
 const HEIGHTS = {FOLLOWER: 6, ISOLATED: 6, HELD: 10, DOWN: 0, ABSENT: 0};
 const COLOURS = {
@@ -37,14 +37,16 @@ function computeLayout(scene, width) {
   const {facts} = scene.run, {g} = scene, narrow = width < 600, count = facts.nodes.length;
   g.font = nameFont(narrow);
   const widest = Math.max(...facts.nodes.map(({name}) => widthOf(g, name)),
-    ...narrow ? [] : [...partitionRows(scene), ...symptomRows(scene)].map(({name}) => .75 * widthOf(g, name)));
-  const symptoms = (facts.focus ? FOCUS : 0) + symptomRows(scene).length * (ROW + 2);
+    ...[...partitionRows(scene), ...narrow ? [] : symptomRows(scene)].map(({name}) => .75 * widthOf(g, name)));
+  const left = Math.round(narrow ? Math.max(34, Math.min(widest + 8, 60)) : Math.max(60, Math.min(widest + 8, 130)));
+  g.font = BOLD;
+  const focusLines = facts.focus ? wrapText(g, facts.focus.words, width - left - 16) : [];
+  const symptoms = focusHeight(focusLines) + symptomRows(scene).length * (ROW + 2);
   const room = (inPlayground ? 370 : 430) - symptoms - partitionRows(scene).length * PARTITION;
   const lane = Math.max(count > 12 ? 40 : narrow ? 64 : 60, Math.min(88, Math.floor(room / count)));
-  const left = Math.round(narrow ? Math.max(34, Math.min(widest + 8, 60)) : Math.max(60, Math.min(widest + 8, 130)));
   const rows = Math.min(3, scene.faultRows);
   const rowsTop = BARS + 2 * ROW + 4 + rows * ROW + 8 + symptoms, top = rowsTop + partitionRows(scene).length * PARTITION;
-  scene.size = {width, narrow, left, rows, lane, top, rowsTop, span: width - left, height: top + lane * count + 4};
+  scene.size = {width, narrow, left, rows, lane, top, rowsTop, focusLines, span: width - left, height: top + lane * count + 4};
 }
 
 /* Returns the visible part of a time range as [left, right] in pixels, or null if it is out of view. */
@@ -65,8 +67,6 @@ function roundUpAxisStep(step) {
 /* Draws the time labels along the top, each with a vertical grid line. */
 function drawAxis(scene) {
   const {g, size, ink, run} = scene;
-  g.font = PLAIN;
-  g.textAlign = 'center';
   for (let x = size.left; x < size.width - 24;) {
     const from = xToTime(scene, x);
     let step = roundUpAxisStep(Math.max(xToTime(scene, x + 64) - from, 1));
@@ -75,8 +75,7 @@ function drawAxis(scene) {
     const time = Math.ceil(from / step) * step, at = timeToX(scene, time);
     if (at > size.left + 14 && at < size.width - 26 && time >= 0 && time <= run.facts.end) {
       const decimals = Math.min(6, Math.max(0, 6 - Math.floor(Math.log10(step) + 1e-9)));
-      g.fillStyle = ink.faint;
-      g.fillText(axisLabel(time, decimals), at, 11);
+      addLabel(scene, {texts: [axisLabel(time, decimals)], x: at, ys: [11], align: 'center', reach: 12, colour: 'faint'});
       g.fillStyle = ink.line;
       g.fillRect(at, 15, 1, size.height);
     }
@@ -100,7 +99,7 @@ function shadeIdlePeriods(scene) {
 
 /* Draws a bar for each outage and, below the selected one, its phases. */
 function drawOutages(scene) {
-  const {g, ink, run} = scene;
+  const {run} = scene;
   let past = -1;
   run.facts.outages.forEach((outage, i) => {
     const end = outage.end ?? run.facts.end, at = visibleRange(scene, outage.at, end);
@@ -108,13 +107,9 @@ function drawOutages(scene) {
     if (!at || (!here && (at[1] < past + 1 || outage.partitions))) return; // drawPartitions draws partition outages.
     past = at[1];
     const width = Math.max(2, at[1] - at[0]);
-    g.font = BOLD;
-    g.fillStyle = here ? ink.bad : ink.other;
-    g.fillRect(at[0], BARS, width, ROW);
-    const words = firstFittingText(g, outageLabels(run, outage), width - 8);
-    g.fillStyle = ink.paper;
-    g.textAlign = 'center';
-    if (words) g.fillText(words, (at[0] + at[1]) / 2, BARS + 13);
+    const on = fillBox(scene, here ? 'bad' : 'other', [at[0], BARS, width, ROW]);
+    addLabel(scene, {texts: outageLabels(run, outage), x: (at[0] + at[1]) / 2, ys: [BARS + 13], align: 'center', within: at, on,
+      font: BOLD, colour: 'paper'});
     scene.hits.push({box: [at[0], BARS, at[0] + Math.max(width, 8), BARS + ROW], outage: i,
       say: outageLabels(run, outage)[0]});
     if (here) drawOutagePhases(scene, outage);
@@ -123,21 +118,18 @@ function drawOutages(scene) {
 
 /* Draws the phases of an outage. The last phase is often short, so its label may go beside it. */
 function drawOutagePhases(scene, outage) {
-  const {g, ink, size} = scene, y = BARS + ROW + 1;
+  const y = BARS + ROW + 1;
   let from = outage.at;
-  g.font = PLAIN;
   outage.parts.forEach(([words, to], i) => {
     const at = visibleRange(scene, from, to), long = formatDuration(to - from);
     from = to;
     if (!at) return;
-    const width = at[1] - at[0], full = `${long} ${words}`, wide = widthOf(g, full);
-    const beside = i === outage.parts.length - 1 && wide > width - 6 && wide < size.width - at[1] - 8;
-    const text = firstFittingText(g, [full, long], beside ? Infinity : width - 6);
-    g.fillStyle = ink[i % 2 ? 'part' : 'part-2'];
-    g.fillRect(at[0], y, Math.max(1, width - 1), ROW - 1);
-    g.fillStyle = ink.ink;
-    g.textAlign = beside ? 'left' : 'center';
-    if (text) g.fillText(text, beside ? at[1] + 4 : (at[0] + at[1]) / 2, y + 12);
+    const on = fillBox(scene, i % 2 ? 'part' : 'part-2', [at[0], y, Math.max(1, at[1] - at[0] - 1), ROW - 1]);
+    const full = `${long} ${words}`, label = {texts: [full], ys: [y + 12], colour: 'ink'};
+    const inside = {...label, x: (at[0] + at[1]) / 2, align: 'center', within: at, on};
+    labelLater(scene, () => placeLabel(scene, inside) ||
+      (i === outage.parts.length - 1 && placeLabel(scene, {...label, x: at[1] + 1, reach: 2})) ||
+      placeLabel(scene, {...inside, texts: [long]}));
     scene.hits.push({box: [at[0], y, at[1], y + ROW], say: full});
   });
 }
@@ -158,10 +150,9 @@ function assignFaultRows(scene) {
 /* Draws the visible faults as labelled bars above the lanes, each with a tooltip. Skips a fault whose row is not
  * shown, or that ends too close to the previous one in its row. */
 function drawFaults(scene) {
-  const {g, ink, size, run} = scene, next = [], past = [];
+  const {size, run} = scene, next = [], past = [], free = [];
   const seen = run.facts.faults.filter(fault =>
     fault.row < size.rows && fault.at <= scene.to && (fault.end ?? run.facts.end) >= scene.from);
-  g.font = PLAIN;
   for (let i = seen.length - 1; i >= 0; i--) { // A label may extend up to the next fault in its row.
     seen[i].room = next[seen[i].row] ?? size.width;
     next[seen[i].row] = Math.max(size.left, timeToX(scene, seen[i].at));
@@ -171,61 +162,46 @@ function drawFaults(scene) {
     const y = BARS + 2 * ROW + 4 + fault.row * ROW;
     if (to < (past[fault.row] ?? -4) + 4) continue;
     past[fault.row] = to;
-    g.fillStyle = ink.shade;
-    g.fillRect(from, y, to - from, ROW - 2);
-    g.fillStyle = fault.harmless ? ink.good : ink.no;
-    if (fault.at >= scene.from) g.fillRect(from, y, 3, ROW - 2);
-    const words = firstFittingText(g, [fault.words], fault.room - from - 10);
-    g.textAlign = 'left';
-    if (words) g.fillText(words, from + 7, y + 11);
+    const colour = fault.harmless ? 'good' : 'no';
+    free[fault.row] = drawLabelledBar(scene, fault.words, [from, y, to, y + ROW - 2], [free[fault.row] ?? size.left, fault.room],
+      {bar: 'shade', thin: colour, edge: fault.at >= scene.from && colour, words: colour});
     scene.hits.push({box: [from, y, Math.max(to, from + 30), y + ROW - 2], say: fault.words});
   }
 }
 
 /* ---- the reason for the verdict, and the rows of waits, losses and elections ---- */
 
-const FOCUS = 30;
+const FOCUS_LINE = 15;
+const focusHeight = lines => lines.length && (lines.length + 1) * FOCUS_LINE;
 const symptomRows = ({run}) => run.facts.symptoms ?? [];
 const symptomRowTop = (scene, i) => scene.size.rowsTop - (symptomRows(scene).length - i) * (ROW + 2);
 
 /* Marks the period that decided the verdict with a labelled bar, and a line at each end. */
 function drawFocus(scene) {
-  const {g, ink, size} = scene, {focus} = scene.run.facts, at = focus && visibleRange(scene, focus.at, focus.end);
+  const {g, size} = scene, {focus} = scene.run.facts, at = focus && visibleRange(scene, focus.at, focus.end);
   if (!at) return;
-  const y = symptomRowTop(scene, 0) - FOCUS;
-  let {words} = focus;
+  const lines = size.focusLines, y = symptomRowTop(scene, 0) - focusHeight(lines), bar = y + 3 + lines.length * FOCUS_LINE;
   g.font = BOLD;
-  while (words.length > 2 && widthOf(g, words) > size.span - 12) words = `${words.slice(0, -2)}\u2026`;
-  const width = widthOf(g, words) + 12, x = Math.max(size.left, Math.min((at[0] + at[1] - width) / 2, size.width - width));
-  g.fillStyle = ink.no;
-  g.fillRect(x, y - 2, width, 20);
-  g.fillRect(at[0] - 2, y + 18, at[1] - at[0] + 4, 6);
-  for (const time of [focus.at, focus.end]) g.fillRect(timeToX(scene, time) - .5, y + 18, 1, size.height);
-  g.fillStyle = ink.paper;
-  g.textAlign = 'left';
-  g.fillText(words, x + 6, y + 12);
-  scene.hits.push({box: [at[0] - 4, y, at[1] + 4, y + 24], say: focus.words});
+  const width = Math.max(...lines.map(line => widthOf(g, line))) + 12;
+  const x = Math.max(size.left, Math.min((at[0] + at[1] - width) / 2, size.width - width));
+  const on = fillBox(scene, 'no', [x, y - 2, width, bar - y + 2]);
+  fillBox(scene, 'no', [at[0] - 2, bar, at[1] - at[0] + 4, 6]);
+  lines.forEach((line, i) => addLabel(scene, {texts: [line], x: x + 3, ys: [y + 12 + i * FOCUS_LINE], on, font: BOLD, colour: 'paper'}));
+  for (const time of [focus.at, focus.end]) scene.rules.push({x: timeToX(scene, time), top: bar, width: 1});
+  scene.hits.push({box: [at[0] - 4, y, at[1] + 4, bar + 6], say: focus.words});
 }
 
-/* Draws a row's periods as bars and its events as ticks. A label goes after the start of its shape, or else before. */
+/* Draws a row's periods as bars and its events as ticks. */
 function drawSymptomRow(scene, {shapes}, y) {
-  const {g, ink, size} = scene;
+  const {size} = scene;
   let free = size.left, past = -1;
-  g.font = PLAIN;
-  g.textAlign = 'left';
   for (let i = firstIndexWhere(shapes, ({end}) => end >= scene.from); shapes[i]?.at <= scene.to; i++) {
     const {at, end, words} = shapes[i], [from, to] = visibleRange(scene, at, end);
     if (to < past + 1) continue;
     past = to;
-    g.fillStyle = ink.precandidate;
-    g.fillRect(from, y, to - from, ROW - 1);
-    g.fillStyle = ink.bad;
-    if (at >= scene.from) g.fillRect(from, y, 3, ROW - 1);
-    const next = Math.min(size.width, shapes[i + 1] ? timeToX(scene, shapes[i + 1].at) : Infinity), width = widthOf(g, words) + 10;
-    const x = from + width <= next ? from : next === size.width && from - width >= free ? from - width : null;
-    g.fillStyle = ink.ink;
-    if (x !== null) g.fillText(words, x + 6, y + 12);
-    free = Math.max(to, x === null ? 0 : x + width);
+    const next = Math.min(size.width, shapes[i + 1] ? timeToX(scene, shapes[i + 1].at) : Infinity);
+    free = drawLabelledBar(scene, words, [from, y, to, y + ROW - 1], [free, next],
+      {bar: 'precandidate', thin: 'candidate', edge: at >= scene.from && 'bad', words: 'ink'});
     scene.hits.push({box: [from - 2, y, to + 5, y + ROW], say: `${formatClock(at)}: ${words}`});
   }
 }
@@ -233,50 +209,32 @@ function drawSymptomRow(scene, {shapes}, y) {
 /* ---- lanes ---- */
 
 /* Fills a stretch of a node's lane with question marks, to show that the logs say nothing about the node then. */
-function drawQuestionMarks({g, ink}, from, to, y) {
-  g.font = PLAIN;
-  g.textAlign = 'left';
-  g.fillStyle = ink.faint;
-  for (let x = from + 4; x < to - 8; x += 16) g.fillText('?', x, y + 4);
+function drawQuestionMarks(scene, from, to, y) {
+  for (let x = from + 1; x < to - 11; x += 16) addLabel(scene, {texts: ['?'], x, ys: [y + 4], reach: 0, colour: 'faint'}, LAST);
 }
+
+/* Returns the baselines for a label below a lane: close to its bar, below its disk writes, and below all its marks. */
+const baselinesBelow = y => [y + 17, y + 27, y + 33];
 
 /* Draws the bar for one period in which a node keeps its state. `item` starts the period, and `next` ends it. */
 function drawStateBar(scene, node, item, next) {
-  const {g, ink, run} = scene, [from, number, term, campaign] = item, look = run.facts.looks[number];
+  const {run} = scene, [from, number, term, campaign] = item, look = run.facts.looks[number];
   const at = visibleRange(scene, from, next ? next[0] : run.facts.end), y = laneY(scene, node);
   if (!at || Math.floor(at[1]) === Math.floor(at[0]) || (look === 'ABSENT' && origin === null)) return;
   const width = at[1] - at[0], height = HEIGHTS[look] ?? BAND, tall = height === BAND;
-  g.fillStyle = ink[COLOURS[look]];
-  if (height) g.fillRect(at[0], y - height / 2, width, height);
-  else if (look === 'ABSENT') drawQuestionMarks(scene, at[0], at[1], y);
-  else if (width > 3) drawDottedLine(scene, at[0], at[1], y);
+  const on = height && fillBox(scene, COLOURS[look], [at[0], y - height / 2, width, height], tall ? undefined : THIN_LANE);
+  if (look === 'ABSENT') drawQuestionMarks(scene, at[0], at[1], y);
   if (width <= 3) return;
-  if (tall && width > 12 && from > scene.from) { // Leave a gap: the previous bar may have the same colour.
-    g.fillStyle = ink.paper;
-    g.fillRect(at[0] - 1, y - height / 2, 2, height);
-  }
-  g.font = BOLD;
-  const choices = stateBarLabels(run, look, term, run.facts.campaigns[campaign - 1]), box = [at[0], y - BAND / 2, at[1], y + BAND / 2];
-  const words = firstFittingText(g, choices, width - 16);
-  if (tall) labelStateBar(scene, choices, box, COLOURS[look]);
-  else if (words) drawLabelInRange(scene, words, [at[0] + 8, at[1] - widthOf(g, words) - 8], y + 16, 'no');
+  if (look === 'DOWN') drawDottedLine(scene, at[0], at[1], y);
+  // Leave a gap: the previous bar may have the same colour.
+  if (tall && width > 12 && from > scene.from) fillBox(scene, 'paper', [at[0] - 1, y - height / 2, 2, height]);
+  const box = [at[0], y - BAND / 2, at[1], y + BAND / 2];
+  if (width > 20) addLabel(scene, {
+    texts: stateBarLabels(run, look, term, run.facts.campaigns[campaign - 1]), x: at[0] + 7, within: at, font: BOLD,
+    ...tall ? {ys: [y + 4], on, colour: `on-${COLOURS[look]}`} : {ys: baselinesBelow(y), colour: 'no'}});
   scene.hits.push({box, weak: true,
     campaign: campaign - 1, say: `${run.facts.nodes[node - 1].name}: ${run.facts.lookNames[number]},`
       + `${look === 'ABSENT' ? '' : ` ${TERM} ${term},`} from ${formatClock(from)}`});
-}
-
-/* Labels a node's state bar with the longest of `choices` that fits between the message arrows crossing the bar. */
-function labelStateBar(scene, choices, box, colour) {
-  const {g, ink} = scene, clear = box[2] - box[0] > 20 ? rangesFreeOfArrows(scene, box) : [];
-  scene.taken.push(box);
-  for (const words of choices) {
-    const room = clear.find(([from, to]) => to - from >= widthOf(g, words) + 14);
-    if (!room) continue;
-    g.textAlign = 'left';
-    g.fillStyle = ink[`on-${colour}`];
-    g.fillText(words, room[0] + 10, box[1] + BAND / 2 + 4.5);
-    return;
-  }
 }
 
 function drawDottedLine(scene, from, to, y) {
@@ -289,6 +247,7 @@ function drawDottedLine(scene, from, to, y) {
   g.lineTo(to, y);
   g.stroke();
   g.setLineDash([]);
+  occupyLine(scene, [from, y, to, y], g.lineWidth);
 }
 
 function drawLanes(scene) {
@@ -301,7 +260,6 @@ function drawLanes(scene) {
 /* Draws brackets above the lanes that show how long a node waited, and for what. */
 function drawWaitBrackets(scene) {
   const {g, ink, run} = scene, {waits} = run;
-  g.font = PLAIN;
   for (let i = firstIndexWhere(waits, wait => wait.to >= scene.from); i < waits.length; i++) {
     const {node, from, to, words, silence} = waits[i], at = visibleRange(scene, from, to), y = laneY(scene, node) - 13;
     if (!at || at[1] - at[0] < 12) continue;
@@ -313,41 +271,43 @@ function drawWaitBrackets(scene) {
     g.lineTo(at[1], y);
     g.lineTo(at[1], y - 4);
     g.stroke();
+    for (const line of [[at[0], y - 4, at[0], y], [at[0], y, at[1], y], [at[1], y, at[1], y - 4]]) occupyLine(scene, line, g.lineWidth);
     const long = formatDuration(to - from), why = silence ? [`${words} ${long}: ${silence}`, silence] : [];
-    const fits = firstFittingText(g, [...why, `${words} ${long}`, long], at[1] - at[0] - 6);
-    if (fits && !drawLabel(scene, fits, (at[0] + at[1]) / 2, y - 4, 'ask'))
-      [fits, long].some(text => drawLabelInRange(scene, text, [at[0], at[1] - widthOf(g, text) - 9], y - 4, 'ask'));
+    addLabel(scene, {texts: [...why, `${words} ${long}`, long], x: (at[0] + at[1]) / 2, ys: [y - 4, y - 8, y - 11], align: 'center',
+      within: at, colour: 'ask'});
   }
 }
 
 /* ---- marks in the lanes ---- */
 
-function addCrossToPath(g, x, y, half) {
+function addCrossToPath(scene, x, y, half) {
+  const {g} = scene;
+  occupyAround(scene, x, y, half + g.lineWidth / 2);
   g.moveTo(x - half, y - half);
   g.lineTo(x + half, y + half);
   g.moveTo(x + half, y - half);
   g.lineTo(x - half, y + half);
 }
 
-function drawCross({g}, x, y, half, width) {
+function drawCross(scene, x, y, half, width) {
+  const {g} = scene;
   g.lineWidth = width;
   g.beginPath();
-  addCrossToPath(g, x, y, half);
+  addCrossToPath(scene, x, y, half);
   g.stroke();
 }
 
 /* Draws a small flag that marks when a new leader begins to serve clients. */
 function drawServingFlag(scene, x, y) {
-  const {g, ink} = scene;
-  g.fillStyle = ink.tell;
-  g.fillRect(x - .75, y - 26, 1.5, 16);
+  const {g} = scene;
+  fillBox(scene, 'tell', [x - .75, y - 26, 1.5, 16]);
   g.beginPath();
   g.moveTo(x, y - 26);
   g.lineTo(x + 11, y - 21.5);
   g.lineTo(x, y - 17);
   g.fill();
-  g.font = PLAIN;
-  drawLabelInRange(scene, 'serves clients', [x + 11, x + 30], y - 16, 'tell');
+  occupy(scene, [x, y - 26, x + 11, y - 17]);
+  addLabel(scene, {texts: ['serves clients'], x: x + 12, ys: [y - 17, y - 23], reach: 20, within: [x, Infinity], colour: 'tell'});
 }
 
 /* Draws the symbol or label of trace event `i`, and makes it clickable. Draws nothing unless the event is a crash, a
@@ -366,22 +326,23 @@ function drawEventMark(scene, i) {
     g.arc(x, y, 5.5, 0, 7);
     g.fill();
     g.stroke();
+    occupyAround(scene, x, y, 6.5);
   } else if (kind === kinds.disconnected) {
     const words = `to ${facts.nodes[records.peer[i] - 1].name}: ${facts.words[records.word[i]]}`;
-    g.fillStyle = ink.no;
-    g.fillRect(x - 1, y + 7, 2, 12);
-    g.font = PLAIN;
-    drawLabelInRange(scene, words, [x, x + 20], y + 24, 'no');
+    fillBox(scene, 'no', [x - 1, y + 7, 2, 12]);
+    addLabel(scene, {texts: [words], x: x + 1, ys: baselinesBelow(y), reach: 20, within: [x, Infinity], colour: 'no'});
     scene.hits.push({box: [x - 7, y + 4, x + 9, y + 26], record: i});
     return;
   } else if (kind === kinds.serving) {
     drawServingFlag(scene, x, y);
   } else if (kind === kinds.voted && records.peer[i] && records.peer[i] !== node) {
     const name = facts.nodes[records.peer[i] - 1].name;
-    const words = scene.size.narrow ? `\u2713 ${name}` : `votes for ${name}`;
-    g.font = BOLD;
-    const box = drawLabelInRange(scene, words, [x + 4, x + 90], y + 4, 'yes') ?? drawLabelInRange(scene, `\u2713 ${name}`, [x + 4, x + 40], y + 4, 'yes');
-    if (box) scene.hits.push({box, record: i});
+    const label = {x: x + 4, ys: [y + 4], within: [x + 4, Infinity], on: THIN_LANE, font: BOLD, colour: 'yes'};
+    labelLater(scene, () => {
+      const box = (!scene.size.narrow && placeLabel(scene, {...label, texts: [`votes for ${name}`], reach: 86})) ||
+        placeLabel(scene, {...label, texts: [`\u2713 ${name}`], reach: scene.size.narrow ? 86 : 36});
+      if (box) scene.hits.push({box, record: i});
+    });
     return;
   } else {
     return;
@@ -405,15 +366,14 @@ function drawEventMarks(scene) {
 
 /* Draws disk writes as bars below the lanes, skipping a bar that the previous one would hide. */
 function drawDiskWrites(scene) {
-  const {g, ink, run} = scene, {records, writes} = run, past = [];
-  g.fillStyle = ink.quiet;
+  const {run} = scene, {records, writes} = run, past = [];
   for (let k = firstIndexWhere(writes.done, i => records.at[i] >= scene.from); k < writes.done.length; k++) {
     const i = writes.done[k], began = records.at[records.cause[i]], node = records.node[i];
     if (records.at[i] > scene.to + writes.longest) break;
     const at = visibleRange(scene, began, records.at[i]), y = laneY(scene, node) + BAND / 2 + 3;
     if (!at || at[1] - at[0] < 2 || at[1] < (past[node] ?? 0) + 1) continue;
     past[node] = at[1];
-    g.fillRect(at[0], y, at[1] - at[0], 3);
+    fillBox(scene, 'quiet', [at[0], y, at[1] - at[0], 3]);
     scene.hits.push({box: [at[0], y - 2, at[1], y + 5], record: i, weak: true,
       say: `${run.facts.nodes[node - 1].name} writes to its disk for ${formatDuration(records.at[i] - began)}`});
   }
@@ -422,15 +382,14 @@ function drawDiskWrites(scene) {
 /* Draws a tick above a node's lane for each client command that the node received or dropped. A tick too close to the
  * previous tick is skipped. */
 function drawClientCommands(scene) {
-  const {g, ink, run, commands} = scene, {records, kinds} = run, past = [];
+  const {run, commands} = scene, {records, kinds} = run, past = [];
   for (let k = firstIndexWhere(commands, i => records.at[i] >= scene.from); k < commands.length; k++) {
     const i = commands[k], node = records.node[i], x = timeToX(scene, records.at[i]);
     if (records.at[i] > scene.to) break;
     if (!node || x < (past[node] ?? 0) + 5) continue;
     past[node] = x;
     const y = laneY(scene, node) - BAND / 2, dropped = records.kind[i] === kinds.proposal_dropped;
-    g.fillStyle = dropped ? ink.no : ink.quiet;
-    g.fillRect(x - .75, y - (dropped ? 7 : 4), 1.5, dropped ? 7 : 4);
+    fillBox(scene, dropped ? 'no' : 'quiet', [x - .75, y - (dropped ? 7 : 4), 1.5, dropped ? 7 : 4]);
     scene.hits.push({box: [x - 3, y - 7, x + 3, y], record: i, weak: true});
   }
 }
@@ -438,15 +397,14 @@ function drawClientCommands(scene) {
 /* Draws a dot below a node's lane for each line that the user's code logged. A dot too close to the previous dot is
  * skipped. */
 function drawLogLines(scene) {
-  const {g, ink, run, logged} = scene, {records} = run, past = [];
-  g.fillStyle = ink.tell;
+  const {run, logged} = scene, {records} = run, past = [];
   for (let k = firstIndexWhere(logged, i => records.at[i] >= scene.from); k < logged.length; k++) {
     const i = logged[k], node = records.node[i], x = timeToX(scene, records.at[i]);
     if (records.at[i] > scene.to) break;
     if (!node || x < (past[node] ?? 0) + 6) continue;
     past[node] = x;
     const y = laneY(scene, node) + BAND / 2 + 10;
-    g.fillRect(x - 1.5, y - 1.5, 3, 3);
+    fillBox(scene, 'tell', [x - 1.5, y - 1.5, 3, 3]);
     scene.hits.push({box: [x - 4, y - 4, x + 4, y + 4], record: i});
   }
 }
@@ -495,16 +453,17 @@ function drawArrow(scene, i) {
   g.lineTo(x2, y2);
   g.stroke();
   g.setLineDash([]);
+  occupyLine(scene, [x1, y1, x2, y2], g.lineWidth);
   if (records.kind[i] === kinds.lost) {
     g.strokeStyle = ink.no;
     drawCross(scene, x2, y2, 4, 2.2);
-    scene.taken.push([x2 - 3, y2 - 3, x2 + 3, y2 + 3]);
   } else {
     g.beginPath();
     g.moveTo(x2, y2);
     for (const turn of [-.4, .4])
       g.lineTo(x2 - 8 * Math.cos(angle + turn), y2 - 8 * Math.sin(angle + turn));
     g.fill();
+    occupyLine(scene, [x2 - 4 * Math.cos(angle), y2 - 4 * Math.sin(angle), x2 - 6 * Math.cos(angle), y2 - 6 * Math.sin(angle)], 6);
   }
   g.globalAlpha = 1;
   scene.hits.push({line: [x1, y1, x2, y2], record: i});
@@ -523,11 +482,11 @@ function labelPriority(scene, i) {
 /* Labels the arrow of trace event `i` if there is room; a lost message is labelled as lost. The set `labelled` collects
  * the broadcasts that have a label, so that their other arrows get none unless highlighted. */
 function labelArrow(scene, i, labelled) {
-  const {g, run, size} = scene, {records, kinds} = run, sent = records.cause[i];
+  const {run, size} = scene, {records, kinds} = run, sent = records.cause[i];
   const [x1, y1, x2, y2] = arrowEnds(scene, i), words = messageLabels(run, i);
   if (records.kind[i] === kinds.lost) {
-    const why = size.narrow ? 'lost' : `lost: ${run.facts.words[records.word[i]]}`;
-    if (!drawLabel(scene, why, x2 + 9 + widthOf(g, why) / 2, y2 + 4, 'no')) drawLabelInRange(scene, 'lost', [x2 + 5, x2 + 5], y2 + 4, 'no');
+    const why = size.narrow ? [] : [`lost: ${run.facts.words[records.word[i]]}`];
+    placeLabel(scene, {texts: [...why, 'lost'], x: x2 + 6, ys: [y2 + 4], reach: 3, colour: 'no'});
     return;
   }
   const once = `${words[0]} ${records.node[sent]} ${records.at[sent]}`; // Label a broadcast only once.
@@ -535,11 +494,12 @@ function labelArrow(scene, i, labelled) {
   const ends = [[y1, y2], [y2, y1]].map(([from, to]) => [from, Math.sign(to - from)]), room = size.lane - 22;
   /* Try y positions in the gaps between lanes, so that the label covers no state bar. */
   const heights = ends.flatMap(([from, way]) => [.5, .25, .75].map(part => from + way * room * part));
+  const xAt = y => x1 + (x2 - x1) * Math.max(0, Math.min(1, (y - y1) / (y2 - y1)));
   for (const text of size.narrow ? words.slice(-1) : words)
     for (const y of heights) {
-      const [left, right] = lineXRangeBetween([x1, y1, x2, y2], y - 7, y + 7), half = widthOf(g, text) / 2 + 4.5;
-      const box = drawLabel(scene, text, right + half, y + 3, messageColour(run, sent)) ??
-        drawLabel(scene, text, left - half, y + 3, messageColour(run, sent));
+      const passes = [xAt(y - 8), xAt(y + 8)], label = {texts: [text], ys: [y + 3], reach: 4, colour: messageColour(run, sent)};
+      const box = placeLabel(scene, {...label, x: Math.max(...passes) + 1}) ??
+        placeLabel(scene, {...label, x: Math.min(...passes) - 1, align: 'right'});
       if (!box) continue;
       scene.hits.push({box, record: i});
       labelled.add(once);
@@ -570,7 +530,7 @@ function drawLostMessages(scene, seen) {
     const link = node * 65536 + peer, y = laneY(scene, node) + (scene.lanes[peer] > scene.lanes[node] ? 17 : -17);
     if (x < scene.size.left || x < (past.get(link) ?? -9) + 7) continue;
     past.set(link, x);
-    addCrossToPath(g, x + 2, y, 2.5);
+    addCrossToPath(scene, x + 2, y, 2.5);
     scene.hits.push({box: [x - 3, y - 5, x + 7, y + 5], record: i});
   }
   g.stroke();
@@ -587,6 +547,7 @@ function drawRoutineMessages(scene, seen) {
     const [x1, y1, x2, y2] = arrowEnds(scene, i);
     g.moveTo(x1, y1);
     g.lineTo(x2, y2);
+    occupyLine(scene, [x1, y1, x2, y2], g.lineWidth);
     scene.hits.push({line: [x1, y1, x2, y2], record: i, weak: true});
   }
   g.stroke();
@@ -594,7 +555,7 @@ function drawRoutineMessages(scene, seen) {
 
 /* Draws a histogram of the messages that each node sends per pixel column. It replaces arrows too dense to read. */
 function drawMessageHistogram(scene, seen) {
-  const {g, ink, run, size} = scene, {records} = run, width = Math.ceil(size.width);
+  const {run, size} = scene, {records} = run, width = Math.ceil(size.width);
   const counts = new Uint32Array(width * (run.facts.nodes.length + 1));
   let most = 1;
   for (const i of seen) {
@@ -602,17 +563,15 @@ function drawMessageHistogram(scene, seen) {
     if (x < size.left || x >= width) continue;
     most = Math.max(most, ++counts[records.node[sent] * width + x]);
   }
-  g.fillStyle = ink.quiet;
   counts.forEach((count, place) => {
     const node = Math.floor(place / width), height = 2 + 12 * Math.sqrt(count / most);
-    if (count && node) g.fillRect(place % width, laneY(scene, node) + 12, 1, height);
+    if (count && node) fillBox(scene, 'quiet', [place % width, laneY(scene, node) + 12, 1, height]);
   });
 }
 
-/* Draws the arrows in `drawn`, lost messages and, if enabled, routine messages; too many become a histogram. The
- * arrows' labels are left for later, in the callback `scene.named`. */
-function drawMessages(scene, drawn) {
-  const {g, run} = scene, {arrows} = run, NAMED = 150;
+/* Draws the arrows, lost messages and, if enabled, routine messages; too many become a histogram. */
+function drawMessages(scene) {
+  const {arrows} = scene.run, drawn = visibleArrows(scene, arrows.drawn), NAMED = 150;
   const rest = scene.routine ? visibleArrows(scene, arrows.rest) : [];
   (rest.length > MANY ? drawMessageHistogram : drawRoutineMessages)(scene, rest);
   drawLostMessages(scene, visibleArrows(scene, arrows.lost));
@@ -621,11 +580,10 @@ function drawMessages(scene, drawn) {
   for (const i of drawn) if (isHighlighted(scene, i)) drawArrow(scene, i);
   const labelled = new Set(), first = drawn.map(i => [labelPriority(scene, i), i]);
   first.sort((a, b) => b[0] - a[0] || a[1] - b[1]);
-  scene.named = () => {
-    g.font = PLAIN;
+  labelLater(scene, () => {
     for (const [, i] of first.slice(0, NAMED))
       if (!scene.story.size || isHighlighted(scene, i)) labelArrow(scene, i, labelled);
-  };
+  }, LAST);
 }
 
 /* ---- the whole plot ---- */
@@ -663,34 +621,41 @@ function circleCauses(scene) {
   for (const i of story) {
     const message = [kinds.sent, kinds.delivered, kinds.lost].includes(records.kind[i]);
     if ((message && !(records.flags[i] & EVIDENCE)) || !records.node[i] || records.at[i] < scene.from || records.at[i] > scene.to) continue;
+    const x = timeToX(scene, records.at[i]), y = laneY(scene, records.node[i]);
     g.beginPath();
-    g.arc(timeToX(scene, records.at[i]), laneY(scene, records.node[i]), 9, 0, 7);
+    g.arc(x, y, 9, 0, 7);
     g.stroke();
+    occupyAround(scene, x, y, 10.5);
   }
 }
 
 /* Draws a labelled vertical line where a safety rule was broken, if that time is in view. */
 function drawViolation(scene) {
-  const {g, ink, run, size} = scene, {broken} = run.facts;
+  const {run, size} = scene, {broken} = run.facts;
   if (!broken || broken.at < scene.from || broken.at > scene.to) return;
-  const x = timeToX(scene, broken.at), words = `broken: ${broken.rule}`;
-  g.fillStyle = ink.no;
-  g.fillRect(x - 1, BARS, 2.5, size.height);
-  g.font = BOLD;
-  const half = widthOf(g, words) / 2 + 8;
-  drawLabel(scene, words, x - half > size.left ? x - half : x + half, size.height - 14, 'no');
+  const x = timeToX(scene, broken.at), ys = [];
+  for (let y = size.height - 14; y > size.top; y -= 4) ys.push(y);
+  const label = {texts: [`broken: ${broken.rule}`], ys, font: BOLD, colour: 'no'};
+  scene.rules.push({x, top: BARS, width: 2.5});
+  labelLater(scene, () => placeLabel(scene, {...label, x: x - 4, align: 'right', reach: 0}) ??
+    placeLabel(scene, {...label, x: x + 4}), FIRST);
+}
+
+/* Draws the vertical lines of the focus and the violation, with a gap at each label. */
+function drawRules(scene) {
+  scene.g.fillStyle = scene.ink.no;
+  for (const {x, top, width} of scene.rules)
+    for (const [from, to] of rangesBetweenLabels(scene, x, top)) scene.g.fillRect(x - width / 2, from, width, to - from);
 }
 
 /* Redraws the whole canvas for the visible time range. */
 function drawScene(scene) {
   const {g, ink, size} = scene;
   scene.hits = [];
-  scene.taken = [];
-  scene.named = null;
+  scene.rules = [];
+  clearSurfaces(scene);
   scene.from = xToTime(scene, size.left);
   scene.to = xToTime(scene, size.width);
-  const arrows = visibleArrows(scene, scene.run.arrows.drawn);
-  scene.lines = arrows.length > MANY ? [] : arrows.map(i => arrowEnds(scene, i));
   g.fillStyle = ink.paper;
   g.fillRect(0, 0, size.width, size.height);
   shadeIdlePeriods(scene);
@@ -706,10 +671,11 @@ function drawScene(scene) {
   drawWaitBrackets(scene);
   drawLedPartitionCounts(scene);
   drawPartitions(scene);
-  drawMessages(scene, arrows);
+  drawMessages(scene);
   drawEventMarks(scene);
-  if (scene.named) scene.named();
   circleCauses(scene);
   drawViolation(scene);
+  writeLabels(scene);
+  drawRules(scene);
   drawLaneNames(scene);
 }

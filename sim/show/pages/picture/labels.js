@@ -1,8 +1,14 @@
-/* Places text labels on the canvas for drawing.js. A label is drawn only where it covers no other label and no arrow
- * crosses it. `scene.taken` holds the occupied boxes and `scene.lines` the arrows. */
+/* Keeps the labels on the canvas legible. drawing.js paints every line, bar and mark with the functions here, which
+ * record in `scene.surfaces` what lies on top at each pixel. Labels are written afterwards, and each only where a single
+ * surface lies under all of it: the paper, or its own bar. */
 
 const FONT = 'system-ui, "Segoe UI", Roboto, "DejaVu Sans", Helvetica, Arial, sans-serif';
 const PLAIN = `11px ${FONT}`, BOLD = `600 12px ${FONT}`;
+const ASCENT = 10, DESCENT = 3, PADDING = 3; // These give a label's box around its baseline.
+
+/* The paper includes the grid and tints. Each box that fillBox paints is a further surface. */
+const PAPER = 0, THIN_LANE = 1, MARK = 2, LABEL = 3;
+const FIRST = 0, USUAL = 1, LAST = 2; // Labels choose their places in this order.
 
 /* Text widths are cached, because measuring is slow and every frame needs the same ones. */
 const widths = new Map();
@@ -12,58 +18,137 @@ function widthOf(g, words) {
   return widths.get(key);
 }
 
-const firstFittingText = (g, words, width) => width < 6 ? undefined : words.find(word => widthOf(g, word) <= width);
-
-/* Returns the x range [left, right] of the part of a line that lies between the heights `top` and `bottom`. Returns
- * null if no part does. */
-function lineXRangeBetween([x1, y1, x2, y2], top, bottom) {
-  const from = Math.max(top, Math.min(y1, y2)), to = Math.min(bottom, Math.max(y1, y2));
-  if (from > to) return null;
-  const [a, b] = y1 === y2 ? [x1, x2] : [from, to].map(y => x1 + (x2 - x1) * (y - y1) / (y2 - y1));
-  return [Math.min(a, b), Math.max(a, b)];
+/* Breaks the text between words into lines of at most `width` pixels. */
+function wrapText(g, text, width) {
+  const lines = [];
+  for (const word of text.split(' '))
+    if (lines.length && widthOf(g, `${lines.at(-1)} ${word}`) <= width) lines[lines.length - 1] += ` ${word}`;
+    else lines.push(word);
+  return lines;
 }
 
-/* Returns the x ranges of the box that no arrow crosses, from left to right. */
-function rangesFreeOfArrows(scene, [from, top, to, bottom]) {
-  const passages = scene.lines.map(line => lineXRangeBetween(line, top, bottom)).filter(Boolean), clear = [];
-  for (const [a, b] of passages.sort((one, other) => one[0] - other[0])) {
-    if (a > from && from < to) clear.push([from, Math.min(a, to)]);
-    from = Math.max(from, b);
+/* ---- shapes ---- */
+
+function clearSurfaces(scene) {
+  const columns = Math.ceil(scene.size.width), rows = Math.ceil(scene.size.height), old = scene.surfaces?.pixels;
+  const pixels = old?.length === columns * rows ? old.fill(PAPER) : new Uint32Array(columns * rows);
+  scene.surfaces = {pixels, columns, rows, latest: LABEL, waiting: []};
+}
+
+/* Records that the surface lies on every pixel that the box touches. */
+function occupy({surfaces: {pixels, columns, rows}}, [left, top, right, bottom], surface = MARK) {
+  const from = Math.max(0, Math.floor(left)), to = Math.min(columns, Math.ceil(right));
+  for (let y = Math.max(0, Math.floor(top)); from < to && y < Math.min(rows, bottom); y++)
+    pixels.fill(surface, y * columns + from, y * columns + to);
+}
+
+const occupyAround = (scene, x, y, radius) => occupy(scene, [x - radius, y - radius, x + radius, y + radius]);
+
+function occupyLine(scene, [x1, y1, x2, y2], thickness) {
+  const half = thickness / 2, xAt = y => x1 + (x2 - x1) * (y - y1) / (y2 - y1), [top, bottom] = y1 < y2 ? [y1, y2] : [y2, y1];
+  for (let y = Math.floor(top - half); y < bottom + half; y++) {
+    const a = y1 === y2 ? x1 : xAt(Math.max(top, y - half)), b = y1 === y2 ? x2 : xAt(Math.min(bottom, y + 1 + half));
+    occupy(scene, [Math.min(a, b) - half, y, Math.max(a, b) + half, y + 1]);
   }
-  return from < to ? [...clear, [from, to]] : clear;
 }
 
-/* Returns whether the box lies within the plot's width, overlaps no occupied box and is crossed by no arrow. */
-function canPlaceLabel(scene, box) {
-  const meets = other => box[0] < other[2] && other[0] < box[2] && box[1] < other[3] && other[1] < box[3];
-  const crosses = line => {
-    const at = lineXRangeBetween(line, box[1], box[3]);
-    return at && at[0] < box[2] && at[1] > box[0];
+/* Paints an opaque box in the colour with that key in `ink`. Returns its surface, on which a label can be placed. */
+function fillBox(scene, colour, [x, y, width, height], surface = ++scene.surfaces.latest) {
+  const {g, ink} = scene;
+  for (const layer of colour === 'shade' ? ['paper', colour] : [colour]) { // The shade is translucent.
+    g.fillStyle = ink[layer];
+    g.fillRect(x, y, width, height);
+  }
+  occupy(scene, [x, y, x + width, y + height], surface);
+  return surface;
+}
+
+/* Returns the ranges [top, bottom] in which a vertical line from `top` down meets no label. */
+function rangesBetweenLabels({surfaces: {pixels, columns, rows}}, x, top) {
+  const CLEARANCE = 2, ranges = [], isLabel = y => x >= 0 && x < columns && pixels[y * columns + Math.floor(x)] === LABEL;
+  for (let y = top; y < rows; y++) {
+    if (isLabel(y - CLEARANCE) || isLabel(y + CLEARANCE)) continue;
+    if (ranges.at(-1)?.[1] === y) ranges.at(-1)[1]++;
+    else ranges.push([y, y + 1]);
+  }
+  return ranges;
+}
+
+/* ---- labels ---- */
+
+/* Calls `write` when all shapes have been painted. */
+const labelLater = (scene, write, turn = USUAL) => scene.surfaces.waiting.push({write, turn});
+
+function writeLabels({surfaces}) {
+  for (const {write} of surfaces.waiting.sort((a, b) => a.turn - b.turn)) write();
+}
+
+/* Returns the left edge nearest to `wanted`, from `first` to `last`, at which a label of this width and baseline lies
+ * only on the surface `on`. Returns null if there is none. */
+function nearestFreePlace({pixels, columns, rows}, on, [first, wanted, last], width, baseline) {
+  const top = baseline - ASCENT, bottom = baseline + DESCENT;
+  const isFree = x => {
+    for (let y = top; y < bottom; y++) {
+      const surface = pixels[y * columns + x];
+      if (surface !== on && !(on === THIN_LANE && surface === PAPER)) return false;
+    }
+    return true;
   };
-  return box[0] >= scene.size.left && box[2] <= scene.size.width && !scene.taken.some(meets) && !scene.lines.some(crosses);
+  let best = null;
+  for (let x = first, free = 0; top >= 0 && bottom <= rows && first <= last && x < last + width; x++) {
+    free = isFree(x) ? free + 1 : 0;
+    if (free < width) continue;
+    const left = x + 1 - width;
+    if (best === null || Math.abs(left - wanted) < Math.abs(best - wanted)) best = left;
+    if (left >= wanted) break;
+  }
+  return best;
 }
 
-/* Draws a label centred on `x` and returns its box, or returns null if that place is occupied. */
-function drawLabel(scene, words, x, y, colour) {
-  const {g} = scene, half = widthOf(g, words) / 2 + 4, box = [x - half, y - 10, x + half, y + 4];
-  if (!canPlaceLabel(scene, box)) return null;
-  scene.taken.push(box);
-  g.textAlign = 'center';
-  g.lineJoin = 'round';
-  g.lineWidth = 5;
-  g.strokeStyle = scene.ink.paper;
-  g.strokeText(words, x, y);
-  g.fillStyle = scene.ink[colour];
-  g.fillText(words, x, y);
-  return box;
-}
-
-/* Draws a label that starts at the leftmost free position between `from` and `to`. Returns its box, or null. */
-function drawLabelInRange(scene, words, [from, to], y, colour) {
-  const width = widthOf(scene.g, words) + 9;
-  for (const [a, b] of rangesFreeOfArrows(scene, [from, y - 10, to + width, y + 4])) {
-    const box = b - a >= width && drawLabel(scene, words, a + width / 2, y, colour);
-    if (box) return box;
+/* Writes the first of `texts` that finds a place on one of the baselines `ys`. Returns its box, or null.
+ *   x, align  where its box should begin ('left'), be centred or end
+ *   reach     how far it may move from there
+ *   within    the range of x that it must stay in
+ *   on        the surface that it must lie on; a label on THIN_LANE interrupts that bar */
+function placeLabel(scene, {texts, x, ys, colour, font = PLAIN, align = 'left', reach = Infinity, within = [0, Infinity], on = PAPER}) {
+  const {g, ink, size, surfaces} = scene;
+  g.font = font;
+  for (const words of texts) {
+    const width = Math.ceil(widthOf(g, words)) + 2 * PADDING, wanted = Math.round(x - width * {left: 0, center: .5, right: 1}[align]);
+    const first = Math.ceil(Math.max(size.left, within[0], wanted - reach));
+    const last = Math.floor(Math.min(Math.min(size.width, within[1]) - width, wanted + reach));
+    for (const y of ys.map(Math.round)) {
+      const left = nearestFreePlace(surfaces, on, [first, wanted, last], width, y);
+      if (left === null) continue;
+      const box = [left, y - ASCENT, left + width, y + DESCENT];
+      if (on === THIN_LANE) fillBox(scene, 'paper', [left, y - ASCENT, width, ASCENT + DESCENT]);
+      occupy(scene, box, LABEL);
+      Object.assign(g, {textAlign: 'left', lineJoin: 'round', lineWidth: 3, strokeStyle: ink.paper, fillStyle: ink[colour]});
+      if (on === PAPER) g.strokeText(words, left + PADDING, y); // This outline hides the grid.
+      g.fillText(words, left + PADDING, y);
+      return box;
+    }
   }
   return null;
+}
+
+/* Asks for a label (see placeLabel), which is written when all shapes have been painted. */
+const addLabel = (scene, label, turn) => labelLater(scene, () => placeLabel(scene, label), turn);
+
+/* Paints a bar of a row above the lanes, with an edge at its start if `colours.edge` is set. Its label stays within
+ * `room`: inside the bar, else after it, else before it, else above the bar, which is then thin. Returns the right end of
+ * bar and label. */
+function drawLabelledBar(scene, words, [from, y, to, bottom], room, colours) {
+  scene.g.font = PLAIN;
+  const EDGE = 3, THIN = 3, width = Math.ceil(widthOf(scene.g, words)) + 2 * PADDING + 2, end = Math.max(to, from + EDGE);
+  const inside = from + EDGE + width <= Math.min(to, room[1]), after = end + width <= room[1], before = from - width >= room[0];
+  const above = !inside && !after && !before && room[0] + width <= room[1];
+  const top = above ? bottom - THIN + 1 : y, height = above ? THIN : bottom - y;
+  const bar = fillBox(scene, above ? colours.thin : colours.bar, [from, top, to - from, height]);
+  if (colours.edge) fillBox(scene, colours.edge, [from, top, EDGE, height]);
+  const x = inside ? from + EDGE : after ? end : before ? from - width : Math.min(from, room[1] - width);
+  if (!inside && !after && !before && !above) return end;
+  const baseline = above ? top - DESCENT : (y + bottom + ASCENT - DESCENT) / 2;
+  addLabel(scene, {texts: [words], x: x + 1, ys: [baseline], reach: 2, on: inside ? bar : PAPER, colour: colours.words});
+  return Math.max(end, x + width);
 }

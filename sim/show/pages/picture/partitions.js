@@ -6,7 +6,7 @@ const partitionRowTop = (scene, i) => scene.size.rowsTop + i * PARTITION;
 
 /* Draws a partition's row as one bar per change of its leader or in-sync replicas, each with a label and a tooltip. */
 function drawLeaderAndIsr(scene, row, y) {
-  const {g, ink, run} = scene, {changes} = row, name = node => run.facts.nodes[node - 1].name;
+  const {run} = scene, {changes} = row, name = node => run.facts.nodes[node - 1].name;
   const first = firstIndexWhere(changes, change => change[0] > scene.from) - 1;
   for (let k = Math.max(0, first); k < changes.length && changes[k][0] <= scene.to; k++) {
     const [from, leader, ...inSync] = changes[k];
@@ -16,12 +16,8 @@ function drawLeaderAndIsr(scene, row, y) {
     if (!at || at[1] - at[0] < .3) continue;
     const names = inSync.map(name).join(' '), who = leader ? `${name(leader)} leads` : 'no leader';
     const words = [`${who}, in sync: ${names || 'none'}`, `${who}, ${inSync.length} in sync`, who];
-    g.fillStyle = ink[leader ? 'cut' : 'part'];
-    g.fillRect(at[0], y, Math.max(1, at[1] - at[0] - 1), PARTITION - 4);
-    g.fillStyle = ink[leader ? 'on-cut' : 'ink'];
-    const lost = row.without.find(([begin]) => begin > from);
-    const text = firstFittingText(g, words, Math.min(at[1], lost ? timeToX(scene, lost[0]) : at[1]) - at[0] - 10);
-    if (text) g.fillText(text, at[0] + 6, y + 12.5);
+    const on = fillBox(scene, leader ? 'cut' : 'part', [at[0], y, Math.max(1, at[1] - at[0] - 1), PARTITION - 4]);
+    addLabel(scene, {texts: words, x: at[0] + 3, ys: [y + 12], within: at, on, colour: leader ? 'on-cut' : 'ink'});
     scene.hits.push({box: [at[0], y, at[1], y + PARTITION - 4], weak: true,
       say: `${row.name}: ${words[0]}, from ${formatClock(from)}`});
   }
@@ -34,16 +30,13 @@ function drawLeaderlessPeriods(scene, row, y) {
     const at = visibleRange(scene, from, end), long = formatDuration(end - from);
     if (!at) continue;
     const width = Math.max(2, at[1] - at[0]);
-    g.fillStyle = ink.paper;
-    g.fillRect(at[0], y - 1, width, PARTITION - 2);
-    g.fillStyle = ink.shade;
-    g.fillRect(at[0], y, width, PARTITION - 4);
+    fillBox(scene, 'paper', [at[0], y - 1, width, PARTITION - 2]);
+    const on = fillBox(scene, 'shade', [at[0], y, width, PARTITION - 4]);
     g.strokeStyle = ink.no;
     g.lineWidth = 1.5;
     g.strokeRect(at[0] + .75, y + .75, Math.max(.5, width - 1.5), PARTITION - 5.5);
-    g.fillStyle = ink.no;
-    const text = firstFittingText(g, [`${words} for ${long}`, words, long], width - 10);
-    if (text) g.fillText(text, at[0] + 6, y + 12.5);
+    addLabel(scene, {texts: [`${words} for ${long}`, words, long], x: at[0] + 3, ys: [y + 12], within: [at[0] + 1, at[1] - 1], on,
+      colour: 'no'});
     const outage = facts.outages.findIndex(item => item.partitions && item.at === from);
     scene.hits.push({box: [at[0], y, at[0] + width, y + PARTITION - 4],
       outage: outage < 0 ? undefined : outage, say: `${row.name}: ${words} for ${long}`});
@@ -54,16 +47,12 @@ function drawLeaderlessPeriods(scene, row, y) {
 function drawProducerStall(scene, name, stall, y) {
   const at = visibleRange(scene, ...stall);
   if (!at) return;
-  scene.g.fillStyle = scene.ink.candidate;
-  scene.g.fillRect(at[0], y + PARTITION - 5, Math.max(2, at[1] - at[0]), 3);
+  fillBox(scene, 'candidate', [at[0], y + PARTITION - 5, Math.max(2, at[1] - at[0]), 3]);
   scene.hits.push({box: [at[0], y + PARTITION - 6, at[1], y + PARTITION],
     say: `${name}: producers wait ${formatDuration(stall[1] - stall[0])} for an acknowledgement`});
 }
 
 function drawPartitions(scene) {
-  const {g} = scene;
-  g.font = PLAIN;
-  g.textAlign = 'left';
   partitionRows(scene).forEach((row, i) => {
     drawLeaderAndIsr(scene, row, partitionRowTop(scene, i));
     drawLeaderlessPeriods(scene, row, partitionRowTop(scene, i));
@@ -86,16 +75,14 @@ function drawPartitionNames(scene) {
 
 /* Labels each broker's lane with the number of partitions that it leads. */
 function drawLedPartitionCounts(scene) {
-  const {g, run} = scene;
-  g.font = PLAIN;
+  const {run} = scene;
   run.facts.nodes.forEach(({leads}, n) => {
     for (let k = Math.max(0, firstIndexWhere(leads, item => item[0] > scene.from) - 1);
       k < leads.length && leads[k][0] <= scene.to; k++) {
       const [from, count] = leads[k], at = visibleRange(scene, from, leads[k + 1]?.[0] ?? run.facts.end);
       const many = `${count || 'no'} partition${count > 1 ? 's' : ''}`;
-      const words = at && firstFittingText(g, [`leads ${many}`, many], at[1] - at[0] - 8);
-      const y = laneY(scene, n + 1) + Math.min(scene.size.lane / 2 - 8, 27);
-      if (words) drawLabelInRange(scene, words, [at[0] + 2, at[1] - widthOf(g, words) - 8], y, 'faint');
+      const y = laneY(scene, n + 1), ys = [y + Math.min(scene.size.lane / 2 - 8, 27), ...baselinesBelow(y)];
+      if (at) addLabel(scene, {texts: [`leads ${many}`, many], x: at[0] + 3, ys, within: at, colour: 'faint'});
     }
   });
 }

@@ -7,11 +7,19 @@ const DELAY_MS = 450, STILL_MS = 1000;
 
 const prefersReducedMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
 
-/* Moves the vertical line that marks the time cursor, or hides the line if it is out of view. */
+const CURSOR_TOP = 14; // page.css has the same.
+
+/* Moves the vertical line that marks the time cursor, or hides the line if it is out of view. The line has a gap at
+ * each label. */
 function placeCursorLine(scene) {
   const x = timeToX(scene, scene.cursor), {style} = $('cursor');
   style.display = x < scene.size.left || x > scene.size.width ? 'none' : '';
   style.transform = `translateX(${x}px)`;
+  $('cursor-line').replaceChildren(...(scene.surfaces ? rangesBetweenLabels(scene, x, CURSOR_TOP) : []).map(([from, to]) => {
+    const part = element('i');
+    Object.assign(part.style, {top: `${from - CURSOR_TOP}px`, height: `${to - from}px`});
+    return part;
+  }));
 }
 
 /* Shows the time cursor's time, the latest event at or before it, and how long ago that event was. */

@@ -62,7 +62,7 @@ function renderSvg(scene, title) {
   const {width, height} = scene.size;
   const svg = svgElement('svg', {width, height, viewBox: `0 0 ${width} ${height}`, 'font-family': FONT});
   svgElement('title', {}, svg).textContent = title;
-  drawScene({...scene, g: new SvgContext(svg, scene.g)});
+  drawScene({...scene, surfaces: null, g: new SvgContext(svg, scene.g)});
   return new Blob([new XMLSerializer().serializeToString(svg)], {type: 'image/svg+xml'});
 }
 
@@ -70,7 +70,7 @@ function renderPng(scene) {
   const SCALE = 2, {width, height} = scene.size;
   const canvas = element('canvas', undefined, {width: width * SCALE, height: height * SCALE}), g = canvas.getContext('2d');
   g.scale(SCALE, SCALE);
-  drawScene({...scene, g});
+  drawScene({...scene, surfaces: null, g});
   return new Promise(resolve => canvas.toBlob(resolve));
 }
 
